@@ -114,4 +114,4 @@ definitions.local.path = /var/lib/rabbitmq/definitions
 """
 
     def _environment(self) -> dict[str, str]:
-        return {**super()._environment(), "FOLLOW_SECONDS": "1"}
+        return {**super()._environment(), "FOLLOW_SECONDS": "1", "AMQP_PORTS": str(self.amqp_port)}

@@ -38,7 +38,7 @@ def start(script: str, home: Path, files: Files, serves: bool = True) -> dict[st
     (commands / "rabbitmq-server").symlink_to("/bin/true")
     subprocess.run(
         ["bash", "-c", script.replace("/run/secrets/rabbitmq", str(mount))],
-        env={"HOME": str(home), "PATH": f"{commands}:{os.environ['PATH']}"},
+        env={"HOME": str(home), "PATH": f"{commands}:{os.environ['PATH']}", "AMQP_PORTS": "0"},
         check=True,
     )
     if serves:

@@ -97,16 +97,20 @@ state() {
   sha256sum "$secrets"/users/*/* "$secrets"/*.json "$secrets"/*.name
 }
 
+# The broker opens its AMQP ports last, after it has imported the definitions. Asking rabbitmqctl
+# instead would take seconds of CPU from the start.
+serves() {
+  local port
+  for port in ${AMQP_PORTS:-5672 5671}; do
+    (: <"/dev/tcp/localhost/$port") 2>/dev/null && return
+  done
+}
+
 # Does beside the broker what has to wait until it serves.
 accompany() { # what-was-imported-at-the-start
-  # Each rabbitmqctl takes seconds of the processor, which the start needs: its node has to be there.
-  for _ in {1..60}; do
-    (: <"/dev/tcp/localhost/${RABBITMQ_DIST_PORT:-25672}") 2>/dev/null && break
-    sleep 1
-  done
-  until rabbitmqctl --quiet await_startup 2>/dev/null; do
+  until serves; do
     kill -0 $$ 2>/dev/null || return 0
-    sleep 5
+    sleep 1
   done
   rm -f "$starting"
   if [[ ${POD_NAME:-} == *-0 && -n ${SPREAD_LEADERS_OVER:-} ]]; then
@@ -144,8 +148,8 @@ import_anew() {
 }
 
 import_one() { # definitions
-  local answer
-  cmp -s "$1" "$definitions/${1##*/}" && return
+  local answer last=$definitions/${1##*/}
+  [[ -f $last && $(<"$1") == "$(<"$last")" ]] && return
   if answer=$(rabbitmqctl --quiet import_definitions "$1" 2>&1); then
     cp "$1" "$definitions/"
   elif [[ $? == 75 || $answer == *"unable to perform an operation on node"* ]]; then

@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 0e800ff5ed0448cfd77b465dce8611af4a833482796cb4c7005afc3cc844c9f6
+        checksum/configmap: ffcbce9d6636d2fed0d5dd0413930083e473f9ea2a4612177bf2be26d7d80686
         example.com/backup: data
         example.com/owner: orders
       labels:

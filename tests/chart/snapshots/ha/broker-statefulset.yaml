@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 96a7e7f660618258c26a7cf2322b28c87972b0901ad075a77274f137fea110c8
+        checksum/configmap: f6ce8d3ab51de63dca874b9f8e571a02afaf18ae44a9f90de6460bde71eb53a9
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 59a2eee8c28b81616afeb159d33f7fc152d80055aa0d4b94f28eb432b643882c
+        checksum/configmap: 577077da87f68da751e465f1dabf616e0adb553efb7d4fb205b9162e96fc46be
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

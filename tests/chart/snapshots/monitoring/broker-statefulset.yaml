@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: e9985b739728bec79fe9e5934387a8b590d35542da2434954de4c042a4dd7ed0
+        checksum/configmap: dbc6a1d99579e2855efa0b5a8640991c9d1d309fabf65dfd5093a74f169e625b
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: e876015f679d59f8a404219ac299f0af0b8db3f4fdf4413c0041352d91708e80
+        checksum/configmap: dc23fc990c2cc7abed94cdb71005f7b9f8ca05dbb9e846b3ce03d8d155114e05
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

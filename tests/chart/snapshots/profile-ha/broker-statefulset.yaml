@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 8a47542d569090ebe8b6ed63e143cffc77d3232fb5fae717e9327bbee62ab964
+        checksum/configmap: 4d5667ec4e6dea33503569c15b116018dbfed98370aca99aa1146bf89dc75425
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: aec3e80db12124f1f2d50d3ead789f5ce1a2e44c713ee6ca192dbea37b636d6d
+        checksum/configmap: 807e3e07c20f61485f5ace7b53d302fcda865e4a163f981c2b03b1bc94c15a28
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 637790e02889e177c2b3aa00a5dd02a924239fca184ed4894f648918ec233ef8
+        checksum/configmap: 07c292a448aca336de4f5be7d2807d243cfa8fd8d75425bbfe908d933fe01b98
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

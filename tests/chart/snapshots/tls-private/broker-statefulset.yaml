@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 9cd8923dad5970e1dc45a4afc2e12a22402ea705ce8a59f80cc72799f656cf0c
+        checksum/configmap: 622d9a75128b91fc3bdc67e1f267ee40811ec0931a6f86533e1262e61e04e6c8
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

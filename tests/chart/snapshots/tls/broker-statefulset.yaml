@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: d2fc4c62ab8b428d927668e1f56b207de9948e7cfd183f23ce36a9aede0232ee
+        checksum/configmap: 3d07b33583618295617e841f1ac752a9f828a9d4bc7841de9165283888c54223
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 6448bf81f2b5e37a6483a9150d9fa500950b9e6e7f581259585bf37bf0f9b70c
+        checksum/configmap: fa8d3d0725251e05c1b2cbfa8adb52fb6400491abd58e9782196f2d2efbed9d3
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
