@@ -10,7 +10,7 @@ from typing import Any
 
 import httpx
 import kr8s
-from kr8s.objects import Pod, Service
+from kr8s.objects import Event, Pod, Service
 
 from chartproof.cluster.engine import Member
 from chartproof.cluster.helm import Target
@@ -67,12 +67,12 @@ class Watch:
     def pods(self, selector: str = "") -> list[Object]:
         """Return the release's pods, oldest first, hooks among them; `selector` narrows them."""
         wanted = ",".join(filter(None, [f"{RELEASE}={self.target.release}", selector]))
-        pods = self._list("pods", label_selector=wanted)
+        pods = self._list(Pod, label_selector=wanted)
         return sorted(pods, key=lambda pod: (pod["metadata"]["creationTimestamp"], name(pod)))
 
     def find(self, pod: Object) -> Object | None:
         """Return a pod as it is now; None when it is gone, its name taken by another or not."""
-        found = self._list("pods", field_selector=f"metadata.name={name(pod)}")
+        found = self._list(Pod, field_selector=f"metadata.name={name(pod)}")
         uid = pod["metadata"]["uid"]
         return next((again for again in found if again["metadata"]["uid"] == uid), None)
 
@@ -86,7 +86,7 @@ class Watch:
 
         `since` is an RFC 3339 time; older ones are left out.
         """
-        events = [event for event in self._list("events") if event.get("type") == "Warning"]
+        events = [event for event in self._list(Event) if event.get("type") == "Warning"]
         messages: dict[str, str] = {}
         for event in sorted(events, key=_last_seen):
             if _last_seen(event) >= since:
@@ -117,7 +117,8 @@ class Watch:
         """Return what a pod answers over HTTP, asked through the API server."""
         return str(_PodOverHttp(dict(pod), api=self.api).proxy_http_get(path, port).text)
 
-    def _list(self, kind: str, **narrowed: Any) -> list[Object]:
+    def _list(self, kind: type, **narrowed: Any) -> list[Object]:
+        # Given a kind's name, kr8s would first ask the server for all of its APIs.
         found = self.api.get(kind, namespace=self.target.namespace, raw=True, **narrowed)
         return [item for item in found if isinstance(item, dict)]
 

@@ -25,6 +25,11 @@ FLEETING = ("upper", "work", "root", "containerd", "kubelet")
 NODE_USERS = ("proxy", "policies")
 USERS = ("controller-manager", "scheduler", *NODE_USERS, "dns", "storage")
 IPTABLES = ("iptables", "iptables-save", "iptables-restore")
+ENVIRONMENT = {
+    "PATH": "/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin",
+    "HOME": "/root",
+    "GOGC": "300",  # The heaps are small, and at Go's default are collected all the time.
+}
 ENDING_S = 15
 LAUNCH_S = 5
 
@@ -110,7 +115,7 @@ def _launch(
             stdin=subprocess.DEVNULL if listener is None else listener.fileno(),
             stdout=log,
             stderr=log,
-            env={"PATH": "/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root"},
+            env=ENVIRONMENT,
             check=True,
         )
     deadline = time.monotonic() + LAUNCH_S
