@@ -12,7 +12,7 @@ from hypothesis import settings
 # leftovers of kr8s are collected and told of.
 import chartproof.chart.fake_api  # noqa: F401
 from chartproof.lint import remembered
-from tests.support import needs
+from tests.support import needs, schedule
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker
@@ -38,9 +38,16 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Leave what needs programs of others to `make test-all`."""
+    """Give a test its tier, and the group that it shares a process with."""
     if needs.BUILT.intersection(needs.of(item)):
         item.add_marker("slow")
+    if not item.get_closest_marker("xdist_group"):
+        item.add_marker(pytest.mark.xdist_group(schedule.group(item)))
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Order the tests; `--failed-first` then moves what failed last to the front."""
+    items.sort(key=schedule.turn)
 
 
 @pytest.fixture(scope="session", autouse=True)

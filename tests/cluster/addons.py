@@ -5,7 +5,6 @@ It stays for as long as the cluster does.
 
 from __future__ import annotations
 
-import re
 import subprocess
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
@@ -22,6 +21,7 @@ from chartproof.cluster.node.cluster import NodeCluster
 from chartproof.cluster.oci import Entry
 from chartproof.cluster.watch import connect
 from tests.cluster.releases import helm
+from tests.support import programs
 from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, GoModule
 from tests.support.tools import HELM4
 from tests.support.words import Words
@@ -32,32 +32,21 @@ USER = "1000"  # the pods ask for anybody but root
 KEDA_MANIFESTS = ("crd/bases", "rbac", "manager", "metrics-server", "service_account")
 KEDA_IMAGE = f"localhost/keda:{KEDA.version}"
 METRICS_SERVER_IMAGE = f"localhost/metrics-server:{METRICS_SERVER.version}"
-CERTIFICATES = Path(__file__).parents[1] / "support" / "cert_manager" / "main.go"
 # The kubelet's certificate is the cluster's own, which every pod has the authority of.
 AUTHORITY = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"
 
 
 def keda(cluster: NodeCluster) -> None:
     """Run KEDA's operator and metrics API, with its definitions and rights, its webhooks apart."""
-    built = KEDA.build("./cmd/operator", "./cmd/adapter", files=_for_rabbitmq_alone())
+    built = programs.keda()
     load(cluster, KEDA_IMAGE, {"keda": built / "operator", "keda-adapter": built / "adapter"})
     objects = [_of_image(each, KEDA_IMAGE) for each in manifests(KEDA, "config", KEDA_MANIFESTS)]
     install(cluster, "keda", objects)
 
 
-def _for_rabbitmq_alone() -> dict[str, str | None]:
-    """Leave the scalers for all else out of KEDA: with their clients it takes twice as long."""
-    scalers = (KEDA.folder() / "pkg" / "scalers").glob("*_scaler.go")
-    others = [file.name for file in scalers if file.name != "rabbitmq_scaler.go"]
-    choice = "pkg/scaling/scalers_builder.go"
-    cases = r'\tcase "(?!rabbitmq").*:\n\t\treturn scalers\..*\n'
-    text = re.sub(cases, "", (KEDA.folder() / choice).read_text())
-    return {choice: text, **{f"pkg/scalers/{name}": None for name in others}}
-
-
 def metrics_server(cluster: NodeCluster) -> None:
     """Run metrics-server, from the chart in its module; it verifies the kubelets."""
-    built = METRICS_SERVER.build("./cmd/metrics-server")
+    built = programs.metrics_server()
     load(cluster, METRICS_SERVER_IMAGE, {"metrics-server": built / "metrics-server"})
     repository, _, tag = METRICS_SERVER_IMAGE.rpartition(":")
     values = {
@@ -75,11 +64,9 @@ def metrics_server(cluster: NodeCluster) -> None:
 @contextmanager
 def cert_manager(cluster: NodeCluster) -> Iterator[None]:
     """Run the controllers that issue certificates, as a process beside the cluster."""
-    files = {"cmd/proof/main.go": CERTIFICATES.read_text()}
-    program = CERT_MANAGER.build("./cmd/proof", files=files)
     objects = manifests(CERT_MANAGER, "deploy", ["crds"])
     install(cluster, "cert-manager", objects)
-    command: Words = [program / "proof", "--kubeconfig", cluster.kubeconfig]
+    command: Words = [programs.cert_manager() / "proof", "--kubeconfig", cluster.kubeconfig]
     with subprocess.Popen(command) as controllers:
         try:
             yield
@@ -88,9 +75,9 @@ def cert_manager(cluster: NodeCluster) -> Iterator[None]:
             controllers.terminate()
 
 
-def load(cluster: NodeCluster, reference: str, programs: Mapping[str, Path]) -> None:
+def load(cluster: NodeCluster, reference: str, binaries: Mapping[str, Path]) -> None:
     """Put an image into the cluster that holds static programs, by their names in it."""
-    entries = [Entry(name, program.read_bytes()) for name, program in programs.items()]
+    entries = [Entry(name, program.read_bytes()) for name, program in binaries.items()]
     config = {"Entrypoint": [f"/{entries[0].path}"], "User": USER}
     with tempfile.TemporaryDirectory() as folder:
         layer = oci.layer(Path(folder) / "layer.tar", entries)

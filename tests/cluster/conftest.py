@@ -25,37 +25,18 @@ from chartproof.cluster.up import image_references, worker_values
 from tests.cluster.releases import worker_image
 
 REPOSITORY = Path(__file__).parents[2]
-HERE = Path(__file__).parent
 # Another name keeps two runs on one machine out of each other's way.
 CLUSTER_NAME = os.environ.get("CHARTPROOF_CLUSTER", "tests")
 # Held by each process that uses the cluster, and while one looks whether it is the only one.
 USERS = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
 TURN = USERS.with_suffix(".turn")
-# One after the other: two releases of three brokers are more than two cores can do in time.
-THREE_BROKERS = ("test_upgrade.py", "production")
-# What takes longest begins first, so that no process is left alone with it at the end.
-LONGEST = ("three brokers", "test_keda.py", "test_everything.py")
 # Where nothing is built yet the first test of each module waits for Kubernetes, or KEDA, to be.
 BUILDING_S = 3600
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Give each module, and each package with its one release, to one process of pytest-xdist."""
-    for item in items:
-        if not item.path.is_relative_to(HERE):
-            continue
-        item.add_marker(pytest.mark.timeout(BUILDING_S))
-        if not item.get_closest_marker("xdist_group"):
-            module = item.path.relative_to(HERE).parts[0]
-            group = "three brokers" if module in THREE_BROKERS else module
-            item.add_marker(pytest.mark.xdist_group(group))
-    items.sort(key=_turn)
-
-
-def _turn(item: pytest.Item) -> int:
-    marker = item.get_closest_marker("xdist_group")
-    group = marker.args[0] if marker else ""
-    return LONGEST.index(group) if group in LONGEST else len(LONGEST)
+def pytest_itemcollected(item: pytest.Item) -> None:
+    """Give the tests of this folder time to build what they need."""
+    item.add_marker(pytest.mark.timeout(BUILDING_S))
 
 
 @contextmanager

@@ -27,11 +27,11 @@ def test_make_help_lists_the_commands() -> None:
 
 @pytest.mark.parametrize(("command", "tier"), [("test", "not slow"), ("test-all", "")])
 def test_make_runs_lint_and_the_tests_of_code_and_cluster(command: str, tier: str) -> None:
-    lint, code, cluster = (
-        make("--dry-run", name) for name in ("lint", "test-code", "test-cluster")
-    )
-    whole = f"{lint}{code}{cluster}".replace('-m ""', f'-m "{tier}"')
-    assert make("--dry-run", command).startswith(whole)
+    steps = make("--dry-run", command)
+    assert steps.startswith(make("--dry-run", "lint"))
+    code, cluster = (line for line in steps.splitlines() if " -m pytest " in line)
+    assert code.endswith(f' --ignore=tests/cluster -m "{tier}"')
+    assert cluster.endswith(f' tests/cluster -m "{tier}"')
 
 
 def test_make_runs_what_is_named() -> None:
@@ -44,11 +44,6 @@ def test_make_docs_writes_what_other_tests_compare() -> None:
     *_, tables, page = make("--dry-run", "docs").splitlines()
     assert tables.endswith("chartproof docs chart")
     assert page.endswith("-m tests.pages.rules")
-
-
-def test_all_tests_are_those_of_the_code_and_of_the_cluster() -> None:
-    assert "--ignore=tests/cluster" in make("--dry-run", "test-code")
-    assert " tests/cluster " in make("--dry-run", "test-cluster")
 
 
 def test_ci_runs_every_test() -> None:

@@ -1,8 +1,4 @@
-"""Go modules as the proxy has them: their files, and programs built where they lie.
-
-Built in its own folder a module takes the versions, the sums and the `replace` lines of its own
-go.mod, which `go install MODULE@VERSION` refuses.
-"""
+"""Go modules: their files, and the programs that run beside the chart in cluster tests."""
 
 from __future__ import annotations
 
@@ -17,7 +13,7 @@ from functools import cache
 from pathlib import Path
 
 from chartproof.cache import cache_dir, once
-from chartproof.cluster.node.programs import BUILD_FLAGS, LINK_FLAGS, go
+from chartproof.cluster.node.programs import BUILD_ENV, BUILD_FLAGS, LINK_FLAGS, go, source
 from chartproof.shell import run
 from tests.support.words import Words
 
@@ -49,11 +45,11 @@ class GoModule:
         def build(part: Path) -> None:
             part.mkdir()
             with tempfile.TemporaryDirectory() as copy:
-                source = _with(self.folder(), files, Path(copy)) if files else self.folder()
-                flags = [*BUILD_FLAGS, "-buildvcs=false", f"-ldflags={LINK_FLAGS}"]
-                # Minutes of two processors: whoever does not wait for it goes first.
-                command: Words = ["nice", go(), "build", *flags, "-o", f"{part}{os.sep}", *packages]
-                run(command, cwd=source, env={"CGO_ENABLED": "0", "GOGC": "400"})
+                folder = _with(self.folder(), files, Path(copy))
+                _share_dependencies(folder)
+                flags = [*BUILD_FLAGS, "-mod=mod", "-buildvcs=false", f"-ldflags={LINK_FLAGS}"]
+                command: Words = [go(), "build", *flags, "-o", f"{part}{os.sep}", *packages]
+                run(command, cwd=folder, env=BUILD_ENV)
 
         return once(cache_dir() / "tools" / f"{name}-{self.version}-{key}", build)
 
@@ -69,6 +65,22 @@ def _with(folder: Path, files: Mapping[str, str | None], copy: Path) -> Path:
             target.parent.mkdir(parents=True, exist_ok=True)
             target.write_text(text)
     return copy
+
+
+def _share_dependencies(folder: Path) -> None:
+    """Give a module the nodes' versions of the libraries that both use.
+
+    Those are most of each program, and Go has compiled them already.
+    """
+    nodes = json.loads(run([go(), "mod", "edit", "-json"], cwd=source()).stdout)
+    edits = []
+    for each in nodes["Require"]:
+        edits += ["-require={Path}@{Version}".format(**each), "-dropreplace={Path}".format(**each)]
+    for each in nodes["Replace"]:
+        edits.append("-replace={Old[Path]}={New[Path]}@{New[Version]}".format(**each))
+    run([go(), "mod", "edit", *edits], cwd=folder)
+    with (folder / "go.sum").open("a") as sums:
+        sums.write((source() / "go.sum").read_text())
 
 
 @cache

@@ -12,7 +12,7 @@ REPOSITORY = Path(__file__).parents[2]
 # make of a test is a first one, which names no folders and takes no flags over.
 INHERITED = (
     *("MAKELEVEL", "MAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "MAKE_TERMOUT", "MAKE_TERMERR"),
-    "ONLY",
+    *("ONLY", "TIER"),
 )
 
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import kubernetes_validate
 
 from chartproof.cache import cache_dir, locked, once
-from chartproof.cluster.node.programs import go
+from chartproof.cluster.node.programs import BUILD_ENV, BUILD_FLAGS, LINK_FLAGS, go
 from chartproof.shell import run
 
 
@@ -28,10 +28,9 @@ class GoTool:
         name = self.package.rsplit("/", 1)[-1]
 
         def build(part: Path) -> None:
-            run(
-                [go(), "install", f"{self.package}@{self.version}"],
-                env={"GOBIN": str(part), "CGO_ENABLED": "0"},
-            )
+            # With the flags of the nodes' programs, Go compiles what they share only once.
+            words = [*BUILD_FLAGS, f"-ldflags={LINK_FLAGS}", f"{self.package}@{self.version}"]
+            run([go(), "install", *words], env={**BUILD_ENV, "GOBIN": str(part)})
 
         return once(cache_dir() / "tools" / f"{name}-{self.version}", build) / name
 

@@ -9,6 +9,7 @@ import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing
 from multiprocessing.pool import ThreadPool
 from typing import Any
 
@@ -68,13 +69,12 @@ def submit(message: Message) -> Future[None]:
 
 
 pool = ThreadPoolExecutor(1)
-old_pool = ThreadPool(1)
 
 
-@pytest.fixture(scope="module", autouse=True)
-def _old_pool_ends() -> Iterator[None]:
-    yield
-    old_pool.terminate()
+def apply_async(message: Message) -> object:
+    """Leave it to a pool of multiprocessing."""
+    with closing(ThreadPool(1)) as threads:
+        return threads.apply_async(slowly, [message])
 
 
 async def forgetful(message: Message) -> Awaitable[None]:
@@ -95,7 +95,7 @@ async def forgetful(message: Message) -> Awaitable[None]:
         lambda message: [handle(message)],
         lambda message: (submit(message), None)[:1],
         lambda message: ["booked", (None, handle(message))],
-        lambda message: old_pool.apply_async(slowly, [message]),
+        apply_async,
     ],
 )
 def test_what_can_be_awaited_is_done_before_its_message_is_acknowledged(handler: Any) -> None:

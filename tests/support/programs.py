@@ -1,0 +1,57 @@
+"""The programs that the cluster's tests need, each built once into the cache.
+
+The Makefile runs this module beside the tests that need no cluster.
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+from pathlib import Path
+
+from chartproof.cluster.node.programs import programs as kubernetes
+from chartproof.errors import ChartproofError
+from tests.support import needs
+from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, kubectl
+
+
+def keda() -> Path:
+    """Return the folder of KEDA's operator and adapter, with no scaler but RabbitMQ's.
+
+    The clients of the other scalers would double the time to build it.
+    """
+    scalers = (KEDA.folder() / "pkg" / "scalers").glob("*_scaler.go")
+    others = [file.name for file in scalers if file.name != "rabbitmq_scaler.go"]
+    choice = "pkg/scaling/scalers_builder.go"
+    cases = r'\tcase "(?!rabbitmq").*:\n\t\treturn scalers\..*\n'
+    text = re.sub(cases, "", (KEDA.folder() / choice).read_text())
+    files = {choice: text, **{f"pkg/scalers/{name}": None for name in others}}
+    return KEDA.build("./cmd/operator", "./cmd/adapter", files=files)
+
+
+def metrics_server() -> Path:
+    """Return the folder of metrics-server."""
+    return METRICS_SERVER.build("./cmd/metrics-server")
+
+
+def cert_manager() -> Path:
+    """Return the folder of `proof`: those controllers of cert-manager that issue certificates."""
+    main = Path(__file__).with_name("cert_manager") / "main.go"
+    return CERT_MANAGER.build("./cmd/proof", files={"cmd/proof/main.go": main.read_text()})
+
+
+def build(tier: str) -> None:
+    """Build what a tier needs: "not slow", or "" for all tests. Raises ChartproofError."""
+    if needs.fault("cluster"):
+        return  # Its tests say why.
+    kubernetes()
+    if not tier:
+        for program in (kubectl, keda, metrics_server, cert_manager):
+            program()
+
+
+if __name__ == "__main__":
+    try:
+        build(sys.argv[1])
+    except ChartproofError as error:
+        sys.exit(str(error))

@@ -1,0 +1,37 @@
+"""Which tests share a process of pytest-xdist, and in which order they start."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+TESTS = Path(__file__).parents[1]
+GROUPS = {
+    "apps/faults": "faults",  # They break their broker, so they get their own.
+    "cluster/production": "production",
+}
+"""Folders that run in one process."""
+BROKERS = ("broker", "topology_broker")
+"""Session fixtures whose users run in one process, so that each starts once."""
+LONGEST = ("broker", "faults", "production", "test_upgrade", "test_up", "test_keda", "test_pages")
+"""Groups that wait for minutes. They start first, while other processes run the quick tests."""
+
+
+def group(item: pytest.Item) -> str:
+    """Name a test's group: by its folder, by the broker that it shares, or else by its file."""
+    for folder, name in GROUPS.items():
+        if item.path.is_relative_to(TESTS / folder):
+            return name
+    for name in BROKERS:
+        is_overridden = hasattr(getattr(item, "module", None), name)
+        if name in getattr(item, "fixturenames", ()) and not is_overridden:
+            return name
+    return item.path.stem
+
+
+def turn(item: pytest.Item) -> tuple[int, bool]:
+    """Return a test's sort key: the longest groups first, and quick tests before slow ones."""
+    name = group(item)
+    rank = LONGEST.index(name) if name in LONGEST else len(LONGEST)
+    return rank, item.get_closest_marker("slow") is not None
