@@ -1,80 +1,80 @@
 # yaml-language-server: $schema=values.schema.json
 
-# -- Settings that a parent chart shares with all its charts
+# -- Settings that a parent chart shares with its subcharts
 global:
-  # -- Registry that replaces the one of every image
+  # -- Override the registry of every image
   imageRegistry: ""
-  # -- Secrets to pull images with, added to imagePullSecrets: names, or a list of `name: SECRET`
+  # -- Image pull Secrets added to imagePullSecrets: names, or a list of `name: SECRET`
   imagePullSecrets: []
 
-# -- The app.kubernetes.io/name label, in place of the chart's name
+# -- Override the chart name in the app.kubernetes.io/name label
 nameOverride: ""
-# -- Prefix of every object's name, in place of one made from the release and the chart
+# -- Prefix of every object's name; derived from the release and chart names if empty
 fullnameOverride: ""
 # -- Labels for every object and pod
 commonLabels: {}
 # -- Annotations for every object and pod
 commonAnnotations: {}
-# -- Secrets to pull images with: names, or a list of `name: SECRET`
+# -- Image pull Secrets: names, or a list of `name: SECRET`
 imagePullSecrets: []
 # -- The cluster's DNS domain; brokers find each other by their full names
 clusterDomain: cluster.local
-# -- Log which message ids were confirmed and handled, so that nothing lost can be proven
+# -- Log the ids of confirmed and handled messages, to verify that none were lost
 audit: false
-# -- Objects to install beside the chart's: maps, or texts of YAML; both may hold template expressions
+# -- Extra objects to install, as maps or YAML strings; supports templates
 extraObjects: []
 
 queue:
-  # -- The quorum queue from the producer to the consumer (MQ_CH). On an external broker it must
-  # exist
+  # -- Quorum queue between the producer and the consumer (MQ_CH). On an external broker it must
+  # already exist
   name: test
-  # -- Failed deliveries after which a message is given up
+  # -- Failed deliveries allowed before a message is dead-lettered or dropped
   deliveryLimit: 20
-  # For RabbitMQ 4.3 and newer. An older one that is external takes consumer.retryQueue.
+  # Needs RabbitMQ 4.3 or newer. With older versions, use consumer.retryQueue.
   retry:
-    # -- Which messages wait before they come again: disabled, failed (a handler failed, or a worker
-    # was lost), returned (a worker handed them back) or all
+    # -- Which redeliveries to delay: disabled, failed (the handler failed or the worker was lost),
+    # returned (the worker requeued the message) or all
     type: disabled
-    # -- Milliseconds that a message waits after its first failure; each further one adds as many
+    # -- Delay after the first failure, in milliseconds; each further failure adds the same amount
     minDelay: 1000
-    # -- Milliseconds that a message waits at most
+    # -- Maximum delay in milliseconds
     maxDelay: 60000
   deadLetter:
-    # -- Keep a message that was given up in the queue `<name>.dead`; otherwise it is dropped
+    # -- Move rejected messages and those over the limit to `<name>.dead` instead of dropping them
     enabled: true
 
-# What the broker declares, at its start and when it changes. Entries without a `vhost` are in the
-# virtual host `/`. What is taken out of the values stays in the broker until somebody deletes it there.
-# -- Virtual hosts beside `/`
+# The broker declares these at startup and when they change. `vhost` defaults to `/`. Removing an
+# entry here doesn't delete it from the broker.
+# -- Virtual hosts in addition to `/`
 vhosts: []
-# -- Queues beside the one above, by name: `type` (quorum, classic or stream), limits, `retry`,
-# `deadLetter`, `arguments`, `vhost`
+# -- Additional queues by name: `type` (quorum, classic or stream), limits, `retry`, `deadLetter`,
+# `arguments`, `vhost`
 queues: {}
 # -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `arguments`, `vhost`
 exchanges: {}
 # -- Bindings: a list of `source`, `destination`, `destinationType`, `routingKey`, `arguments`,
 # `vhost`
 bindings: []
-# -- Policies by name: `pattern`, `applyTo`, `priority`, `definition`, `vhost`. The queues above have
-# their limits from policies of priority 0
+# -- Policies by name: `pattern`, `applyTo`, `priority`, `definition`, `vhost`. The chart sets queue
+# limits with policies of priority 0
 policies: {}
-# -- Users of applications, by name: `tags`, `permissions` by virtual host, `username`, `password`
-# (made up once and kept if empty) or `existingSecret` and `secretKeys`
+# -- Application users by name: `tags`, `permissions` by virtual host, `username`, `password`
+# (generated once if empty) or `existingSecret` and `secretKeys`
 users: {}
 
 broker:
-  # -- Run RabbitMQ in this release; false takes externalBroker
+  # -- Run RabbitMQ in this release; set to false to use externalBroker
   enabled: true
-  # -- Brokers in the cluster, an odd number: 3 tolerate the failure of one, 5 of two
+  # -- Number of brokers, which must be odd: 3 tolerate one failure, 5 tolerate two
   replicas: 1
 
-  # The official image with the management plugin, which answers the probes.
+  # The official image with the management plugin, which the probes need.
   image:
     # -- Registry
     registry: docker.io
     # -- Repository
     repository: library/rabbitmq
-    # -- Tag; empty for the one that belongs to this version of the chart
+    # -- Tag; empty for this chart version's default
     tag: ""
     # -- Digest (sha256:...) to pin the image to
     digest: ""
@@ -82,45 +82,44 @@ broker:
     pullPolicy: IfNotPresent
 
   auth:
-    # -- Name of the administrator
+    # -- Administrator username
     username: admin
-    # -- The administrator's password; made up once and kept if empty
+    # -- Administrator password; generated once if empty
     password: ""
-    # -- Name of the user of producer and consumer, who may write and read, but declare nothing
+    # -- Worker username. This user can publish and consume, but not declare
     workerUsername: worker
-    # -- That user's password; made up once and kept if empty
+    # -- Worker password; generated once if empty
     workerPassword: ""
-    # -- Name of the user that KEDA asks for the length of queues, who may do nothing else. It exists
-    # if a worker's autoscaling.type is keda
+    # -- Username of KEDA's monitoring-only user, created if a worker's autoscaling.type is keda
     scalerUsername: scaler
-    # -- That user's password; made up once and kept if empty
+    # -- Worker password; generated once if empty
     scalerPassword: ""
-    # -- The secret that brokers know each other by; made up once and kept if empty
+    # -- Shared secret that authenticates brokers to each other; generated once if empty
     erlangCookie: ""
-    # -- Secret that holds all of these. Render with one wherever a random password would change at
-    # each render, as under Argo CD. Brokers and workers follow a changed password within two minutes
+    # -- Existing Secret with all of these credentials. Use one with tools such as Argo CD, where
+    # generated passwords change on every render. Password changes apply within two minutes
     existingSecret: ""
-    # For the External Secrets operator, which makes existingSecret of a secret that is kept elsewhere.
+    # Have the External Secrets operator create existingSecret from an external store.
     externalSecret:
-      # -- The secret's key in its store; its properties become the keys below. Empty for none
+      # -- Key in the external store; its properties become the keys below. Empty to disable
       key: ""
-      # -- The store: `name`, and `kind` as ClusterSecretStore
+      # -- The store's `name` and `kind`, such as ClusterSecretStore
       storeRef: {}
-      # -- How often to look for a change
+      # -- How often to check for changes
       refreshInterval: 1h
-    # The existing Secret's keys. The same keys for worker and administrator make them one user.
+    # Keys in the existing Secret. If worker and administrator share keys, they are one user.
     secretKeys:
       # -- Key of the administrator's name
       username: username
       # -- Key of the administrator's password
       password: password
-      # -- Key of the workers' user's name
+      # -- Key of the worker username
       workerUsername: worker-username
-      # -- Key of the workers' user's password
+      # -- Key of the worker password
       workerPassword: worker-password
-      # -- Key of the name of KEDA's user
+      # -- Key of KEDA's username
       scalerUsername: scaler-username
-      # -- Key of the password of KEDA's user
+      # -- Key of KEDA's password
       scalerPassword: scaler-password
       # -- Key of the Erlang cookie
       erlangCookie: erlang-cookie
@@ -129,12 +128,12 @@ broker:
     # -- Encrypt AMQP (port 5671), the management API (15671) and metrics (15691). The workers verify
     # the broker
     enabled: false
-    # -- Where certificates come from: generated (by the chart, and kept), certManager or
-    # existingSecret
+    # -- Certificate source: generated (once, by the chart), certManager or existingSecret
     source: generated
-    # -- Secret with the brokers' certificate, for the source existingSecret
+    # -- Secret with the broker certificate, if source is existingSecret
     existingSecret: ""
-    # -- Secret with the workers' certificate, for the source existingSecret with verifyClients
+    # -- Secret with the workers' client certificate, if source is existingSecret and verifyClients
+    # is on
     existingClientSecret: ""
     # The existing Secrets' keys.
     secretKeys:
@@ -142,40 +141,40 @@ broker:
       certificate: tls.crt
       # -- Key of its private key
       key: tls.key
-      # -- Key of the authority that vouches for it; empty for one that every system trusts
+      # -- Key of the CA certificate; empty for a publicly trusted CA
       ca: ca.crt
-    # -- DNS names and IP addresses for the certificate beside the names of the Services
+    # -- DNS names and IP addresses to add to the certificate, besides the Service names
     extraNames: []
-    # -- Name that the brokers' certificate is for, where it is for none of the Service's, as one of a
-    # public authority
+    # -- Name to verify if the certificate doesn't cover the Service names, such as one from a
+    # public CA
     serverName: ""
-    # -- Days for which generated certificates hold
+    # -- Lifetime of generated certificates in days
     validityDays: 3650
     certManager:
       issuerRef:
-        # -- Name of the issuer, one of a private authority: a public one vouches for no Service
+        # -- Issuer name. Use a private CA, because public CAs don't sign Service names
         name: ""
-        # -- Its kind: Issuer, ClusterIssuer, or that of an external one
+        # -- Issuer kind: Issuer, ClusterIssuer or an external issuer's kind
         kind: Issuer
-        # -- Its API group
+        # -- Issuer API group
         group: cert-manager.io
-      # -- How long a certificate holds
+      # -- Certificate lifetime
       duration: 2160h
-      # -- How long before its end it is renewed; brokers and workers take up the new one by themselves
+      # -- How long before expiry to renew; brokers and workers reload certificates automatically
       renewBefore: 720h
-    # -- Listen without encryption too, on the ports that count without TLS
+    # -- Keep the plaintext ports open too
     plainListeners: false
-    # -- Let in only AMQP clients with a certificate of the same authority. The workers get one
+    # -- Require AMQP clients to present a certificate from the same CA. The workers get one
     verifyClients: false
-    # -- Encrypt what brokers say to each other as well. To change it all brokers must stop
+    # -- Encrypt traffic between brokers too. Changing this requires stopping all brokers
     betweenBrokers: true
-    # -- Versions of TLS to speak: tlsv1.3, tlsv1.2
+    # -- Allowed TLS versions: tlsv1.3, tlsv1.2
     versions:
       - tlsv1.3
       - tlsv1.2
 
   persistence:
-    # -- Keep messages on a volume. Without one they are gone with the pod
+    # -- Store messages on a volume. Without one, deleting the pod deletes its messages
     enabled: true
     # -- Size of each broker's volume, at least twice the memory watermark
     size: 8Gi
@@ -188,53 +187,53 @@ broker:
     labels: {}
     # -- Annotations of the volume claims. They cannot be changed after the install
     annotations: {}
-    # -- A volume claim that is there already, for one broker alone
+    # -- Existing volume claim to use; single broker only
     existingClaim: ""
-    # What becomes of the volume claims.
+    # What happens to the volume claims.
     retentionPolicy:
       # -- When the release is uninstalled: Retain or Delete
       whenDeleted: Retain
-      # -- When a broker is taken out of the cluster: Retain or Delete
+      # -- When the cluster is scaled down: Retain or Delete
       whenScaled: Retain
 
-  # -- Memory above which the broker blocks publishers: a share of the memory limit such as 60%, or
-  # a whole quantity. It is also the space that must stay free on the disk
+  # -- Memory use at which the broker blocks publishers: a percentage of the memory limit, such as
+  # 60%, or a whole-number quantity. Also the minimum free disk space
   memoryWatermark: 60%
-  # -- Requests and limits. Memory the same in both: a broker must not be the first to go when a
-  # node is short of it
+  # -- Requests and limits. Keep memory equal in both, so that brokers aren't evicted first under
+  # memory pressure
   resources:
     requests:
       cpu: 250m
       memory: 1Gi
     limits:
       memory: 1Gi
-  # -- Plugins to enable beside management, Prometheus and peer discovery
+  # -- Plugins to enable in addition to management, Prometheus and peer discovery
   plugins: []
-  # -- Ports of protocols that plugins bring: a list of `name` and `port`, as mqtt and 1883
+  # -- Ports for plugin protocols: a list of `name` and `port`, such as mqtt and 1883
   extraPorts: []
-  # -- Path that the management page and API are under, as /rabbitmq behind a proxy; empty for none
+  # -- Path prefix for the management UI and API, such as /rabbitmq behind a proxy
   managementPath: ""
-  # Definitions from elsewhere, as another broker exports them, beside those that the values make.
+  # Additional definitions, such as an export from another broker.
   definitions:
-    # -- Secret with definitions that are imported as well
+    # -- Secret with additional definitions to import
     existingSecret: ""
-    # -- Its key of the definitions
+    # -- Key of the definitions in that Secret
     secretKey: definitions.json
-  # -- Lines for rabbitmq.conf; they win over those of the chart
+  # -- Extra lines for rabbitmq.conf, which override the chart's
   extraConfig: ""
-  # -- The file advanced.config, in Erlang's terms, for what rabbitmq.conf cannot say
+  # -- Contents of advanced.config, as Erlang terms, for settings that rabbitmq.conf lacks
   advancedConfig: ""
   # -- Environment variables: a value, or a map that becomes `valueFrom`
   env: {}
   # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom
   envFrom: []
-  # -- Containers that run beside the broker's, with template expressions
+  # -- Sidecar containers; supports templates
   extraContainers: []
-  # -- Containers that run to their end before the broker's, with template expressions
+  # -- Extra init containers; supports templates
   extraInitContainers: []
-  # -- Volumes of the pods, with template expressions
+  # -- Extra pod volumes; supports templates
   extraVolumes: []
-  # -- Mounts of the broker's container, with template expressions
+  # -- Extra mounts for the broker container; supports templates
   extraVolumeMounts: []
 
   service:
@@ -242,68 +241,65 @@ broker:
     type: ClusterIP
     # -- Annotations of that Service
     annotations: {}
-    # -- Ports of the nodes by the Service's port: amqp, management, metrics, amqps, management-tls,
-    # metrics-tls, and names of extraPorts. Kubernetes chooses those that are missing; set yours from
-    # 30000 to 30085, which it chooses last
+    # -- Node ports by port name: amqp, management, metrics, amqps, management-tls, metrics-tls or a
+    # name in extraPorts. Kubernetes assigns the rest. Use 30000 to 30085, which it assigns last
     nodePorts: {}
     # -- Class of the load balancer; empty for the cluster's default
     loadBalancerClass: ""
-    # -- Addresses that the load balancer lets in, such as 10.0.0.0/8; all if empty
+    # -- Address ranges that the load balancer allows, such as 10.0.0.0/8; all if empty
     loadBalancerSourceRanges: []
-    # -- Cluster, or Local to keep the clients' addresses and answer on nodes with a broker only;
-    # empty for Kubernetes' default
+    # -- Cluster, or Local to preserve client addresses and serve only on nodes with a broker; empty
+    # for the Kubernetes default
     externalTrafficPolicy: ""
-    # -- SingleStack, PreferDualStack or RequireDualStack, of the brokers' own Service too; empty for
-    # Kubernetes' default
+    # -- SingleStack, PreferDualStack or RequireDualStack, also for the headless Service; empty for
+    # the Kubernetes default
     ipFamilyPolicy: ""
-    # -- Families in their order: IPv4, IPv6; those of the cluster if empty
+    # -- IP families in order: IPv4, IPv6; empty for the cluster's default
     ipFamilies: []
 
   upgradeGuard:
-    # -- Before an upgrade to another RabbitMQ ask the brokers that run, in a Job with worker.image,
-    # and refuse a jump that RabbitMQ does not support, or feature flags that are not enabled
+    # -- Before a RabbitMQ upgrade, run a Job in worker.image that rejects unsupported version jumps
+    # and disabled feature flags
     enabled: true
-    # -- The RabbitMQ in the image, as 4.3.6; only needed where the image's tag does not begin with it
+    # -- RabbitMQ version in the image, such as 4.3.6; needed only if the tag doesn't start with it
     version: ""
-  # -- Spread the leaders of queues over all brokers again when the first one has started, which is
-  # the last that a rollout restarts
+  # -- Rebalance queue leaders after the first broker starts. A rollout restarts that broker last
   spreadLeaders: true
-  # -- Let an upgrade take brokers away. They stay members of their queues and of the cluster until
-  # they are taken out of both, which an upgrade that takes them away says how to do
+  # -- Allow an upgrade to lower replicas. First remove the extra brokers from their queues and the
+  # cluster; an upgrade without this value prints the steps
   allowScaleDown: false
   podDisruptionBudget:
-    # -- Limit how many brokers a drain of nodes may take away at a time, if there are several
+    # -- Limit how many brokers a node drain can evict at a time, if there are several
     enabled: true
-    # -- Brokers that may be away; most of them have to stay
+    # -- Maximum unavailable brokers; a majority must stay up
     maxUnavailable: 1
     # -- When a broker that is not ready may be evicted: IfHealthyBudget or AlwaysAllow
     unhealthyPodEvictionPolicy: IfHealthyBudget
-  # -- Startup probe. Without httpGet, exec, tcpSocket or grpc it asks the broker's own health check
-  # over HTTP; null for none
+  # -- Startup probe; null to disable. Calls the broker's HTTP health check unless you set httpGet,
+  # exec, tcpSocket or grpc
   startupProbe:
     periodSeconds: 5
     timeoutSeconds: 5
     failureThreshold: 120
-  # -- Readiness probe, which asks the same; null for none
+  # -- Readiness probe, with the same default check; null to disable
   readinessProbe:
     periodSeconds: 5
     timeoutSeconds: 5
-  # -- Liveness probe, which asks whether AMQP's port is open. RabbitMQ advises against one: a busy
-  # broker that is killed comes back with more to do
+  # -- Liveness probe, which checks that the AMQP port is open. RabbitMQ advises against one,
+  # because killing a busy broker only adds to its load
   livenessProbe: {}
-  # -- Seconds a broker has to stop: half to wait until the others do without it, a quarter to hand
-  # over its queues
+  # -- Seconds a broker has to stop: half to wait for a quorum without it, a quarter to hand over
+  # its queues
   terminationGracePeriodSeconds: 120
 
   serviceAccount: &serviceAccount
     # -- Create a ServiceAccount
     create: true
-    # -- Its name; made from the component's name if empty, `default` if none is created
+    # -- ServiceAccount name; if empty, derived from the component, or `default` if none is created
     name: ""
     # -- Annotations of the ServiceAccount
     annotations: {}
-    # -- Mount its token into the pods, for code of yours that asks the Kubernetes API; the chart's
-    # asks nothing
+    # -- Mount the token so that your code can call the Kubernetes API; the chart doesn't need it
     automount: false
   # -- Annotations of the StatefulSet
   annotations: {}
@@ -331,14 +327,14 @@ broker:
   nodeSelector: {}
   # -- Taints that the pods tolerate
   tolerations: []
-  # -- Affinity, in place of the one that podAntiAffinity makes
+  # -- Affinity; overrides podAntiAffinity
   affinity: {}
   podAntiAffinity:
-    # -- Keep brokers apart: soft (where it can be had), hard (or a broker waits) or none
+    # -- Keep brokers apart: soft (preferred), hard (required) or none
     preset: soft
-    # -- What they are to have apart: a label of nodes
+    # -- Node label to spread brokers across
     topologyKey: kubernetes.io/hostname
-  # -- Constraints on how pods spread; without a labelSelector one counts the brokers
+  # -- Topology spread constraints; labelSelector defaults to the brokers
   topologySpreadConstraints: []
   # -- Priority class of the pods
   priorityClassName: ""
@@ -349,118 +345,114 @@ broker:
 
 # The broker to use when broker.enabled is false.
 externalBroker:
-  # -- Its address: amqp://user:password@host:5672/vhost, percent-encoded; several hosts of a cluster
-  # as host,other:5672. A password, or user and password, that it has not come from existingSecret
+  # -- Percent-encoded broker URL: amqp://user:password@host:5672/vhost. List several hosts as
+  # host,other:5672. Credentials missing from the URL come from existingSecret
   url: ""
-  # -- Secret with user and password, or without `url` with the whole address
+  # -- Secret with the username and password, or with the full URL if `url` is empty
   existingSecret: ""
   secretKeys:
-    # -- Key of the whole address
+    # -- Key of the full URL
     url: MQ_URL
     # -- Key of the user
     username: username
     # -- Key of the password
     password: password
-  # For an address that begins with amqps://.
+  # For amqps:// URLs.
   tls:
-    # -- Secret with the authority that vouches for the broker, where it is none that every system
-    # trusts
+    # -- Secret with the broker's CA certificate, unless the CA is publicly trusted
     existingSecret: ""
     secretKeys:
-      # -- Key of the authority
+      # -- Key of the CA certificate
       ca: ca.crt
-      # -- Key of the certificate that the workers show; empty for none
+      # -- Key of the workers' client certificate; empty for none
       certificate: ""
       # -- Key of that certificate's private key
       key: ""
-    # -- Name that the broker's certificate is for, where it is not the address's host
+    # -- Name to verify in the broker's certificate, if it differs from the URL's host
     serverName: ""
 
-# What all workers share: producer, consumer, and those under `workers`.
+# Settings shared by the producer, the consumer and every entry in `workers`.
 worker:
   image:
     # -- Registry
     registry: ""
     # -- Repository
     repository: rabbitmq-workers
-    # -- Tag; empty for the one that belongs to this version of the chart
+    # -- Tag; empty for this chart version's default
     tag: ""
     # -- Digest (sha256:...) to pin the image to
     digest: ""
     # -- When to pull: Always, IfNotPresent or Never
     pullPolicy: IfNotPresent
-  # -- Fail where a worker's autoscaling.type is keda and the cluster does not serve
-  # keda.sh/v1alpha1. Off because `helm template` cannot know it without --api-versions
+  # -- Fail if a worker's autoscaling.type is keda but the cluster lacks keda.sh/v1alpha1. Off by
+  # default because `helm template` would need --api-versions
   requireKeda: false
-  # -- What is logged: debug, info, warning or error
+  # -- Log level: debug, info, warning or error
   logLevel: info
-  # -- How it is logged: json or human
+  # -- Log format: json or human
   logFormat: json
-  # -- Give each message a W3C trace context, and name it in what is logged
+  # -- Add a W3C trace context to each message and include it in logs
   trace: false
-  # -- Seconds after which a silent connection is suspect; heartbeats come twice as often
+  # -- Heartbeat timeout in seconds; heartbeats are sent at half this interval
   heartbeatSeconds: 10
-  # -- Seconds in which a host of the broker has to answer; then the next one is tried
+  # -- Seconds to wait for a broker host before trying the next
   connectTimeoutSeconds: 10
-  # -- Seconds that a worker waits at most before it tries all hosts again; the first waits are
-  # shorter
+  # -- Maximum backoff in seconds before retrying all hosts
   reconnectWaitSeconds: 30
 
 producer:
   # -- Run the producer
   enabled: true
-  # -- What runs it: Deployment, or Job for a source that ends. A Job runs once, and again after an
-  # upgrade that changes its pods
+  # -- Deployment, or Job for a finite source. A Job runs once, and again after an upgrade that
+  # changes its pods
   kind: Deployment
   # -- Number of pods, unless autoscaling sets it
   replicas: 1
-  # -- Messages a second from each pod; 0 for as many as the broker confirms
+  # -- Messages per second per pod; 0 for as fast as the broker confirms
   rate: 1
-  # -- What is published: counter (the tutorial's messages), lines:/PATH (each line of a file) or
-  # module:function (what your code gives). One that ends begins again, but for resume or a Job
+  # -- What to publish: counter (the tutorial's messages), lines:/PATH (each line of a file) or
+  # module:function (your code). A finite source starts over unless you use resume or a Job
   source: counter
-  # -- Python source of the source's module, as by --set-file producer.sourceCode=orders.py with the
+  # -- Python code of the source's module, such as --set-file producer.sourceCode=orders.py for the
   # source orders:read
   sourceCode: ""
-  # -- ConfigMap with Python modules, <module>.py each, that the source is looked for in first
+  # -- ConfigMap of Python modules, with <module>.py keys, searched first for the source
   sourceConfigMap: ""
-  # Where the producer notes what is confirmed, to go on there instead of at the beginning. Its
-  # source must be able to: counter, a file, or a function that takes `start`.
+  # Save a checkpoint of confirmed messages and continue from it after a restart. The source must be
+  # counter, a file, or a function that takes `start`.
   resume:
-    # -- Where the note is kept: none, pod (it outlives the container) or volume (it outlives the
-    # pod, of which there may be one)
+    # -- Where to store the checkpoint: none, pod (survives container restarts) or volume (survives
+    # pod deletion; one pod only)
     type: none
-    # -- Size of the note's volume
+    # -- Size of the checkpoint volume
     size: 16Mi
-    # -- Storage class of the note's volume; empty for the cluster's default
+    # -- Storage class of the checkpoint volume; empty for the cluster's default
     storageClass: ""
-    # -- A volume claim that is there already, in place of one that the chart makes and an uninstall
-    # leaves
+    # -- Existing volume claim to use; if empty, the chart creates one and keeps it on uninstall
     existingClaim: ""
-  # -- Messages that may be published and not yet confirmed
+  # -- Maximum unconfirmed messages
   window: 500
-  # -- Seconds without a confirm after which the producer takes a new connection
+  # -- Seconds without a confirm before the producer reconnects
   confirmTimeoutSeconds: 30
-  # -- Largest body, in bytes or as a quantity; RabbitMQ's max_message_size must be no smaller
+  # -- Maximum body size, in bytes or as a quantity; must not exceed RabbitMQ's max_message_size
   maxBody: 16Mi
   # -- Queue to publish to; empty for queue.name
   queue: ""
-  # -- Virtual host of that queue; empty for the one in `queues`, else `/`, or an external address's
+  # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
   vhost: ""
-  # -- Secret with environment variables, MQ_URL among them, in place of the one that the chart
-  # makes
+  # -- Secret with environment variables, including MQ_URL, to use instead of the chart's
   existingSecret: ""
-  # An image of its own. While it has no repository the worker takes worker.image.
+  # A custom image for this worker. If repository is empty, worker.image is used.
   image: &ownImage
-    # -- Registry of an image of its own
+    # -- Custom image registry
     registry: ""
-    # -- Repository of an image of its own; empty for worker.image
+    # -- Custom image repository; empty for worker.image
     repository: ""
-    # -- Tag of an image of its own, which must have one or a digest
+    # -- Custom image tag; a custom image needs a tag or a digest
     tag: ""
-    # -- Digest (sha256:...) to pin an image of its own to
+    # -- Digest (sha256:...) to pin the custom image to
     digest: ""
-    # -- When to pull an image of its own: Always, IfNotPresent or Never
+    # -- When to pull the custom image: Always, IfNotPresent or Never
     pullPolicy: IfNotPresent
   # -- Environment variables: a value, or a map that becomes `valueFrom`
   env: {}
@@ -474,52 +466,52 @@ producer:
     limits:
       memory: 256Mi
   autoscaling:
-    # -- What sets the number of pods: none (`replicas` does) or hpa (Kubernetes, by CPU or metrics
-    # of your own)
+    # -- Autoscaler: none (use `replicas`) or hpa (CPU or custom metrics)
     type: none
-    # -- Fewest pods
+    # -- Minimum number of pods
     minReplicas: 1
-    # -- Most pods
+    # -- Maximum number of pods
     maxReplicas: 10
     # -- How fast to scale up and down, as in a HorizontalPodAutoscaler
     behavior: {}
     hpa: &hpa
-      # -- CPU use to keep, in percent of resources.requests.cpu
+      # -- Target CPU use, as a percentage of resources.requests.cpu
       targetCPUUtilizationPercentage: 80
-      # -- Metrics in place of the CPU's, as in a HorizontalPodAutoscaler
+      # -- Metrics to use instead of CPU, as in a HorizontalPodAutoscaler
       metrics: []
   podDisruptionBudget: &workerBudget
-    # -- Limit how many pods a drain of nodes may take away at a time
+    # -- Limit how many pods a node drain can evict at a time
     enabled: false
-    # -- Pods that must stay, a number or a share such as 50%; empty for maxUnavailable
+    # -- Minimum available pods, as a number or a percentage such as 50%; empty to use
+    # maxUnavailable
     minAvailable: ""
-    # -- Pods that may be away, a number or a share
+    # -- Maximum unavailable pods, as a number or a percentage
     maxUnavailable: 1
-  # -- Startup probe. Without httpGet, exec, tcpSocket or grpc it asks /livez; null for none
+  # -- Startup probe; null to disable. Calls /livez unless you set httpGet, exec, tcpSocket or grpc
   startupProbe: &startupProbe
     periodSeconds: 1
     failureThreshold: 300
-  # -- Readiness probe: can messages move? Without a way to ask it asks /readyz; null for none
+  # -- Readiness probe; null to disable. Defaults to /readyz, which checks that messages can flow
   readinessProbe: &readinessProbe
     periodSeconds: 5
     timeoutSeconds: 2
-  # -- Liveness probe: does the I/O loop turn? The broker plays no part in it. Without a way to ask
-  # it asks /livez; null for none
+  # -- Liveness probe; null to disable. Defaults to /livez, which checks that the I/O loop is
+  # running, with or without a broker
   livenessProbe: &livenessProbe
     periodSeconds: 10
     timeoutSeconds: 5
   # -- Seconds a pod has to drain before it is killed
   terminationGracePeriodSeconds: 30
-  # -- Containers that run beside the worker's; may hold template expressions
+  # -- Sidecar containers; supports templates
   extraContainers: []
-  # -- Containers that start before the worker's and before it waits for the broker, to their end or with
-  # restartPolicy Always beside it; may hold template expressions
+  # -- Init containers, started before the worker waits for the broker. Set restartPolicy Always for
+  # a sidecar; supports templates
   extraInitContainers: []
-  # -- Volumes of the pods; may hold template expressions
+  # -- Extra pod volumes; supports templates
   extraVolumes: []
-  # -- Mounts of the worker's container; may hold template expressions
+  # -- Extra mounts for the worker container; supports templates
   extraVolumeMounts: []
-  # -- How a new version replaces the old one, as in a Deployment
+  # -- Rollout strategy, as in a Deployment
   strategy: {}
   # -- Annotations of the Deployment
   annotations: {}
@@ -543,7 +535,7 @@ producer:
   tolerations: []
   # -- Affinity
   affinity: {}
-  # -- Constraints on how pods spread; without a labelSelector one counts the worker's own pods
+  # -- Topology spread constraints; labelSelector defaults to this worker's pods
   topologySpreadConstraints: []
   # -- Priority class of the pods
   priorityClassName: ""
@@ -553,43 +545,41 @@ consumer:
   enabled: true
   # -- Number of pods, unless autoscaling sets it
   replicas: 1
-  # -- Most messages a pod may hold that it has not acknowledged; slow handlers get fewer
+  # -- Maximum unacknowledged messages per pod; slow handlers get fewer
   prefetch: 100
-  # -- Most bytes of bodies that a pod may hold, in bytes or as a quantity
+  # -- Maximum total size of the message bodies in a pod, in bytes or as a quantity
   maxHeld: 64Mi
-  # -- Longest pause in seconds while one message after the other fails; 0 for none
+  # -- Maximum backoff in seconds when messages keep failing; 0 to disable
   failurePauseSeconds: 30
-  # -- Handlers that run at the same time in each pod
+  # -- Concurrent handlers per pod
   threads: 1
-  # -- Where handlers run: in threads, or in processes (one for each thread) where they compute
+  # -- Where handlers run: threads, or processes (one per thread) for CPU-bound work
   pool: threads
-  # -- What each message is given to, as module:function
+  # -- Function to call for each message, as module:function
   handler: workers.handlers:log_message
-  # -- Python source of the handler's module, as by --set-file consumer.handlerCode=orders.py with
+  # -- Python code of the handler's module, such as --set-file consumer.handlerCode=orders.py for
   # the handler orders:handle
   handlerCode: ""
-  # -- ConfigMap with Python modules, <module>.py each, that the handler is looked for in first
+  # -- ConfigMap of Python modules, with <module>.py keys, searched first for the handler
   handlerConfigMap: ""
   # -- Seconds that a handler may run before its message counts as failed; 0 for no limit
   handlerTimeoutSeconds: 0
-  # -- Most messages that a batch handler gets at once; 0 for half of prefetch
+  # -- Maximum batch size for a batch handler; 0 for half of prefetch
   batch: 0
-  # -- Seconds that a batch waits to be full
+  # -- Seconds to wait for a batch to fill
   batchWaitSeconds: 0.1
-  # -- What knows handled messages again, as module:class; workers.dedup:Recent remembers the last
-  # 100,000 ids of its pod
+  # -- Deduplication store, as module:class; workers.dedup:Recent remembers the last 100,000 ids per
+  # pod
   dedup: ""
-  # -- Queue that failed messages wait in, for a RabbitMQ before 4.3: it lets them expire and
-  # dead-letters them back
+  # -- Retry queue for RabbitMQ before 4.3. Failed messages expire there and are dead-lettered back
   retryQueue: ""
-  # -- Times that a message goes to retryQueue before it is given up
+  # -- Maximum retries through retryQueue
   retryLimit: 20
-  # -- Queue to take messages from; empty for queue.name
+  # -- Queue to consume from; empty for queue.name
   queue: ""
-  # -- Virtual host of that queue; empty for the one in `queues`, else `/`, or an external address's
+  # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
   vhost: ""
-  # -- Secret with environment variables, MQ_URL among them, in place of the one that the chart
-  # makes
+  # -- Secret with environment variables, including MQ_URL, to use instead of the chart's
   existingSecret: ""
   image: *ownImage
   # -- Environment variables: a value, or a map that becomes `valueFrom`
@@ -599,59 +589,58 @@ consumer:
   # -- Requests and limits
   resources: *workerResources
   autoscaling:
-    # -- What sets the number of pods: none (`replicas` does), hpa (Kubernetes, by CPU or metrics of
-    # your own) or keda (by the length of the queue)
+    # -- Autoscaler: none (use `replicas`), hpa (CPU or custom metrics) or keda (queue length)
     type: none
-    # -- Fewest pods; 0 only with keda
+    # -- Minimum number of pods; 0 requires keda
     minReplicas: 1
-    # -- Most pods
+    # -- Maximum number of pods
     maxReplicas: 10
     # -- How fast to scale up and down, as in a HorizontalPodAutoscaler
     behavior: {}
     hpa: *hpa
-    # KEDA asks the broker's management API. The length of a queue counts what consumers hold
-    # unacknowledged: one that works on the last messages is not taken away.
+    # KEDA polls the management API, where queue length includes unacknowledged messages, so the
+    # last busy consumer isn't scaled down.
     keda:
-      # -- What is measured: QueueLength in messages, MessageRate or DeliverGetRate in messages a
-      # second
+      # -- Metric to scale on: QueueLength (messages), MessageRate or DeliverGetRate (messages per
+      # second)
       mode: QueueLength
-      # -- How much of it each pod is to have
+      # -- Target value per pod
       value: 100
-      # -- How much of it starts the first pod, with minReplicas 0: anything above this
+      # -- Start the first pod when the metric exceeds this value, if minReplicas is 0
       activationValue: 0
-      # -- Seconds between two looks
+      # -- Polling interval in seconds
       pollingInterval: 15
-      # -- Seconds without messages until the last pod goes, with minReplicas 0
+      # -- Idle seconds before scaling to zero, if minReplicas is 0
       cooldownPeriod: 300
-      # -- Number of pods while the broker does not answer: `failureThreshold` looks, `replicas` pods
+      # -- Run `replicas` pods after `failureThreshold` failed polls of the broker
       fallback: {}
       # -- More triggers, as in a ScaledObject
       triggers: []
-      # -- TriggerAuthentication to use in place of the chart's, which an external broker needs
+      # -- TriggerAuthentication to use instead of the chart's; required for an external broker
       authentication: ""
-      # -- Management API in place of that of the broker in this release, with the virtual host: as
-      # https://host:15671/orders. An external broker needs it
+      # -- Management API URL with the virtual host, such as https://host:15671/orders. Defaults to
+      # this release's broker; required for an external broker
       managementUrl: ""
   podDisruptionBudget: *workerBudget
-  # -- Startup probe. Without httpGet, exec, tcpSocket or grpc it asks /livez; null for none
+  # -- Startup probe; null to disable. Calls /livez unless you set httpGet, exec, tcpSocket or grpc
   startupProbe: *startupProbe
-  # -- Readiness probe: can messages move? Without a way to ask it asks /readyz; null for none
+  # -- Readiness probe; null to disable. Defaults to /readyz, which checks that messages can flow
   readinessProbe: *readinessProbe
-  # -- Liveness probe: does the I/O loop turn? The broker plays no part in it. Without a way to ask
-  # it asks /livez; null for none
+  # -- Liveness probe; null to disable. Defaults to /livez, which checks that the I/O loop is
+  # running, with or without a broker
   livenessProbe: *livenessProbe
-  # -- Seconds a pod has to drain before it is killed; more than the longest message takes
+  # -- Seconds a pod has to drain before it is killed; allow more than your slowest message takes
   terminationGracePeriodSeconds: 30
-  # -- Containers that run beside the worker's; may hold template expressions
+  # -- Sidecar containers; supports templates
   extraContainers: []
-  # -- Containers that start before the worker's and before it waits for the broker, to their end or with
-  # restartPolicy Always beside it; may hold template expressions
+  # -- Init containers, started before the worker waits for the broker. Set restartPolicy Always for
+  # a sidecar; supports templates
   extraInitContainers: []
-  # -- Volumes of the pods; may hold template expressions
+  # -- Extra pod volumes; supports templates
   extraVolumes: []
-  # -- Mounts of the worker's container; may hold template expressions
+  # -- Extra mounts for the worker container; supports templates
   extraVolumeMounts: []
-  # -- How a new version replaces the old one, as in a Deployment
+  # -- Rollout strategy, as in a Deployment
   strategy: {}
   # -- Annotations of the Deployment
   annotations: {}
@@ -670,147 +659,148 @@ consumer:
   tolerations: []
   # -- Affinity
   affinity: {}
-  # -- Constraints on how pods spread; without a labelSelector one counts the worker's own pods
+  # -- Topology spread constraints; labelSelector defaults to this worker's pods
   topologySpreadConstraints: []
   # -- Priority class of the pods
   priorityClassName: ""
 
-# -- More producers and consumers, by name. Each says its `role`, producer or consumer, and takes
-# what else it does not say from `producer` or `consumer`, but for what belongs to those alone
+# -- Additional workers by name. Each sets its `role`, producer or consumer, and inherits most other
+# values from `producer` or `consumer`
 workers: {}
 
-# What watches the release. Monitors and rules are objects of the Prometheus operator.
+# Monitors and rules need the Prometheus operator.
 monitoring:
-  # -- Fail where a monitor or rules are enabled and the cluster does not serve
-  # monitoring.coreos.com/v1. Off because `helm template` cannot know it without --api-versions
+  # -- Fail if a monitor or rules are enabled but the cluster lacks monitoring.coreos.com/v1. Off by
+  # default because `helm template` would need --api-versions
   requireOperator: false
   serviceMonitor:
     # -- Scrape the brokers
     enabled: false
-    # -- Labels of the ServiceMonitor, by which a Prometheus finds it
+    # -- Labels that Prometheus uses to select the ServiceMonitor
     labels: {}
     # -- Annotations of the ServiceMonitor
     annotations: {}
     # -- How often to scrape
     interval: 30s
-    # -- When to give a scrape up, no later than the next
+    # -- Scrape timeout; must not exceed the interval
     scrapeTimeout: 10s
     detailed:
-      # -- Scrape figures of single queues as well, from /metrics/detailed
+      # -- Also scrape per-queue metrics from /metrics/detailed
       enabled: true
-      # -- Families of metrics to ask for there, by RabbitMQ's names
+      # -- RabbitMQ metric families to scrape per queue
       families:
         - queue_coarse_metrics
         - queue_consumer_count
-      # -- Virtual hosts to ask about; all if empty
+      # -- Virtual hosts to scrape; all if empty
       vhosts: []
-    # -- Changes to the labels of the brokers, as in a ServiceMonitor
+    # -- Target relabeling rules, as in a ServiceMonitor
     relabelings: []
-    # -- Changes to what was scraped, as in a ServiceMonitor
+    # -- Metric relabeling rules, as in a ServiceMonitor
     metricRelabelings: []
   podMonitor:
     # -- Scrape the workers
     enabled: false
-    # -- Labels of the PodMonitor, by which a Prometheus finds it
+    # -- Labels that Prometheus uses to select the PodMonitor
     labels: {}
     # -- Annotations of the PodMonitor
     annotations: {}
     # -- How often to scrape
     interval: 30s
-    # -- When to give a scrape up, no later than the next
+    # -- Scrape timeout; must not exceed the interval
     scrapeTimeout: 10s
-    # -- Changes to the labels of the workers, as in a PodMonitor
+    # -- Target relabeling rules, as in a PodMonitor
     relabelings: []
-    # -- Changes to what was scraped, as in a PodMonitor
+    # -- Metric relabeling rules, as in a PodMonitor
     metricRelabelings: []
   prometheusRule:
     # -- Install alerts on the broker and the workers; docs/alerts.md describes each
     enabled: false
-    # -- Labels of the PrometheusRule, by which a Prometheus finds it
+    # -- Labels that Prometheus uses to select the PrometheusRule
     labels: {}
     # -- Annotations of the PrometheusRule
     annotations: {}
-    # -- Labels of each alert, to route it by
+    # -- Labels added to every alert, for routing
     alertLabels: {}
-    # -- Page that alerts link to, each with its own name after a #
+    # -- Runbook URL; each alert appends its name as the anchor
     runbookUrl: docs/alerts.md
-    # -- Changes to alerts, by name: `enabled`, `severity`, `for`, `threshold`
+    # -- Overrides by alert name: `enabled`, `severity`, `for`, `threshold`
     alerts: {}
-    # -- More groups of rules, as in a PrometheusRule
+    # -- Extra rule groups, as in a PrometheusRule
     extraGroups: []
     selectors:
-      # -- Matchers of the broker's metrics, such as job="rabbitmq"; empty for those that the
-      # ServiceMonitor brings
+      # -- Label matchers for broker metrics, such as job="rabbitmq"; empty to match the
+      # ServiceMonitor
       broker: ""
-      # -- Matchers of the workers' metrics; empty for those that the PodMonitor brings. The label
-      # `worker` must say which worker it is
+      # -- Label matchers for worker metrics; empty to match the PodMonitor. The `worker` label must
+      # identify the worker
       workers: ""
   dashboards:
-    # -- Install Grafana dashboards for its sidecar to find. They show all releases: enable them in
+    # -- Install dashboards for Grafana's sidecar. They cover all releases, so enable them in only
     # one
     enabled: false
-    # -- Labels of their ConfigMaps, by which the sidecar finds them
+    # -- Labels that the sidecar uses to select the dashboard ConfigMaps
     labels:
       grafana_dashboard: "1"
     # -- Annotations of their ConfigMaps, such as the sidecar's grafana_folder
     annotations: {}
 
 networkPolicy:
-  # -- Let no traffic into and out of the release's pods but what is opened here: workers to the
-  # broker, brokers to each other, DNS, and what follows. It needs a network that obeys policies
+  # -- Deny all traffic to and from the release's pods except workers to brokers, between brokers,
+  # DNS and the rules below. Needs a network plugin that enforces policies
   enabled: false
-  # Who may come in from elsewhere: lists of peers, as `from` in a NetworkPolicy.
+  # Allowed incoming traffic: lists of peers, like `from` in a NetworkPolicy.
   from:
-    # -- Who may use AMQP beside the release's own workers
+    # -- Peers allowed to use AMQP, in addition to the release's workers
     amqp: []
-    # -- Who may use the management page and API: an Ingress controller, a gateway, KEDA
+    # -- Peers allowed to use the management UI and API, such as an Ingress controller, a gateway or
+    # KEDA
     management: []
-    # -- Who may scrape metrics: Prometheus
+    # -- Peers allowed to scrape metrics, such as Prometheus
     metrics: []
-    # -- Who may use broker.extraPorts
+    # -- Peers allowed to use broker.extraPorts
     extraPorts: []
-  # -- Who answers DNS: a list of peers; everyone if empty
+  # -- Peers that serve DNS; any destination if empty
   dns:
     - namespaceSelector:
         matchLabels:
           kubernetes.io/metadata.name: kube-system
   externalBroker:
-    # -- Where the external broker is: a list of peers; everywhere if empty
+    # -- Peers that host the external broker; any destination if empty
     to: []
     # -- Ports of the external broker
     ports:
       - 5671
       - 5672
-  # What may go out beside that: lists of rules, as `egress` in a NetworkPolicy.
+  # Additional outgoing traffic: lists of rules, like `egress` in a NetworkPolicy.
   egress:
-    # -- Where brokers may go, as for federation, LDAP or OAuth
+    # -- Egress rules for brokers, such as for federation, LDAP or OAuth
     broker: []
-    # -- Where workers may go, as to what their handlers use
+    # -- Egress rules for workers, such as for services that your handlers call
     workers: []
 
 ingress:
-  # -- Show the management page to the outside by an Ingress
+  # -- Expose the management UI through an Ingress
   enabled: false
   # -- Class of the Ingress; empty for the cluster's default
   className: ""
   # -- Annotations of the Ingress
   annotations: {}
-  # -- Host names of the page
+  # -- Hostnames for the UI
   hosts: []
   # -- Certificates: a list of `secretName` and `hosts`
   tls: []
 
 httpRoute:
-  # -- Show the management page to the outside by a route of the Gateway API
+  # -- Expose the management UI through a Gateway API HTTPRoute
   enabled: false
   # -- Annotations of the HTTPRoute
   annotations: {}
   # -- Gateways to attach to, as in an HTTPRoute
   parentRefs: []
-  # -- Host names of the page; those of the gateway if empty
+  # -- Hostnames for the UI; defaults to the gateway's
   hostnames: []
 
 tests:
-  # -- Have `helm test` send one message through a queue of its own, `<queue.name>.helm-test`. On an
-  # external broker that queue must exist
+  # -- Have `helm test` send one message through a dedicated queue, `<queue.name>.helm-test`. On an
+  # external broker that queue must already exist
   enabled: true

@@ -27,7 +27,7 @@ followed:
   docs/workers.md#3. Test it: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
   docs/workers.md#4. Run it: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
   docs/workers.md#Batches: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
-  docs/workers.md#Messages that come twice: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
+  docs/workers.md#Duplicates: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
 
 # Commands that a test of their own runs; names in capitals and the like are filled in there.
 run:
