@@ -19,11 +19,11 @@ class Format(StrEnum):
     LCOV = "lcov"
 
 
-Output = Annotated[Format, typer.Option("--output", "-o", help="The report's format.")]
+Output = Annotated[Format, typer.Option("--output", "-o", help="Report format.")]
 FailUnder = Annotated[
     float,
     typer.Option(
-        "--fail-under", metavar="PERCENT", min=0, max=100, help="Exit with 1 if less is taken."
+        "--fail-under", metavar="PERCENT", min=0, max=100, help="Exit with 1 if coverage is lower."
     ),
 ]
 
@@ -34,7 +34,7 @@ def coverage(
     output: Output = Format.TEXT,
     fail_under: FailUnder = 0,
 ) -> None:
-    """Tell which branches of a chart's templates no case takes, the defaults among the cases."""
+    """Show the template branches that neither the defaults nor any case covers."""
     from chartproof.chart import Chart as Loaded
     from chartproof.chart.cases import Case
     from chartproof.testing.coverage import measure

@@ -19,7 +19,7 @@ class Report(StrEnum):
     MARKDOWN = "markdown"
 
 
-Old = Annotated[str, typer.Argument(help="The chart that runs.", show_default=False)]
+Old = Annotated[str, typer.Argument(help="The currently installed chart.", show_default=False)]
 New = Annotated[str, typer.Argument(help="The chart to upgrade to.", show_default=False)]
 Repo = Annotated[
     str | None,
@@ -27,15 +27,13 @@ Repo = Annotated[
 ]
 Version = Annotated[
     str | None,
-    typer.Option("--version", metavar="VERSION", help="The version of OLD, where it names none."),
+    typer.Option("--version", metavar="VERSION", help="Version of OLD, if its reference has none."),
 ]
-PlainHttp = Annotated[bool, typer.Option("--plain-http", help="Ask a registry by HTTP.")]
-Username = Annotated[str | None, typer.Option("--username", help="Of the repository.")]
-Password = Annotated[str | None, typer.Option("--password", help="Of the repository.")]
-Output = Annotated[Report, typer.Option("--output", "-o", help="The report's format.")]
-Strict = Annotated[
-    bool, typer.Option("--strict", help="Fail where NEW's version is too low for what changes.")
-]
+PlainHttp = Annotated[bool, typer.Option("--plain-http", help="Use HTTP for the registry.")]
+Username = Annotated[str | None, typer.Option("--username", help="Repository username.")]
+Password = Annotated[str | None, typer.Option("--password", help="Repository password.")]
+Output = Annotated[Report, typer.Option("--output", "-o", help="Report format.")]
+Strict = Annotated[bool, typer.Option("--strict", help="Fail if NEW's version bump is too small.")]
 
 
 def diff(
@@ -52,7 +50,7 @@ def diff(
     output: Output = Report.TEXT,
     strict: Strict = False,
 ) -> None:
-    """Tell what an upgrade does to a running release, and how large a step of versions it is.
+    """Show what an upgrade does to a running release, and which version bump it needs.
 
     OLD and NEW are a folder, an archive, REVISION:PATH, git:REVISION, oci://..., a URL, or
     NAME@VERSION with --repo.

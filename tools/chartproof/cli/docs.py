@@ -12,12 +12,12 @@ from chartproof.terminal import say
 
 Pages = Annotated[
     list[Path] | None,
-    typer.Option("--page", metavar="FILE", help="A page with tables too; may be repeated."),
+    typer.Option("--page", metavar="FILE", help="Also update this page; may be repeated."),
 ]
 Check = Annotated[
-    bool, typer.Option("--check", help="Write nothing; fail and show what would be written.")
+    bool, typer.Option("--check", help="Write nothing; fail with a diff if out of date.")
 ]
-Strict = Annotated[bool, typer.Option("--strict", help="Fail on values without a description too.")]
+Strict = Annotated[bool, typer.Option("--strict", help="Also fail on undocumented values.")]
 
 
 def docs(
@@ -26,7 +26,7 @@ def docs(
     check: Check = False,
     strict: Strict = False,
 ) -> None:
-    """Write what values.yaml says of its values into README.md and values.schema.json."""
+    """Update README.md and values.schema.json from the comments in values.yaml."""
     import shlex
 
     from chartproof.docs.tables import document

@@ -12,7 +12,7 @@ def down(
     release: options.OneRelease = None,
     namespace: options.OneNamespace = None,
 ) -> None:
-    """Take away what `up` made: the own cluster, or the release that is named."""
+    """Remove the cluster that `up` created, or just the given release."""
     from chartproof.cluster.progress import Progress
     from chartproof.cluster.up import down as take_down
 

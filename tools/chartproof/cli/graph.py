@@ -19,14 +19,14 @@ class Drawing(StrEnum):
     SVG = "svg"
 
 
-Output = Annotated[Drawing, typer.Option("--output", "-o", help="The picture's format.")]
+Output = Annotated[Drawing, typer.Option("--output", "-o", help="Output format.")]
 
 
 @requesting
 def graph(asked: Request, output: Output = Drawing.MERMAID) -> None:
-    """Draw how a release's objects are wired, what lint finds in red: Mermaid, or a picture.
+    """Draw how a release's objects connect, with lint errors in red.
 
-    Where the chart refuses its defaults, it is the first case that it takes.
+    If the chart rejects its defaults, the first valid case is drawn.
     """
     from chartproof.chart.render import ValuesError
     from chartproof.chart.render import render as render_chart

@@ -43,11 +43,15 @@ Deep = Annotated[
 Explain = Annotated[
     str | None,
     typer.Option(
-        "--explain", metavar="RULE", is_eager=True, callback=explain, help="Explain a rule and end."
+        "--explain",
+        metavar="RULE",
+        is_eager=True,
+        callback=explain,
+        help="Explain a rule and exit.",
     ),
 ]
-Output = Annotated[OutputFormat, typer.Option("--output", "-o", help="The report's format.")]
-NoCache = Annotated[bool, typer.Option("--no-cache", help="Lint anew, and cache nothing.")]
+Output = Annotated[OutputFormat, typer.Option("--output", "-o", help="Report format.")]
+NoCache = Annotated[bool, typer.Option("--no-cache", help="Don't read or write the cache.")]
 Strict = Annotated[bool, typer.Option("--strict", help="Fail on warnings too.")]
 
 
@@ -60,7 +64,7 @@ def lint(
     no_cache: NoCache = False,
     explain: Explain = None,  # noqa: ARG001 - its callback has done its work
 ) -> None:
-    """Check a chart with the values given, or else with its defaults and every case of its ci/."""
+    """Lint a chart with the given values, or with its defaults and every case."""
     from chartproof.lint.findings import Severity
     from chartproof.lint.remembered import Lint, results
     from chartproof.lint.report_formats import FORMATS

@@ -52,7 +52,7 @@ COMMANDS = (
 
 app = typer.Typer(
     name="chartproof",
-    help="Prove a Helm chart right: render it, lint it, bring it up.",
+    help="Lint, test, compare, publish and run Helm charts.",
     no_args_is_help=True,
     pretty_exceptions_enable=False,
 )

@@ -17,13 +17,13 @@ FromWorkloads = Annotated[
     bool,
     typer.Option(
         "--from-workloads",
-        help="Begin with workers: any number of Deployments without a Service, each scaled.",
+        help="Include workers: any number of scalable Deployments without a Service.",
     ),
 ]
 
 
 def new(name: Name, from_workloads: FromWorkloads = False) -> None:
-    """Begin a chart, with its cases, schema, snapshots, tests and CI; all of them pass."""
+    """Create a chart with cases, a schema, snapshots, tests and CI that passes every check."""
     from chartproof.cli.scaffold import Kind, create
 
     for file in create(name, Kind.WORKERS if from_workloads else Kind.WEB):

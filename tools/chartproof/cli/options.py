@@ -27,31 +27,32 @@ Files = Annotated[
         *("--values", "-f"),
         metavar="FILE",
         callback=_listed,
-        help="A values file, several by comma, or - for standard input; may be repeated.",
+        help="Comma-separated values files, or - for standard input; may be repeated.",
     ),
 ]
 Sets = Annotated[
-    list[str] | None, typer.Option("--set", metavar="KEY=VALUE", help="A value; may be repeated.")
+    list[str] | None,
+    typer.Option("--set", metavar="KEY=VALUE", help="Set a value; may be repeated."),
 ]
 SetStrings = Annotated[
     list[str] | None,
-    typer.Option("--set-string", metavar="KEY=VALUE", help="The same, always as text."),
+    typer.Option("--set-string", metavar="KEY=VALUE", help="Set a value as a string."),
 ]
 SetFiles = Annotated[
     list[str] | None,
-    typer.Option("--set-file", metavar="KEY=FILE", help="The same, with what is in a file."),
+    typer.Option("--set-file", metavar="KEY=FILE", help="Set a value from a file."),
 ]
 Context = Annotated[
     str | None,
-    typer.Option("--context", help="A context of your kubeconfig; no other is ever touched."),
+    typer.Option("--context", help="Use this kubeconfig context; others are never touched."),
 ]
 Engine = Annotated[
     str | None,
-    typer.Option("--engine", help="k3d, kind, node or processes; else the first usable."),
+    typer.Option("--engine", help="k3d, kind, node or processes; default: first available."),
 ]
 Release = Annotated[str, typer.Option("--release", help="The release's name.")]
-OneRelease = Annotated[str | None, typer.Option("--release", help="Take away this release alone.")]
+OneRelease = Annotated[str | None, typer.Option("--release", help="Remove only this release.")]
 OneNamespace = Annotated[
-    str | None, typer.Option("--namespace", "-n", help="Take away the release in it alone.")
+    str | None, typer.Option("--namespace", "-n", help="Remove only the release in this namespace.")
 ]
 Namespace = Annotated[str, typer.Option("--namespace", "-n", help="The release's namespace.")]

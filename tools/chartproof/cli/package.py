@@ -14,15 +14,13 @@ Destination = Annotated[
     Path, typer.Option("--destination", "-d", metavar="FOLDER", help="Where to write the archive.")
 ]
 Version = Annotated[
-    str | None, typer.Option("--version", metavar="VERSION", help="In place of Chart.yaml's.")
+    str | None, typer.Option("--version", metavar="VERSION", help="Override version in Chart.yaml.")
 ]
 AppVersion = Annotated[
     str | None,
-    typer.Option("--app-version", metavar="VERSION", help="In place of Chart.yaml's appVersion."),
+    typer.Option("--app-version", metavar="VERSION", help="Override appVersion in Chart.yaml."),
 ]
-AllowDirty = Annotated[
-    bool, typer.Option("--allow-dirty", help="Pack what is not committed yet, too.")
-]
+AllowDirty = Annotated[bool, typer.Option("--allow-dirty", help="Include uncommitted changes.")]
 
 
 def package(
@@ -32,7 +30,7 @@ def package(
     app_version: AppVersion = None,
     allow_dirty: AllowDirty = False,
 ) -> None:
-    """Pack a chart: the same commit gives the same archive, in any clone and at any time."""
+    """Package a chart reproducibly: the same commit always gives the same archive."""
     from chartproof.publish.package import package as pack
 
     packed = pack(

@@ -14,28 +14,22 @@ from chartproof.terminal import say
 
 Archives = Annotated[
     list[Path],
-    typer.Argument(metavar="ARCHIVE...", help="Charts' archives.", show_default=False),
+    typer.Argument(metavar="ARCHIVE...", help="Chart archives.", show_default=False),
 ]
 To = Annotated[
     str, typer.Option("--to", metavar="TARGET", help="A folder, git:BRANCH or oci://HOST/PATH.")
 ]
-Apply = Annotated[
-    bool, typer.Option("--apply", help="Do it, instead of telling what would change.")
-]
+Apply = Annotated[bool, typer.Option("--apply", help="Publish; the default is a dry run.")]
 Url = Annotated[
     str | None,
     typer.Option("--url", metavar="URL", help="The repository's address, for absolute URLs."),
 ]
 Push = Annotated[bool, typer.Option("--push", help="Push the branch.")]
-Remote = Annotated[
-    str, typer.Option("--remote", metavar="NAME", help="Where the branch is pushed to.")
-]
-PlainHttp = Annotated[
-    bool, typer.Option("--plain-http", help="Talk HTTP to the registry, instead of HTTPS.")
-]
+Remote = Annotated[str, typer.Option("--remote", metavar="NAME", help="Git remote to push to.")]
+PlainHttp = Annotated[bool, typer.Option("--plain-http", help="Use HTTP for the registry.")]
 RegistryConfig = Annotated[
     Path | None,
-    typer.Option("--registry-config", metavar="FILE", help="Helm's logins, if not in their place."),
+    typer.Option("--registry-config", metavar="FILE", help="Path to Helm's registry credentials."),
 ]
 RepositoryId = Annotated[
     str | None,
@@ -43,7 +37,7 @@ RepositoryId = Annotated[
 ]
 Owners = Annotated[
     list[str] | None,
-    typer.Option("--owner", metavar="NAME <MAIL>", help="An owner of it there; may be repeated."),
+    typer.Option("--owner", metavar="NAME <MAIL>", help="Artifact Hub owner; may be repeated."),
 ]
 
 _OWNER = re.compile(r"\s*(?P<name>[^<>]+?)\s*<(?P<email>[^<>@\s]+@[^<>@\s]+)>\s*")
@@ -61,9 +55,9 @@ def publish(
     repository_id: RepositoryId = None,
     owners: Owners = None,
 ) -> None:
-    """Put archives into a repository: a folder, a git branch or an OCI registry.
+    """Publish archives to a folder, a git branch or an OCI registry.
 
-    Tells what would change; --apply does it.
+    This is a dry run unless you pass --apply.
     """
     from chartproof.publish.repository import Owner, Settings
     from chartproof.publish.repository import publish as put

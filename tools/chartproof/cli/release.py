@@ -14,16 +14,14 @@ from chartproof.terminal import say
 if TYPE_CHECKING:
     from chartproof.publish.release.gates import Outcome
 
-Version = Annotated[str, typer.Argument(help="The version to make of it.", show_default=False)]
-Apply = Annotated[
-    bool, typer.Option("--apply", help="Do it; else it is only shown what would be done.")
-]
+Version = Annotated[str, typer.Argument(help="The version to release.", show_default=False)]
+Apply = Annotated[bool, typer.Option("--apply", help="Release; the default is a dry run.")]
 Remote = Annotated[
     str | None,
-    typer.Option("--push", metavar="REMOTE", help="Push branch and tag, before publishing."),
+    typer.Option("--push", metavar="REMOTE", help="Push the branch and tag before publishing."),
 ]
 Key = Annotated[
-    str | None, typer.Option("--key", metavar="NAME", help="Sign by this key; see `sign`.")
+    str | None, typer.Option("--key", metavar="NAME", help="Sign with this key; see `sign`.")
 ]
 
 
@@ -38,7 +36,7 @@ def release(
     plain_http: PlainHttp = False,
     registry_config: RegistryConfig = None,
 ) -> None:
-    """Make a version: hold all gates, commit, tag, pack, sign, publish. Run it again to go on."""
+    """Release a version: check, commit, tag, package, sign and publish. Rerun to resume."""
     from chartproof.publish.release import Signing
     from chartproof.publish.release import release as make
     from chartproof.publish.repository import Settings

@@ -9,7 +9,7 @@ import typer
 from chartproof.cli.request import Request, requesting
 
 SkipSchema = Annotated[
-    bool, typer.Option("--skip-schema-validation", help="Take values that the schema refuses.")
+    bool, typer.Option("--skip-schema-validation", help="Skip schema validation.")
 ]
 
 

@@ -20,22 +20,22 @@ if TYPE_CHECKING:
 
 CaseName = Annotated[
     str | None,
-    typer.Option("--case", metavar="CASE", help="Start from a case of ci/ or chartproof.yaml."),
+    typer.Option("--case", metavar="CASE", help="Start from a case in ci/ or chartproof.yaml."),
 ]
 KubeVersion = Annotated[
     str | None,
-    typer.Option("--kube-version", metavar="VERSION", help="The Kubernetes that templates see."),
+    typer.Option("--kube-version", metavar="VERSION", help="Kubernetes version to render for."),
 ]
 ApiVersions = Annotated[
     list[str] | None,
     typer.Option(
-        "--api-versions", "-a", metavar="API", help="An API that it has, or several by comma."
+        "--api-versions", "-a", metavar="API", help="Available API versions, comma-separated."
     ),
 ]
 Release = Annotated[
     str | None,
     typer.Option(
-        "--release", metavar="NAME", help=f"The release's name, or {RenderOptions.release}."
+        "--release", metavar="NAME", help=f"Release name; default: {RenderOptions.release}."
     ),
 ]
 Namespace = Annotated[
@@ -43,7 +43,7 @@ Namespace = Annotated[
     typer.Option(
         *("--namespace", "-n"),
         metavar="NAME",
-        help=f"The release's namespace, or {RenderOptions.namespace}.",
+        help=f"Release namespace; default: {RenderOptions.namespace}.",
     ),
 ]
 

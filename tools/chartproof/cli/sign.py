@@ -11,17 +11,19 @@ from chartproof.terminal import say
 
 Archive = Annotated[Path, typer.Argument(help="The chart's archive.", show_default=False)]
 Key = Annotated[
-    str, typer.Option("--key", metavar="NAME", help="The key: a name, address or fingerprint.")
+    str, typer.Option("--key", metavar="NAME", help="Key name, email address or fingerprint.")
 ]
 Keyring = Annotated[
     Path | None,
     typer.Option(
-        "--keyring", metavar="FILE", help="Secret keys, exported; else GnuPG signs with its agent."
+        "--keyring", metavar="FILE", help="Exported secret keys; default: the GnuPG agent."
     ),
 ]
 PassphraseFile = Annotated[
     Path | None,
-    typer.Option("--passphrase-file", metavar="FILE", help="Its first line unlocks the key."),
+    typer.Option(
+        "--passphrase-file", metavar="FILE", help="Read the passphrase from this file's first line."
+    ),
 ]
 
 
@@ -31,7 +33,7 @@ def sign(
     keyring: Keyring = None,
     passphrase_file: PassphraseFile = None,
 ) -> None:
-    """Write ARCHIVE.prov, by which `helm verify` and `helm pull --verify` know who made it."""
+    """Sign an archive, writing ARCHIVE.prov for `helm verify` and `helm pull --verify`."""
     from chartproof.publish.provenance import sign as write
 
     say(write(archive, key, keyring, passphrase_file))

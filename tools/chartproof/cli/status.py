@@ -14,7 +14,7 @@ def status(
     release: options.Release = DEFAULT_RELEASE,
     namespace: options.Namespace = DEFAULT_NAMESPACE,
 ) -> None:
-    """Show the release's pods, its revision and what its queues hold."""
+    """Show the release's pods, revision and queue lengths."""
     from chartproof.cluster import progress
     from chartproof.cluster.status import status as look
     from chartproof.cluster.status import table

@@ -8,16 +8,16 @@ import typer
 
 from chartproof.cli.options import CaseNames, ChartFolder
 
-Update = Annotated[
-    bool, typer.Option("--update", "-u", help="Take the render as right: write the snapshots.")
-]
+Update = Annotated[bool, typer.Option("--update", "-u", help="Update the snapshots.")]
 Snapshots = Annotated[
     str | None,
-    typer.Option("--snapshots", metavar="FOLDER", help="Where they are, or tests/CHART/snapshots."),
+    typer.Option(
+        "--snapshots", metavar="FOLDER", help="Snapshot folder; default: tests/CHART/snapshots."
+    ),
 ]
 Workers = Annotated[
     str | None,
-    typer.Option("--workers", metavar="N", help="Processes to share the cases (pytest-xdist)."),
+    typer.Option("--workers", metavar="N", help="Number of parallel processes (pytest-xdist)."),
 ]
 
 
@@ -28,7 +28,7 @@ def test(
     snapshots: Snapshots = None,
     workers: Workers = None,
 ) -> None:
-    """Hold what every case renders against its snapshots; what `pytest` with the plugin does."""
+    """Compare every case with its snapshots, as the pytest plugin does."""
     from chartproof.testing.snapshots.run import run
 
     raise typer.Exit(run(chart, cases or (), update=update, snapshots=snapshots, workers=workers))

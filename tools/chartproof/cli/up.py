@@ -27,12 +27,12 @@ def up(
     context: options.Context = None,
     engine: options.Engine = None,
     nodes: Annotated[
-        int, typer.Option("--nodes", min=1, max=3, help="Nodes of a new cluster.")
+        int, typer.Option("--nodes", min=1, max=3, help="Number of nodes in a new cluster.")
     ] = 1,
     release: options.Release = DEFAULT_RELEASE,
     namespace: options.Namespace = DEFAULT_NAMESPACE,
 ) -> None:
-    """Bring a chart up on a cluster, run its tests and prove that no message is lost."""
+    """Install a chart on a cluster, run its tests and check that no message is lost."""
     from chartproof.chart.values import assignments
     from chartproof.cluster.helm import apply_as_helm
     from chartproof.cluster.progress import Progress

@@ -13,13 +13,13 @@ Archive = Annotated[Path, typer.Argument(help="The chart's archive.", show_defau
 Keyring = Annotated[
     Path | None,
     typer.Option(
-        "--keyring", metavar="FILE", help="Public keys, exported; or ~/.gnupg/pubring.gpg."
+        "--keyring", metavar="FILE", help="Exported public keys; default: ~/.gnupg/pubring.gpg."
     ),
 ]
 
 
 def verify(archive: Archive, keyring: Keyring = None) -> None:
-    """Check that an archive is what its maintainer signed, as `helm verify` does."""
+    """Verify an archive's signature, as `helm verify` does."""
     from chartproof.publish.provenance import verify as check
 
     verified = check(archive, keyring)
