@@ -1,4 +1,4 @@
-# For a laptop or a test cluster: one broker, as small as it runs well. It is away while it restarts.
+# For a laptop or test cluster: one small broker, with downtime during restarts.
 broker:
   resources:
     requests:
@@ -8,5 +8,5 @@ broker:
       memory: 512Mi
   persistence:
     size: 1Gi
-  # Nobody takes over from a broker that is alone: there is nothing to wait for.
+  # A single broker has no peer to hand over to, so there is nothing to wait for.
   terminationGracePeriodSeconds: 20

@@ -1,5 +1,5 @@
-# For production: three brokers on three nodes, in as many zones as there are; one may fail, or be
-# drained, and nothing stands still. All speak TLS. It needs three nodes with 2 GiB to spare each.
+# For production: three brokers with TLS, spread across nodes and zones. Survives one failure or
+# drain. Needs three nodes with 2 GiB to spare each.
 broker:
   replicas: 3
   tls:
