@@ -13,12 +13,11 @@ ROOT = Path(__file__).parents[2]
 PAGE = ROOT / "docs" / "rules.md"
 
 _HEAD = """\
-# What lint finds
+# Lint rules
 
-Every finding of `chartproof lint` ends with the id of what it is about, in brackets.
-`chartproof lint --explain ID` prints what stands here. Errors make lint fail; with `--strict`
-warnings do too; notes never do. A finding that is right as it is can be waived in the chart's
-`chartproof.yaml`, by the id, with the reason:
+Each `chartproof lint` finding ends with a rule id in brackets, and `chartproof lint --explain ID`
+prints that rule's description. Errors fail the run, warnings fail it with `--strict`, and notes
+never do. To accept a finding, add a waiver with a reason to the chart's `chartproof.yaml`:
 
 ```yaml
 waivers:
@@ -27,16 +26,15 @@ waivers:
     reason: the Secret is made by the platform team
 ```
 
-The results of lint are cached, in `lint/` of chartproof's cache folder, until something changes
-that they depend on: a file of the chart, the cases with their values and options, the chart's
-folder, the libraries that render and judge, or chartproof itself. `--no-cache` lints anew and
-caches nothing. The last 200 results are kept; the folder can be deleted at any time.
+Results are cached in `lint/` in chartproof's cache folder until the chart's files or location, the
+cases, chartproof or its libraries change. `--no-cache` bypasses the cache. It keeps the last 200
+results, and you can delete it at any time.
 
-Where a template makes a key, a certificate or a hash, lint tries values with one that is made
-already: Helm takes up to a second for each.
+Helm takes up to a second to generate a key, certificate or hash, so lint uses precomputed ones when
+it tries different values.
 
-Below, the lines with a minus are at fault, and those with a plus mend it; what lint says of the
-fault stands under them. `make docs` makes this page from the rules and from examples that it tries.
+In the examples, minus lines show the mistake and plus lines the fix, followed by lint's message.
+`make docs` generates this page from the rules and runs the examples.
 """
 
 
@@ -48,7 +46,7 @@ def main() -> None:
 def page() -> str:
     """Make the text of the page."""
     contents = [f"| [{it.id}](#{it.id}) | {_levels(it)} | {_summary(it)} |" for it in _all()]
-    table = "\n".join(["| id | severity | what is to be |", "|---|---|---|", *contents])
+    table = "\n".join(["| id | severity | requirement |", "|---|---|---|", *contents])
     return "\n".join([_HEAD, table, *map(_section, _all())])
 
 

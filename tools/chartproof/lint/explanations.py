@@ -10,43 +10,43 @@ from chartproof.lint.waivers import UNUSED
 
 VALUES_ARE_ACCEPTED = Documented(
     "values-are-accepted",
-    """The chart takes the values of every case.
+    """The chart accepts the values of every case.
 
-They fit values.schema.json, and no `required` or `fail` of a template refuses them. Of a case
-whose values are refused no rule can tell anything. That the defaults alone are refused is a note
-where cases give what the chart asks for.""",
+The values must match values.schema.json and pass every `required` and `fail`. Other rules can't
+check a rejected case. Rejected defaults are only a note if the cases supply the required
+values.""",
     (Severity.ERROR, Severity.NOTE),
 )
 TEMPLATES_RENDER = Documented(
     "templates-render",
-    """Every template renders, and what it writes is YAML, in every case.
+    """Every template renders valid YAML in every case.
 
-The message names file, line and column of the template, or the line of its output that is no
-YAML. Of a case that does not render no rule can tell anything.""",
+The message gives the template's file, line and column, or the invalid line of output. Other
+rules can't check a case that doesn't render.""",
     (Severity.ERROR,),
 )
 CASE_FAILS_AS_EXPECTED = Documented(
     "case-fails-as-expected",
-    """A case with `expectFailure` in chartproof.yaml fails, and with that message.
+    """A case with `expectFailure` in chartproof.yaml fails with that message.
 
-It shows that the chart refuses what it should. One that renders, or fails for another reason,
-shows that the refusal is gone. Of such a case nothing else is checked.""",
+If it renders, or fails for another reason, the validation it tests no longer works. No other
+rules run on these cases.""",
     (Severity.ERROR,),
 )
 HELM_LINT = Documented(
     "helm-lint",
-    """`helm lint` has nothing to say.
+    """`helm lint` reports no problems.
 
-These are Helm's own checks, of Chart.yaml above all, with Helm's own severities, where INFO is a
-note.""",
+These are Helm's own checks, mostly of Chart.yaml. They keep Helm's severities, and INFO becomes
+a note.""",
     tuple(Severity),
 )
 WAIVER_IS_USED = Documented(
     UNUSED,
-    """Every waiver in chartproof.yaml is about a finding.
+    """Every waiver in chartproof.yaml matches a finding.
 
-One that is about none is a typo, or what is left after the fault was mended: it would hide the
-next one. It is told where all cases are tried, not where `--case`, `-f` or `--set` choose one.""",
+An unused waiver is a typo or a leftover, and could hide a future problem. This check runs only
+when you lint all cases, without `--case`, `-f` or `--set`.""",
     (Severity.WARNING,),
 )
 

@@ -1,10 +1,11 @@
-"""Every object is of an API that its Kubernetes version serves.
+"""Every object uses an API that the target Kubernetes version serves.
 
-An API that is gone makes the whole install fail, or the next upgrade after the cluster's own: the
-release that Helm remembers can then not even be read. An API that a later version no longer has
-is a warning. The versions known are those of the installed schemas; kinds that come with custom
-resource definitions are left alone. Templates that ask `.Capabilities.APIVersions` for a kind see
-it here as they do in a cluster, though `helm template` shows them groups and versions alone.
+A removed API fails the install. After a cluster upgrade it also blocks the next Helm upgrade,
+because Helm can't read the stored release. An API that a later version removes is a warning.
+
+Versions come from the installed schemas, and custom resources are skipped.
+`.Capabilities.APIVersions` includes kinds here, as on a real cluster, whereas `helm template` lists
+only groups and versions.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""The port that an Ingress, a route or a webhook sends to is a port of the Service it names.
+"""Ingresses, routes and webhooks use a port that their Service has.
 
-An Ingress names it by `number` or `name`, a route of the Gateway API, a webhook and an APIService
-by number; the last two mean 443 where they tell none. A backend whose port the Service does not
-have answers 503, or is not taken up at all. A Service that is not rendered is another rule's.
+A backend with the wrong port returns 503 or is ignored. An Ingress refers to the port by `number`
+or `name`. Gateway API routes, webhooks and APIServices use a number, and the last two default
+to 443. Missing Services are reported by reference-names-an-object.
 """
 
 from __future__ import annotations

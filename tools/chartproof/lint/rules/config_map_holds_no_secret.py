@@ -1,10 +1,11 @@
-"""No ConfigMap and no environment variable holds a password, a token or a key in the open.
+"""ConfigMaps and environment variables contain no plaintext passwords, tokens or keys.
 
-Whoever may read pods and ConfigMaps reads them, and so do logs and backups. Put them into a
-Secret. Told of are values whose name ends in password, passphrase, secret, token or ...key, as
-data, as a setting in a file, as an argument or a variable, and URLs with a password. Values that
-only stand in for one (`$(PASSWORD)`, `/run/secrets/token`) are not. It is a warning, as it goes
-by names.
+Anyone who can read pods or ConfigMaps can see them, and they leak into logs and backups. Move them
+to a Secret.
+
+The rule checks data, config files, arguments and variables for names that end in password,
+passphrase, secret, token or ...key, and for URLs with a password. It ignores references such as
+`$(PASSWORD)` and `/run/secrets/token`. Because it relies on names, it only warns.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""A container that is named is one of the pod that is meant.
+"""References to a container match a container in the target pod.
 
-A HorizontalPodAutoscaler measures one container of its target by name, a VerticalPodAutoscaler has
-a policy for each (`*` for the others), and a variable may be filled with the limits of a container
-beside its own. Of a name that no container has there is nothing to measure, or the pod is refused.
+HorizontalPodAutoscaler metrics, VerticalPodAutoscaler policies (except `*`) and variables set from
+resource limits all refer to containers by name. With a wrong name, there is nothing to measure or
+the pod is rejected.
 """
 
 from __future__ import annotations

@@ -1,9 +1,8 @@
-"""No init container has the name of a container beside it.
+"""Init containers and regular containers have different names.
 
-The two stand in lists of their own and share one set of names all the same: `kubectl logs -c`,
-metrics and the pod's status know a container by its name alone, so the API server refuses the
-pod. The pods of a workload are refused as they are made, and it has none. Two containers of one
-list are told of by item-is-listed-once.
+`kubectl logs -c`, metrics and pod status identify a container by name alone, so the API server
+rejects a pod that reuses one. The workload then has no pods. Duplicates within one list are
+reported by item-is-listed-once.
 """
 
 from __future__ import annotations

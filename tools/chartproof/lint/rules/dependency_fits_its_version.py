@@ -1,9 +1,8 @@
-"""The subcharts in charts/ have versions that Chart.yaml asks for.
+"""Subcharts in charts/ match the versions in Chart.yaml.
 
-Helm does not say so where one has another version: it takes the subchart in under its own name and
-drops its `alias`, so that all values under the alias, and what they switch, are gone. That is an
-error; without an alias it is a warning. `helm dependency update` brings the versions together.
-Where Chart.yaml asks for no version, or for one that cannot be read, the alias is dropped as well.
+On a mismatch, Helm silently drops the subchart's `alias` and ignores all values under it. The same
+happens if the version in Chart.yaml is missing or invalid. This is an error with an alias and a
+warning without one. Run `helm dependency update` to fix a mismatch.
 """
 
 from __future__ import annotations

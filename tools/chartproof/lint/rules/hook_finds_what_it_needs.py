@@ -1,11 +1,12 @@
-"""What a pod needs exists before Helm starts it, hooks included.
+"""A pod's dependencies exist before Helm starts it, including in hooks.
 
-A pre-install hook runs before the release's own objects are made: a Job that reads a ConfigMap,
-or runs as a ServiceAccount, that is no hook itself hangs until Helm gives up. What a hook needs
-has to be a hook of the same event with a lower weight (or the same and an earlier name), or one
-of an earlier event that is not deleted. With a ServiceAccount come the bindings that name it and
-their roles. A post-delete hook finds nothing of the release any more. And a workload that is no
-hook must not need what only later hooks make.
+Pre-install hooks run before regular objects are created, so a hook Job that needs a regular
+ConfigMap or ServiceAccount hangs until Helm times out.
+
+Make each dependency a hook too. Use the same event with a lower weight (or the same weight and an
+earlier name), or an earlier event without deleting it. This includes a ServiceAccount's bindings
+and roles. Post-delete hooks can't use the release's objects, and regular workloads can't depend on
+later hooks.
 """
 
 from __future__ import annotations

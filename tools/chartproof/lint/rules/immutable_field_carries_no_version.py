@@ -1,11 +1,12 @@
-"""What Kubernetes never lets change does not depend on the chart's version.
+"""Immutable fields don't depend on the chart version.
 
-The selector of a workload, the claim templates and the service name of a StatefulSet, the pods
-of a Job, the role of a binding, the class of a claim and some more cannot be changed once they
-exist: with the chart's version, or its appVersion, in there, each `helm upgrade` to a new version
-fails. Most often it is `helm.sh/chart` among the selector's labels. The release is rendered once
-more with other versions to see what follows them. A Job that deletes itself, by
-`ttlSecondsAfterFinished`, and a hook are no trouble.
+If an immutable field contains the version or appVersion, every `helm upgrade` to a new version
+fails. The usual cause is `helm.sh/chart` in a selector. Other immutable fields include a
+StatefulSet's claim templates and service name, a Job's pod template, a binding's role and a claim's
+storage class.
+
+The rule renders the chart again with different versions and compares these fields. It skips hooks
+and Jobs with `ttlSecondsAfterFinished`.
 """
 
 from __future__ import annotations

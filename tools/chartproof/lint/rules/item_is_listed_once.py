@@ -1,10 +1,11 @@
-"""No list has two items with the same key, where Kubernetes reads the list as a map.
+"""Lists that Kubernetes treats as maps have no duplicate keys.
 
-Two containers, volumes, mounts at one path or Service ports of one number are refused by the API
-server. Two variables of one name, or two container ports of one number, are refused by a
-server-side apply, which is how Helm 4 installs, and the first of them is lost without a word by
-any other way: they are a warning. Ports must differ in their names too, and a Service with several
-has to name each. The lists and their keys are those of the schemas of Kubernetes.
+The API server rejects duplicate containers, volumes, mount paths and Service ports. Duplicate
+variables and container ports are warnings: server-side apply, which Helm 4 uses, rejects them, and
+other methods silently drop the first.
+
+Port names must be unique too, and a Service with several ports must name them all. The lists and
+their keys come from the Kubernetes schemas.
 """
 
 from __future__ import annotations

@@ -1,9 +1,8 @@
-"""A ServiceMonitor selects Services of the release, a PodMonitor pods, with the port it names.
+"""ServiceMonitors and PodMonitors match a target and port in the release.
 
-The Prometheus operator looks for labels on the Service itself, not on the pods behind it, and for
-the name of the Service's port, not its number. A monitor that finds nothing gives no error and no
-metrics. Those that look into other namespaces alone are left alone, and so are those that look into
-kube-system, where the cluster's own Services are.
+A monitor that matches nothing produces no error and no metrics. A ServiceMonitor matches the
+Service's labels, not its pods' labels, and refers to the port by name, not number. The rule skips
+monitors that watch kube-system or only other namespaces.
 """
 
 from __future__ import annotations

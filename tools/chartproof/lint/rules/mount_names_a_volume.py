@@ -1,8 +1,7 @@
-"""Every volumeMount names a volume of its pod, and its subPath a file of that volume.
+"""Every volumeMount refers to a volume in its pod, and its subPath exists in that volume.
 
-Kubernetes refuses a pod that mounts a volume it does not have. A `subPath` that is no key of the
-ConfigMap or Secret behind the volume is not refused: the program finds an empty folder where it
-expects its file.
+Kubernetes rejects a pod that mounts an undefined volume. It accepts a `subPath` that isn't a key in
+the ConfigMap or Secret, but the program then finds an empty folder instead of its file.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
-"""Names, labels and keys are as Kubernetes takes them, with a long release name too.
+"""Names, labels and keys are valid, even with a long release name.
 
-Most names may have 253 characters, a Service and every label's value 63, a StatefulSet and a
-CronJob 52, as what they make carries their name and more in a label. A chart tried with a short
-release name alone breaks for the first user with a long one, so that every case is rendered with
-one of 53 characters, the longest that Helm takes, as well: names must fit, and must not become
-the same where they are cut.
+Most names can have 253 characters. Services and label values are limited to 63. StatefulSets and
+CronJobs are limited to 52, because their names get a suffix and go into a label.
+
+The rule also renders every case with a 53-character release name, the longest that Helm allows.
+Names must still fit, and must stay unique after truncation.
 """
 
 from __future__ import annotations

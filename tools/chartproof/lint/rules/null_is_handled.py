@@ -1,10 +1,10 @@
-"""A null in place of any value works, or is refused in the chart's own words.
+"""Setting any value to null either works or gives a clear error.
 
-A null is how a user takes a default away, what an empty line in a values file is, and what
-`--reuse-values` leaves of a value that is new in the chart. A template that then reads a field of
-nothing fails with Go's `nil pointer`, which names no value. Guard it with `with`, `default` or
-`dig`, or refuse it by `required`, `fail` or the schema. The test is an experiment: each value,
-maps too, is set to null in every case, and the case rendered.
+Nulls appear when users remove a default, leave a key empty, or upgrade with `--reuse-values` to a
+chart with new values. Reading a field of null fails with Go's unhelpful `nil pointer` error. Guard
+the value with `with`, `default` or `dig`, or reject it with `required`, `fail` or the schema.
+
+The rule sets each value, including maps, to null and renders the cases again.
 """
 
 from __future__ import annotations

@@ -1,9 +1,8 @@
-"""Every object fits the schema that its Kubernetes version has for its kind.
+"""Every object matches the Kubernetes schema for its kind.
 
-Found are unknown fields, which the API server drops or refuses, fields of the wrong type, such as
-a number for an environment variable, and fields that are missing. The version is the one given
-by `--kube-version`, else the one Helm stands for. Kinds that Kubernetes itself does not have
-are left alone. No network is needed.
+The rule finds unknown fields (which the API server drops or rejects), missing fields, and wrong
+types such as a number in an environment variable. It uses `--kube-version` or Helm's default, skips
+custom resources, and works offline.
 """
 
 from __future__ import annotations

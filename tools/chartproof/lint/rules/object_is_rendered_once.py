@@ -1,9 +1,8 @@
 """No object is rendered twice.
 
-Helm refuses a release in which two documents are the same object, or the second overwrites the
-first, depending on its version. It comes from a loop whose name does not change, or from two
-templates that make the same name. Hooks for different events are no double, nor is a hook that
-Helm deletes, by `hook-succeeded`, before it installs the rest.
+Depending on its version, Helm rejects the release or overwrites the first copy. Look for a loop
+with a fixed name, or two templates that produce the same name. Hooks for different events don't
+count as duplicates. Neither does a hook that `hook-succeeded` deletes before the rest is installed.
 """
 
 from __future__ import annotations

@@ -1,9 +1,10 @@
-"""A path below a mounted ConfigMap or Secret is a file that is in there.
+"""Paths under a mounted ConfigMap or Secret refer to files that it contains.
 
-The container gets `--config=/etc/app/app.yaml`, the ConfigMap at /etc/app has `app.yml`: nothing
-but the program's own start-up complains. Looked at are the paths in commands, arguments, probes and
-variables that lie below a mount whose files the release tells, and those are read-only: a file that
-is not there never comes. Paths with wildcards or variables are left alone.
+If a container gets `--config=/etc/app/app.yaml` but the ConfigMap at /etc/app has `app.yml`, you
+find out only when the program starts. These mounts are read-only, so the file can't appear later.
+
+The rule checks paths in commands, arguments, probes and variables against mounts whose contents are
+rendered. It skips paths with wildcards or variables.
 """
 
 from __future__ import annotations

@@ -1,9 +1,8 @@
-"""Every pod reaches the PodSecurity level that its namespace enforces.
+"""Every pod meets the PodSecurity level that its namespace enforces.
 
-A namespace labelled `pod-security.kubernetes.io/enforce` refuses pods below that level: the
-workload is there, its pods are not, and only its events say why. Where the chart renders the
-namespace with that label, each thing that keeps a pod from the level is an error. Else a pod below
-`restricted` is a note that names the level it reaches and what is in the way of the next.
+A namespace labeled `pod-security.kubernetes.io/enforce` accepts the workload but rejects its pods,
+and only the events show why. If the chart renders such a namespace, each violation is an error.
+Otherwise, a pod below `restricted` gets a note with its level and what blocks the next one.
 """
 
 from __future__ import annotations

@@ -1,12 +1,14 @@
-"""A peer that a NetworkPolicy picks by labels of the release is a pod of the release.
+"""NetworkPolicy peers that use the release's labels match one of its pods.
 
-A `podSelector` under `from` or `to` that takes no pod opens the way for nobody: those it is meant
-for are kept out, and no event says why. Without a `namespaceSelector` beside it, it looks into the
-policy's own namespace. A peer whose labels carry the release's name can only be of the release: a
-warning where no such pod is rendered, as that of a component that is switched off does no harm. All
-others may be pods of other releases, such as an Ingress controller or Prometheus: a note. It is a
-note as well where a role of the release lets its programs make pods, unless a label is misspelt,
-and where a label has the name of a rendered custom resource, whose operator may make the pods.
+A `podSelector` under `from` or `to` that matches no pod leaves the intended traffic silently
+blocked. Without a `namespaceSelector`, it applies to the policy's own namespace.
+
+This is a warning if the labels contain the release name. It isn't an error, because a peer for a
+disabled component is harmless. Other peers get a note, since they may belong to another release,
+such as an Ingress controller or Prometheus.
+
+It is also a note if the pods may be created at runtime: a role in the release can create pods and
+no label looks misspelled, or a label names a rendered custom resource.
 """
 
 from __future__ import annotations

@@ -1,11 +1,11 @@
-"""A port that a NetworkPolicy opens is a port of the pods that it is about.
+"""NetworkPolicy ports match ports on the selected pods.
 
-A policy works on the pods' own ports, after the Service has sent the connection to its targetPort:
-one that opens the Service's port, 80 in front of 8080, keeps everybody out. A port by name has to
-be the name of a container's port: it is an error if none beside it is, else a warning. One by
-number works without a declaration, so that a number that no pod declares is a warning, unless an
-argument, a variable or a configuration has it. Ports of the pods that may be called, under
-`egress`, are looked at where the policy picks these pods out of the release.
+Policies apply to the pod's port, not the Service's. If a Service forwards 80 to 8080, allowing 80
+lets nobody in.
+
+An unknown port name is an error, or a warning if another port listed with it matches. An undeclared
+port number can still work, so it is a warning, unless it appears in an argument, variable or config
+file. `egress` ports are checked if the destination pods are in the release.
 """
 
 from __future__ import annotations

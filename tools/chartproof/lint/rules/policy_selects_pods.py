@@ -1,10 +1,10 @@
-"""A PodDisruptionBudget or NetworkPolicy selects at least one pod of the release.
+"""Every PodDisruptionBudget and NetworkPolicy selects at least one pod in the release.
 
-One that selects none is accepted and does nothing: a drain takes every pod at once, or the pods
-stay open to all. An empty selector means every pod of the namespace and is left alone. Where a role
-of the release lets its programs make pods, such pods may be meant: it is a note then, unless a
-label is misspelt. So it is where a label has the name of a rendered custom resource: its operator
-may make the pods.
+Otherwise it does nothing: a drain can evict all pods at once, or the pods accept all traffic. Empty
+selectors match the whole namespace and are skipped.
+
+This is only a note if the pods may be created at runtime: a role in the release can create pods and
+no label looks misspelled, or a label names a rendered custom resource.
 """
 
 from __future__ import annotations

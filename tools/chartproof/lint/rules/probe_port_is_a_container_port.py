@@ -1,10 +1,11 @@
-"""The port of a probe, or of a lifecycle handler, is a port that its container declares.
+"""Probes and lifecycle handlers use a port that their container declares.
 
-A port given by name has to be the name of one of the container's own ports: otherwise the probe
-fails for ever, and the pod is never ready or is restarted without end. One given by number works
-without a declaration, so that a number that no container of the pod declares is a warning, and
-nothing where the container declares no ports at all, or where an argument, a variable, a
-configuration or the probe's own values have the number. Probes of another host are left alone.
+With an unknown port name, the probe always fails, so the pod never becomes ready or keeps
+restarting.
+
+A port number that no container in the pod declares can still work, so it is a warning. It isn't
+reported if the container declares no ports, or if the number appears in an argument, a variable, a
+config file or the probe's own values. Probes of other hosts are skipped.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""Every key that is asked for is in the ConfigMap or Secret that the release renders.
+"""Every referenced key exists in the rendered ConfigMap or Secret.
 
-Looked at are env entries, the items that volumes and projected volumes pick, the logins of KEDA
-and of monitors, and `tls.crt` and `tls.key` in the TLS Secrets of Ingresses and Gateways. Objects
-that are not rendered are another rule's: of them nobody knows the keys.
+The rule checks env entries, items in volumes and projected volumes, KEDA and monitor credentials,
+and `tls.crt` and `tls.key` in Ingress and Gateway TLS Secrets. Objects that aren't rendered are
+left to reference-names-an-object.
 """
 
 from __future__ import annotations

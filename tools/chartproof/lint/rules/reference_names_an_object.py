@@ -1,23 +1,31 @@
-"""Every object that another one asks for is there.
+"""Every referenced object exists.
 
-A pod that asks for a missing ConfigMap hangs in CreateContainerConfigError, one without its
-ServiceAccount is never made, an Ingress without its Service answers 503. Looked at are, in pods:
-env, envFrom, volumes, projected volumes, claims, pull Secrets, ServiceAccount, PriorityClass and
-RuntimeClass; and elsewhere: the backends and TLS Secrets of Ingresses, routes and Gateways, roles
-and subjects of bindings, the targets of HorizontalPodAutoscalers and of KEDA with its logins, the
-Secrets of monitors, the Service of a StatefulSet, of a webhook and of an API, the Gateway of a
-route. A StatefulSet runs without its Service, a ServiceAccount without its Secrets: these are
-warnings.
+A pod with a missing ConfigMap hangs in CreateContainerConfigError, a pod without its ServiceAccount
+is never created, and an Ingress without its Service returns 503. The rule checks:
 
-A name that the chart makes has to be rendered. A name that comes from the values, such as an
-existing Secret, is only noted: it must be there before the release is. So is one that belongs
-to the cluster (a StorageClass) or to a namespace of others, unless it carries the release's
-name. What is marked `optional: true` may be missing, what every cluster has is known
-(kube-root-ca.crt, the default ServiceAccount, ClusterRole view), and so is what cert-manager,
-external-secrets and sealed-secrets make of rendered objects, and a Secret or ConfigMap whose name
-a Job gets as an argument: it makes it. So may a program that a role lets create Secrets, where a
-text that it reads has the name. A name that begins with that of a rendered custom resource is
-noted: its operator may make the object. So is that of a Secret which the `spec` of one names.
+- pods: env, envFrom, volumes, projected volumes, claims, pull Secrets, ServiceAccount,
+  PriorityClass and RuntimeClass
+- Ingresses, routes and Gateways: backends, TLS Secrets and parent Gateways
+- bindings: roles and subjects
+- HorizontalPodAutoscaler and KEDA targets, and KEDA and monitor credentials
+- the Services of StatefulSets, webhooks and APIs
+
+If the chart generates a name, it must render the object. A StatefulSet's Service and a
+ServiceAccount's Secrets aren't essential, so those are warnings. You get only a note for:
+
+- names from the values, such as an existing Secret, which you must create first
+- cluster-wide objects (a StorageClass) and other namespaces, unless the name contains the release
+  name
+- objects that an operator may create: names that start with a rendered custom resource's name, and
+  Secrets named in its `spec`
+
+These don't have to be rendered:
+
+- references with `optional: true`
+- built-in objects (kube-root-ca.crt, the default ServiceAccount, ClusterRole view)
+- objects that cert-manager, external-secrets or sealed-secrets create from rendered ones
+- a Secret or ConfigMap named in a Job's arguments
+- a Secret named in the configuration of a program that is allowed to create Secrets
 """
 
 from __future__ import annotations

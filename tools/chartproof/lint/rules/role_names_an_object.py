@@ -1,11 +1,11 @@
-"""What a Role lets its holder use by name is rendered.
+"""Objects that a Role refers to by name are rendered.
 
-`resourceNames` that name nothing give rights to nothing, and the program that needs them gets a
-403. Looked at are rules about kinds that a chart renders, such as Secrets, ConfigMaps and
-Deployments; not about Pods, Leases and Endpoints, which others make, and not where a role of the
-release lets a program create such objects: it may make the one that is named. It is a warning where
-the name carries the release's or is close to that of a rendered object. Other names, those that a
-value gives, and what an operator or controller makes are left alone.
+A wrong entry in `resourceNames` grants nothing, and the program gets a 403. The rule warns if the
+name contains the release name or resembles a rendered object's name.
+
+It checks kinds that charts render, such as Secrets, ConfigMaps and Deployments. It skips Pods,
+Leases, Endpoints, kinds that a role in the release can create, names from the values, and objects
+that operators or controllers create.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""A route of the Gateway API names a listener that its Gateway has.
+"""Gateway API routes refer to a listener that their Gateway has.
 
-A `sectionName` that is no listener of the Gateway, or a `port` that none listens on, leaves the
-route unattached: the status says `NoMatchingParent`, and requests get a 404. Gateways that are not
-rendered are another rule's.
+If `sectionName` or `port` matches no listener, the route doesn't attach: its status is
+`NoMatchingParent` and requests get a 404. Missing Gateways are reported by
+reference-names-an-object.
 """
 
 from __future__ import annotations

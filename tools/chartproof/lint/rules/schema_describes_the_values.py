@@ -1,11 +1,11 @@
-"""values.yaml and values.schema.json know the same values.
+"""values.yaml and values.schema.json list the same values.
 
-A value that the schema does not describe can be misspelt without a word. One that only the schema
-describes is a setting that no reader of values.yaml learns of, which is a note, and nothing where
-a comment there shows it. A schema that describes less than half of the values is meant for
-something else, such as a form: that is one note. Maps that values.yaml leaves empty are the user's
-to fill, and are left alone, as are what parent charts read of a subchart (`enabled`, `tags`,
-`global`) and charts without a schema.
+If a value is missing from the schema, typos go unnoticed. A value that is only in the schema is
+hard to discover, so it gets a note unless a comment in values.yaml shows it. A schema that covers
+less than half of the values probably has another purpose, such as a form, and gets a single note.
+
+The rule skips empty maps, values that parent charts use (`enabled`, `tags`, `global`) and charts
+without a schema.
 """
 
 from __future__ import annotations

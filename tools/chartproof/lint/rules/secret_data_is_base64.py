@@ -1,9 +1,10 @@
-"""The `data` of a Secret is base64, and base64 just once.
+"""A Secret's `data` is base64-encoded exactly once.
 
-Kubernetes refuses a Secret with `data` that is no base64: encode it with `b64enc`, or write it
-plain under `stringData`. Encoded twice it is accepted, and the program gets base64 for a password.
-The second is a warning, as the text may be meant that way; it is told of values that decode to
-eight or more plain characters twice over. Keys are left alone, as many are base64 by nature.
+Kubernetes rejects `data` that isn't base64. Use `b64enc`, or put plain text in `stringData`.
+
+Double-encoded data is accepted, but the program gets base64 instead of its password. That may be
+intended, so the rule only warns, when a value decodes twice to eight or more printable characters.
+It skips cryptographic keys, which are often base64 already.
 """
 
 from __future__ import annotations

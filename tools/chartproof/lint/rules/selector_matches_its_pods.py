@@ -1,8 +1,7 @@
-"""A workload's selector matches the labels of the pods that the workload itself makes.
+"""A workload's selector matches its own pod template.
 
-Kubernetes refuses a Deployment, StatefulSet, DaemonSet or ReplicaSet whose selector asks for
-labels its own pod template does not carry. Write the labels once, in a named template, and
-include it in both places.
+Kubernetes rejects a Deployment, StatefulSet, DaemonSet or ReplicaSet whose pod template lacks the
+selector's labels. Define the labels in a named template and include it in both places.
 """
 
 from __future__ import annotations

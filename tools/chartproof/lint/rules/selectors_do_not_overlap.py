@@ -1,8 +1,8 @@
-"""No workload's selector takes the pods of another workload.
+"""No workload selects another workload's pods.
 
-Kubernetes does not check this. Two controllers that claim the same pods scale and delete each
-other's, a HorizontalPodAutoscaler counts both, and `kubectl rollout` shows the wrong ones. Give
-each workload a label of its own, such as `app.kubernetes.io/component`.
+Kubernetes doesn't check this. The controllers can fight over the pods, a HorizontalPodAutoscaler
+counts both sets, and `kubectl rollout` shows the wrong ones. Give each workload a distinct label,
+such as `app.kubernetes.io/component`.
 """
 
 from __future__ import annotations

@@ -1,11 +1,10 @@
-"""A Service's selector matches the labels of at least one pod of the release.
+"""Every Service selects at least one pod in the release.
 
-A Service that selects nothing exists without a fault and answers nobody: connections to it are
-refused, and no event says why. It is the first mistake everyone makes with Services. Where a role
-of the release lets its programs make pods, as an operator's does, such pods may be meant: it is a
-note then, unless a label is misspelt. So it is where a label has the name of a rendered custom
-resource: its operator may make the pods. Services in kube-system select what the cluster runs there
-and are left alone.
+A Service that selects nothing looks healthy but refuses all connections, and no event explains why.
+Services in kube-system select the cluster's own pods and are skipped.
+
+This is only a note if the pods may be created at runtime: a role in the release can create pods and
+no label looks misspelled, or a label names a rendered custom resource.
 """
 
 from __future__ import annotations

@@ -1,9 +1,8 @@
-"""A rule that spreads pods counts the pods it is about.
+"""Spread constraints and anti-affinity rules select the pods they should spread.
 
-`topologySpreadConstraints` count the pods that their labelSelector takes: one that misses the pod
-itself sees zero everywhere and spreads nothing. `podAntiAffinity` with a selector that takes no
-pod of the release keeps nothing apart. Neither is told by any event. They are warnings, as
-another release's pods may be meant.
+`topologySpreadConstraints` do nothing if their labelSelector doesn't match the pod itself. Neither
+does a `podAntiAffinity` that matches no pod in the release. No event reports this. Both are
+warnings, because the selector may target another release.
 """
 
 from __future__ import annotations

@@ -1,9 +1,8 @@
-"""The Service that a StatefulSet names is headless and selects the StatefulSet's pods.
+"""A StatefulSet's Service is headless and selects its pods.
 
-`serviceName` gives each pod a DNS name of its own, `pod-0.service.namespace.svc`, which members
-of a cluster find each other by. With `clusterIP` other than None, or a selector that misses the
-pods, these names do not exist, and nothing says so. It is a warning, as a StatefulSet whose pods
-are never called by name runs without.
+`serviceName` gives each pod a DNS name, `pod-0.service.namespace.svc`, which cluster members use to
+find each other. These names exist only if `clusterIP` is None and the selector matches. This is a
+warning, because not every StatefulSet needs them.
 """
 
 from __future__ import annotations

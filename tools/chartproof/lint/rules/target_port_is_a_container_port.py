@@ -1,9 +1,8 @@
 """A Service's targetPort is a port that the selected pods declare.
 
-A targetPort given by name has to be the name of a container's port, or the Service has no
-endpoints. One given by number works without a declaration, so that a number no container
-declares is a warning: it is a typo more often than a port left out on purpose. It is none where an
-argument, a variable, a configuration or a value called targetPort has the number.
+With an unknown port name, the Service has no endpoints. An undeclared number can work but is
+usually a typo, so it is a warning, unless it appears in an argument, a variable, a config file or a
+value called targetPort.
 """
 
 from __future__ import annotations

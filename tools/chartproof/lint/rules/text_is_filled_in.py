@@ -1,8 +1,7 @@
-"""No text of an object or of the notes shows what Go prints where a value is missing.
+"""Objects and notes contain no Go placeholders for missing values.
 
-`<nil>`, `%!s(<nil>)` and, in a Secret that a template encodes, `<no value>` are valid YAML, so that
-nothing else complains: the object is installed with a name, an image or an address that nobody
-wrote. The data of Secrets is looked at decoded.
+`<nil>`, `%!s(<nil>)` and, in an encoded Secret, `<no value>` are valid YAML, so the object installs
+with a broken name, image or address. The rule decodes Secret data before checking it.
 """
 
 from __future__ import annotations

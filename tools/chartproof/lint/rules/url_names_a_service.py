@@ -1,14 +1,15 @@
-"""The host of an address is a Service of the release, and the port is one of the Service's.
+"""In-cluster addresses match a Service and port in the release.
 
-Looked at are URLs, `host:port` and hosts under names such as DB_HOST (with DB_PORT beside it), in
-environment variables, arguments, the values of ConfigMaps and Secrets (those decoded), and the
-triggers of KEDA. A host without a dot, or with the cluster's own suffixes (`name.namespace`,
-`name.namespace.svc...`), can only be a Service; other hosts are left alone, as are the names of
-others in other namespaces. What looks like an address but may be something else, such as
-`web:8080` in a file, counts where a Service has that name, or where the name is the release's.
-What a file itself names so, an `upstream` of nginx, is no host.
-A host that the values give is only noted when the release does not render it, and so is one with
-the name of a rendered custom resource, whose operator may make the Service.
+The rule finds URLs, `host:port` strings and pairs such as DB_HOST and DB_PORT in environment
+variables, arguments, ConfigMaps, decoded Secrets and KEDA triggers.
+
+It checks hosts with no dot or with a cluster suffix (`name.namespace`, `name.namespace.svc...`). It
+skips external hosts, unrelated Services in other namespaces, and names that a file defines itself,
+such as an nginx `upstream`. Ambiguous text such as `web:8080` counts only if the name belongs to a
+Service or to the release.
+
+A missing host is only a note if it comes from the values, or is named after a rendered custom
+resource whose operator may create the Service.
 """
 
 from __future__ import annotations

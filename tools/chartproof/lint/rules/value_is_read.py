@@ -1,12 +1,11 @@
-"""Every value of values.yaml has an effect.
+"""Every value in values.yaml has an effect.
 
-A value that no template reads looks like a setting and is none: a typo, or what is left of a
-template that was removed. The test is an experiment: change the value, render every case again,
-and compare all output, the notes included. Many values are changed in one render, as far as it can
-be told afterwards which of them had an effect. What has none is tried once more with the flags
-beside it switched on, so that a value that only no case uses is told apart: it is a note, as no
-snapshot and no rule ever sees what it does. Lines that are random in every render are left out of
-the comparison.
+An unused value is usually a typo or a leftover from a deleted template. The rule changes each
+value, renders the cases again and compares all output, including the notes but not random lines. It
+changes many values per render when it can distinguish their effects.
+
+If a value has no effect, the rule retries with the neighboring flags enabled. A value that works
+only then gets a note: no case uses it, so snapshots and other rules never see its output.
 """
 
 from __future__ import annotations

@@ -1,9 +1,10 @@
-"""A value of another type works, or is refused in the chart's own words.
+"""A value of the wrong type either works or gives a clear error.
 
-A text where a map is expected, or a map where a text is, is the commonest slip in a values file.
-Where no schema and no `fail` stops it, the user reads `can't evaluate field` or `wrong type for
-value` with a line of a template. A values.schema.json with the types cures all of them. The test is
-an experiment: each value is replaced in every case, and the case rendered.
+Mixing up a string and a map is a common mistake in values files. Without a schema or `fail`, the
+user gets a template error such as `can't evaluate field` or `wrong type for value`. Add types to
+values.schema.json to fix this.
+
+The rule replaces each value with another type and renders the cases again.
 """
 
 from __future__ import annotations

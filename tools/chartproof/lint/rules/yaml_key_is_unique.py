@@ -1,7 +1,7 @@
-"""No mapping gives a key twice: in values files, in Chart.yaml, and in what templates write.
+"""Values files, Chart.yaml and rendered templates have no duplicate keys.
 
-Helm takes the last of them without a word, so that the first, perhaps the one a reader sees and
-edits, has no effect. Other tools refuse the object, Flux for one, at install time.
+Helm silently uses the last one, so editing the first has no effect. Other tools, such as Flux,
+reject the object at install time.
 """
 
 from __future__ import annotations
