@@ -12,6 +12,11 @@ repos:
         entry: .venv/bin/ruff format
         language: system
         types: [python]
+      - id: codespell
+        name: codespell
+        entry: .venv/bin/codespell
+        language: system
+        files: ^([^/]+\.md|[^/]+/README\.md|docs/|chart/values\.yaml|tools/chartproof/cli/)
       - id: mypy
         name: mypy
         entry: .venv/bin/mypy

@@ -49,9 +49,10 @@ test-code: .venv/ready
 test-cluster: .venv/ready
 	$(PYTEST) --numprocesses=3 --dist=loadgroup --no-loadscope-reorder tests/cluster -m "$(TIER)"
 
-lint: .venv/ready ## ruff, mypy, and chartproof's own lint of the chart and its tables
+lint: .venv/ready ## ruff, codespell, mypy, and chartproof's own lint of the chart and its tables
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
+	$(BIN)/codespell *.md */README.md docs chart/values.yaml tools/chartproof/cli
 	$(BIN)/mypy
 	$(BIN)/chartproof lint chart
 	$(BIN)/chartproof docs chart --check --strict
