@@ -3,6 +3,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call: # release.yaml tests a tag before it publishes
 permissions:
   contents: read
 jobs:
@@ -22,4 +23,5 @@ jobs:
           path: ~/.cache/chartproof
           key: chartproof-${{ hashFiles('tools/chartproof/cluster/**', 'apps/**') }}
           restore-keys: chartproof-
+      - run: make site
       - run: make test
