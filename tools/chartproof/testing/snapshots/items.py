@@ -77,6 +77,7 @@ class SnapshotTest(pytest.Item):
         if found:
             headline = f"{found} in {self._typed(self.folder)}"
             mend = f"pytest {shlex.quote(self._mend_by)} --snapshot-update"
+            mend = os.environ.get(settings.UPDATE_COMMAND, mend)
             details = found.details(
                 texts, lambda name: self._causes(name, there[name], texts[name].text)
             )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shlex
 import subprocess
 import sys
@@ -31,14 +32,17 @@ def run(
     InputError.
     """
     words = [*_nodes(folder, cases), f"--override-ini={settings.CHARTS}={_quoted(folder)}"]
+    again = ["chartproof", "test", str(folder), *(f"--case={name}" for name in cases), "--update"]
     if snapshots:
+        again.append(f"--snapshots={snapshots}")
         words.append(f"--override-ini={settings.SNAPSHOTS}={Path(snapshots).absolute()}")
     if update:
         words.append("--snapshot-update")
     if workers:
         words.append(f"--numprocesses={workers}")
+    env = os.environ | {settings.UPDATE_COMMAND: shlex.join(again)}
     # In a process of its own: pytest warns of what is imported before it, as chartproof is here.
-    ended = subprocess.run([sys.executable, "-m", "pytest", *words], check=False)
+    ended = subprocess.run([sys.executable, "-m", "pytest", *words], env=env, check=False)
     return _EXIT.get(ended.returncode, 2)
 
 

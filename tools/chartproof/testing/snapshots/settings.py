@@ -16,6 +16,8 @@ CHARTS, SNAPSHOTS = "chartproof_charts", "chartproof_snapshots"
 CHARTS_NAME = "{chart}"
 CASES = "ci"
 TEST = "snapshot"
+UPDATE_COMMAND = "CHARTPROOF_UPDATE_COMMAND"
+"""Set by `chartproof test`: its users may have no pytest settings, so `pytest` would not work."""
 
 
 def add_options(parser: pytest.Parser) -> None:
