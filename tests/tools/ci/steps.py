@@ -60,7 +60,7 @@ def workflow_steps(file: Path) -> list[Step]:
     workflow = yamlio.load(file.read_text())
     (job,) = workflow["jobs"].values()
     scripts = [step["run"] for step in job["steps"] if "run" in step]
-    return [Step(text, text, workflow["env"], ("bash", "-e")) for text in scripts]
+    return [Step(text, text, {}, ("bash", "-e")) for text in scripts]
 
 
 def gitlab_jobs(file: Path, variables: Mapping[str, str]) -> tuple[Step, dict[str, Step]]:

@@ -69,6 +69,8 @@ def test_the_workflows_find_what_is_wrong_and_nothing_in_a_new_chart(
     machine: Machine, shop: Path
 ) -> None:
     install, *checks = action_steps(ACTION, {"chart": "my charts/chart"})
+    # The origin of this checkout may be on the internet.
+    (shop / "requirements.txt").write_text(f"chartproof @ {machine.clone.as_uri()}\n")
     for step in (install, *workflow_steps(shop / WORKFLOW)):
         done = machine.run(step, shop)
         assert done.returncode == 0, (step.script, done.stdout, done.stderr)
@@ -86,7 +88,7 @@ def test_the_workflows_find_what_is_wrong_and_nothing_in_a_new_chart(
     fewer = action_steps(ACTION, {"lint": "false"})
     assert [step.name for step in fewer] == ["Install chartproof", "Test", "Documentation"]
 
-    install, jobs = gitlab_jobs(TEMPLATE, {"CHART": "my charts/chart"})
+    install, jobs = gitlab_jobs(TEMPLATE, {"CHART": "my charts/chart", "CHARTPROOF": "chartproof"})
     assert machine.run(install, shop).returncode == 0
     assert {name: machine.run(job, shop).returncode for name, job in jobs.items()} == {
         "chartproof lint": 1,

@@ -54,7 +54,7 @@ def test_it_passes_every_check_in_every_case(project: Path) -> None:
         assert of_case
         assert [obstacle for pod in of_case for obstacle in obstacles(pod)] == []
     texts = "".join(file.read_text() for file in project.rglob("*") if file.is_file())
-    for placeholder in ("chart-name", "app-version", "chartproof-version"):
+    for placeholder in ("chart-name", "app-version", "chartproof-requirement"):
         assert placeholder not in texts
 
 

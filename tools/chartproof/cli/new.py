@@ -28,4 +28,9 @@ def new(name: Name, from_workloads: FromWorkloads = False) -> None:
 
     for file in create(name, Kind.WORKERS if from_workloads else Kind.WEB):
         say(file)
+    if "file://" in (name / "requirements.txt").read_text("utf-8"):
+        say(
+            "\nrequirements.txt:2 installs chartproof from a local path, which CI cannot reach."
+            "\nBefore you push, replace the path with git+https://HOST/OWNER/REPO@TAG."
+        )
     say(f"\nNext: cd {shlex.quote(str(name))}, chartproof lint chart, chartproof test chart")

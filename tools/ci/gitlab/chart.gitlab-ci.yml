@@ -1,8 +1,7 @@
 # Include this file, and set CHART where the chart's folder has another name.
-# CHARTPROOF is what pip installs: from its index, or the address of a wheel or of a repository.
+# Set CHARTPROOF to the URL of a wheel or a repository: chartproof is not on PyPI.
 variables:
   CHART: chart
-  CHARTPROOF: chartproof
 
 .chartproof:
   image: python:3.13-slim
@@ -13,7 +12,7 @@ variables:
     key: chartproof
     paths: [.cache/pip]
   before_script:
-    - python -m pip install --quiet "$CHARTPROOF"
+    - python -m pip install --quiet "${CHARTPROOF:?set it to git+https://HOST/OWNER/REPO@TAG}"
 
 chartproof lint:
   extends: .chartproof

@@ -2,7 +2,7 @@
 
 The folder `templates` has its files: `project` those of any chart, `web` and `workers` what a kind
 of chart has beside them. They are what they become but for three words: `chart-name`,
-`app-version` and `chartproof-version`. The tables, descriptions and snapshots are made, not copied.
+`app-version` and `chartproof-requirement`. Tables, descriptions and snapshots are generated.
 """
 
 from chartproof.cli.scaffold.create import Kind, create

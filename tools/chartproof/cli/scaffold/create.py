@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from enum import StrEnum
-from importlib.metadata import version
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from pathlib import Path, PurePosixPath
 from tempfile import TemporaryDirectory
 
 from chartproof.chart import Chart
+from chartproof.cli.scaffold.requirement import requirement
 from chartproof.docs.tables import document
 from chartproof.errors import InputError
 from chartproof.testing.snapshots.texts import of_case
@@ -46,7 +46,7 @@ def create(folder: Path, kind: Kind = Kind.WEB) -> list[Path]:
     words = {
         "chart-name": folder.name,
         "app-version": _APP_VERSIONS[kind],
-        "chartproof-version": version("chartproof"),
+        "chartproof-requirement": requirement(),
     }
     # Nobody sees half a chart: what fails below leaves nothing behind.
     with TemporaryDirectory(dir=folder.parent, prefix=f".{folder.name}-") as elsewhere:
