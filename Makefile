@@ -73,6 +73,10 @@ docs: .venv/ready ## write the pages and tables that are made from what they des
 	$(BIN)/chartproof docs chart
 	$(BIN)/python -m tests.pages.rules
 
+.PHONY: site
+site: .venv/ready ## build the documentation site in build/site; fails on a dead link
+	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml
+
 faults: .venv/ready ## break broker, network and workers in every way; ONLY=name for some
 	$(PYTEST) tests/apps/faults $(if $(ONLY),-k "$(ONLY)")
 

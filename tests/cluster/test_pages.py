@@ -22,7 +22,7 @@ from tests.support.servers import registry
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
-INSTALL = "Run your handler"
+INSTALL = "I run queue workers"
 REFUSED = "Mistakes"
 SIZES = {"broker": 1, "producer": 1, "consumer": 1}
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.clones import commit, git
+from tests.support.clones import git
 from tests.support.helm import homes
 from tests.support.keys import new_key
 
@@ -32,17 +32,6 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     with new_key() as key:
         monkeypatch.setenv("GNUPGHOME", str(key.home))
         yield folder
-
-
-@pytest.fixture
-def small_clone(clone: Path) -> Path:
-    """Give a clone whose chart has two cases: each takes a second or more of every command."""
-    cases = ("default", "default-values.yaml", "ha", "ha-values.yaml")
-    folders = clone / "chart/ci", clone / "tests/chart/snapshots"
-    others = [str(it) for folder in folders for it in folder.iterdir() if it.name not in cases]
-    git(clone, "rm", "-r", "--quiet", "chart/chartproof.yaml", *others)
-    commit(clone)
-    return clone
 
 
 @pytest.fixture

@@ -5,7 +5,6 @@ from __future__ import annotations
 import ast
 import re
 import shutil
-import subprocess
 import sys
 from importlib import metadata
 from pathlib import Path
@@ -13,42 +12,32 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 
-from chartproof.publish.provenance import verify
 from tests.pages.conftest import REPOSITORY
 from tests.pages.guide import File, follow, section
+from tests.support.clones import git
 
 PAGE = (REPOSITORY / "README.md").read_text("utf-8")
-CHECK, PUBLISH = "Check a chart", "Publish a chart"
-ARCHIVE = "rabbitmq-workers-0.1.0.tgz"
+
+
+def test_it_is_short() -> None:
+    assert len(PAGE.splitlines()) <= 150
 
 
 @pytest.mark.slow
-@pytest.mark.needs("gnupg")
-def test_a_chart_is_checked_and_published_by_what_pip_installs(
-    small_clone: Path, own: Path, tmp_path: Path
-) -> None:
-    page = section(PAGE, CHECK) + section(PAGE, PUBLISH)
-    outcomes = {}
-    for outcome in follow(page, small_clone, "", own):
-        told = f"$ {outcome.command.words}\n{outcome.printed}"
-        assert outcome.code == 0, told
-        assert not outcome.missing, told
-        outcomes[outcome.command.words] = outcome.printed
-    assert " snapshots as approved" in outcomes["chartproof test chart"]
-    assert "\n0 errors, 0 warnings" in outcomes["chartproof lint chart"]
-    assert (small_clone / "wiring.svg").read_text("utf-8").endswith("</svg>\n")
-    published = (small_clone / "site" / ARCHIVE).read_bytes()
-    assert published == (small_clone / "dist" / ARCHIVE).read_bytes()
-    assert ARCHIVE in (small_clone / "site/index.yaml").read_text("utf-8")
-    keyring = tmp_path / "keys.gpg"
-    exported = subprocess.check_output(["gpg", "--batch", "--export", "maintainer@example.com"])
-    keyring.write_bytes(exported)
-    verify(small_clone / "site" / ARCHIVE, keyring)
+def test_a_chart_is_created_and_checked_by_what_pip_installs(own: Path, tmp_path: Path) -> None:
+    git(tmp_path, "clone", "--quiet", str(REPOSITORY), "clone")
+    # Each command gets a new shell: `own` stays active instead, and `cd` is repeated.
+    page = section(PAGE, "I keep Helm charts").replace("-m venv", "-m venv --without-pip")
+    before, cd, after = page.partition("cd ../shop")
+    page = before + cd + after.replace("\n$ ", f"\n$ {cd} && ")
+    for outcome in follow(page, tmp_path / "clone", "", own):
+        assert (outcome.code, outcome.missing) == (0, []), outcome.printed
+    assert list(tmp_path.glob("shop/dist/*.tgz"))
 
 
 def test_pytest_finds_the_cases_of_a_chart_that_it_is_pointed_to(tmp_path: Path) -> None:
-    (settings,) = re.findall(r"^```toml\n(.*?)^```$", PAGE, re.M | re.S)
     snapshots = (REPOSITORY / "docs/snapshots.md").read_text("utf-8")
+    (settings,) = re.findall(r"^```toml\n(.*?)^```$", snapshots, re.M | re.S)
     (assertions,) = re.findall(r"^```python\n(.*?)^```$", snapshots, re.M | re.S)
     leave_out = shutil.ignore_patterns("ci", "chartproof.yaml")
     shutil.copytree(REPOSITORY / "chart", tmp_path / "chart", ignore=leave_out)

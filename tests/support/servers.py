@@ -27,7 +27,7 @@ def web_server(folder: Path) -> Iterator[str]:
     """Give out a folder; the address ends without a slash."""
     (port,) = free_ports(1)
     words: Words = [CADDY.path(), "file-server", "--root", folder, "--listen", f"127.0.0.1:{port}"]
-    with _running(words, port, folder.parent / "web.log"):
+    with running(words, port, folder.parent / "web.log"):
         yield f"http://127.0.0.1:{port}"
 
 
@@ -56,7 +56,7 @@ def registry(
     folder.mkdir(parents=True, exist_ok=True)
     config = folder / "config.yml"
     config.write_text(yaml.safe_dump(settings))
-    with _running([DOCKER_REGISTRY.path(), "serve", config], port, folder / "registry.log"):
+    with running([DOCKER_REGISTRY.path(), "serve", config], port, folder / "registry.log"):
         yield f"{'localhost' if certificate else '127.0.0.1'}:{port}"
 
 
@@ -68,7 +68,7 @@ def with_password(folder: Path) -> Mapping[str, Any]:
 
 
 @contextmanager
-def _running(words: list[str | Path], port: int, log: Path) -> Iterator[None]:
+def running(words: list[str | Path], port: int, log: Path) -> Iterator[None]:
     with log.open("wb") as file:
         process = subprocess.Popen(words, stdout=file, stderr=subprocess.STDOUT)
     try:

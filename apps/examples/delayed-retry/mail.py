@@ -1,0 +1,18 @@
+import time
+
+from workers import Message
+
+first_seen: dict[str, float] = {}
+
+
+def send(address: str) -> None:
+    """Act like a mail server that defers a new address for half a second."""
+    now = time.monotonic()
+    if now - first_seen.setdefault(address, now) < 0.5:
+        raise ConnectionError("451 try again later")
+
+
+def handle(message: Message) -> None:
+    address = message.body.decode()
+    send(address)  # no loop and no sleep: an exception asks for a retry
+    print(f"sent to {address} on attempt {message.headers.get('x-delivery-count', 0) + 1}")

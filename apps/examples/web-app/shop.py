@@ -1,0 +1,20 @@
+from flask import Flask, request
+
+import workers
+
+app = Flask(__name__)
+
+
+@app.put("/orders/<int:number>")
+def order(number: int) -> tuple[str, int]:
+    try:
+        # A client that retries sends the same id, so the handler can spot the duplicate.
+        workers.publish(request.get_data(), "checkout", id=f"order-{number}")
+    except workers.PublishError:
+        app.logger.exception("order %d was not confirmed", number)
+        return "try again later\n", 503
+    return "accepted\n", 202
+
+
+def ship(message: workers.Message) -> None:
+    print(f"shipping {message.id}: {message.body.decode()}")

@@ -1,0 +1,34 @@
+site_name: rabbitmq-workers
+docs_dir: assets # hooks.py adds the pages and the menu
+site_dir: ../../build/site
+hooks: [hooks.py]
+use_directory_urls: false
+exclude_docs: "!.github" # hidden folders are left out by default
+not_in_nav: apps/examples/*/README.md
+strict: true
+validation:
+  links:
+    absolute_links: warn
+    anchors: warn
+    unrecognized_links: warn
+theme:
+  name: material
+  logo: icon.svg
+  favicon: icon.svg
+  font: false # no requests to Google
+  features: [content.code.copy, navigation.sections, navigation.footer, search.highlight]
+  palette:
+    - { media: "(prefers-color-scheme: light)", scheme: default, primary: black }
+    - { media: "(prefers-color-scheme: dark)", scheme: slate, primary: black }
+plugins: [search]
+markdown_extensions:
+  - toc:
+      permalink: true
+      # The same anchors as on GitHub.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } }
+  - pymdownx.highlight
+  - pymdownx.superfences:
+      custom_fences:
+        - name: mermaid
+          class: mermaid
+          format: !!python/name:pymdownx.superfences.fence_code_format

@@ -1,0 +1,30 @@
+"""Every page is in the index, and the site has no dead link."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.pages.conftest import REPOSITORY
+
+DOCS = REPOSITORY / "docs"
+
+
+def test_the_index_lists_every_page() -> None:
+    listed = re.findall(r"\]\((.+?)\)", (DOCS / "README.md").read_text("utf-8"))
+    pages = {os.path.relpath(page, DOCS) for page in DOCS.rglob("*.md")}
+    assert pages - set(listed) == {"README.md"}
+
+
+@pytest.mark.slow
+def test_the_site_builds_without_dead_links(tmp_path: Path) -> None:
+    (command,) = re.findall(r"/(mkdocs build .*)", (REPOSITORY / "Makefile").read_text("utf-8"))
+    words = [sys.executable, "-m", *command.split(), "--site-dir", str(tmp_path)]
+    done = subprocess.run(words, cwd=REPOSITORY, capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
+    assert "chart/index.html#values" in (tmp_path / "search/search_index.json").read_text("utf-8")
