@@ -16,7 +16,7 @@ theme:
   logo: icon.svg
   favicon: icon.svg
   font: false # no requests to Google
-  features: [content.code.copy, navigation.sections, navigation.footer, search.highlight]
+  features: [navigation.sections, navigation.footer, search.highlight]
   palette:
     - { media: "(prefers-color-scheme: light)", scheme: default, primary: black }
     - { media: "(prefers-color-scheme: dark)", scheme: slate, primary: black }

@@ -99,7 +99,7 @@ def follow(page: str, folder: Path, path: str, own: Path | None = None) -> Itera
 
 def _commands(text: str) -> Iterator[Command]:
     for typed in re.split(r"^\$ ", text, flags=re.M)[1:]:
-        words, *shows = typed.splitlines()
+        words, *shows = typed.replace("\\\n", "").splitlines()
         yield Command(words, tuple(filter(None, shows)))
 
 
