@@ -250,6 +250,7 @@ def nodes() -> st.SearchStrategy[tuple[Release, int, FieldPath]]:
 ODDITIES: list[object] = [None, 7, True, "text", "http://a:1", [], [None], {}, {"a": None}, [{}]]
 
 
+@pytest.mark.filterwarnings("ignore:Generating overly large repr")  # it buries the rule's error
 @settings(deadline=None)  # rules render again, which takes long on a busy machine
 @given(st.deferred(nodes), st.sampled_from(ODDITIES))
 def test_no_oddly_shaped_object_makes_a_rule_fail(
