@@ -50,8 +50,7 @@ def test_the_broker_freezes_for_longer_than_its_heartbeats(flow: Flow) -> None:
 def test_the_broker_freezes_for_less(flow: Flow) -> None:
     producer, consumer = flow.starts(confirm_timeout=60)
     with frozen(flow.bench.broker.pid):
-        sent = producer.sent
-        producer.until(lambda: producer.sent >= sent + 50, "a window that fills")
+        producer.until(lambda: producer.metric("unconfirmed") >= 90, "a window that fills")
     flow.recovers(within=BACK_WITHIN)
     for worker in (producer, consumer):
         assert not worker.find("disconnected")

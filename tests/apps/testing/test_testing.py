@@ -41,6 +41,14 @@ class Scenario:
     headers: dict[str, Any] = field(default_factory=dict)
 
     @property
+    def variables(self) -> dict[str, Any]:
+        """The settings, with a prefetch so small that it does not follow the handler's speed.
+
+        To change it a worker subscribes again, and the broker redelivers what was on its way.
+        """
+        return {"prefetch": len(DONE), **self.settings}
+
+    @property
     def messages(self) -> list[Message]:
         """The messages as a test gives them."""
         return [
@@ -70,7 +78,7 @@ SCENARIOS = {
     "a retry queue": Scenario(DONE, retry_limit=2),
     "no retry at all": Scenario(DONE, retry_limit=0),
     "a batch": Scenario(DONE, handler="many", settings={"batch": 6}),
-    "a batch and a retry queue": Scenario(DONE, handler="many", retry_limit=3),
+    "a batch and a retry queue": Scenario(DONE, "many", {"batch": 6}, retry_limit=3),
     "a deadline": Scenario(("loop", "ok"), settings={"handler_timeout": 0.3}),
     "one at a time": Scenario(DONE, settings={"prefetch": 1}),
     "several threads": Scenario(DONE * 3, settings={"threads": 4, "prefetch": 4}),
@@ -102,7 +110,7 @@ def by_the_fake(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> Course:
             delivery_limit=DELIVERY_LIMIT,
             retry_limit=scenario.retry_limit,
             dedup=Recent() if scenario.dedup else None,
-            **scenario.settings,
+            **scenario.variables,
         )
     lines = fields_of(caplog, "seen")
     course = Course(by_id(lines), defaultdict(int), {}, defaultdict(int))
@@ -133,7 +141,7 @@ def by_a_broker(scenario: Scenario, bench: Bench, expected: Course) -> Course:
         failure_pause=0,  # a pause breaks batches up
         **retries,
         **dedup,
-        **scenario.settings,
+        **scenario.variables,
     )
     consumer.until(lambda: acked(consumer) == 1, "first message")
     publish(bench, scenario.messages)
