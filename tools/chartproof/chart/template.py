@@ -11,12 +11,12 @@ STRING = r""""(?:[^"\\\n]|\\.)*"|`[^`]*`|'(?:[^'\\\n]|\\.)*'"""
 DEFINE = re.compile(r'\{\{-?\s*(?:define|block)\s+["`]([^"`]+)["`]')
 
 # text/template/parse/lex.go: a trim marker is a minus with white space beside it; a comment ends at
-# its own mark. What a part has taken it keeps (`*+`): where an action has no end, every way to read
-# its quotes would be tried otherwise, twice as many for each.
+# its own mark. The atomic group keeps an action without an end from backtracking exponentially.
+# Not `*+`: before 3.11.5, as in Debian 12, Python mismatches that around a lookahead (gh-106052).
 _ACTION = re.compile(
     rf"""\{{\{{(?P<trim>-(?=\s))?\s*(?:
       /\*.*?\*/\s*-?\}}\}}
-    | (?P<word>[a-z]*)(?P<rest>(?:{STRING}|(?!\}}\}}).)*+)\}}\}}
+    | (?P<word>[a-z]*)(?P<rest>(?>(?:{STRING}|(?!\}}\}}).)*))\}}\}}
     )""",
     re.DOTALL | re.VERBOSE,
 )
