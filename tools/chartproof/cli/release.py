@@ -65,6 +65,6 @@ def release(
 def tell(outcome: Outcome) -> None:
     """Print what a step came to, and below it what speaks against it."""
     first, *rest = outcome.told.splitlines() or [""]
-    say(f"{'FAILED' if outcome.faults else 'ok':<8}{outcome.gate:<12}{first}")
+    say(f"{'FAILED' if outcome.faults else 'ok':<8}{outcome.gate:<11} {first}")
     for line in (*rest, *outcome.faults):
         say(f"        {line}")

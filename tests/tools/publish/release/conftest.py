@@ -23,6 +23,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}-odd
+  labels:
+    helm.sh/chart: odd-{{ .Chart.Version }}
 data:
   key: {{ .Values.key | quote }}
 """,

@@ -57,6 +57,17 @@ def test_without_apply_it_shows_what_would_be_done_and_every_gate(
 
 
 @pytest.mark.slow
+def test_the_release_commit_has_the_new_version_in_its_snapshots(
+    root: Path, chartproof: Run
+) -> None:
+    assert chartproof("release", "chart", "1.1.0", "--apply").code == 0
+    assert git(root, "grep", "-h", "helm.sh/chart", "odd-1.1.0", "--", "tests").split() == [
+        "helm.sh/chart:",
+        "odd-1.1.0",
+    ]
+
+
+@pytest.mark.slow
 def test_every_closed_gate_is_told_and_nothing_is_changed(root: Path, chartproof: Run) -> None:
     git(root, "tag", "odd-1.1.0")
     template = root / "chart/templates/configmap.yaml"

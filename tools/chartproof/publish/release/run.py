@@ -152,11 +152,6 @@ def _make_commit(release: Release, say: Say) -> str | None:
     last = max(released, default=None)
     with release.tree("HEAD") as tree:
         chart = tree.folder / release.chart
-        log = settings.changelog_of(chart, tree.folder)
-        if changed := prepare(chart, log, str(version), datetime.now(UTC).date()):
-            message = f"Release {release.name} {version}"
-            tree.git("commit", "--quiet", "--message", message, "--", *map(str, changed))
-            say(Outcome("files", tree.git("show", "--format=", "--unified=0").strip()))
         readme = chart / README
         commands = gates.commands(
             release.chart.as_posix(),
@@ -164,6 +159,17 @@ def _make_commit(release: Release, say: Say) -> str | None:
             released[last] if last else "",
             has_tables=readme.is_file() and has_tables(yamlio.text_of(readme)),
         )
+        # Snapshots may contain the version. Those that pass before it changes can follow it.
+        snapshots = commands.get("snapshots", ())
+        is_approved = snapshots and not gates.run("snapshots", snapshots, tree.folder).faults
+        log = settings.changelog_of(chart, tree.folder)
+        if changed := list(map(str, prepare(chart, log, str(version), datetime.now(UTC).date()))):
+            if is_approved:
+                gates.run("snapshots", [*snapshots, "--update"], tree.folder)
+                tree.git("add", "--", "*.yaml")  # new files, where a name has the version
+            tree.git("commit", "--quiet", "--all", "--message", f"Release {release.name} {version}")
+            shown = tree.git("show", "--format=", "--unified=0", "--", *changed)
+            say(Outcome("files", shown.strip()))
         outcomes = [gates.follows_the_last(version, last)]
         say(outcomes[0])
         for gate, command in commands.items():  # also behind a closed one: all faults come at once
