@@ -8,17 +8,20 @@ ARG PIP_EXTRA_INDEX_URL
 ARG PIP_TRUSTED_HOST
 COPY pyproject.toml rabbitmq_workers.py /source/
 COPY workers /source/workers
-# pip compiles what it installs, as the read-only root file system lets nothing be compiled later,
-# and then goes itself: nothing is installed into a running worker.
+# Nothing can be compiled on the read-only root file system, so do it here. By hash, because image
+# builders may round the files' times, which makes ordinary bytecode stale.
 RUN python3 -m venv /opt/workers \
- && /opt/workers/bin/python3 -m pip install --no-cache-dir --disable-pip-version-check /source \
- && /opt/workers/bin/python3 -m pip uninstall --yes pip
+ && /opt/workers/bin/python3 -m pip install --no-compile --no-cache-dir --disable-pip-version-check /source \
+ && /opt/workers/bin/python3 -m pip uninstall --yes pip \
+ && /opt/workers/bin/python3 -m compileall -q -f --invalidation-mode checked-hash /opt/workers/lib
 
 FROM ${PYTHON_IMAGE}
 LABEL org.opencontainers.image.title="rabbitmq-workers" \
       org.opencontainers.image.description="A RabbitMQ producer and consumer that lose no message" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /opt/workers /opt/workers
+# The official image has no bytecode for the standard library: compile what a worker imports.
+RUN /opt/workers/bin/workers --help > /dev/null
 # Your own handlers are found in /app.
 ENV PATH=/opt/workers/bin:$PATH PYTHONPATH=/app
 WORKDIR /app

@@ -83,7 +83,9 @@ def wait(settings: Settings) -> Exit:
     waiter = Waiter()
     drain = Drain(settings.grace, after=settings.wait_timeout)
     drain.listen()
-    Worker(settings, waiter, drain, Metrics(), settings.wait_timeout).run()
+    # A rollout waits for this, and should not wait another half minute once the broker is up.
+    eager = settings.model_copy(update={"reconnect_wait": min(settings.reconnect_wait, 3.0)})
+    Worker(eager, waiter, drain, Metrics(), settings.wait_timeout).run()
     logs.event("found" if waiter.found else "gave_up", queue=settings.queue)
     return Exit.DRAINED if waiter.found else Exit.FAILED
 

@@ -79,6 +79,13 @@ def test_wait_ends_once_the_queue_is_there(bench: Bench) -> None:
     waiter.wait_for("found", queue=bench.queue)
 
 
+@pytest.mark.slow
+def test_wait_keeps_trying_every_few_seconds(bench: Bench) -> None:
+    waiter = bench.start("wait", ch="no-such-queue")
+    waiter.until(lambda: len(waiter.find("disconnected")) >= 7, "seven attempts")
+    assert max(line["retry_in"] for line in waiter.find("disconnected")) <= 3
+
+
 def test_wait_gives_up_in_time(bench: Bench) -> None:
     waiter = bench.start("wait", ch="no-such-queue", wait_timeout=1)
     assert waiter.exit_code() == 1

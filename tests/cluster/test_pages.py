@@ -76,6 +76,12 @@ def test_values_that_do_not_go_together_are_refused_with_what_readme_shows(demo:
     assert refused.command.shows
 
 
+def test_a_worker_starts_without_compiling_anything(demo: Reader) -> None:
+    said = demo.runs(f"kubectl exec {CONSUMER} -- python -v -c 'import workers.cli'")
+    loaded = re.findall(r"^# code object from '?([^'\n]+)", said, re.M)
+    assert {Path(file).suffix for file in loaded} == {".pyc"}
+
+
 def test_the_notes_show_commands_that_work(demo: Reader) -> None:
     notes = demo.runs(f"helm get notes {RELEASE}")
     typed = [line.strip() for line in notes.splitlines() if re.match(r"  (kubectl|helm) ", line)]
