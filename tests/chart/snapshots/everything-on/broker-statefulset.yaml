@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: ffcbce9d6636d2fed0d5dd0413930083e473f9ea2a4612177bf2be26d7d80686
+        checksum/configmap: 05945a110d55fb507ae3bd37428827b2628992094c1be109fa854fe2f4322a59
         example.com/backup: data
         example.com/owner: orders
       labels:

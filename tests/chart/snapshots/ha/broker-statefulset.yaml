@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: f6ce8d3ab51de63dca874b9f8e571a02afaf18ae44a9f90de6460bde71eb53a9
+        checksum/configmap: cacb23f2801f1e9dbf12b500e75e250e70d728abd0bec8cb0dc5ff4ae9e6027a
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 577077da87f68da751e465f1dabf616e0adb553efb7d4fb205b9162e96fc46be
+        checksum/configmap: 4d743a38cb0aecf8f08438de6704d69c585e741d333233bfde0cf87ef39dc867
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: dbc6a1d99579e2855efa0b5a8640991c9d1d309fabf65dfd5093a74f169e625b
+        checksum/configmap: 20056de647d1fd0f72c43cbed55fcae002fe73f3066ce30e51ca2df1e797fe7b
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

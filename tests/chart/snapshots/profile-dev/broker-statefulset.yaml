@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: dc23fc990c2cc7abed94cdb71005f7b9f8ca05dbb9e846b3ce03d8d155114e05
+        checksum/configmap: 25d41c7a98893dcde768a373131fad4a56d0ab980f7270480c73471b275462d4
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 4d5667ec4e6dea33503569c15b116018dbfed98370aca99aa1146bf89dc75425
+        checksum/configmap: b8d806c200bb044a3808b3ff6fb26bd92865b5d57c0194564aa910c421f161a1
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 807e3e07c20f61485f5ace7b53d302fcda865e4a163f981c2b03b1bc94c15a28
+        checksum/configmap: 195bf991febfd4fe48dce4e03a415eff28a8fd58514e33ab03318544fe21adb8
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

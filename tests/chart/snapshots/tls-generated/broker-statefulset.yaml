@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 07c292a448aca336de4f5be7d2807d243cfa8fd8d75425bbfe908d933fe01b98
+        checksum/configmap: abd75e19788e205d7b11eb6477905b7e4a1139266c88296b0ecbc82d3d2961a0
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

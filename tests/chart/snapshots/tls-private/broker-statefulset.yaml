@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 622d9a75128b91fc3bdc67e1f267ee40811ec0931a6f86533e1262e61e04e6c8
+        checksum/configmap: 520a9ea8d20a29e2114cf9528f1b44f6ffcc5f52cfa5839e1889a110e95400f0
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

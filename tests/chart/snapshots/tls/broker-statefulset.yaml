@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 3d07b33583618295617e841f1ac752a9f828a9d4bc7841de9165283888c54223
+        checksum/configmap: 2fca0a0be4a940594334968d04b40dd7195ee421e6d32a355c387f2f44c7843d
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

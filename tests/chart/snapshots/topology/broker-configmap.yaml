@@ -60,7 +60,9 @@ data:
     if [ -f $settings/inter_node_tls.config ]; then
       between="-proto_dist ${family}_tls -ssl_dist_optfile $settings/inter_node_tls.config"
     fi
-    RABBITMQ_CTL_ERL_ARGS="$between $RABBITMQ_CTL_ERL_ARGS"
+    # Erlang would start a spinning scheduler per core of the node, and take CPU from the broker.
+    frugal="+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
+    RABBITMQ_CTL_ERL_ARGS="$between $frugal $RABBITMQ_CTL_ERL_ARGS"
     RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$between $streams $RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"
   inetrc: |
     {inet6, true}.

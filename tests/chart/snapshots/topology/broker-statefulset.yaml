@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: fa8d3d0725251e05c1b2cbfa8adb52fb6400491abd58e9782196f2d2efbed9d3
+        checksum/configmap: 5b6a8ee75e695d81a58b237788779b7f6f5d78c2a8b84d122becd4a08543c0f6
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
