@@ -14,9 +14,9 @@ import kr8s
 
 from chartproof.cluster.watch import FAULTS, Object, Watch, container_statuses, name
 
-LOOK_S = 0.5
+LOOK_S = 1.0
 # A stream silent for so long is opened anew: a dead connection looks like a quiet pod.
-SILENCE_S = 5.0
+SILENCE_S = 15.0
 
 
 @dataclass(frozen=True)

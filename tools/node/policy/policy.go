@@ -55,8 +55,14 @@ func Run(ctx context.Context, kubeconfig, node, services, names string) error {
 	if err != nil {
 		return err
 	}
+	// Each change of a pod makes every node rewrite all of its rules, which is of no use while there is
+	// no policy. The first policy brings a full rewrite.
+	guarded := cache.FilteringResourceEventHandler{
+		FilterFunc: func(any) bool { return len(policies.GetStore().ListKeys()) > 0 },
+		Handler:    controller.PodEventHandler,
+	}
 	if err := errors.Join(
-		follow(pods, controller.PodEventHandler),
+		follow(pods, guarded),
 		follow(namespaces, controller.NamespaceEventHandler),
 		follow(policies, controller.NetworkPolicyEventHandler),
 	); err != nil {
