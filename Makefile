@@ -26,8 +26,8 @@ down: .venv/ready ## take it away again
 
 # GOGC: at Go's default, Helm spends a third of each render collecting garbage.
 PYTEST := GOGC=400 $(BIN)/python -m pytest --durations=10 --failed-first
-# Twice as many processes as cores, since half of them wait. tests/support/schedule.py has the groups.
-SIDE_BY_SIDE := --numprocesses=4 --dist=loadgroup --no-loadscope-reorder
+# More processes than cores, since some of them wait. tests/support/schedule.py has the groups.
+IN_GROUPS := --dist=loadgroup --no-loadscope-reorder
 
 # Building Kubernetes and the like takes as long again, once.
 BEGAN := $(shell date +%s)
@@ -50,14 +50,14 @@ test-all: lint ## every test, as CI runs them, within 30 minutes
 	$(TELL_IF_LATE)
 
 test-code: .venv/ready
-	$(PYTEST) $(SIDE_BY_SIDE) --ignore=tests/cluster -m "$(TIER)"
+	$(PYTEST) --numprocesses=4 $(IN_GROUPS) --ignore=tests/cluster -m "$(TIER)"
 
 programs: .venv/ready
 	nice $(BIN)/python -m tests.support.programs "$(TIER)"
 
 # After test-code where both run: a cluster would starve the tests that watch heartbeats.
 test-cluster: programs $(filter test-code,$(MAKECMDGOALS))
-	$(PYTEST) $(SIDE_BY_SIDE) tests/cluster -m "$(TIER)"
+	$(PYTEST) --numprocesses=3 $(IN_GROUPS) tests/cluster -m "$(TIER)"
 
 test-cluster: .venv/ready
 	$(PYTEST) --numprocesses=3 --dist=loadgroup --no-loadscope-reorder tests/cluster -m "$(TIER)"

@@ -10,11 +10,10 @@ from chartproof.cache import cache_dir, once
 from chartproof.cluster.node.programs import go
 from chartproof.shell import run
 from tests.benchmarks.measure import Command
+from tests.support.go_modules import HELM_UNITTEST
 from tests.support.tools import HELM4
 from tests.support.words import Words
 
-HELM_UNITTEST = "github.com/helm-unittest/helm-unittest"
-HELM_UNITTEST_VERSION = "v1.1.2"
 # Pytest with chartproof and what it brings along, whatever plugins this environment holds.
 PYTEST = (sys.executable, "-m", "pytest")
 WITH_CHARTPROOF = ("-p", "syrupy", "-p", "chartproof.plugin")
@@ -42,18 +41,13 @@ def lint(chart: Path) -> Command:
 
 
 def helm_unittest() -> Path:
-    """Return helm-unittest, built once on a machine.
-
-    `go install` does not do: it refuses a module that replaces another one, as this does.
-    """
+    """Return helm-unittest with all optimizations, which `GoModule.build` leaves out."""
 
     def build(part: Path) -> None:
-        module = f"{HELM_UNITTEST}@{HELM_UNITTEST_VERSION}"
-        fetched = json.loads(run([go(), "mod", "download", "-json", module]).stdout)
-        words: Words = [go(), "build", "-C", fetched["Dir"], "-o", part, "./cmd/helm-unittest"]
-        run(words, env={"CGO_ENABLED": "0"})
+        words: Words = [go(), "build", "-o", part, "./cmd/helm-unittest"]
+        run(words, cwd=HELM_UNITTEST.folder(), env={"CGO_ENABLED": "0"})
 
-    return once(cache_dir() / "tools" / f"helm-unittest-{HELM_UNITTEST_VERSION}", build)
+    return once(cache_dir() / "tools" / f"helm-unittest-{HELM_UNITTEST.version}", build)
 
 
 def write_suites(project: Path) -> None:

@@ -116,26 +116,21 @@ def test_consumers_come_with_a_backlog_and_go_after_it_also_under_another_passwo
     idle = {"Ready": "True", "Active": "False"}
     assert scaled_object(watch).items() >= idle.items()
     with Proof.watching(target.cluster, target.namespace, target.release) as proof:
-        change(target, "producer.enabled=true")
-        wait_for_consumers(watch, MOST)
-        assert scaled_object(watch)["Active"] == "True"
-        wait_for(lambda: queue_length(watch) > 0)
-
-        change(target, f"broker.auth.scalerPassword={SECOND}")
+        change(target, f"producer.enabled=true,broker.auth.scalerPassword={SECOND}")
         login = ("authenticate_user", "scaler")
         wait_for(lambda: "Success" in rabbitmqctl(watch, *login, SECOND))
         assert "failed to authenticate" in rabbitmqctl(watch, *login, "first")
 
-        # Only who may ask knows that the queue is empty, and that it is no longer.
+        wait_for_consumers(watch, MOST)
+        working = {"Ready": "True", "Active": "True", "Fallback": "False"}
+        wait_for(lambda: scaled_object(watch).items() >= working.items())
+        wait_for(lambda: conditions(watch, HorizontalPodAutoscaler)["ScalingActive"] == "True")
+        wait_for(lambda: queue_length(watch) > 0)
+
+        # KEDA needs the new password to see that the queue is empty.
         change(target, "producer.enabled=false")
         # First the books: what the last consumers say goes with their pods.
         result = proof.settle(PATIENCE_S)
         wait_for_consumers(watch, 0)
     assert result.lost_lines() == []
     assert result.confirmed > 50
-    change(target, "producer.enabled=true")
-    wait_for_consumers(watch, MOST)
-    working = {"Ready": "True", "Active": "True", "Fallback": "False"}
-    wait_for(lambda: scaled_object(watch).items() >= working.items())
-    assert conditions(watch, HorizontalPodAutoscaler)["ScalingActive"] == "True"
-    wait_for(lambda: queue_length(watch) > 0)

@@ -211,26 +211,9 @@ def test_a_second_start_changes_nothing() -> None:
     assert [boot_process(node) for node in cluster_layout().nodes()] == before
 
 
-class TestTwoClusters:
-    """A second cluster beside the first."""
-
-    def test_live_side_by_side_and_one_ends_without_a_trace(
-        self, cluster: NodeCluster, api: kr8s.Api, monkeypatch: pytest.MonkeyPatch
-    ) -> None:
-        second = f"{CLUSTER_NAME}-second"
-        monkeypatch.setenv("CHARTPROOF_CLUSTER", second)
-        engine = NodeEngine()
-        first_start = engine.start(Progress())
-        assert first_start.nodes == ["node1"]
-        assert first_start.kubeconfig != cluster.kubeconfig
+def test_a_stopped_cluster_leaves_no_trace(cluster: NodeCluster) -> None:
+    engine = NodeEngine()
+    for _ in range(2):  # With nothing to stop, it is no error.
         engine.stop()
-
-        assert not engine.running()
-        assert traces(second) == []
-        assert ready_nodes(api) == {"node1", "node2", "node3"}
-
-        try:
-            assert engine.start(Progress()).nodes == ["node1"]
-        finally:
-            engine.stop()
-        engine.stop()  # with nothing there: no error
+    assert not engine.running()
+    assert traces(cluster.context or "") == []

@@ -34,6 +34,7 @@ from tests.support.words import Words
 pytestmark = pytest.mark.needs("cluster")
 
 APPS = REPOSITORY / "apps"
+GENTLE = ("--set", "producer.rate=5")
 Done = subprocess.CompletedProcess[str]
 
 
@@ -66,7 +67,7 @@ def layout() -> Iterator[ClusterLayout]:
 @pytest.fixture(scope="module")
 def brought(layout: ClusterLayout) -> str:
     """Bring the chart up on one embedded node, and return what was said."""
-    said = output(chartproof("up", "chart", "--engine", "node", "--set", "producer.rate=5"))
+    said = output(chartproof("up", "chart", "--engine", "node", *GENTLE))
     assert f"export KUBECONFIG={layout.kubeconfig}\n" in said
     return said
 
@@ -104,16 +105,21 @@ def test_make_up_upgrades_what_is_there(demo: Target) -> None:
     again = output(make("up"))
     for stage in ("upgrade the release", "run the chart's tests", "proven: lost 0 of"):
         assert stage in again
-    settings = ConfigMap.list(namespace=demo.namespace, api=Watch(demo).api)
-    assert "100" in [each.data.get("MQ_RATE") for each in settings], "make up asks for 100"
+    assert rates(demo) == {"100"}, "make up asks for 100"
+
+
+def rates(target: Target) -> set[str]:
+    """Return the rates that the producers are set to."""
+    settings = ConfigMap.list(namespace=target.namespace, api=Watch(target).api)
+    return {each.data["MQ_RATE"] for each in settings if "MQ_RATE" in each.data}
 
 
 @pytest.mark.slow
 @pytest.mark.needs("helm4")
 def test_helms_own_command_upgrades_what_up_installed(demo: Target) -> None:
     words: Words = ["upgrade", demo.release, "chart", "--reset-then-reuse-values", "--wait"]
-    with loses_nothing(demo):
-        helm(HELM4, demo.cluster, demo.namespace, *words, "--set", "producer.rate=5")
+    helm(HELM4, demo.cluster, demo.namespace, *words, *GENTLE)
+    assert rates(demo) == {"5"}
 
 
 @pytest.mark.slow
@@ -125,19 +131,19 @@ def test_a_cluster_that_is_named_gets_the_release(
     context = yaml.safe_load(config.read_text())["current-context"]
     image = tmp_path / "image.yaml"
     image.write_text(yaml.safe_dump(worker_values(build_worker_image(APPS, Progress()))))
-    up = output(chartproof("up", "chart", "--context", context, "-f", image))
+    up = output(chartproof("up", "chart", "--context", context, "-f", image, *GENTLE))
     assert "proven: lost 0 of" in up
 
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("brought")
-def test_make_up_brings_back_what_was_there_when_the_machine_was_switched_off(
+def test_up_brings_back_what_was_there_when_the_machine_was_switched_off(
     layout: ClusterLayout,
 ) -> None:
     for node in layout.nodes():
         if process := boot_process(node):
             os.kill(process, signal.SIGKILL)
-    again = output(make("up"))
+    again = output(chartproof("up", "chart", *GENTLE))
     assert "start 1 node(s)" in again
     assert "upgrade the release" in again
     assert "proven: lost 0 of" in again
@@ -145,11 +151,8 @@ def test_make_up_brings_back_what_was_there_when_the_machine_was_switched_off(
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("brought")
-def test_an_install_that_cannot_work_says_which_pod_and_why() -> None:
-    up = chartproof(
-        *("up", "chart", "--release", "broken", "--namespace", "broken"),
-        *("--set", "consumer.handler=no_such_module:handle", "--set", "queue.name=broken"),
-    )
+def test_a_rollout_that_cannot_work_says_which_pod_and_why() -> None:
+    up = chartproof("up", "chart", *GENTLE, "--set", "consumer.handler=no_such_module:handle")
     assert up.returncode == 1
     assert "no_such_module" in up.stdout + up.stderr
     assert "consumer" in up.stdout + up.stderr

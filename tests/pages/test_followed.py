@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.benchmarks.peers import helm_unittest
 from tests.pages.guide import File, follow, steps
+from tests.support.go_modules import HELM_UNITTEST
 from tests.support.tools import HELM4
 from tests.tools.diff.planted import names, planted
 
@@ -47,7 +47,8 @@ def test_beginning_a_chart(tmp_path: Path) -> None:
 @pytest.mark.needs("go")
 def test_coming_from_helm_unittest(tmp_path: Path) -> None:
     sample = shutil.copytree(SAMPLES / "unittest", tmp_path / "sample")
-    before = subprocess.run([helm_unittest(), "chart"], cwd=sample, capture_output=True, text=True)
+    program = HELM_UNITTEST.build("./cmd/helm-unittest") / "helm-unittest"
+    before = subprocess.run([program, "chart"], cwd=sample, capture_output=True, text=True)
     assert "Tests:       8 passed, 8 total" in before.stdout
     assert followed("migrating/from-helm-unittest.md", sample)
     assert not (sample / "chart" / "tests").exists()

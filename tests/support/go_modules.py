@@ -1,4 +1,4 @@
-"""Go modules: their files, and the programs that run beside the chart in cluster tests."""
+"""Go modules: their files, and programs that are built from them once."""
 
 from __future__ import annotations
 
@@ -91,6 +91,7 @@ def _folder(module: GoModule) -> Path:
 
 CERT_MANAGER = GoModule("github.com/cert-manager/cert-manager", "v1.21.2")
 GATEWAY_API = GoModule("sigs.k8s.io/gateway-api", "v1.6.3")
+HELM_UNITTEST = GoModule("github.com/helm-unittest/helm-unittest", "v1.1.2")
 KUBECTL = GoModule("k8s.io/kubectl", "v0.36.3")
 KEDA = GoModule("github.com/kedacore/keda/v2", "v2.21.0")
 METRICS_SERVER = GoModule("sigs.k8s.io/metrics-server", "v0.9.0")

@@ -9,12 +9,17 @@ import pytest
 TESTS = Path(__file__).parents[1]
 GROUPS = {
     "apps/faults": "faults",  # They break their broker, so they get their own.
-    "cluster/production": "production",
+    # One after the other: two releases of three brokers would starve each other.
+    "cluster/production": "three brokers",
+    "cluster/test_upgrade.py": "three brokers",
 }
-"""Folders that run in one process."""
+"""Folders and files that run in one process."""
 BROKERS = ("broker", "topology_broker")
 """Session fixtures whose users run in one process, so that each starts once."""
-LONGEST = ("broker", "faults", "production", "test_upgrade", "test_up", "test_keda", "test_pages")
+LONGEST = (
+    *("broker", "faults", "three brokers", "test_up", "test_pages", "test_keda"),
+    *("test_published", "test_everything", "test_node", "test_cpu_scaling", "test_cert_manager"),
+)
 """Groups that wait for minutes. They start first, while other processes run the quick tests."""
 
 
@@ -32,6 +37,6 @@ def group(item: pytest.Item) -> str:
 
 def turn(item: pytest.Item) -> tuple[int, bool]:
     """Return a test's sort key: the longest groups first, and quick tests before slow ones."""
-    name = group(item)
+    (name,) = next(item.iter_markers("xdist_group")).args
     rank = LONGEST.index(name) if name in LONGEST else len(LONGEST)
     return rank, item.get_closest_marker("slow") is not None

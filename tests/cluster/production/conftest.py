@@ -30,6 +30,7 @@ AMQP, MANAGEMENT, METRICS = 5671, 15671, 15691
 BROKER_PORTS = (AMQP, MANAGEMENT, METRICS, 4369, 25672)
 FLOWING = {
     "audit": True,
+    "worker": {"reconnectWaitSeconds": 3},
     "producer": {"rate": 5},
     "broker": {"auth": {"workerPassword": "first"}},
 }

@@ -2,6 +2,7 @@
 # Set CHARTPROOF to the URL of a wheel or a repository: chartproof is not on PyPI.
 variables:
   CHART: chart
+  CHARTPROOF: ""
 
 .chartproof:
   image: python:3.13-slim
