@@ -51,3 +51,7 @@
   it saves time, and of what fits jsonschema finds no faults
 "chartproof.kubernetes.schemas.Schemas._surely_fits: bool(check.is_valid(given)) -> False":
   it saves time, and of what fits jsonschema finds no faults
+"chartproof.lint.rules.immutable_field_carries_no_version.check: not fixed -> False":
+  it saves a render, after which there would be nothing to compare
+"chartproof.lint.rules.value_is_read.check_chart: output.lines or () -> output.lines":
+  a study has no output without lines; the type checker does not know that

@@ -215,3 +215,20 @@ def test_an_empty_map_is_read_by_what_is_looked_for_in_it(tmp_path: Path) -> Non
         "no case shows what c does",
         "no template reads d: changing it changes no output",
     ]
+
+
+def test_a_text_is_not_read_by_what_is_looked_for_in_it(tmp_path: Path) -> None:
+    template = "{{ if false }}{{ .Values.c.items }}{{ end }}"
+    files = {"templates/a.yaml": f"{OUTPUT}  a: b\n{template}", "values.yaml": "c: text\n"}
+    assert messages(found_with(READ, write_chart(tmp_path, files))) == [
+        "no template reads c: changing it changes no output"
+    ]
+
+
+def test_a_value_that_there_is_no_time_for_is_counted_once(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(value_is_read, "_ALLOWED_BYTES", 0)
+    files = {"templates/a.yaml": f"{OUTPUT}  a: b\n", "values.yaml": "c: text\n"}
+    (said,) = messages(found_with(READ, write_chart(tmp_path, files)))
+    assert said.startswith("tried 0 changes of values, and left out 1 ")

@@ -39,7 +39,7 @@ worker:
       memory: 64Mi
     limits:
       memory: 64Mi
-  # -- Seconds without a sign of life until a pod is started anew
+  # -- Seconds without a sign of life until a pod restarts
   patienceSeconds: 30
   # -- Seconds a pod has to finish what it began before it is killed
   terminationGracePeriodSeconds: 30
