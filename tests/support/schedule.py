@@ -35,8 +35,9 @@ def group(item: pytest.Item) -> str:
     return item.path.stem
 
 
-def turn(item: pytest.Item) -> tuple[int, bool]:
-    """Return a test's sort key: the longest groups first, and quick tests before slow ones."""
+def turn(item: pytest.Item) -> tuple[int, bool, bool]:
+    """Return a test's sort key: quick ones first, after the longest groups of a parallel run."""
     (name,) = next(item.iter_markers("xdist_group")).args
-    rank = LONGEST.index(name) if name in LONGEST else len(LONGEST)
-    return rank, item.get_closest_marker("slow") is not None
+    starts_early = name in LONGEST and hasattr(item.config, "workerinput")
+    rank = LONGEST.index(name) if starts_early else len(LONGEST)
+    return rank, item.get_closest_marker("slow") is not None, name in BROKERS
