@@ -3,17 +3,17 @@
 USABLE := -c 'import ensurepip, sys; assert sys.version_info >= (3, 11)'
 PYTHON ?= $(shell /usr/bin/python3 $(USABLE) 2>/dev/null && echo /usr/bin/python3 || echo python3)
 BIN := .venv/bin
-# Thousands of processes start in the tests: each would compile its modules anew.
+# Thousands of processes start in the tests: each would compile its modules again.
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up down test test-all test-code test-cluster programs lint format coverage docs faults bench-tools bench-render bench-workers soak-workers mutate-rules
+.PHONY: help up down test test-all test-code test-cluster programs lint format coverage docs site faults bench-tools bench-render bench-workers soak-workers mutate-rules
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
 
 .venv/ready: pyproject.toml apps/pyproject.toml
-	$(PYTHON) -m venv .venv || { apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv; }
+	$(PYTHON) -m venv --clear .venv || { apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv; }
 	$(BIN)/python -m pip install --quiet --upgrade 'pip>=25.1'
 	$(BIN)/python -m pip install --quiet --editable . --editable apps --group dev
 	touch $@
@@ -59,9 +59,6 @@ programs: .venv/ready
 test-cluster: programs $(filter test-code,$(MAKECMDGOALS))
 	$(PYTEST) --numprocesses=3 $(IN_GROUPS) tests/cluster -m "$(TIER)"
 
-test-cluster: .venv/ready
-	$(PYTEST) --numprocesses=3 --dist=loadgroup --no-loadscope-reorder tests/cluster -m "$(TIER)"
-
 lint: .venv/ready ## ruff, codespell, mypy, and chartproof's own lint of the chart and its tables
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
@@ -87,7 +84,6 @@ docs: .venv/ready ## write the pages and tables that are made from what they des
 	$(BIN)/chartproof docs chart
 	$(BIN)/python -m tests.pages.rules
 
-.PHONY: site
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml
 
