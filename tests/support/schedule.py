@@ -37,7 +37,8 @@ def group(item: pytest.Item) -> str:
 
 def turn(item: pytest.Item) -> tuple[int, bool, bool]:
     """Return a test's sort key: quick ones first, after the longest groups of a parallel run."""
-    (name,) = next(item.iter_markers("xdist_group")).args
+    marker = item.get_closest_marker("xdist_group")
+    name = marker.args[0] if marker else ""  # The chart's cases are outside of tests/.
     starts_early = name in LONGEST and hasattr(item.config, "workerinput")
     rank = LONGEST.index(name) if starts_early else len(LONGEST)
     return rank, item.get_closest_marker("slow") is not None, name in BROKERS
