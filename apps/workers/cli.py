@@ -34,11 +34,10 @@ from workers.testing import check
 
 
 def produce(settings: Settings) -> Exit:
-    """Publish what MQ_SOURCE gives until stopped, or until MQ_COUNT messages are out.
+    """Publish messages from MQ_SOURCE until stopped, or until MQ_COUNT are confirmed.
 
-    A message counts as out once the broker has confirmed it; one that the broker refuses, or that
-    a lost connection leaves unconfirmed, is published again with the same id. SIGTERM makes it take
-    nothing new and wait for its confirms.
+    A message that the broker refuses, or that a lost connection leaves unconfirmed, is published
+    again with the same id. On SIGTERM it stops reading the source and waits for confirms.
     """
     metrics = ProducerMetrics()
     with assembled(settings, metrics) as producer:
@@ -46,10 +45,10 @@ def produce(settings: Settings) -> Exit:
 
 
 def consume(settings: Settings) -> Exit:
-    """Give messages to MQ_HANDLER until stopped, or until MQ_COUNT are handled.
+    """Pass messages to MQ_HANDLER until stopped, or until MQ_COUNT are handled.
 
-    A message is acknowledged after its handler has returned; one whose handler raises comes again.
-    SIGTERM makes it hand back what no handler has begun and finish what one has.
+    A message is acknowledged when its handler returns, and retried if it raises. On SIGTERM it
+    finishes the running handlers and requeues the other messages.
     """
     handler = handlers.load(settings.handler)
     executor = Executor(settings, handler, dedup.load(settings.dedup) if settings.dedup else None)
@@ -77,8 +76,7 @@ class Waiter(Role):
 def wait(settings: Settings) -> Exit:
     """Wait until the broker accepts the login and the queue exists.
 
-    It ends with 0 when they do, and with 1 after MQ_WAIT_TIMEOUT. An init container runs it before
-    what needs the queue.
+    Exits with 0 when they do, and with 1 after MQ_WAIT_TIMEOUT. Use it in an init container.
     """
     waiter = Waiter()
     drain = Drain(settings.grace, after=settings.wait_timeout)

@@ -142,7 +142,7 @@ class Publishing:
     correlation_id: str | None = None
     """What an answer repeats, to say which message it is for."""
     priority: int | None = None
-    """Higher ones come first. A quorum queue knows two kinds: up to 4, and above."""
+    """Higher ones come first. How many levels there are depends on the queue and on RabbitMQ."""
     expiration: float | None = None
     """Seconds that it may wait in a queue; then it is dropped, or dead-lettered."""
 

@@ -40,126 +40,118 @@ class Settings(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
     url: SecretStr = Field(description=f"the broker: {SHAPE}; several: host,other:5672")
-    username: str | None = Field(None, description="the user, in place of the URL's")
-    password: SecretStr | None = Field(None, description="the password, in place of the URL's")
+    username: str | None = Field(None, description="the user; overrides the URL's")
+    password: SecretStr | None = Field(None, description="the password; overrides the URL's")
     secrets_dir: File | None = Field(
         None,
         description="folder whose files MQ_URL, MQ_USERNAME and MQ_PASSWORD are read for each"
-        " connection, in place of the variables",
+        " connection and override the variables",
     )
     tls_ca: File | None = Field(
         None,
-        description="file of the authorities that may vouch for the broker; default: the system's",
+        description="CA certificates to verify the broker with; default: the system's",
     )
     tls_cert: File | None = Field(
         None,
-        description="file with the certificate to show the broker, and those that vouch for it",
+        description="client certificate file, with its chain",
     )
-    tls_key: File | None = Field(None, description="file with that certificate's private key")
+    tls_key: File | None = Field(None, description="private key file of the client certificate")
     tls_server_name: str | None = Field(
         None,
-        description="name that the broker's certificate has to be for; default: the URL's host",
+        description="name to expect in the broker's certificate; default: the URL's host",
     )
     queue: str = Field(validation_alias="MQ_CH", max_length=255, description="the queue's name")
-    count: int = Field(0, ge=0, description="end after so many messages; 0: never")
+    count: int = Field(0, ge=0, description="exit after this many messages; 0: never")
     max_held: int = Field(
         64 * 1024 * 1024,
         ge=1,
-        description="bytes of bodies that are not yet handled, or confirmed, at most; one always"
-        " comes",
+        description="maximum bytes of unhandled or unconfirmed bodies; one is always allowed",
     )
     rate: float = Field(
-        1.0, ge=0, allow_inf_nan=False, description="messages to publish a second; 0: no limit"
+        1.0, ge=0, allow_inf_nan=False, description="messages to publish per second; 0: no limit"
     )
     source: str = Field(
         "counter",
         min_length=1,
-        description="what is published: counter, lines:PATH, lines:- (standard input) or"
+        description="what to publish: counter, lines:PATH, lines:- (standard input) or"
         " module:function",
     )
     resume: File | None = Field(
         None,
-        description="file that says where to go on after a kill; for a source with a position",
+        description="checkpoint file to resume from after a crash; needs a source with a position",
     )
     max_body: int = Field(
         16 * 1024 * 1024,
         ge=1,
-        description="bytes of a body, at most; RabbitMQ's max_message_size has the same default",
+        description="maximum body size in bytes; the default matches RabbitMQ's max_message_size",
     )
-    window: int = Field(500, ge=1, description="messages published and not yet confirmed, at most")
+    window: int = Field(500, ge=1, description="maximum unconfirmed messages")
     confirm_timeout: Seconds = Field(
-        30.0, description="without a confirm for so long, take a new connection"
+        30.0, description="reconnect after this long without a confirm"
     )
     prefetch: int = Field(
         100,
         ge=1,
         le=65535,
-        description="messages delivered and not yet acknowledged, at most; slow handlers get fewer",
+        description="maximum unacknowledged messages; slow handlers get fewer",
     )
     failure_pause: float = Field(
         30.0,
         ge=0,
         allow_inf_nan=False,
-        description="longest pause while handlers fail one after the other; the pauses begin at 0.1"
-        " and double; 0: none",
+        description="maximum pause while handlers keep failing; starts at 0.1 and doubles; 0: none",
     )
     threads: int = Field(
         1,
         ge=1,
         le=1000,
-        description="handlers that run at the same time; of async ones as many as MQ_PREFETCH do",
+        description="concurrent handlers; async handlers use MQ_PREFETCH instead",
     )
     handler: str = Field(
-        "workers.handlers:log_message", description="what is called, as module:function"
+        "workers.handlers:log_message", description="the handler, as module:function"
     )
     pool: Literal["threads", "processes"] = Field(
         "threads",
-        description="threads, or processes: one for each thread, for handlers that compute",
+        description="threads, or processes for CPU-bound handlers",
     )
     batch: int | None = Field(
         None,
         ge=1,
-        description="messages given to a batch handler at once, at most; default: half of"
-        " MQ_PREFETCH",
+        description="maximum batch size; default: half of MQ_PREFETCH",
     )
-    batch_wait: Seconds = Field(0.1, description="how long a batch waits to be full")
+    batch_wait: Seconds = Field(0.1, description="how long to wait for a full batch")
     handler_timeout: Seconds | None = Field(
         None,
-        description="how long a handler may run before it is interrupted and its message counts"
-        " as failed; default: no limit",
+        description="interrupt a handler and fail its message after this long; default: no limit",
     )
     idle_exit: Seconds | None = Field(
-        None, description="end after so long with nothing to do; default: never"
+        None, description="exit after being idle this long; default: never"
     )
     retry_queue: str | None = Field(
         None,
         max_length=255,
-        description="queue that failed messages wait in; it has to dead-letter them back to MQ_CH",
+        description="queue that failed messages wait in; it must dead-letter them back to MQ_CH",
     )
-    retry_limit: int = Field(
-        20, ge=0, description="times that a message goes there before it is dead-lettered"
-    )
+    retry_limit: int = Field(20, ge=0, description="retries before a message is dead-lettered")
     dedup: str | None = Field(
         None,
-        description="what knows handled messages again, as module:class; workers.dedup:Recent"
+        description="deduplication store, as module:class; workers.dedup:Recent"
         " remembers the last 100000 ids",
     )
-    grace: Seconds = Field(25.0, description="time to finish in after SIGTERM")
+    grace: Seconds = Field(25.0, description="time to drain after SIGTERM")
     refusal_grace: Seconds = Field(
-        30.0, description="time for which a refused login or permission is tried again"
+        30.0, description="how long to retry a refused login or permission"
     )
     wait_timeout: Seconds = Field(300.0, description="time after which `workers wait` gives up")
     connect_timeout: Seconds = Field(
         10.0,
-        description="time in which a host has to answer, up to the queue found; then the next one"
-        " is tried",
+        description="time to connect and find the queue before trying the next host",
     )
     reconnect_wait: Seconds = Field(
         30.0,
-        description="longest wait before all hosts are tried again; the waits begin below 0.5 and"
-        " double",
+        description="maximum backoff before retrying all hosts; starts below 0.5 and doubles",
     )
-    heartbeat: int = Field(10, ge=1, le=65535, description="the connection's heartbeat")
+    heartbeat: int = Field(10, ge=1, le=65535, description="heartbeat timeout")
     health_port: int | None = Field(
         None,
         ge=0,

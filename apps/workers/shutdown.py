@@ -18,9 +18,9 @@ class Exit(IntEnum):
 
     meaning: str
 
-    DRAINED = 0, "nothing was left in flight; or the wait was over in time"
-    FAILED = 1, "a bug in the worker or its source; or the wait was in vain"
-    MISCONFIGURED = 2, "the command line, a variable or the handler cannot be used as given"
+    DRAINED = 0, "nothing was left in flight; or the wait succeeded"
+    FAILED = 1, "a bug in the worker or its source; or the wait timed out"
+    MISCONFIGURED = 2, "the command line, a variable or the handler is invalid"
     REFUSED = 3, "the broker refused the login or the work, and a retry cannot help"
     UNDRAINED = 4, "the grace period or a second signal ended the worker with work in flight"
 

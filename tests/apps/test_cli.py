@@ -25,7 +25,7 @@ def test_help_lists_the_variables_by_what_they_are_for_with_their_defaults() -> 
     titles = [f"\n{title}:\n" for title in GROUPS.values()]
     assert sorted(titles, key=shown.index) == titles
     assert "MQ_CH               the queue's name (required)" in shown
-    assert "at most (default 500)" in shown
+    assert "unconfirmed messages (default 500)" in shown
     assert set(GROUPS) <= set(Settings.model_fields)
     assert {name for group in variable_groups().values() for name in group} == set(variables())
 

@@ -44,11 +44,10 @@ METADATA = "khepri_db"
 
 
 def guard(arguments: argparse.Namespace) -> Exit:
-    """Refuse to have running brokers replaced by a RabbitMQ that cannot take over from them.
+    """Check that the running brokers can be upgraded to a RabbitMQ version.
 
-    It ends with 1, and says what to do, where RabbitMQ supports no upgrade from the one that runs,
-    where feature flags are not enabled, where a broker is down or has an alarm, and where none
-    answers. Brokers that are not there yet are no hindrance. It needs no variable.
+    Exits with 1 and says what to do if the upgrade path is unsupported, feature flags are off, a
+    broker is down or has an alarm, or none answers. Passes if there are no brokers yet.
     """
     try:
         target = Version.parse(arguments.version)
@@ -164,13 +163,13 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add what the command line may say."""
     add_management(command, required=True, patience=60.0)
     command.add_argument(
-        "--ca", metavar="FILE", type=Path, help="authorities that may vouch for the brokers"
+        "--ca", metavar="FILE", type=Path, help="CA certificates to verify the brokers with"
     )
     command.add_argument(
         "--server-name",
         metavar="NAME",
-        help="name that the brokers' certificate has to be for (default: the URL's host)",
+        help="name to expect in the brokers' certificate (default: the URL's host)",
     )
     command.add_argument(
-        "--version", required=True, help="the RabbitMQ to be, or an image's tag that begins with it"
+        "--version", required=True, help="the target version, or an image tag that starts with it"
     )

@@ -211,7 +211,7 @@ def add_management(command: argparse.ArgumentParser, *, required: bool, patience
         metavar="SECONDS",
         type=float,
         default=patience,
-        help="time for which is asked again what is not as it should be (default %(default)g)",
+        help="how long to retry failing checks (default %(default)g)",
     )
 
 

@@ -167,9 +167,9 @@ NOTHING = "-"
 def redrive(arguments: argparse.Namespace) -> Exit:
     """Move dead letters back to the queues they died in, or to another.
 
-    Each one is published, confirmed and only then taken out of FROM, without the headers of its
-    death and with x-redrives counted up. It reads the workers' variables but MQ_CH, and ends with 1
-    where messages are left.
+    Each message leaves FROM only after its copy is confirmed. The copy has no x-death headers,
+    and its x-redrives header counts up. Uses the workers' variables except MQ_CH. Exits with 1 if
+    some messages could not be moved.
     """
     if arguments.to == arguments.source:
         raise ConfigError(f"--to {arguments.to}: it is the queue of the dead letters itself")
@@ -254,16 +254,16 @@ _positive.__name__ = "number above 0"  # argparse shows it where the text is non
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add what the command line may say."""
-    command.add_argument("source", metavar="FROM", help="the queue of the dead letters")
+    command.add_argument("source", metavar="FROM", help="the dead-letter queue")
     command.add_argument(
-        "--to", metavar="QUEUE", help="where all go; default: where each of them died first"
+        "--to", metavar="QUEUE", help="the target; default: each message's original queue"
     )
     command.add_argument(
         "--limit",
         metavar="N",
         type=_positive,
         default=0,
-        help="move so many at most; default: all there are",
+        help="move at most N messages; default: all",
     )
     command.add_argument(
         "--id", metavar="ID", nargs="+", default=[], help="move only the messages with these ids"
@@ -272,9 +272,9 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         "--max-redrives",
         metavar="N",
         type=_positive,
-        help="what was moved back so often already goes to the queue of --parking instead",
+        help="send messages that were already redriven N times to --parking",
     )
-    command.add_argument("--parking", metavar="QUEUE", help="the queue for those")
+    command.add_argument("--parking", metavar="QUEUE", help="the queue for those messages")
     command.add_argument(
         "--dry-run", action="store_true", help="show what would be moved and change nothing"
     )

@@ -44,9 +44,8 @@ MAY_PASS = (FailedError, ManagementError)
 def verify(arguments: argparse.Namespace) -> Exit:
     """Verify a release: login, TLS, permissions, cluster size, definitions; a line for each.
 
-    It reads the workers' variables, logs in as they would, and ends with 1 where something is not
-    as it should be. `helm test` runs it. To check a handler before there is a release, there is
-    `workers check`.
+    Logs in with the workers' variables, and exits with 1 if a check fails. `helm test` runs it.
+    To check a handler without a release, use `workers check`.
     """
     settings = load_settings()
     end = monotonic() + arguments.patience
@@ -78,7 +77,12 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         "--plugins", metavar="NAME", nargs="*", default=[], help="plugins to find; with --login"
     )
     command.add_argument(
-        "--closed", metavar="PORT", type=int, nargs="*", default=[], help="ports to find closed"
+        "--closed",
+        metavar="PORT",
+        type=int,
+        nargs="*",
+        default=[],
+        help="ports that must be closed",
     )
 
 

@@ -142,10 +142,9 @@ LARGEST: int = Settings.model_fields["max_body"].default
 def check(arguments: argparse.Namespace) -> Exit:
     """Check a handler, a source or a de-duplication without a broker, and try it on request.
 
-    It says which of them the name is, which variable it is for, and what keeps it from being used.
-    It is looked for as `workers consume` and `workers produce` do: installed, or in a folder on
-    PYTHONPATH. A handler is tried with --body or --message, a source with --count; it ends with 1
-    where that ends in a retry, a dead letter or a fault.
+    Reports what kind it is, which variable takes it, and any problem. The module must be installed
+    or on PYTHONPATH. Try a handler with --body or --message, and a source with --count. Exits with
+    1 if that ends in a retry, a dead letter or an error.
     """
     logs.set_up("warning", "human", sys.stderr)
     spec: str = arguments.name
@@ -222,7 +221,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         "--as",
         dest="kind",
         choices=list(VARIABLES),
-        help="what it is meant to be; default: what it looks like",
+        help="its kind; default: detected",
     )
     handler = command.add_argument_group(
         "trying a handler", "Each message is given to it once; its exceptions are shown."
@@ -249,7 +248,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         "--header", metavar="NAME=VALUE", action="append", default=[], help="a header of each"
     )
     handler.add_argument(
-        "--redelivered", action="store_true", help="as messages that were delivered before"
+        "--redelivered", action="store_true", help="mark the messages as redelivered"
     )
     giver = command.add_argument_group("trying a source")
     giver.add_argument(
@@ -260,7 +259,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         metavar="SECONDS",
         type=_seconds,
         default=SECONDS,
-        help="how long a handler may run, or a source may let wait (default %(default)g)",
+        help="how long a handler may run, or a source may block (default %(default)g)",
     )
 
 
