@@ -1,7 +1,4 @@
-"""Upgrades on a real Kubernetes: from the chart before this one, and those that are refused.
-
-test_everything.py upgrades a single broker.
-"""
+"""Upgrades on a real Kubernetes: from the chart before this one, and those that are refused."""
 
 from __future__ import annotations
 
@@ -86,17 +83,20 @@ def helm_test(target: Target) -> str:
 
 @pytest.fixture(scope="module")
 def default(cluster: NodeCluster) -> Iterator[Target]:
-    """Install one broker without workers."""
+    """Install the chart before this one as it comes."""
     target = namespace_of(cluster, "upgrade")
-    alone = "producer.enabled=false,consumer.enabled=false"
-    install(target, CHART, "--set", f"{alone},broker.auth.workerPassword=worker-password")
+    install(target, PREVIOUS, "--set", "broker.auth.workerPassword=worker-password")
     yield target
     end(target)
 
 
 @pytest.fixture(scope="module")
 def external(cluster: NodeCluster, default: Target) -> Iterator[Target]:
-    """Install the workers of the chart before this one, with that broker as an external one."""
+    """Install its workers alone, with the broker of the default release as an external one.
+
+    That one's own workers go: both would consume from the one queue, and each has half the books.
+    """
+    upgrade(default, "--set", "producer.enabled=false,consumer.enabled=false")
     target = namespace_of(cluster, "external")
     host = f"upgrade-rabbitmq-workers-broker.{default.namespace}.svc.cluster.local"
     url = f"externalBroker.url=amqp://worker:worker-password@{host}:5672/"
@@ -118,9 +118,7 @@ def test_an_upgrade_of_three_brokers_to_tls_loses_nothing(production: Target) ->
     with loses_nothing(production):
         upgrade(production, "--set", ",".join((*TLS_BESIDE, BOTH_PORTS)))
     assert sizes(Watch(production)) == {"broker": 3, "producer": 1, "consumer": 2}
-    said = helm_test(production)
-    assert "over TLS, and its certificate holds" in said
-    assert "worker may declare nothing" in said
+    assert "over TLS, and its certificate holds" in helm_test(production)
 
 
 def test_fewer_brokers_are_refused_and_had_as_the_refusal_says_with_tls_alone(
@@ -141,6 +139,15 @@ def test_fewer_brokers_are_refused_and_had_as_the_refusal_says_with_tls_alone(
     told = helm_test(production)
     assert "all brokers have joined the cluster" in told
     assert "5672 is closed" in told
+
+
+@ONE
+def test_an_upgrade_of_one_broker_loses_nothing(default: Target) -> None:
+    with loses_nothing(default):
+        upgrade(default)
+    said = helm_test(default)
+    assert "worker may declare nothing" in said
+    assert "all brokers have joined the cluster" in said
 
 
 @ONE
