@@ -71,12 +71,11 @@ class _PatientLoader(yaml.SafeLoader):
     yaml_implicit_resolvers = _Loader.yaml_implicit_resolvers
     bool_values = _Loader.bool_values
 
-    def compose_node(self, parent: Node | None, index: Any) -> Node | None:
+    def compose_node(self, parent: Node | None, index: Any) -> Node:
         event = self.peek_event()  # type: ignore[no-untyped-call]
         if not isinstance(event, AliasEvent) and event.anchor in self.anchors:
             del self.anchors[event.anchor]
-        node: Node | None = super().compose_node(parent, index)
-        return node
+        return super().compose_node(parent, index)
 
 
 def _with_loader(read: Callable[[Any], _Read]) -> _Read:
