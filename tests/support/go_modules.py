@@ -39,7 +39,8 @@ class GoModule:
         one out. Raises ChartproofError with what the compiler said.
         """
         files = files or {}
-        key = hashlib.sha256(repr((packages, sorted(files.items()))).encode()).hexdigest()[:12]
+        inputs = (packages, sorted(files.items()), (source() / "go.mod").read_text())
+        key = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]
         name = self.path.removesuffix("/v2").rsplit("/", 1)[-1]
 
         def build(part: Path) -> None:
