@@ -2,16 +2,28 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
+import os
 
 import pika
 
-from tests.support.broker import LOGIN, Broker
+from tests.support.broker import LOGIN, Broker, free_ports
 
 VHOST = "bench"
 QUEUE = "bench"
-QUORUM = {"x-queue-type": "quorum"}
 LEFT_BY_DRAMATIQ = (f"{QUEUE}.DQ", f"{QUEUE}.XQ")
+
+
+class StreamBroker(Broker):
+    """A broker that also speaks the stream protocol, on the port in BENCH_STREAM_PORT."""
+
+    def _prepare(self) -> None:
+        [port] = free_ports(1)
+        os.environ["BENCH_STREAM_PORT"] = str(port)
+        settings = self._path / "settings"
+        (settings / "enabled_plugins").write_text("[rabbitmq_management, rabbitmq_stream].\n")
+        with (settings / "rabbitmq.conf").open("a") as file:
+            file.write(f"stream.listeners.tcp.1 = {self.address}:{port}\n")
+            file.write(f"stream.advertised_host = {self.address}\n")
 
 
 def prepare(broker: Broker) -> str:
@@ -24,22 +36,12 @@ def prepare(broker: Broker) -> str:
     return broker.url(vhost=VHOST)
 
 
-def fresh_queue(url: str, declared: bool = True) -> None:
-    """Take the queue away with all its messages, and declare it anew unless the contestant does."""
+def fresh_queue(url: str, queue_type: str | None = "quorum") -> None:
+    """Delete the queue and declare it again. Without a type, the contestant declares it."""
     connection = pika.BlockingConnection(pika.URLParameters(url))
     channel = connection.channel()
     for queue in (QUEUE, *LEFT_BY_DRAMATIQ):
         channel.queue_delete(queue)
-    if declared:
-        channel.queue_declare(QUEUE, durable=True, arguments=QUORUM)
+    if queue_type:
+        channel.queue_declare(QUEUE, durable=True, arguments={"x-queue-type": queue_type})
     connection.close()
-
-
-def waiting(url: str) -> int:
-    """Return how many messages wait in the queue."""
-    with suppress(pika.exceptions.AMQPError):
-        connection = pika.BlockingConnection(pika.URLParameters(url))
-        count = connection.channel().queue_declare(QUEUE, passive=True).method.message_count
-        connection.close()
-        return count or 0
-    return 0

@@ -21,8 +21,8 @@ LIBRARIES = (
     "dramatiq[rabbitmq]==2.2.1",
     "faststream[rabbit]==0.7.8",
     "kombu==5.7.0",
-    "matplotlib==3.10.7",
-    "pika==1.4.4",
+    "pika==1.5.2",
+    "rstream==1.1.1",
 )
 PERF_TEST = "com.rabbitmq:perf-test:2.22.1"
 MAVEN_COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"

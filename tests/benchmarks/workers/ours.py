@@ -6,8 +6,8 @@ import os
 import socket
 import subprocess
 import sys
-from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from time import monotonic, sleep
@@ -24,7 +24,7 @@ from tests.benchmarks.workers.timing import PREFETCH, Timing
 
 HERE = Path(__file__).parent
 WORKERS = Path(sys.executable).with_name("workers")
-LOOK_S = 0.1
+LOOK_S = 0.25
 START_S = 20.0
 COUNTS = {"produce": "workers_confirmed_total", "consume": "workers_consumed_total"}
 
@@ -38,23 +38,16 @@ class Own:
     settings: dict[str, Any] = field(default_factory=dict)
     at_most: float = 0
     """Messages a second that a consumer is to find at least."""
-    processes: int = 1
-    work_s: float = 0.0
-    """Seconds that a handler takes."""
 
     def run(self, url: str, timing: Timing) -> Sample:
-        """Measure it once; several processes count together."""
+        """Measure it once."""
         waiting = timing.messages(self.at_most)
         fresh_queue(url)
         if waiting:
             fill(timing.variables(url), waiting)
         foreign = Foreign.begin()
-        with ExitStack() as running:
-            workers = [
-                running.enter_context(started(self.role, url, self.settings, self.work_s))
-                for _ in range(self.processes)
-            ]
-            sample = _measured(workers, timing, waiting)
+        with started(self.role, url, self.settings) as worker:
+            sample = _measured(worker, timing, waiting)
         return replace(sample, foreign_cores=foreign.cores())
 
 
@@ -87,7 +80,7 @@ class Worker:
 
 
 @contextmanager
-def started(role: str, url: str, settings: dict[str, Any], work_s: float = 0.0) -> Iterator[Worker]:
+def started(role: str, url: str, settings: dict[str, Any]) -> Iterator[Worker]:
     """Run a worker with the benchmark's source and handler, unless the settings name others."""
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
@@ -105,7 +98,7 @@ def started(role: str, url: str, settings: dict[str, Any], work_s: float = 0.0) 
     path = os.pathsep.join(filter(None, [str(HERE), os.environ.get("PYTHONPATH")]))
     with subprocess.Popen(
         [WORKERS, role],
-        env={**os.environ, "PYTHONPATH": path, "BENCH_WORK_S": str(work_s), **variables},
+        env={**os.environ, "PYTHONPATH": path, **variables},
         stdout=subprocess.DEVNULL,
     ) as process:
         try:
@@ -114,34 +107,27 @@ def started(role: str, url: str, settings: dict[str, Any], work_s: float = 0.0) 
             process.kill()
 
 
-def _measured(workers: Sequence[Worker], timing: Timing, waiting: int) -> Sample:
+def _measured(worker: Worker, timing: Timing, waiting: int) -> Sample:
     """Drop the warm-up, then measure until the time is over or the queue nearly empty."""
-
-    def messages() -> int:
-        return sum(worker.messages for worker in workers)
-
-    def cpu() -> float:
-        return sum(processor_seconds(worker.id) for worker in workers)
-
-    _wait_for_first(messages)
+    _wait_for_first(worker)
     sleep(timing.warm_up)
-    begun, before, used = monotonic(), messages(), cpu()
+    begun, before, used = monotonic(), worker.messages, processor_seconds(worker.id)
     sample = None
     while monotonic() < begun + timing.seconds:
         sleep(LOOK_S)
-        now, done = monotonic(), messages()
+        now, done = monotonic(), worker.messages
         if waiting and done >= waiting:
             break
-        rss = sum(memory_mb(worker.id, "VmHWM") for worker in workers)
-        sample = Sample(done - before, now - begun, cpu() - used, rss)
+        rss = memory_mb(worker.id, "VmHWM")
+        sample = Sample(done - before, now - begun, processor_seconds(worker.id) - used, rss)
     if sample is None or not sample.messages:
         raise ChartproofError("no message moved in the time measured; are there enough of them?")
     return sample
 
 
-def _wait_for_first(messages: Any) -> None:
+def _wait_for_first(worker: Worker) -> None:
     until = monotonic() + START_S
-    while not messages():
+    while not worker.messages:
         if monotonic() > until:
             raise ChartproofError(f"no message in {START_S:.0f} s")
         sleep(LOOK_S / 4)
@@ -155,8 +141,4 @@ PUBLISHERS = (
 CONSUMERS = (
     Own("workers, 1 thread", "consume", {"threads": 1}, 80_000),
     Own("workers, 8 threads", "consume", {"threads": 8}, 80_000),
-)
-SCALED = tuple(
-    Own(f"workers, {count} consumers", "consume", {}, 90_000, processes=count)
-    for count in (1, 2, 4)
 )

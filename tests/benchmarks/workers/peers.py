@@ -17,6 +17,7 @@ from tests.benchmarks.workers.timing import BYTES, PREFETCH, Timing
 
 HERE = Path(__file__).parent
 TIME_LIMIT_S = 180
+QUEUE_TYPES = {"Dramatiq": None, "rstream": "stream"}
 Words = Sequence[str | Path]
 
 
@@ -36,7 +37,7 @@ class Peer:
         is_perf_test = self.library == "PerfTest"
         waiting = timing.messages(self.at_most, perf_test.WARM_UP_S if is_perf_test else 0.0)
         variables = timing.variables(url, waiting)
-        fresh_queue(url, declared=self.library != "Dramatiq")
+        fresh_queue(url, QUEUE_TYPES.get(self.library, "quorum"))
         if waiting:
             fill(variables, waiting, self.own_messages)
         foreign = Foreign.begin()
@@ -53,7 +54,7 @@ def fill(variables: dict[str, str], waiting: int, own_messages: str = "") -> Non
     if own_messages:
         some = {**variables, "BENCH_WARM_UP": "0", "BENCH_SECONDS": "0.05", "BENCH_WAITING": "0"}
         _run(python(own_messages, "publish"), some)
-    _run(python("with_pika", "fill", waiting), variables)
+    _run(python("with_pika", "fill", waiting, int(bool(own_messages))), variables)
 
 
 def python(module: str, function: str, *numbers: int) -> Words:
@@ -89,6 +90,7 @@ def _run(command: Words, variables: dict[str, str]) -> str:
 PUBLISHERS = (
     Peer("pika, blocking", lambda: python("with_pika", "publish_blocking"), "pika blocking"),
     Peer("pika, 500 in flight", lambda: python("with_pika", "publish", 500), "pika"),
+    Peer("rstream, 500 in flight", lambda: python("with_rstream", "publish", 500), "rstream"),
     Peer("kombu", lambda: python("with_kombu", "publish"), "kombu"),
     Peer(
         "aio-pika, 100 in flight",
@@ -120,6 +122,7 @@ PUBLISHERS = (
 CONSUMERS = (
     Peer("pika, ack 1", lambda: python("with_pika", "consume", 1), "pika", 50_000),
     Peer("pika, ack 50", lambda: python("with_pika", "consume", 50), "pika", 80_000),
+    Peer("rstream, no acks", lambda: python("with_rstream", "consume"), "rstream", 200_000),
     Peer("kombu, ack 50", lambda: python("with_kombu", "consume", 50), "kombu", 65_000),
     Peer(
         "aio-pika, ack 50",

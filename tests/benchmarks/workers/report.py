@@ -44,12 +44,6 @@ def markdown(runs: Runs) -> str:
     return "\n".join(f"| {' | '.join(line)} |" for line in lines) + "\n"
 
 
-def share(runs: Runs, name: str) -> float:
-    """Return the rate with three brokers, as a share of that with one."""
-    three, one = (typical(runs[each]).rate for each in (f"{name}, 3 brokers", name))
-    return round(three / one, 3)
-
-
 def ratios(publish: Runs, consume: Runs) -> Iterator[tuple[str, float]]:
     """Give the ratios for which both sides have run; those of rates are better the higher."""
     rates = {name: typical(samples).rate for name, samples in {**publish, **consume}.items()}
@@ -61,13 +55,15 @@ def ratios(publish: Runs, consume: Runs) -> Iterator[tuple[str, float]]:
     frameworks = ("Celery", "Dramatiq", "FastStream")
     own = {
         "publish": best("workers, 500", among=publish),
-        "consume": best("workers,", among=consume),
+        "consume": best("workers, 1 thread", among=consume),
     }
     others = {
         "publish_vs_blocking": best("pika, blocking", among=publish),
         "publish_vs_pika_select": best("pika, 500", among=publish),
-        "publish_vs_best_peer": best("kombu", "aio-pika", *frameworks, among=publish),
+        "publish_vs_best_framework": best(*frameworks, among=publish),
+        "publish_vs_rstream": best("rstream", among=publish),
         "publish_vs_perftest": best("PerfTest", among=publish),
+        "consume_vs_pika_select": best("pika, ack 50", among=consume),
         "consume_vs_best_framework": best(*frameworks, among=consume),
         "consume_vs_kombu": best("kombu", among=consume),
     }
@@ -76,7 +72,7 @@ def ratios(publish: Runs, consume: Runs) -> Iterator[tuple[str, float]]:
             yield name, max(mine) / max(rivals)
     for name, mine_name, rival in (
         ("publish_cpu_vs_pika_select", "workers, 500 in flight", "pika, 500 in flight"),
-        ("consume_cpu_vs_pika_ack_1", "workers, 1 thread", "pika, ack 1"),
+        ("consume_cpu_vs_pika_select", "workers, 1 thread", "pika, ack 50"),
     ):
         if mine_name in cpu and rival in cpu:
             yield name, cpu[mine_name] / cpu[rival]

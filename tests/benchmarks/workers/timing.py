@@ -18,7 +18,6 @@ class Timing:
     warm_up: float
     seconds: float
     rounds: int
-    prefetch: int = PREFETCH
 
     @classmethod
     def thorough(cls) -> Timing:
@@ -45,7 +44,7 @@ class Timing:
             "BENCH_URL": url,
             "BENCH_QUEUE": QUEUE,
             "BENCH_BYTES": str(BYTES),
-            "BENCH_PREFETCH": str(self.prefetch),
+            "BENCH_PREFETCH": str(PREFETCH),
             "BENCH_WARM_UP": str(self.warm_up),
             "BENCH_SECONDS": str(self.seconds),
             "BENCH_WAITING": str(waiting),

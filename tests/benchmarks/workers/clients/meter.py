@@ -10,6 +10,7 @@ from time import monotonic
 
 URL = os.environ.get("BENCH_URL", "")
 QUEUE = os.environ.get("BENCH_QUEUE", "")
+STREAM_PORT = int(os.environ.get("BENCH_STREAM_PORT", "5552"))
 BODY = b"x" * int(os.environ.get("BENCH_BYTES", "256"))
 PREFETCH = int(os.environ.get("BENCH_PREFETCH", "300"))
 WARM_UP = float(os.environ.get("BENCH_WARM_UP", "1"))

@@ -76,13 +76,13 @@ def consume(ack_every: int) -> None:
     _run(begin)
 
 
-def fill(count: int) -> None:
-    """Publish `count` copies of the message that waits in the queue, or of the plain one."""
-    channel = pika.BlockingConnection(pika.URLParameters(URL)).channel()
-    _, properties, body = channel.basic_get(QUEUE, auto_ack=True)
-    channel.connection.close()
-    if body is None:
-        properties, body = PERSISTENT, BODY
+def fill(count: int, copy: int) -> None:
+    """Publish `count` plain messages or, with `copy`, copies of the first one in the queue."""
+    properties: Any = PERSISTENT
+    body: Any = BODY
+    if copy:
+        with pika.BlockingConnection(pika.URLParameters(URL)) as connection:
+            _, properties, body = connection.channel().basic_get(QUEUE, auto_ack=True)
 
     def begin(channel: Any) -> None:
         sent = 0
