@@ -147,7 +147,7 @@ class Consumer(Role):
     def _take_back(self) -> list[Delivery]:
         taken = [*self._executor.take_back(), *self._surplus]
         self._surplus.clear()
-        self._prefetch.let_go(sum(len(message.received) for _, _, message in taken))
+        self._prefetch.let_go(taken)
         return taken
 
     def _adapt(self) -> None:

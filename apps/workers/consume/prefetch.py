@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Sequence
 from time import monotonic
 
-from workers.consume.result import Outcome
+from workers.consume.result import Delivery, Outcome
 from workers.message import Message
 
 AHEAD = 1.0
 """Seconds of work that may wait for handlers. What waits longer could be done by another worker,
 and RabbitMQ takes back what is not answered within its consumer timeout."""
 STALLED = 10.0
-"""Seconds without an outcome after which the handlers count as slow."""
+"""Seconds that a prefetched message may wait before the handlers count as slow."""
 WEIGHT = 0.1
 """Of the newest measurement."""
 IN_A_ROW = 10
@@ -34,7 +35,7 @@ class Prefetch:
         self._held = 0
         self._seconds: float | None = None
         self._size: float | None = None
-        self._changed_at = monotonic()
+        self._arrivals: deque[float] = deque()
 
     @property
     def too_large(self) -> bool:
@@ -49,29 +50,29 @@ class Prefetch:
 
     def took(self, size: int) -> None:
         """Note a body that has come."""
-        if not self._held:
-            self._changed_at = monotonic()
+        self._arrivals.append(monotonic())
         self._held += size
         self._size = _mean(self._size, size)
 
-    def let_go(self, sizes: int) -> None:
-        """Note that so many bytes are handled or given back."""
-        self._held -= sizes
-        self._changed_at = monotonic()
+    def let_go(self, deliveries: Sequence[Delivery]) -> None:
+        """Forget messages that were handled or requeued."""
+        for delivery in deliveries:
+            self._held -= len(delivery.message.received)
+            self._arrivals.popleft()
 
     def measure(self, outcomes: Sequence[Outcome]) -> None:
         """Learn from handlers that have ended how long they take."""
-        self.let_go(sum(len(each.delivery.message.received) for each in outcomes))
+        self.let_go([each.delivery for each in outcomes])
         handled = [each.seconds for each in outcomes if not each.result.failed]
         if handled:
             self._seconds = _mean(self._seconds, sum(handled) / len(handled))
 
     def stalled(self) -> bool:
         """Tell, and remember, that handlers are much slower than they were."""
-        silent = monotonic() - self._changed_at
-        if silent < STALLED:
+        waited = monotonic() - self._arrivals[0]
+        if waited < STALLED:
             return False
-        self._seconds = silent
+        self._seconds = waited
         return True
 
     def wanted(self, threads: int, least: int) -> int:

@@ -7,7 +7,7 @@ from typing import Any, cast
 
 import pytest
 
-from tests.apps.conftest import Bench
+from tests.apps.conftest import Bench, failed_deliveries
 from workers import Message
 from workers.amqp.session import Session
 from workers.consume import prefetch
@@ -22,6 +22,12 @@ def outcomes(count: int, result: Result = Result.HANDLED, took: float = 0.0) -> 
     return [Outcome(Delivery(cast(Session, None), 1, Message(b"x")), result, took)] * count
 
 
+def finish(held: Prefetch, finished: list[Outcome]) -> None:
+    for _ in finished:
+        held.took(1)
+    held.measure(finished)
+
+
 @pytest.fixture
 def clock(monkeypatch: pytest.MonkeyPatch) -> list[float]:
     """Give a clock that tests turn."""
@@ -34,19 +40,19 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> list[float]:
 def test_two_threads_have_a_second_of_work_ahead(took: float, wanted: int) -> None:
     held = Prefetch(100, LIMIT)
     assert held.wanted(threads=2, least=2) == 2
-    held.measure(outcomes(3, took=took))
+    finish(held, outcomes(3, took=took))
     assert held.wanted(threads=2, least=2) == wanted
 
 
 def test_failures_say_nothing_of_the_pace() -> None:
     held = Prefetch(100, LIMIT)
-    held.measure(outcomes(3, Result.FAILED))
+    finish(held, outcomes(3, Result.FAILED))
     assert held.wanted(threads=1, least=1) == 1
 
 
 def test_large_bodies_are_held_in_small_numbers() -> None:
     held = Prefetch(100, LIMIT)
-    held.measure(outcomes(3))
+    finish(held, outcomes(3))
     for _ in range(5):
         held.took(300)
     assert held.crowded(5)
@@ -61,6 +67,7 @@ def test_handlers_that_have_become_slow_are_known_before_they_end(clock: list[fl
     held.took(1)
     assert not held.stalled()
     clock[0] += 18
+    held.measure([])  # as each tick does
     assert held.stalled()
     assert held.wanted(threads=1, least=1) == 1
 
@@ -165,6 +172,19 @@ def test_no_message_is_held_until_the_broker_takes_it_back(bench: Bench) -> None
     assert consumer.exit_code() == 0
     assert set(consumer.handled.values()) == {1}
     assert not consumer.find("disconnected")
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.slow
+def test_a_consumer_whose_handler_turns_slow_requeues_what_it_prefetched(bench: Bench) -> None:
+    with bench.broker.channel() as channel:
+        for seconds in [b"0"] * 200 + [b"2"] * 100:
+            channel.basic_publish("", bench.queue, seconds)
+    consumer = bench.start("consume", handler="trial:sleep_as_told")
+    consumer.until(lambda: consumer.metric("consumed_total", result="handled") > 200, "a slow one")
+    consumer.until(lambda: bench.broker.depth(bench.queue) > 80, "requeued messages")
+    assert consumer.stop() == 0
+    assert not any(failed_deliveries(properties) for properties, _ in bench.fetch(bench.queue))
 
 
 @pytest.mark.needs("broker")

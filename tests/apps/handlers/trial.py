@@ -192,6 +192,11 @@ def measure(message: Message) -> None:
     logs.event("measured", size=len(message.body))
 
 
+def sleep_as_told(message: Message) -> None:
+    """Take as many seconds as the body says."""
+    time.sleep(float(message.body))
+
+
 def slow_when_large(message: Message) -> None:
     """Log how many bytes it has, and take long for many."""
     measure(message)
