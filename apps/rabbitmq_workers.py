@@ -1,4 +1,4 @@
-"""Begins the command `workers`, and says which module of the user's hides one that it needs."""
+"""The entry point of `workers`. Reports user modules that shadow one it needs."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import sys
 
 NEEDED = (
     "workers",
+    "opentelemetry",
     "pika",
     "prometheus_client",
     "pydantic",
@@ -20,7 +21,7 @@ NEEDED = (
 def main() -> None:
     """Run the command line."""
     if given := os.environ.get("PYTHONPATH"):
-        # For the processes to come: a handler's module may go to another folder.
+        # Child processes need absolute paths if a handler changes the working directory.
         folders = map(os.path.abspath, given.split(os.pathsep))
         os.environ["PYTHONPATH"] = os.pathsep.join(folders)
     try:
@@ -44,7 +45,7 @@ def main() -> None:
 
 
 def _refuse(module: str, path: str, why: str = "") -> None:
-    """Exit, and name a file that is imported in place of a module of the same name."""
+    """Exit with the name of the file that shadows a module."""
     hint = f"it hides the module {module!r} that the worker needs; rename it"
     sys.stderr.write(f"{path}: {hint}{why}\n")
     sys.exit(2)

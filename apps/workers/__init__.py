@@ -1,7 +1,6 @@
 """A RabbitMQ producer and consumer that lose no message.
 
-What users write is a Handler, a BatchHandler, a Source or a Dedup; `workers.testing` tries them in
-unit tests, and `workers check` at the command line.
+Write a Handler, BatchHandler, Source or Dedup, and test it with `workers.testing`.
 """
 
 from workers.consume.deadline import HandlerTimeout

@@ -68,7 +68,7 @@ class Waiter(Role):
     found = False
 
     def begin(self, session: Session) -> None:
-        """Be done: all that is waited for is there."""
+        """Finish: the login works and the queue exists."""
         self.found = True
         session.close()
 
@@ -94,7 +94,7 @@ def _work(
     metrics: Metrics,
     failed: Callable[[], bool] = lambda: False,
 ) -> Exit:
-    """Run a role until it ends by itself or by a signal; `failed` tells a bad end from a good."""
+    """Run a role until it finishes or is signalled. Exit with 1 if `failed` returns True."""
     health.serve(settings.health_port, metrics.status, metrics.registry)
     drain = Drain(settings.grace)
     drain.listen()
@@ -113,7 +113,7 @@ def _settings() -> Settings:
 
 WIDTH = 100
 LEAVE_WITHIN = 3.0
-"""Seconds that threads and processes of a handler's own have to end after the worker's work."""
+"""Seconds to wait at exit for threads and processes that handlers started."""
 
 
 def main() -> None:
@@ -131,7 +131,7 @@ def main() -> None:
 
 
 def _leave(code: Exit) -> NoReturn:
-    """Exit, even where a handler has left threads or processes that Python would wait for."""
+    """Exit, even if a handler left threads or processes running."""
 
     def insist() -> None:
         names = [thread.name for thread in threading.enumerate() if not thread.daemon]
@@ -167,7 +167,7 @@ def _parser() -> argparse.ArgumentParser:
 
 
 def _variables(command: str | None = None) -> str:
-    """Return the text on all variables, or on those that a command reads."""
+    """Return the help for all variables, or for one command's."""
     lines = ["Settings are environment variables. Times are in seconds."]
     for title, group in variable_groups().items():
         if command and title.startswith("workers ") and title != f"workers {command}":

@@ -1,4 +1,4 @@
-"""Knowing again, by their ids, messages that were handled before."""
+"""Deduplication by message id."""
 
 from __future__ import annotations
 
@@ -15,25 +15,20 @@ REMEMBERED = 100_000
 
 
 class Dedup(Protocol):
-    """What MQ_DEDUP names: a class, or a function that returns such an object.
+    """A store of handled ids. MQ_DEDUP names its class or factory, which takes no arguments.
 
-    It is called once, with nothing. Both methods are called from the handlers' threads, several
-    at the same time. What they raise fails the message.
+    The methods must be thread-safe. If they raise, the message fails.
     """
 
     def seen(self, message_id: str) -> bool:
-        """Tell whether a message was handled; asked only of one that comes again, or may."""
+        """Return True if it was handled. Called only for redelivered or republished messages."""
 
     def add(self, message_id: str) -> None:
-        """Remember a message as handled: its handler has returned, and nothing is acknowledged."""
+        """Record a message, after its handler has returned and before the ack."""
 
 
 class Recent:
-    """Remembers the last ids that this process has handled, `size` of them.
-
-    That is enough for what comes again after a lost connection, while the process lives and the
-    broker gives the message to it and to no other. More takes a store that all workers share.
-    """
+    """Remembers the last `size` ids in this process. Several workers need a shared store."""
 
     def __init__(self, size: int = REMEMBERED) -> None:
         self._size = size
@@ -41,9 +36,8 @@ class Recent:
         self._lock = Lock()
 
     def seen(self, message_id: str) -> bool:
-        """Tell whether the id is among the last ones."""
-        with self._lock:
-            return message_id in self._ids
+        """Return True if the id is recent."""
+        return message_id in self._ids
 
     def add(self, message_id: str) -> None:
         """Remember the id, and forget the oldest one when there are too many."""
@@ -68,8 +62,8 @@ def load(spec: str) -> Dedup:
 def _fault(method: Any) -> str | None:
     """Say why a method of a store cannot be used."""
     if not callable(method):
-        return "is not there; expected seen(message_id) and add(message_id)"
+        return "is missing; expected seen(message_id) and add(message_id)"
     if inspect.iscoroutinefunction(method):
-        return "is async, and is run as a plain method"  # and what it returns would count as true
+        return "is async; expected a plain method"  # A coroutine would count as true.
     takes = loader.misfit(method)
     return f"{takes}; expected one message_id: str" if takes else None

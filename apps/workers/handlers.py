@@ -1,12 +1,11 @@
-"""The functions that messages are given to."""
+"""Handler types, and how a handler is loaded and validated."""
 
 from __future__ import annotations
 
 import inspect
 from collections.abc import Callable
-from functools import partial
 from inspect import Parameter
-from typing import Any, Protocol, TypeAlias, get_args, get_origin, get_type_hints
+from typing import Any, Protocol, TypeAlias, get_args, get_origin
 
 from workers import loader, logs
 from workers.message import Message
@@ -16,15 +15,11 @@ ONE = "one parameter: message: Message, or messages: list[Message]"
 
 
 class Handler(Protocol):
-    """What MQ_HANDLER names: a function that takes one message.
+    """A function for MQ_HANDLER that takes one message.
 
-    A return, of whatever value, acknowledges the message. Reject dead-letters it at once. Any
-    other exception gives it back to the queue, which counts towards the queue's delivery limit, or
-    sends it to MQ_RETRY_QUEUE. It is called from MQ_THREADS threads at the same time, and may get a
-    message that it has handled before: `message.repeated` is then true.
-
-    It may be an `async def`, or return anything else that can be awaited. All of these run on one
-    event loop, for up to MQ_PREFETCH messages at the same time, whatever MQ_THREADS says.
+    Returning acknowledges it, Reject dead-letters it, and any other exception retries it.
+    `message.repeated` marks a possible duplicate. Plain handlers run in MQ_THREADS threads. Async
+    handlers share one event loop, up to MQ_PREFETCH at a time.
     """
 
     def __call__(self, message: Message, /) -> object:
@@ -32,11 +27,9 @@ class Handler(Protocol):
 
 
 class BatchHandler(Protocol):
-    """What MQ_HANDLER names: a function that takes many messages at once.
+    """A handler whose parameter is annotated `list[Message]`. It gets 1 to MQ_BATCH messages.
 
-    It says so: its first parameter is annotated `list[Message]`. A return acknowledges all of
-    them, SomeFailed tells which ones failed, any other exception is for all. There are at most
-    MQ_BATCH messages, never none.
+    Returning acknowledges them all. SomeFailed fails some; any other exception fails all.
     """
 
     def __call__(self, messages: list[Message], /) -> object:
@@ -52,23 +45,20 @@ def log_message(message: Message) -> None:
 
 
 def load(spec: str) -> AnyHandler:
-    """Import a handler given as `module:function`.
-
-    Raises ConfigError that says which part of it is wrong.
-    """
+    """Import and validate a handler given as `module:function`. Raises ConfigError."""
     handler = loader.load(VARIABLE, spec)
     check(handler, spec)
     return handler
 
 
 def check(handler: Callable[..., Any], spec: str) -> None:
-    """Raise ConfigError for what can be called, and yet not as a handler."""
+    """Raise ConfigError if a callable can't be a handler."""
     if why := _fault(handler):
         raise loader.fault(VARIABLE, spec, f"{why}{loader.where(handler)}")
 
 
 def takes_batches(handler: Callable[..., Any]) -> bool:
-    """Tell by the annotation of its first parameter whether a handler takes many messages."""
+    """Return True if the first parameter is annotated `list[Message]`."""
     parameters = loader.parameters(handler)
     if not parameters:
         return False
@@ -79,7 +69,7 @@ def takes_batches(handler: Callable[..., Any]) -> bool:
 
 
 def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
-    """Tell whether a parameter is annotated as a message, or many, or named like that."""
+    """Return True if a parameter's annotation or name suggests messages."""
     annotation = _annotation(function, parameter)
     if annotation is parameter.empty or isinstance(annotation, str):
         return parameter.name in ("message", "messages")
@@ -87,13 +77,13 @@ def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
 
 
 def _fault(handler: Callable[..., Any]) -> str | None:
-    """Say what keeps it from being a handler."""
-    function = _function(handler)
+    """Return why it can't be a handler, or None."""
+    function = loader.routine(handler)
     if inspect.isclass(handler):
-        return f"it is a class, and a call only makes one; expected {ONE}"
-    # Called, these would only return; their messages would be acknowledged and never handled.
+        return f"it is a class, not a function; expected {ONE}"
+    # Their messages would be acknowledged without being handled.
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
-        return "it is a generator, and is run as a plain function"
+        return "it is a generator, so its body would never run"
     if takes := loader.misfit(handler):
         return f"it {takes}; expected {ONE}"
     parameters = loader.parameters(handler)
@@ -101,10 +91,10 @@ def _fault(handler: Callable[..., Any]) -> str | None:
 
 
 def _annotation_fault(handler: Callable[..., Any], first: Parameter) -> str | None:
-    """Say what a parameter is annotated as, if no message is of that kind."""
+    """Return an error if the annotation can't be a message."""
     annotation = _annotation(handler, first)
     kind = get_origin(annotation) or annotation
-    # A class of the user's own may be a protocol that messages meet.
+    # A user's class may be a protocol that Message satisfies.
     is_other = isinstance(kind, type) and kind.__module__ in ("builtins", "collections.abc")
     if not is_other or kind is object or takes_batches(handler):
         return None
@@ -113,16 +103,5 @@ def _annotation_fault(handler: Callable[..., Any], first: Parameter) -> str | No
     return f"its parameter {first.name!r} is annotated {shown}; expected {ONE}"
 
 
-def _function(handler: Callable[..., Any]) -> Any:
-    """Return what runs when it is called."""
-    routine = inspect.isroutine(handler) or isinstance(handler, partial)
-    return handler if routine else type(handler).__call__
-
-
 def _annotation(handler: Callable[..., Any], parameter: Parameter) -> Any:
-    function = _function(handler)
-    try:
-        hints = get_type_hints(inspect.unwrap(function))
-    except Exception:  # a name that is imported for type checkers only
-        return parameter.annotation
-    return hints.get(parameter.name, parameter.annotation)
+    return loader.hints(handler).get(parameter.name, parameter.annotation)

@@ -1,4 +1,4 @@
-"""Whether the worker lives and is ready, what it counts, and the small server that tells."""
+"""Liveness, readiness and metrics, and the server that reports them."""
 
 from __future__ import annotations
 
@@ -27,16 +27,16 @@ from workers.settings import ConfigError
 from workers.shutdown import own
 
 LIVE_WITHIN = 10.0
-"""Seconds without a turn of the I/O loop after which the worker is taken for stuck."""
+"""Seconds without a tick of the I/O loop before liveness fails."""
 PORT = 8080
 CONNECTIONS = 32
-"""How many are open at the same time."""
+"""The limit on open connections."""
 ANSWER_WITHIN = 5.0
 """Seconds that a client may leave its connection idle."""
 
 
 class Status:
-    """What the I/O thread tells of itself; each field is written by it alone."""
+    """The worker's state. Only the I/O thread writes it."""
 
     def __init__(self) -> None:
         self.ticked_at = monotonic()
@@ -44,16 +44,16 @@ class Status:
         self.blocked = False
         self.draining = False
         self.wedged: str | None = None
-        """What in this process, in words, no patience can help."""
+        """A problem that only a restart can fix."""
         self.hindrance: str | None = None
-        """What else keeps messages from moving, in words."""
+        """Any other reason why messages don't flow."""
 
     @property
     def stuck(self) -> str | None:
-        """Why the process should be restarted. Never the broker's fault, which no restart mends."""
+        """Why the process needs a restart. Broker outages never count."""
         silent = monotonic() - self.ticked_at
         if silent > LIVE_WITHIN:
-            return f"the I/O loop has not turned for {silent:.0f} s"
+            return f"the I/O loop has not run for {silent:.0f} s"
         return self.wedged
 
     @property
@@ -67,7 +67,7 @@ class Status:
 
 
 class Server(ThreadingHTTPServer):
-    """A server that no client can keep busy: the oldest connection makes room for a new one."""
+    """An HTTP server that closes its oldest connection when it has too many."""
 
     def __init__(self, handler: type[BaseHTTPRequestHandler]) -> None:
         super().__init__(("", 0), handler, bind_and_activate=False)
@@ -88,14 +88,13 @@ class Server(ThreadingHTTPServer):
         super().shutdown_request(request)
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """Say nothing: the client has gone, or was hung up on."""
+        """Ignore clients that disconnect."""
 
 
 def serve(port: int | None, status: Status, registry: CollectorRegistry) -> int:
-    """Answer /livez, /readyz and /metrics from a thread of its own, and return the port.
+    """Serve /livez, /readyz and /metrics in a thread, and return the port.
 
-    The metrics are those of the registry, the process's, and what a handler counts for itself.
-    Without a port it is PORT, or a free one. Raises ConfigError when a given port is taken.
+    Defaults to PORT, or a free one. Raises ConfigError if an explicit port is taken.
     """
 
     class Handler(BaseHTTPRequestHandler):
@@ -113,7 +112,7 @@ def serve(port: int | None, status: Status, registry: CollectorRegistry) -> int:
                 case _:
                     self._answer(404, b"there are /livez, /readyz and /metrics\n")
 
-        def do_HEAD(self) -> None:  # as of `wget --spider`
+        def do_HEAD(self) -> None:  # for `wget --spider`
             self.do_GET()
 
         def _tell(self, fault: str | None) -> None:
@@ -128,7 +127,7 @@ def serve(port: int | None, status: Status, registry: CollectorRegistry) -> int:
                 self.wfile.write(body)
 
         def log_message(self, *_: object) -> None:
-            """Say nothing: probes come every few seconds."""
+            """Don't log probes."""
 
     server = Server(Handler)
     server.socket.close()
@@ -137,7 +136,7 @@ def serve(port: int | None, status: Status, registry: CollectorRegistry) -> int:
     except OSError as error:
         if port is not None:
             reason = os.strerror(error.errno or 0)
-            text = f"MQ_HEALTH_PORT={port}: {reason}; leave it out, or 0, for a free one"
+            text = f"MQ_HEALTH_PORT={port}: {reason}; unset it or use 0 for a free port"
             raise ConfigError(text) from None
         server.socket = _listen(0)
     own(server.socket.fileno())
@@ -158,21 +157,21 @@ LATENCIES = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5,
 
 
 class Metrics:
-    """What both roles count about their sessions; base of each role's own."""
+    """The connection metrics of producers and consumers."""
 
     def __init__(self) -> None:
         self.status = status = Status()
-        """What cannot be counted."""
+        """The state behind the probes."""
         self.registry = CollectorRegistry()
         self.sessions_ended = self._counter(
             "sessions_ended_total", "Connections that ended with a fault", "reason"
         )
         self.gauge("connected", "1 while a session is open", lambda: status.connected)
-        self.gauge("blocked", "1 while the broker holds publishers back", lambda: status.blocked)
+        self.gauge("blocked", "1 while the broker blocks publishers", lambda: status.blocked)
         self.gauge("ready", "1 while messages can move", lambda: status.unready is None)
 
     def gauge(self, name: str, text: str, value: Callable[[], float]) -> None:
-        """Show a value that is asked for at each scrape."""
+        """Register a gauge that calls `value` at each scrape."""
         Gauge(name, text, namespace=NAMESPACE, registry=self.registry).set_function(value)
 
     def _counter(self, name: str, text: str, *labels: str) -> Counter:
@@ -187,17 +186,17 @@ class ProducerMetrics(Metrics):
 
     def __init__(self) -> None:
         super().__init__()
-        self.published = self._counter("published_total", "Messages sent, republished ones too")
+        self.published = self._counter("published_total", "Messages sent, including resends")
         self.expected = self._counter(
             "expected_published_total", "Messages that MQ_RATE has asked for; 0 without a rate"
         )
         self.republished = self._counter("republished_total", "Messages sent again")
-        self.confirmed = self._counter("confirmed_total", "Messages the broker has taken over")
-        self.nacked = self._counter("nacked_total", "Messages the broker could not take over")
+        self.confirmed = self._counter("confirmed_total", "Messages the broker confirmed")
+        self.nacked = self._counter("nacked_total", "Messages the broker refused")
         self.returned = self._counter("returned_total", "Messages that reached no queue")
         self.held_seconds = self._counter(
             "held_seconds_total",
-            "Time in which nothing may be published: blocked by an alarm, or refused or returned",
+            "Time spent blocked by an alarm or backing off",
             "reason",
         )
         self.confirm_seconds = self._histogram(
@@ -210,11 +209,9 @@ class ConsumerMetrics(Metrics):
 
     def __init__(self) -> None:
         super().__init__()
-        self.consumed = self._counter("consumed_total", "Messages by what became of them", "result")
+        self.consumed = self._counter("consumed_total", "Messages by result", "result")
         self.redelivered = self._counter("redelivered_total", "Deliveries that were not the first")
-        self.duplicates = self._counter(
-            "duplicates_total", "Messages known as handled before and given to no handler"
-        )
+        self.duplicates = self._counter("duplicates_total", "Duplicates that were skipped")
         self.retried = self._counter("retried_total", "Messages sent to the retry queue")
         self.stale = self._counter("stale_acks_total", "Results that outlived their connection")
         self.handler_seconds = self._histogram("handler_seconds", "How long a handler ran")
@@ -223,6 +220,6 @@ class ConsumerMetrics(Metrics):
             self._results[result] = self.consumed.labels(result.value)
 
     def count(self, result: Result, seconds: float) -> None:
-        """Count what became of a message, and how long its handler ran."""
+        """Count a result and the handler's duration."""
         self._results[result].inc()
         self.handler_seconds.observe(seconds)

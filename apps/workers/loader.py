@@ -1,4 +1,4 @@
-"""A function of the user's, found by the name that a variable gives it."""
+"""Imports user functions and explains their errors."""
 
 from __future__ import annotations
 
@@ -9,20 +9,18 @@ import inspect
 import pkgutil
 import traceback
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, get_type_hints
 
 from workers.settings import ConfigError
 
 OWN = (f"{Path(__file__).parent}/", f"{Path(importlib.__file__).parent}/", "<frozen ")
-"""How the files begin that are no code of the user's."""
+"""Path prefixes of frames that are not user code."""
 
 
 def load(variable: str, spec: str) -> Callable[..., Any]:
-    """Import a function given as `module:function`.
-
-    Raises ConfigError that says which part of it is wrong, and in which line of which file.
-    """
+    """Import `module:function`. Raises ConfigError with the cause and its file and line."""
     module_name, colon, function = spec.partition(":")
     if not (module_name and colon and function):
         raise fault(variable, spec, "expected module:function")
@@ -33,8 +31,8 @@ def load(variable: str, spec: str) -> Callable[..., Any]:
         raise fault(variable, spec, why) from (None if isinstance(error, ImportError) else error)
     if not inspect.isbuiltin(_thread.start_new_thread):
         why = (
-            "something that it imports replaces Python's threads, which the worker runs in, such as"
-            " gevent.monkey.patch_all(); leave that out: MQ_THREADS or async def do many at a time"
+            "it replaces Python's threads, which the worker needs; remove gevent.monkey.patch_all()"
+            " or its equivalent, and use MQ_THREADS or async def"
         )
         raise fault(variable, spec, why)
     found = getattr(module, function, None)
@@ -50,7 +48,7 @@ def load(variable: str, spec: str) -> Callable[..., Any]:
 
 
 def call(variable: str, spec: str, function: Callable[..., Any], **arguments: Any) -> Any:
-    """Call a function of the user's. Raises ConfigError that says what it raised, and where."""
+    """Call a user function. Wraps its exceptions in ConfigError, with file and line."""
     try:
         return function(**arguments)
     except (Exception, SystemExit) as error:
@@ -59,33 +57,47 @@ def call(variable: str, spec: str, function: Callable[..., Any], **arguments: An
 
 
 def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
-    """Return what a function takes; None for one that does not say, as it is written in C."""
+    """Return a function's parameters, or None for a C function without a signature."""
     try:
         return list(inspect.signature(function).parameters.values())
     except (TypeError, ValueError):
         return None
 
 
+def routine(function: Callable[..., Any]) -> Any:
+    """Return what a call runs: the function itself, or an object's `__call__`."""
+    is_plain = inspect.isroutine(function) or isinstance(function, partial)
+    return function if is_plain else type(function).__call__
+
+
+def hints(function: Callable[..., Any]) -> dict[str, Any]:
+    """Return a function's type hints, or none if they can't be resolved."""
+    try:
+        return get_type_hints(inspect.unwrap(routine(function)))
+    except Exception:  # A name may be imported for type checkers only.
+        return {}
+
+
 def misfit(function: Callable[..., Any]) -> str | None:
-    """Say what a function takes, if that is not one argument."""
+    """Describe a function's parameters, unless it can be called with one argument."""
     try:
         inspect.signature(function).bind(None)
     except TypeError:
         names = [each.name for each in parameters(function) or []]
         return f"takes ({', '.join(names)})"
-    except ValueError:  # Written in C, it does not say.
+    except ValueError:  # A C function may have no signature.
         pass
     return None
 
 
 def where(thing: Any) -> str:
-    """Return " (file:line)" of where something was written, or nothing where that is not known."""
+    """Return " (file:line)" for a definition, or "" if unknown."""
     inner = inspect.unwrap(thing)
     inner = getattr(inner, "func", inner)
     try:
         file = inspect.getsourcefile(inner)
         line = inspect.getsourcelines(inner)[1]
-    except TypeError:  # an object: its class was written somewhere
+    except TypeError:  # An instance: use its class.
         return where(type(inner)) if not inspect.isclass(inner) else ""
     except OSError:
         return ""
@@ -93,7 +105,7 @@ def where(thing: Any) -> str:
 
 
 def raised_at(error: BaseException) -> str:
-    """Return " (file:line)" of the user's line that raised, or nothing where no line did."""
+    """Return " (file:line)" for the user code that raised, or ""."""
     if isinstance(error, SyntaxError) and error.filename:
         return f" ({error.filename}:{error.lineno})"
     frames = traceback.extract_tb(error.__traceback__)
@@ -119,5 +131,5 @@ def _import_fault(module_name: str, error: BaseException) -> str:
 
 
 def fault(variable: str, spec: str, why: str) -> ConfigError:
-    """Return the error that names the variable, if there is one, and what it holds."""
+    """Return a ConfigError that names the variable and its value."""
     return ConfigError(f"{variable}={spec}: {why}" if variable else f"{spec}: {why}")

@@ -1,4 +1,4 @@
-"""The settings, read from MQ_ variables; every fault is one line that shows no password."""
+"""Settings from MQ_ variables. Errors are one line each and never show a password."""
 
 from __future__ import annotations
 
@@ -27,15 +27,15 @@ PREFIX = "MQ_"
 
 Seconds = Annotated[float, Field(gt=0, allow_inf_nan=False)]
 File = Annotated[Path, AfterValidator(Path.absolute)]
-"""It stays the same where a handler's module goes to another folder."""
+"""Absolute, since a handler's module may change the working directory."""
 
 
 class ConfigError(Exception):
-    """The settings cannot be used; the text has one line for each fault."""
+    """The settings are invalid. The message has one line per error."""
 
 
 class Settings(BaseModel):
-    """What a worker is told. Times are in seconds."""
+    """A worker's settings. Times are in seconds."""
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
@@ -187,14 +187,14 @@ class Settings(BaseModel):
 
     @property
     def broker(self) -> Address:
-        """The broker's address with the login that counts."""
+        """The broker's address with the effective login."""
         parsed = parse_address(self.url.get_secret_value())
         password = self.password.get_secret_value() if self.password else parsed.password
         return replace(parsed, username=self.username or parsed.username, password=password)
 
     @property
     def tls_files(self) -> TlsFiles:
-        """The files for TLS, which an address that begins with amqps:// takes."""
+        """The TLS files for an amqps:// URL."""
         return TlsFiles(self.tls_ca, self.tls_cert, self.tls_key)
 
 
@@ -208,26 +208,23 @@ GROUPS = {
     "prefetch": "workers consume",
     "grace": "every command",
 }
-"""The titles of groups of settings, by the first field of each; a command's own bears its name."""
+"""Headings in the help, by the first field of each group."""
 IN_FILES = ("url", "username", "password")
 REQUIRED = " (required)"
 NO_QUEUE = ""
-"""In place of a queue's name, for what publishes anywhere."""
+"""The queue name of a publisher that is not tied to one queue."""
 
 
 def load_settings(environ: Mapping[str, str] = os.environ, queue: str | None = None) -> Settings:
-    """Read the settings from the environment and the files that it names.
-
-    A `queue` counts in place of MQ_CH. Raises ConfigError with all faults at once.
-    """
+    """Read variables and secret files. `queue` overrides MQ_CH. Raises ConfigError."""
     given = {} if queue is None else {"MQ_CH": queue}
     return checked({**_read(environ), **given}, _unknown_names(environ))
 
 
 def publisher_settings(url: str | None) -> Settings:
-    """Read the settings for a program that publishes; its other MQ_ variables may be its own.
+    """Read the settings for `publish`, ignoring unknown MQ_ variables.
 
-    A `url` counts in place of MQ_URL, and its login in place of all others. Raises ConfigError.
+    `url` overrides MQ_URL, and its login overrides any other. Raises ConfigError.
     """
     if url is None:
         return checked({**_read(os.environ), "MQ_CH": NO_QUEUE})
@@ -242,10 +239,7 @@ def publisher_settings(url: str | None) -> Settings:
 
 
 def checked(given: Mapping[str, Any], faults_before: Iterable[str] = ()) -> Settings:
-    """Make settings of what is given, by field.
-
-    Raises ConfigError with all faults at once.
-    """
+    """Validate settings given by field name. Raises ConfigError with every error."""
     faults = list(faults_before)
     try:
         settings = Settings.model_validate(given)
@@ -259,10 +253,9 @@ def checked(given: Mapping[str, Any], faults_before: Iterable[str] = ()) -> Sett
 
 
 def renewed(settings: Settings) -> Settings:
-    """Return the settings with the files of MQ_SECRETS_DIR as they are now.
+    """Reread MQ_SECRETS_DIR, but not the variables, which user code may change.
 
-    The variables stay as they were: a handler's module may change them. Raises ConfigError when
-    the settings can no longer be used.
+    Raises ConfigError.
     """
     if not settings.secrets_dir:
         return settings
@@ -271,21 +264,20 @@ def renewed(settings: Settings) -> Settings:
 
 
 def _read(environ: Mapping[str, str]) -> dict[str, str]:
-    """Return what variables and files say, by field; a file counts before its variable."""
+    """Return the raw settings by field. Files override variables."""
     return _of_variables(environ) | _secrets(environ.get(SECRETS_DIR))
 
 
 def _of_variables(environ: Mapping[str, str]) -> dict[str, str]:
-    """Return what the variables say, by field; an empty one counts as not set."""
+    """Return the variables by field. An empty one counts as unset."""
     fields = {str(info.validation_alias or name) for name, info in Settings.model_fields.items()}
     return {field: text for field in fields if (text := environ.get(_name(field)))}
 
 
 def _secrets(folder: str | None) -> dict[str, str]:
-    """Read the files of MQ_SECRETS_DIR by field. One that is missing or empty leaves the variable.
+    """Read the files in MQ_SECRETS_DIR by field, skipping missing and empty ones.
 
-    They are taken to the letter, as the broker takes them: a line break at the end is part of a
-    password.
+    A trailing newline is part of a password, as it is for the broker.
     """
     if not folder:
         return {}
@@ -306,7 +298,7 @@ def _secrets(folder: str | None) -> dict[str, str]:
 
 
 def variable_groups() -> dict[str, dict[str, str]]:
-    """Return what each variable means, with its default, by what the variables are for."""
+    """Return each variable's help and default, by group."""
     table: dict[str, dict[str, str]] = {}
     title = ""
     for field, info in Settings.model_fields.items():
@@ -344,7 +336,7 @@ def _unknown_names(environ: Mapping[str, str]) -> Iterator[str]:
 
 
 def _line(details: ErrorDetails) -> str:
-    """Word one of pydantic's faults."""
+    """Format one of pydantic's errors."""
     name = _name(details["loc"][0])
     if details["type"] == "missing":
         return f"{name} is not set; expected {variables()[name].removesuffix(REQUIRED)}"
@@ -354,7 +346,7 @@ def _line(details: ErrorDetails) -> str:
 
 
 def _unusable_together(settings: Settings) -> Iterator[str]:
-    """Give the faults that no field has by itself."""
+    """Yield errors that involve several fields."""
     broker = settings.broker
     if not broker.username:
         yield f"MQ_URL: it names no user; expected {SHAPE}, or MQ_USERNAME"
@@ -366,9 +358,9 @@ def _unusable_together(settings: Settings) -> Iterator[str]:
             yield f"{_name(f'tls_{name}')}={getattr(settings.tls_files, name)}: {why}"
     elif given:
         names = " and ".join(map(_name, sorted(given)))
-        yield f"{names}: of no use, MQ_URL is in the clear; expected one that begins with amqps://"
+        yield f"{names}: unused, since MQ_URL has no TLS; expected one that begins with amqps://"
     if settings.pool == "processes" and not hasattr(os, "fork"):
-        yield "MQ_POOL=processes: Windows does not have what that takes; expected threads"
+        yield "MQ_POOL=processes: not supported on Windows; expected threads"
     if settings.batch and settings.batch > settings.prefetch:
         yield (
             f"MQ_BATCH={settings.batch}: no more than MQ_PREFETCH={settings.prefetch} messages"

@@ -1,4 +1,4 @@
-"""How a worker ends, and what the processes that a handler forks off must not take along."""
+"""Exit codes, draining on signals, and fork safety."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class Exit(IntEnum):
     UNDRAINED = 4, "the grace period or a second signal ended the worker with work in flight"
 
     def __new__(cls, code: int, meaning: str) -> Exit:
-        """Make a code that knows its meaning."""
+        """Create a code with its meaning."""
         member = int.__new__(cls, code)
         member._value_ = code
         member.meaning = meaning
@@ -34,16 +34,11 @@ class Exit(IntEnum):
 
 SIGNALS = (signal.SIGTERM, signal.SIGINT)
 ECHO = 0.5
-"""Seconds in which a further signal is the same request: `timeout` and supervisors that signal the
-process and its group send each one twice."""
+"""Seconds in which a second signal is ignored: `timeout` and supervisors send each one twice."""
 
 
 class Drain:
-    """Whether the worker should finish, and by when.
-
-    `grace` is how many seconds it may take once asked; `after` asks by itself so many seconds
-    from now.
-    """
+    """A request to finish within `grace` seconds, made by a signal or `after` seconds from now."""
 
     def __init__(self, grace: float, after: float | None = None) -> None:
         self._grace = grace
@@ -51,7 +46,7 @@ class Drain:
         self._signalled_at: float | None = None
 
     def listen(self) -> None:
-        """Take SIGTERM and SIGINT as the request; a later one ends the process at once."""
+        """Drain on SIGTERM or SIGINT. A second signal exits immediately."""
         for number in SIGNALS:
             signal.signal(number, self._on_signal)
         guard_forks()
@@ -63,11 +58,11 @@ class Drain:
 
     @property
     def expired(self) -> bool:
-        """The time to finish in is over."""
+        """True once the grace period is over."""
         return self._asked_at is not None and monotonic() >= self._asked_at + self._grace
 
     def _on_signal(self, _number: int, _frame: FrameType | None) -> None:
-        # Only this: a handler may interrupt pika, or a lock, anywhere.
+        # Only set flags: a signal can interrupt pika or a lock anywhere.
         if self._signalled_at is None:
             self._signalled_at = monotonic()
         elif monotonic() >= self._signalled_at + ECHO:
@@ -78,7 +73,7 @@ class Drain:
 
 
 def end_children() -> None:
-    """Kill what handlers have started and wait for: their messages go to another worker."""
+    """Kill the handlers' child processes, since their messages go to another worker."""
     for listed in Path("/proc/self/task").glob("*/children"):  # on Linux
         for child in map(int, listed.read_text().split()):
             with suppress(ProcessLookupError):
@@ -91,19 +86,19 @@ _forked = False
 
 
 def own(descriptor: int) -> None:
-    """Note a socket as the worker's own: held by a child, it would outlive the worker."""
+    """Keep a socket from forks, where it would outlive the worker."""
     _descriptors.add(descriptor)
 
 
 def disown(descriptor: int) -> None:
-    """Note that a socket is about to be closed."""
+    """Forget a socket before it is closed."""
     _descriptors.discard(descriptor)
 
 
 def guard_forks() -> None:
-    """Have every child begin without the worker's sockets, and with the signals as in Python.
+    """Give forks Python's default signal handlers and none of the worker's sockets.
 
-    They wait meanwhile: a pool may end a child that has hardly begun.
+    Signals are blocked meanwhile, since a pool may terminate a child right after the fork.
     """
     if hasattr(os, "register_at_fork"):  # not on Windows, which has no forks
         os.register_at_fork(
@@ -119,7 +114,7 @@ def _begin_fork() -> None:
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.pthread_sigmask(signal.SIG_UNBLOCK, SIGNALS)
-    # Not closed: the numbers would be given to the child's own files, and closed under them.
+    # If closed, the numbers could be reused for the child's files and then closed twice.
     null = os.open(os.devnull, os.O_RDWR)
     for descriptor in _descriptors:
         os.dup2(null, descriptor, inheritable=False)
@@ -127,7 +122,7 @@ def _begin_fork() -> None:
 
 
 def end_fork() -> None:
-    """End a process that has come out of the handler that forked it off: it is no worker."""
+    """Exit if this process is a fork that returned from its handler."""
     if _forked:
         sys.stdout.flush()
         os._exit(0)

@@ -1,120 +1,58 @@
-"""Which trace a message belongs to: W3C Trace Context (https://www.w3.org/TR/trace-context/).
-
-It travels in the headers `traceparent` and `tracestate`, as OpenTelemetry writes and reads them.
-"""
+"""W3C Trace Context (https://www.w3.org/TR/trace-context/) in message headers and log lines."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
-from contextvars import ContextVar
-from importlib.util import find_spec
-from random import Random
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Mapping
+from secrets import token_hex
+from typing import Any, NamedTuple
 
-if TYPE_CHECKING:
-    from workers.message import Message, Outgoing
-
-
-PARENT, STATE = "traceparent", "tracestate"
-SAMPLED = 1
-"""The flag that lets those who come after record what they do."""
-# Version 00 has nothing more; a later one may, after another dash. Version ff is forbidden.
-_SHAPE = re.compile(
-    r"(?!ff)[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(?:-.*)?"
-)
-_random = Random()  # noqa: S311 (no secret; not the common one, which a module may have seeded)
-_FIRST_VERSION = "00-"
-_LENGTH = 55
+from opentelemetry.context import Context
+from opentelemetry.trace import TraceFlags, get_current_span
+from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
 
 
 class TraceContext(NamedTuple):
-    """A place in a trace: what is done for a message is done on behalf of it."""
+    """A message's place in a trace."""
 
     trace_id: str
-    """32 hexadecimal digits in lower case, the same for all that belongs together."""
+    """32 lowercase hex digits."""
     span_id: str
-    """16 hexadecimal digits: what caused this, such as the publish of a message."""
-    flags: int = SAMPLED
+    """16 lowercase hex digits: the parent span, such as the publish."""
+    flags: int = TraceFlags.SAMPLED
     state: str = ""
-    """What tracing systems add for themselves, as it came."""
+    """The `tracestate` header."""
 
     @classmethod
     def new(cls) -> TraceContext:
-        """Begin a trace."""
-        trace_id = _random.getrandbits(128) or 1
-        span_id = _random.getrandbits(64) or 1
-        return cls(f"{trace_id:032x}", f"{span_id:016x}")
+        """Start a trace."""
+        return cls(token_hex(16), token_hex(8))
 
     @classmethod
     def of(cls, headers: Mapping[str, Any] | None) -> TraceContext | None:
-        """Read it from headers; None where they have none, or one that is not valid."""
-        parent = headers.get(PARENT) if headers else None
-        if not isinstance(parent, str) or not (found := _SHAPE.fullmatch(parent)):
-            return None
-        if parent.startswith(_FIRST_VERSION) and len(parent) != _LENGTH:
-            return None
-        state = headers.get(STATE) if headers else None
-        return cls(found[1], found[2], int(found[3], 16), state if isinstance(state, str) else "")
-
-    @property
-    def parent(self) -> str:
-        """The value of the header `traceparent`."""
-        return f"00-{self.trace_id}-{self.span_id}-{self.flags:02x}"
+        """Read it from headers. Returns None if they have no valid context."""
+        return current_trace(TraceContextTextMapPropagator().extract(carrier(headers), Context()))
 
     @property
     def headers(self) -> dict[str, str]:
-        """The headers to give on with what is done on behalf of it, such as a request by HTTP."""
-        return {PARENT: self.parent, **({STATE: self.state} if self.state else {})}
+        """The headers that propagate it, for example in an HTTP request."""
+        parent = f"00-{self.trace_id}-{self.span_id}-{self.flags:02x}"
+        return {"traceparent": parent, **({"tracestate": self.state} if self.state else {})}
 
     @property
     def fields(self) -> dict[str, str]:
-        """What a log line says of it."""
+        """Its fields in a log line."""
         return {"trace_id": self.trace_id, "span_id": self.span_id}
 
 
-_CURRENT: ContextVar[TraceContext | None] = ContextVar("workers_trace", default=None)
+def current_trace(context: Context | None = None) -> TraceContext | None:
+    """Return the trace of an OpenTelemetry context, by default the current one."""
+    span = get_current_span(context).get_span_context()
+    if not span.is_valid:
+        return None
+    state = span.trace_state.to_header()
+    return TraceContext(f"{span.trace_id:032x}", f"{span.span_id:016x}", span.trace_flags, state)
 
 
-def current_trace() -> TraceContext | None:
-    """Return what is handled in this thread just now, if MQ_TRACE asks to keep it."""
-    return _CURRENT.get()
-
-
-@contextmanager
-def entered(context: TraceContext | None) -> Iterator[None]:
-    """Make a context the current one of this thread."""
-    token = _CURRENT.set(context)
-    try:
-        yield
-    finally:
-        _CURRENT.reset(token)
-
-
-class Contexts:
-    """Hands trace contexts on. Nobody records anything."""
-
-    def outgoing(self, message: Outgoing) -> Outgoing:
-        """Begin a trace with a message that is in none."""
-        if TraceContext.of(message.properties.headers):
-            return message
-        return message.with_headers(TraceContext.new().headers)
-
-    def over(self, handler: Callable[[Any], object]) -> Callable[[Any], object]:
-        """Return a handler whose log lines name the trace of its message; a batch has many."""
-
-        def traced(given: Message | list[Message]) -> None:
-            with entered(None if isinstance(given, list) else given.trace):
-                handler(given)
-
-        return traced
-
-
-def load(queue: str) -> Contexts:
-    """Return what MQ_TRACE turns on: spans where opentelemetry is installed, or contexts alone."""
-    if find_spec("opentelemetry") and find_spec("opentelemetry.trace"):
-        from workers.spans import Spans
-
-        return Spans(queue)
-    return Contexts()
+def carrier(headers: Mapping[str, Any] | None) -> dict[str, str]:
+    """Return the text headers: propagators fail on other types."""
+    return {name: text for name, text in (headers or {}).items() if isinstance(text, str)}

@@ -10,7 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from workers.logs import ConfirmedAudit, HandledAudit, message_id, ranges
+from tests.apps.conftest import Bench
+from workers.consume.acks import audit_handled, ranges
 from workers.message import Message
 
 
@@ -20,7 +21,7 @@ def message(id_: str | None, redelivered: bool = False) -> Message:
 
 @given(st.lists(st.integers(1, 20), max_size=60))
 def test_a_sequence_is_in_as_many_runs_as_it_was_given_times(sequences: list[int]) -> None:
-    runs = ranges(message_id("5f0c", each) for each in sequences).get("5f0c", [])
+    runs = ranges(message(f"5f0c-{each}") for each in sequences).get("5f0c", [])
     named = Counter(each for first, last in runs for each in range(first, last + 1))
     assert named == Counter(sequences)
     if len(set(sequences)) == len(sequences):
@@ -28,18 +29,14 @@ def test_a_sequence_is_in_as_many_runs_as_it_was_given_times(sequences: list[int
 
 
 def test_ids_of_other_publishers_are_left_out() -> None:
-    assert ranges(["a-1", "7d9b2c", "a-", "-3", "x-y", "a-2"]) == {"a": [[1, 2]]}
+    assert ranges(map(message, ["a-1", "7d9b2c", "a-", "-3", "x-y", "a-2"])) == {"a": [[1, 2]]}
 
 
-def test_a_handled_line_says_what_came_since_the_last_one(
+def test_a_handled_line_marks_possible_duplicates(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    audit = HandledAudit(enabled=True)
     republished = Message(b"", "a-2", headers={"x-republished": True})
-    for each in (message("a-1"), message("b-7", redelivered=True), message(None), republished):
-        audit.add(each)
-    audit.write()
-    audit.write()
+    audit_handled([message("a-1"), message("b-7", redelivered=True), message(None), republished])
     lines = capsys.readouterr().out.splitlines()
     assert [json.loads(line) for line in lines] == [
         {
@@ -51,42 +48,19 @@ def test_a_handled_line_says_what_came_since_the_last_one(
     ]
 
 
-def test_a_message_with_an_id_of_its_own_is_named_by_the_producers_number(
-    capsys: pytest.CaptureFixture[str],
+def test_a_message_with_its_own_id_is_named_by_the_producers_number() -> None:
+    assert ranges([Message(b"", "order-5512", headers={"x-audit-id": "a-3"})]) == {"a": [[3, 3]]}
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize("audit", [True, False])
+def test_each_confirm_ack_and_dead_letter_is_audited_once_on_request(
+    bench: Bench, audit: bool
 ) -> None:
-    audit = HandledAudit(enabled=True)
-    audit.add(Message(b"", "order-5512", headers={"x-audit-id": "a-3"}))
-    audit.write()
-    assert json.loads(capsys.readouterr().out)["ranges"] == {"a": [[3, 3]]}
-
-
-def test_a_message_that_is_given_up_has_a_line_of_its_own(
-    capsys: pytest.CaptureFixture[str],
-) -> None:
-    HandledAudit(enabled=True).dead_letter(message("a-4"))
-    assert json.loads(capsys.readouterr().out) == {
-        "event": "dead_lettered",
-        "ranges": {"a": [[4, 4]]},
-    }
-
-
-def test_a_confirmed_line_is_written_once_for_each_progress(
-    capsys: pytest.CaptureFixture[str],
-) -> None:
-    audit = ConfirmedAudit("a", enabled=True)
-    for through in (0, 3, 3, 5):
-        audit.write(through)
-    lines = [json.loads(line) for line in capsys.readouterr().out.splitlines()]
-    assert lines == [
-        {"event": "confirmed", "instance": "a", "through": 3},
-        {"event": "confirmed", "instance": "a", "through": 5},
-    ]
-
-
-def test_an_audit_that_is_off_writes_nothing(capsys: pytest.CaptureFixture[str]) -> None:
-    handled, confirmed = HandledAudit(enabled=False), ConfirmedAudit("a", enabled=False)
-    handled.add(message("a-1"))
-    handled.write()
-    confirmed.write(1)
-    assert not confirmed.due(100.0)
-    assert capsys.readouterr().out == ""
+    producer = bench.start("produce", count=4, audit=audit)
+    consumer = bench.start("consume", handler="trial:reject_poison", count=3, audit=audit)
+    assert (producer.exit_code(), consumer.exit_code()) == (0, 0)
+    confirmed = [line["through"] for line in producer.find("confirmed")]
+    dead = [runs for line in consumer.find("dead_lettered") for runs in line["ranges"].values()]
+    audited = confirmed.count(4), consumer.handled.total(), dead
+    assert audited == ((1, 3, [[[3, 3]]]) if audit else (0, 0, []))

@@ -46,7 +46,7 @@ class Checked:
             " (sources.py: def numbers(start: int) -> Iterator[str]:)",
         ),
         ("counter", "MQ_SOURCE=counter is a source with a position for MQ_RESUME"),
-        ("workers.dedup:Recent", "MQ_DEDUP=workers.dedup:Recent is a de-duplication: it knows"),
+        ("workers.dedup:Recent", "MQ_DEDUP=workers.dedup:Recent is a deduplication store"),
     ],
 )
 def test_it_says_what_a_name_is_and_where_it_goes(name: str, said: str) -> None:
@@ -60,13 +60,13 @@ def test_it_says_what_a_name_is_and_where_it_goes(name: str, said: str) -> None:
     ("arguments", "fault"),
     [
         (["trial:nothin"], "trial:nothin: module 'trial' has no 'nothin'; did you mean 'nothing'?"),
-        (["trial:generated"], "MQ_HANDLER=trial:generated: it is a generator, and is run as a"),
+        (["trial:generated"], "MQ_HANDLER=trial:generated: it is a generator, so its body would"),
         (["sources:later"], "MQ_SOURCE=sources:later: it is asynchronous; expected a plain"),
-        (["trial:Forgetful"], "MQ_DEDUP=trial:Forgetful: Forgetful.add() is not there; expected"),
+        (["trial:Forgetful"], "MQ_DEDUP=trial:Forgetful: Forgetful.add() is missing; expected"),
         (["conter", "--as", "source"], "conter: expected module:function"),
         (
             ["sources:three", "--as", "handler"],
-            "MQ_HANDLER=sources:three: it is a generator, and is run as a plain function",
+            "MQ_HANDLER=sources:three: it is a generator, so its body would never run",
         ),
         (
             ["sources:three", "--body", "x"],
@@ -186,10 +186,10 @@ def test_of_a_long_body_only_the_beginning_is_shown(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("name", "shown", "fault"),
     [
-        ("sources:gives_a_number", 2, "message 3: int is no message; expected bytes, str or"),
+        ("sources:gives_a_number", 2, "message 3: int is not a message; expected bytes, str or"),
         ("sources:breaks_later", 1, "message 2: the source raised ValueError: row 2 is spoilt ("),
         ("sources:slow_and_tidy", 1, "message 2: it did not come within 1.5 s"),
-        ("sources:large", 1, "message 2: the body is of 17000000 bytes; expected at most 16777216"),
+        ("sources:large", 1, "message 2: the body has 17000000 bytes; expected at most 16777216"),
     ],
 )
 def test_a_source_that_fails_is_told_at_which_message(name: str, shown: int, fault: str) -> None:

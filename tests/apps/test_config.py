@@ -56,8 +56,8 @@ FAULTS = [
 ]
 ESCAPED = f"in a password write / ? # @ as %2F %3F %23 %40; {SHAPE}"
 URL_FAULTS = [
-    (f"anna:{PASSWORD}@broker", f"it begins with neither amqp:// nor amqps://; {SHAPE}"),
-    (f"http://anna:{PASSWORD}@broker", f"it begins with neither amqp:// nor amqps://; {SHAPE}"),
+    (f"anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
+    (f"http://anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
     ("amqp:///shop", f"it names no host; {SHAPE}"),
     (f"amqp://anna:{PASSWORD}#1@broker", f"invalid port number; {ESCAPED}"),
     (f"amqp://anna:{PASSWORD}/1@broker", f"invalid port number; {ESCAPED}"),
@@ -300,6 +300,6 @@ def test_settings_for_tls_with_an_address_in_the_clear_are_a_fault(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     assert tls_faults(monkeypatch, ca=tmp_path, server_name=Path("broker")) == [
-        "MQ_TLS_CA and MQ_TLS_SERVER_NAME: of no use, MQ_URL is in the clear; "
+        "MQ_TLS_CA and MQ_TLS_SERVER_NAME: unused, since MQ_URL has no TLS; "
         "expected one that begins with amqps://"
     ]

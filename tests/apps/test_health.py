@@ -42,7 +42,7 @@ def test_each_hindrance_ends_readiness_but_not_life(
 
 def test_a_loop_that_does_not_turn_ends_life(status: Status) -> None:
     status.ticked_at = monotonic() - LIVE_WITHIN - 1
-    assert status.stuck == "the I/O loop has not turned for 11 s"
+    assert status.stuck == "the I/O loop has not run for 11 s"
 
 
 def test_a_handler_that_nothing_can_interrupt_ends_life(status: Status) -> None:
@@ -69,5 +69,5 @@ def test_a_port_in_use_is_a_fault_of_the_configuration(bench: Bench) -> None:
     second = bench.start("consume", health_port=port)
     assert second.exit_code() == 2
     assert [line["line"] for line in second.lines] == [
-        f"MQ_HEALTH_PORT={port}: Address already in use; leave it out, or 0, for a free one"
+        f"MQ_HEALTH_PORT={port}: Address already in use; unset it or use 0 for a free port"
     ]

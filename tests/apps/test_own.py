@@ -177,7 +177,7 @@ def test_a_module_may_go_to_another_folder_and_seed_what_is_random(
 
 def test_a_pool_of_processes_is_refused_on_windows(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delattr(os, "fork")
-    with pytest.raises(ConfigError, match="MQ_POOL=processes: Windows"):
+    with pytest.raises(ConfigError, match="MQ_POOL=processes: not supported on Windows"):
         load_settings({"MQ_URL": "amqp://u:p@host", "MQ_CH": "orders", "MQ_POOL": "processes"})
 
 

@@ -147,14 +147,9 @@ def test_what_no_worker_would_take_does_not_hold(name: str, errors: Counter[str]
 
 
 @pytest.mark.slow
-def test_the_package_says_that_it_has_types_and_what_is_optional(built: Path) -> None:
+def test_the_package_says_that_it_has_types(built: Path) -> None:
     assert (built / "workers/py.typed").is_file()
     assert (built / "workers/testing/__init__.py").is_file()
-    [metadata] = built.glob("*.dist-info/METADATA")
-    assert "Provides-Extra: opentelemetry" in metadata.read_text()
-    assert (
-        "Requires-Dist: opentelemetry-api>=1.30; extra == 'opentelemetry'" in metadata.read_text()
-    )
 
 
 @pytest.mark.parametrize("name", sorted({*workers.__all__} - {"Body"}))  # an alias has no docstring

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 from collections.abc import Iterator
 from datetime import timedelta
@@ -18,8 +19,8 @@ from tests.support.broker import Broker
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 
-STEADY_S = 16
-"""At a heartbeat of 2 s pika looks every 7 s whether it saw a byte; the second no ends it."""
+STEADY_S = int(os.environ.get("STEADY_SECONDS", "60"))
+"""With a heartbeat of 2 s, pika checks for a dead peer every 7 s."""
 MESSAGES = 15_000
 """Handled by each consumer."""
 MAY_GROW = 4 * 2**20
@@ -40,10 +41,27 @@ def benches(broker: Broker) -> Iterator[list[Bench]]:
         each.end()
 
 
-def test_workers_in_steady_use_keep_their_connections(benches: list[Bench], broker: Broker) -> None:
+@pytest.fixture
+def alarmed() -> Iterator[Bench]:
+    """Give a queue on a second broker, whose memory alarm blocks publishers."""
+    with Broker() as second:
+        bench = Bench(second)
+        bench.declare()
+        second.ctl("set_vm_memory_high_watermark", "0")
+        yield bench
+        bench.end()
+
+
+@pytest.mark.timeout(STEADY_S + 300)
+def test_workers_in_steady_use_keep_their_connections(
+    benches: list[Bench], broker: Broker, alarmed: Bench
+) -> None:
     busy, secure, patient, large = benches
     tls = broker.tls()
+    blocked = alarmed.start("produce", rate=100, heartbeat=2)
+    blocked.wait_for("blocked")
     workers = [
+        blocked,
         busy.start("produce", rate=100, heartbeat=2),
         busy.start("consume", heartbeat=2),
         secure.start("produce", rate=100, heartbeat=2, **tls),
@@ -56,6 +74,7 @@ def test_workers_in_steady_use_keep_their_connections(benches: list[Bench], brok
     for worker in workers:
         worker.wait_for("connected")
     sleep(STEADY_S)
+    alarmed.broker.ctl("set_vm_memory_high_watermark", "0.6")
     for worker in workers:
         worker.signal(SIGTERM)
     for worker in workers:

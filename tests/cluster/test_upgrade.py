@@ -118,7 +118,7 @@ def test_an_upgrade_of_three_brokers_to_tls_loses_nothing(production: Target) ->
     with loses_nothing(production):
         upgrade(production, "--set", ",".join((*TLS_BESIDE, BOTH_PORTS)))
     assert sizes(Watch(production)) == {"broker": 3, "producer": 1, "consumer": 2}
-    assert "over TLS, and its certificate holds" in helm_test(production)
+    assert "over TLS, with a valid certificate" in helm_test(production)
 
 
 def test_fewer_brokers_are_refused_and_had_as_the_refusal_says_with_tls_alone(
@@ -155,9 +155,9 @@ def test_an_older_rabbitmq_is_refused_before_a_broker_is_touched(default: Target
     watch = Watch(default)
     before = [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)]
     said = refused(default, "broker.image.tag=4.2.10-management")
-    assert "4.3.6 runs, and 4.2.10 is older: RabbitMQ has no way back" in said
+    assert "4.3.6 runs, and 4.2.10 is older: RabbitMQ can't be downgraded" in said
     assert [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)] == before
-    assert "RabbitMQ has no way back" in logs_of_the_guard(default)
+    assert "RabbitMQ can't be downgraded" in logs_of_the_guard(default)
 
 
 @ONE

@@ -60,7 +60,6 @@ run:
   make bench-tools: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   make bench-workers: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   pip install ./apps: tests/pages/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
-  "pip install './apps[opentelemetry]'": tests/pages/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
   pip install opentelemetry-distro: tests/pages/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
   opentelemetry-instrument workers consume: tests/pages/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
   workers --help: tests/pages/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans

@@ -1,4 +1,4 @@
-"""Where the brokers are, which one is tried next, and TLS to them."""
+"""Broker addresses, the order to try them in, and TLS files."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Host:
 
 @dataclass(frozen=True)
 class Address:
-    """Where the brokers of one cluster are and, as far as the URL says, who logs in."""
+    """The hosts of one cluster, with the URL's virtual host and login."""
 
     hosts: tuple[Host, ...]
     vhost: str
@@ -44,10 +44,7 @@ class Address:
 
 
 def parse_address(url: str) -> Address:
-    """Take an AMQP URL apart; its hosts, and their ports, are separated by commas.
-
-    Raises ValueError with one sentence that shows nothing of the login.
-    """
+    """Parse an AMQP URL with comma-separated hosts. Raises ValueError, without the login."""
     login, at, rest = url.rpartition("@")
     if "@" not in login:  # A comma separates hosts, and is a plain character of a login.
         url = f"{login.replace(',', '%2C')}{at}{rest}"
@@ -59,7 +56,7 @@ def parse_address(url: str) -> Address:
     hosts = parsed.hosts()
     path = (parsed.path or "").removeprefix("/")
     if parsed.scheme not in PORTS:
-        fault = "it begins with neither amqp:// nor amqps://"
+        fault = "the scheme is not amqp:// or amqps://"
     elif not hosts:
         fault = "it names no host"
     elif parsed.query or parsed.fragment:
@@ -86,10 +83,9 @@ def _host(given: MultiHostHost, default_port: int) -> Host:
 
 @dataclass
 class Rota:
-    """Rounds of hosts in a random order, so that many workers spread over a cluster.
+    """Tries hosts in rounds, shuffled so that workers spread over a cluster.
 
-    A round begins anew after a connection that held, and where the hosts are not the same any
-    more. The host of the last attempt is the last of the next round: it has just failed.
+    The host that failed most recently comes last in the next round.
     """
 
     mix: Callable[[list[Host]], None] = SystemRandom().shuffle
@@ -99,11 +95,11 @@ class Rota:
 
     @property
     def over(self) -> bool:
-        """Every host of this round was tried: it is time to wait before the next."""
+        """True once every host of this round was tried."""
         return not self._left
 
     def renew(self) -> None:
-        """Begin a new round: a connection has held."""
+        """Start a new round."""
         self._left = []
 
     def take(self, hosts: Sequence[Host]) -> Host:
@@ -119,29 +115,25 @@ class Rota:
 
 @dataclass(frozen=True)
 class TlsFiles:
-    """PEM files. Without a `ca` the system's authorities count; without a `cert` none is shown."""
+    """PEM files. `ca` defaults to the system's CAs; the client certificate is optional."""
 
     ca: Path | None = None
     cert: Path | None = None
     key: Path | None = None
 
     def __bool__(self) -> bool:
-        """Tell whether there is any."""
+        """Return True if any file is set."""
         return any((self.ca, self.cert, self.key))
 
     def context(self) -> ssl.SSLContext:
-        """Read the files and return a context that verifies the broker.
-
-        To be called for each connection: they may be replaced while the worker runs. Raises
-        OSError, of which ssl.SSLError is one.
-        """
+        """Build a context from the current files, which may be rotated. Raises OSError."""
         context = ssl.create_default_context(cafile=self.ca)
         if self.cert:
             context.load_cert_chain(self.cert, self.key)
         return context
 
     def faults(self) -> Iterator[tuple[str, str]]:
-        """Give what cannot be used: the name of the file, and why."""
+        """Yield the field name and the reason for each unusable file."""
         unreadable = [(name, why) for name, path in vars(self).items() if (why := _fault(path))]
         yield from unreadable
         if self.key and not self.cert:

@@ -1,4 +1,4 @@
-"""What pika has no public way for. Nothing else in the workers uses pika's private names."""
+"""The only place where the workers use pika's private names."""
 
 from __future__ import annotations
 

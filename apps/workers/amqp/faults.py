@@ -1,4 +1,4 @@
-"""Why a session ended, whether another one can help, and how long to wait before it."""
+"""Connection errors: their reasons, whether to retry, and the backoff."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ class Retry(Enum):
 
 @dataclass(frozen=True)
 class Fault:
-    """The end of a session that did not finish its work."""
+    """The error that ended a session."""
 
     reason: str
-    """One of few fixed words, fit for a metric's label."""
+    """A fixed word, safe as a metric label."""
     text: str
     retry: Retry = Retry.ALWAYS
 
@@ -47,17 +47,16 @@ REASONS: tuple[tuple[type[BaseException], str, Retry], ...] = (
 )
 
 PROBABLE = (exceptions.ProbableAuthenticationError, exceptions.ProbableAccessDeniedError)
-"""What pika makes of every connection that ends in the midst of the login."""
+"""pika raises these for any connection that drops during the login."""
 REFUSAL = re.compile(r"ConnectionClosedByBroker: \((403|530)\)")
-"""How pika words what RabbitMQ says of a login (403) or a virtual host (530) that it refuses."""
+"""Matches a refused login (403) or virtual host (530)."""
 
 TIMED_OUT = "timed out"
-"""What brokers before RabbitMQ 4.3 say where a handler took longer than their consumer_timeout;
-it comes with the code of a precondition, and yet the next attempt may do better."""
+"""Before 4.3, RabbitMQ reports a consumer timeout as a precondition error. A retry may work."""
 
 
 def judge(error: BaseException) -> Fault:
-    """Name the reason behind one of pika's exceptions."""
+    """Classify a pika exception."""
     cause = _innermost(error)
     text = _text(cause)
     if isinstance(cause, exceptions.ChannelClosedByBroker):
@@ -66,7 +65,7 @@ def judge(error: BaseException) -> Fault:
         reason, retry = CHANNEL_REASONS.get(cause.reply_code, ("channel_closed", Retry.ALWAYS))
         return Fault(reason, text, retry)
     if isinstance(cause, PROBABLE):
-        # A network or a broker that breaks off there has refused nobody.
+        # A connection that drops during the login is not a refusal.
         refused = REFUSAL.search(text)
         retry = Retry.FOR_A_WHILE if refused else Retry.ALWAYS
         return Fault("refused" if refused else "connection_lost", text, retry)
@@ -77,10 +76,9 @@ def judge(error: BaseException) -> Fault:
 
 
 def behind(error: ValueError) -> OSError:
-    """Return the network's fault that pika has made a ValueError of; raise one that is its own.
+    """Return the network error that pika wrapped in a ValueError, or raise the ValueError.
 
-    pika asks a new socket who its peer is. One that has hung up at once, as a proxy does whose
-    broker is away, is gone by then.
+    This happens when the peer hangs up immediately, as a proxy without a broker does.
     """
     if isinstance(error.__context__, OSError):
         return error.__context__
@@ -88,7 +86,7 @@ def behind(error: ValueError) -> OSError:
 
 
 def _innermost(error: BaseException) -> BaseException:
-    """Unwrap what pika puts around the fault of one phase of connecting."""
+    """Unwrap pika's connection workflow errors."""
     match error:
         case workflow.AMQPConnectorPhaseErrorBase(exception=inner):
             return _innermost(inner)
@@ -100,22 +98,21 @@ def _innermost(error: BaseException) -> BaseException:
 
 
 def _text(error: BaseException) -> str:
-    """Give the words of the broker, or of who refused it, where there are any."""
+    """Return the most specific message of an error."""
     if isinstance(error, ssl.SSLCertVerificationError):
         return f"the broker's certificate: {error.verify_message}"
     if isinstance(error, exceptions.ConnectionClosed | exceptions.ChannelClosed):
         return error.reply_text
     if isinstance(error, exceptions.FrameTooLargeError):
-        return repr(error)  # its text is but two numbers
+        return repr(error)  # str() is just two numbers.
     return str(error) or type(error).__name__
 
 
 @dataclass
 class Backoff:
-    """Full jitter: each wait is drawn between 0 and a ceiling that doubles up to a cap.
+    """Exponential backoff with full jitter, in seconds.
 
-    A success shorter than `stable` seconds counts as part of the same trouble, so that a
-    broker which accepts and drops connections is not hammered.
+    Only a connection that lasts `stable` seconds resets it, to spare a flapping broker.
     """
 
     base: float = 0.5

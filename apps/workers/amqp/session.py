@@ -1,4 +1,4 @@
-"""One connection to the broker, from its first packet to its last."""
+"""One connection to the broker."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ from workers.settings import NO_QUEUE, Settings
 from workers.shutdown import disown, own
 
 TICK = 0.1
-"""Seconds between two looks at signals, deadlines and unfinished batches."""
+"""Seconds between checks of signals, deadlines and pending acks."""
 CLOSE_WITHIN = 2.0
 """Seconds that the broker has to answer a close; a dead peer never does."""
 ADDRESSES = 3
-"""How many addresses of one host may be dead and yet leave time for another one."""
+"""A host's addresses share the connect timeout; this many get a turn."""
 
 
 OnFrame = Callable[[Any], None]
@@ -36,7 +36,7 @@ OnReturn = Callable[[Any, Any, Any, bytes], None]
 
 
 class Role:
-    """What a worker does with its sessions, one after the other. All runs on the I/O thread."""
+    """What a worker does in each session. All methods run on the I/O thread."""
 
     @property
     def in_flight(self) -> int:
@@ -47,17 +47,17 @@ class Role:
         """Start work: the channel is open and the queue exists."""
 
     def tick(self) -> None:
-        """Do what is due; called every TICK seconds, and with no session in between too."""
+        """Do periodic work. Called every TICK seconds, also between sessions."""
 
     def drain(self) -> None:
         """Take nothing new, finish what is in flight, then `session.close()`. May be repeated."""
 
     def end(self) -> None:
-        """The session is over: what was in flight on it is undecided."""
+        """Clean up after a session. Its in-flight messages are unsettled."""
 
 
 class OwnLoop(IOLoop):
-    """An I/O loop whose sockets no forked process keeps."""
+    """An I/O loop whose sockets are not inherited by forks."""
 
     def add_handler(self, fd: int, handler: Callable[[int, int], None], events: int) -> None:
         """Watch a socket."""
@@ -65,27 +65,26 @@ class OwnLoop(IOLoop):
         super().add_handler(fd, handler, events)
 
     def remove_handler(self, fd: int) -> None:
-        """Watch it no more."""
+        """Stop watching a socket."""
         disown(fd)
         super().remove_handler(fd)
 
 
 class Session:
-    """A connection with one channel. It is run once and never used again.
+    """A single-use connection with one channel. Raises OSError for unreadable TLS files.
 
-    A fresh I/O loop for each keeps every timer and callback of a lost connection from
-    reaching the next one. Raises OSError where the files for TLS cannot be read.
+    Each has its own I/O loop, so no timer or callback of a lost connection reaches the next.
     """
 
     def __init__(
         self, settings: Settings, host: Host, role: Role, on_tick: Callable[[Session], None]
     ) -> None:
         self.begun = False
-        """The channel was open and the queue there, so that the role began its work."""
+        """True once the role has started."""
         self.ready = False
-        """Messages can move; the role says so."""
+        """Set by the role when messages can flow."""
         self.blocked = False
-        """The broker, low on memory or disk, does not read what is published."""
+        """True while a memory or disk alarm blocks publishing."""
         self.unblocked_at = 0.0
         self._role = role
         self._on_tick = on_tick
@@ -114,10 +113,7 @@ class Session:
         return self.channel.is_open and not self._closing
 
     def run(self) -> Fault | None:
-        """Work until the connection is closed; None when the role had finished.
-
-        Raises what the role raises.
-        """
+        """Run until the connection closes. Returns None if the role finished; raises its errors."""
         self._tick()
         self._loop.call_later(self._connect_timeout, self._on_late)
         try:
@@ -130,7 +126,7 @@ class Session:
         return self._fault
 
     def confirm(self, on_confirm: OnFrame, on_return: OnReturn, then: Callable[[], None]) -> None:
-        """Have the broker answer for all that is published; then the session is ready."""
+        """Enable publisher confirms, then mark the session ready."""
 
         def begin(_frame: object) -> None:
             self.ready = True
@@ -140,7 +136,7 @@ class Session:
         self.channel.confirm_delivery(on_confirm, callback=begin)
 
     def open_channel(self, on_open: Callable[[Channel], None]) -> None:
-        """Open another channel, for what may fail without harm to the work."""
+        """Open a second channel, for requests that may close it."""
         self._connection.channel(on_open_callback=on_open)
 
     def call_later(self, seconds: float, callback: Callable[[], None]) -> None:
@@ -152,7 +148,7 @@ class Session:
         self._loop.add_callback_threadsafe(callback)
 
     def _on_late(self) -> None:
-        """Give up a host that leaves something unanswered before the work begins."""
+        """Give up on a host that exceeds the connect timeout."""
         if not self.begun:
             text = f"no answer to {self._stage} in {self._connect_timeout:g} s"
             self.close(Fault("connect_timeout", text), within=0.0)
@@ -169,7 +165,7 @@ class Session:
         if self.queue == NO_QUEUE:
             self._begin()
             return
-        self._stage = "the question for the queue"
+        self._stage = "the queue lookup"
         channel.queue_declare(self.queue, passive=True, callback=lambda _frame: self._begin())
 
     def _begin(self) -> None:
@@ -197,15 +193,12 @@ class Session:
         self._loop.stop()
 
     def close(self, fault: Fault | None = None, within: float = CLOSE_WITHIN) -> None:
-        """Close in good order: the role's work is done, or there is a fault unknown to pika.
-
-        Who does not answer `within` seconds is hung up on.
-        """
+        """Close gracefully, and abort if the broker doesn't answer `within` seconds."""
         if self._closing:
             return
         self._closing = True
         self._fault = fault
-        # Nothing that pika may wait for keeps the loop beyond that.
+        # Stop even if pika is still waiting for something.
         self._loop.call_later(within + CLOSE_WITHIN, self._loop.stop)
         if not (self._connection.is_closing or self._connection.is_closed):
             self._connection.close()
@@ -217,10 +210,7 @@ class Session:
 
 
 def connection_parameters(settings: Settings, host: Host) -> pika.ConnectionParameters:
-    """Return pika's view of the settings for one of the hosts; retries are the worker's own.
-
-    Raises OSError where the files for TLS cannot be read.
-    """
+    """Return pika's parameters for one host. Raises OSError for unreadable TLS files."""
     broker = settings.broker
     server_name = settings.tls_server_name or host.name
     return pika.ConnectionParameters(
@@ -240,10 +230,7 @@ def connection_parameters(settings: Settings, host: Host) -> pika.ConnectionPara
 
 
 def connect(settings: Settings) -> pika.Connection:
-    """Log in at the first host that answers, for what is done in one go.
-
-    Raises what pika does for the last host, or OSError.
-    """
+    """Log in at the first host that answers. Raises the last host's AMQPError or OSError."""
     *others, last = settings.broker.hosts
     for host in others:
         with suppress(AMQPError, OSError):
@@ -252,7 +239,7 @@ def connect(settings: Settings) -> pika.Connection:
 
 
 def log_in(settings: Settings, host: Host) -> pika.Connection:
-    """Log in at one host. Raises what pika does, or OSError."""
+    """Log in at one host. Raises AMQPError or OSError."""
     try:
         return pika.Connection(connection_parameters(settings, host))
     except ValueError as error:
@@ -263,7 +250,7 @@ Item = TypeVar("Item")
 
 
 class Unconfirmed(Generic[Item]):
-    """The messages that wait for the broker's answer, in the order in which they were published."""
+    """Messages that await a confirm, in publish order."""
 
     def __init__(self) -> None:
         self._items: dict[int, Item] = {}
@@ -277,19 +264,19 @@ class Unconfirmed(Generic[Item]):
         return iter(self._items.values())
 
     def add(self, item: Item) -> None:
-        """Note what is published next: the broker counts from 1 on."""
+        """Track the next publish. Delivery tags count from 1."""
         self._last_tag += 1
         self._items[self._last_tag] = item
 
     def settle(self, answer: Basic.Ack | Basic.Nack) -> list[Item]:
-        """Take out what an answer is about: one message, or all up to it."""
+        """Remove and return the messages that an ack or nack covers."""
         tags = [answer.delivery_tag]
         if answer.multiple:
             tags = list(takewhile(lambda tag: tag <= answer.delivery_tag, self._items))
         return [self._items.pop(tag) for tag in tags if tag in self._items]
 
     def lose(self) -> list[Item]:
-        """Take out everything: the channel is gone, and the next one counts anew."""
+        """Remove and return everything, and reset the tags for the next channel."""
         lost = list(self)
         self._items.clear()
         self._last_tag = 0

@@ -1,4 +1,4 @@
-"""A role, kept at work from session to session until it is told to stop."""
+"""The reconnect loop."""
 
 from __future__ import annotations
 
@@ -17,10 +17,7 @@ from workers.shutdown import Drain, Exit
 
 
 class Worker:
-    """The loop around the sessions.
-
-    `patience` is how long, in seconds, refusals are retried.
-    """
+    """Runs a role in one session after another. Retries refusals for `patience` seconds."""
 
     def __init__(
         self, settings: Settings, role: Role, drain: Drain, metrics: Metrics, patience: float
@@ -37,7 +34,7 @@ class Worker:
         """The one that was tried last, for logs."""
 
     def run(self) -> Exit:
-        """Connect, work and connect again until the role is done, or cannot go on."""
+        """Work and reconnect until the role finishes or the broker refuses for good."""
         backoff = Backoff(cap=self._settings.reconnect_wait)
         self._status.ticked_at = monotonic()
         while True:
@@ -57,10 +54,7 @@ class Worker:
                 return self._end()
 
     def _work(self) -> tuple[Fault | None, float]:
-        """Hold one session, and return its end and for how many seconds it was of use.
-
-        The login is as it is now: passwords change while a worker runs.
-        """
+        """Run one session with the current credentials. Returns its fault and seconds of work."""
         try:
             settings = renewed(self._settings)
             host = self._rota.take(settings.broker.hosts)
@@ -90,17 +84,17 @@ class Worker:
         self._status.blocked = session.blocked
         self._beat()
         if self._over and not session.ready:
-            session.close(Fault("stopped", "told to stop before the work began"))
+            session.close(Fault("stopped", "stopped while connecting"))
         elif self._drain.expired:
-            session.close(Fault("stopped", "the time to finish in is over"))
+            session.close(Fault("stopped", "the grace period is over"))
 
     def _beat(self) -> None:
-        """Do what is due, and say why the connection may be lost where that comes late."""
+        """Run the role's periodic work, and warn if the loop stalled."""
         silent, self._status.ticked_at = monotonic() - self._status.ticked_at, monotonic()
         if silent > self._settings.heartbeat:
             detail = (
-                f"nothing else ran for {silent:.0f} s, no heartbeat either, as of a handler that"
-                " computes without letting go of Python; give it its own by MQ_POOL=processes"
+                f"no heartbeat was sent for {silent:.0f} s; if a handler holds the GIL,"
+                " set MQ_POOL=processes"
             )
             logs.event("stalled", logging.WARNING, detail=detail)
         if self._drain.requested:
@@ -115,7 +109,7 @@ class Worker:
             self._beat()
 
     def _is_final(self, fault: Fault, fresh: bool) -> bool:
-        """Tell a refusal that lasts from one that may pass; `fresh` forgets earlier ones."""
+        """Return True if a refusal is permanent. `fresh` resets the grace period."""
         if fresh or fault.retry is not Retry.FOR_A_WHILE:
             self._refused_since = None
         if fault.retry is Retry.FOR_A_WHILE:

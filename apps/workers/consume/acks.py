@@ -1,8 +1,9 @@
-"""What the broker is told about the messages it has delivered."""
+"""Acks, nacks and rejects, and their audit lines."""
 
 from __future__ import annotations
 
 import logging
+from collections import defaultdict
 from collections.abc import Iterable
 from itertools import takewhile
 from time import monotonic
@@ -12,15 +13,14 @@ from workers.amqp.session import Session
 from workers.consume.result import Delivery, Outcome, Result
 from workers.consume.retry import RetryQueue, Send
 from workers.health import ConsumerMetrics
-from workers.logs import HandledAudit
+from workers.message import AUDIT_ID, Message
 from workers.settings import Settings
 
 
 class OpenTags:
-    """The delivery tags of one channel that are not answered, in their order.
+    """The unsettled delivery tags of one channel, in order.
 
-    A broker takes an ack for "all up to this tag" only when that tag itself is still open, and tag
-    0 would acknowledge everything.
+    A multiple ack must name an unsettled tag, and tag 0 would acknowledge everything.
     """
 
     def __init__(self) -> None:
@@ -29,21 +29,20 @@ class OpenTags:
         self._open: dict[int, bool] = {}
 
     def add(self, tag: int) -> None:
-        """Note a delivery."""
+        """Track a delivery."""
         self._open[tag] = False
 
     def handle(self, tag: int) -> None:
-        """Note a delivery as handled: it needs an ack."""
+        """Mark a delivery as ready to acknowledge."""
         self._open[tag] = True
         self.handled += 1
 
     def remove(self, tag: int) -> None:
-        """Note a delivery as answered on its own, by a reject or a nack."""
+        """Forget a delivery that was rejected or nacked."""
         del self._open[tag]
 
     def take(self) -> tuple[int | None, list[int]]:
-        """Take out what was handled: the tag up to which all can be acknowledged at once, if there
-        is one, and those beyond it, which an open one keeps from that."""
+        """Remove the handled tags. Returns one for a multiple ack, and those to ack singly."""
         through = list(takewhile(self._open.__getitem__, self._open))
         beyond = [tag for tag, handled in self._open.items() if handled][len(through) :]
         for tag in (*through, *beyond):
@@ -53,25 +52,25 @@ class OpenTags:
 
 
 ACK_SHARE = 10
-"""An ack goes out for each tenth of the prefetch, or when nothing is in hand, or at a tick."""
+"""Acks are batched: one per tenth of the prefetch, or sooner when idle or at a tick."""
 
 
 class Acks:
-    """Acknowledges what was handled and gives back, retries or dead-letters the rest.
+    """Acknowledges handled messages, and requeues, retries or dead-letters the rest.
 
-    A failed message is rejected back to its queue, which counts towards the delivery limit, or
-    goes to the retry queue if there is one. A message that was not begun is handed back by a nack,
-    which from RabbitMQ 4.3 on does not count.
+    Failed messages are rejected, which counts towards the delivery limit. Messages that no handler
+    started are nacked, which doesn't count since RabbitMQ 4.3.
     """
 
     def __init__(self, settings: Settings, metrics: ConsumerMetrics, send: Send) -> None:
         self.handled = 0
         """How many messages were handled and count towards MQ_COUNT."""
         self.answered_at = 0.0
-        """When the broker was told something last."""
+        """The time of the last ack, nack or reject."""
         self.ack_every = max(1, settings.prefetch // ACK_SHARE)
         self._metrics = metrics
-        self._audit = HandledAudit(settings.audit)
+        self._audits = settings.audit
+        self._unaudited: list[Message] = []
         self._retry = (
             RetryQueue(settings.retry_queue, settings.retry_limit, send, self._on_retry)
             if settings.retry_queue
@@ -102,23 +101,23 @@ class Acks:
         self._tags = OpenTags()
 
     def end(self) -> None:
-        """Forget what is not answered: the broker delivers it again."""
+        """Forget unsettled messages: the broker redelivers them."""
         self._session = None
         if self._retry:
             self._retry.end()
 
     def expect(self, tag: int) -> None:
-        """Take in that a delivery came."""
+        """Track a delivery."""
         self._tags.add(tag)
 
     def settle(self, outcomes: Iterable[Outcome]) -> None:
-        """Take in how it went with messages. The ack of those that were handled may wait."""
+        """Act on the handlers' outcomes. Acks wait for `flush`."""
         session = self.session
         for delivery, result, seconds, _ in outcomes:
             origin, tag, message = delivery
             self._metrics.count(result, seconds)
-            if result is Result.HANDLED:
-                self._audit.add(message)
+            if self._audits and result is Result.HANDLED:
+                self._unaudited.append(message)
             if session is None or origin is not session:
                 # Its tag names another message by now; the broker delivers this one again.
                 self._metrics.stale.inc()
@@ -128,29 +127,29 @@ class Acks:
             elif result is Result.DUPLICATE:
                 self._tags.handle(tag)
             elif result is Result.REJECTED:
-                self._audit.dead_letter(message)
-                self._reject(session, tag, requeue=False)
+                self._dead_letter(delivery)
             elif self._retry is None:
                 self._reject(session, tag, requeue=True)
             elif why := self._retry.publish(delivery):
                 logs.event("given_up", logging.ERROR, **logs.about(message), reason=why)
-                self._audit.dead_letter(message)
-                self._reject(session, tag, requeue=False)
+                self._dead_letter(delivery)
             else:
                 self._metrics.retried.inc()
 
     def hand_back(self, deliveries: Iterable[Delivery]) -> None:
-        """Give back what was not begun."""
+        """Requeue messages that no handler started."""
         for session, tag, _ in deliveries:
             session.channel.basic_nack(tag, requeue=True)
             self._settled(tag)
 
     def flush(self) -> None:
-        """Acknowledge what was handled; the audit knows of all of it before."""
+        """Acknowledge handled messages, after writing their audit line."""
         session = self.session
         if session is None:
             return
-        self._audit.write()
+        if self._unaudited:
+            audit_handled(self._unaudited)
+            self._unaudited.clear()
         if self._tags.handled:
             through, beyond = self._tags.take()
             if through:
@@ -160,7 +159,7 @@ class Acks:
             self.answered_at = monotonic()
 
     def _on_retry(self, tag: int, there: bool) -> None:
-        """Let a message go that the retry queue has; one that it does not is still ours."""
+        """Acknowledge a message once the retry queue has it; otherwise requeue it."""
         session = self.session
         if session is None:
             return
@@ -169,6 +168,11 @@ class Acks:
         else:
             self._reject(session, tag, requeue=True)
 
+    def _dead_letter(self, delivery: Delivery) -> None:
+        if self._audits and (ids := ranges([delivery.message])):
+            logs.audit("dead_lettered", ranges=ids)
+        self._reject(delivery.session, delivery.tag, requeue=False)
+
     def _reject(self, session: Session, tag: int, requeue: bool) -> None:
         session.channel.basic_reject(tag, requeue=requeue)
         self._settled(tag)
@@ -176,3 +180,33 @@ class Acks:
     def _settled(self, tag: int) -> None:
         self._tags.remove(tag)
         self.answered_at = monotonic()
+
+
+def audit_handled(messages: list[Message]) -> None:
+    """Log which messages were handled. `marked` are those that may be duplicates."""
+    marked = ranges(each for each in messages if each.repeated)
+    redelivered = sum(each.redelivered for each in messages)
+    logs.audit("handled", ranges=ranges(messages), marked=marked, redelivered=redelivered)
+
+
+def ranges(messages: Iterable[Message]) -> dict[str, list[list[int]]]:
+    """Compress ids of the form `<instance>-<sequence>` into `[first, last]` runs by instance.
+
+    Other ids are left out. An id that comes twice is in two runs.
+    """
+    sequences: defaultdict[str, list[int]] = defaultdict(list)
+    for each in messages:
+        instance, _, sequence = str(each.headers.get(AUDIT_ID) or each.id).rpartition("-")
+        if instance and sequence.isdecimal():
+            sequences[instance].append(int(sequence))
+    return {instance: _runs(numbers) for instance, numbers in sequences.items()}
+
+
+def _runs(numbers: Iterable[int]) -> list[list[int]]:
+    runs: list[list[int]] = []
+    for number in sorted(numbers):
+        if runs and number == runs[-1][1] + 1:
+            runs[-1][1] = number
+        else:
+            runs.append([number, number])
+    return runs

@@ -24,22 +24,18 @@ from workers.message import Message
 from workers.settings import Settings
 
 LINGER = 0.5
-"""Seconds between the last ack or nack and the close. No broker answers them, and a quorum queue
-may never hear of those that RabbitMQ's channel still holds when it is closed."""
+"""Seconds to wait before closing: a quorum queue may miss acks that the channel still buffers."""
 
 
 class Consumer(Role):
-    """Gives deliveries to an executor and its outcomes back to the broker.
-
-    What goes to the retry queue is published by `send`.
-    """
+    """Passes deliveries to an executor and settles them. `send` publishes retries."""
 
     def __init__(
         self, settings: Settings, executor: Executor, metrics: ConsumerMetrics, send: Send
     ) -> None:
         self._prefetch = Prefetch(settings.prefetch, settings.max_held)
         self._subscribed = 0
-        """The prefetch that messages come with."""
+        """The prefetch of the current subscription."""
         self._pause = Pause(settings.failure_pause)
         self._asked = False
         self._limit = settings.count
@@ -65,7 +61,7 @@ class Consumer(Role):
         return self._executor.in_hand + self._acks.pending
 
     def begin(self, session: Session) -> None:
-        """Subscribe, unless the worker is to end."""
+        """Subscribe, unless draining or paused."""
         self._acks.begin(session)
         if self._draining:
             session.ready = True
@@ -80,7 +76,7 @@ class Consumer(Role):
             self._subscribe(session)
 
     def tick(self) -> None:
-        """Acknowledge what waits for company, and see to what only time changes."""
+        """Flush acks, enforce timeouts and adjust the prefetch."""
         self._status.wedged = self._executor.enforce_deadlines()
         self._collect()
         self._acks.flush()
@@ -90,20 +86,20 @@ class Consumer(Role):
         self._adapt()
 
     def drain(self) -> None:
-        """Cancel the subscription and hand back what no handler has begun."""
+        """Cancel the subscription and requeue waiting messages."""
         if self._draining:
             return
         self._draining = True
         self._unsubscribe(self._on_cancelled)
 
     def end(self) -> None:
-        """Forget what was not begun: the broker delivers it again."""
+        """Drop waiting messages: the broker redelivers them."""
         self._consumer_tag = None
         self._take_back()
         self._acks.end()
 
     def _is_idle(self) -> bool:
-        """Tell whether there was nothing to do for MQ_IDLE_EXIT; a lost connection is no rest."""
+        """Return True after MQ_IDLE_EXIT without work. Time while disconnected doesn't count."""
         now = monotonic()
         if self.in_flight or not self._consumer_tag:
             self._busy_at = now
@@ -111,12 +107,12 @@ class Consumer(Role):
         return self._idle_exit is not None and idle >= self._idle_exit
 
     def _wake(self) -> None:
-        """Have the outcomes collected; runs in a handler's thread."""
+        """Schedule `_collect`. Runs in a handler's thread."""
         if session := self._acks.session:
             session.call_threadsafe(self._collect)
 
     def _subscribe(self, session: Session, held: int = 0) -> None:
-        """Have messages delivered, fewer by those that are held from a subscription before."""
+        """Subscribe, with the prefetch reduced by the messages already held."""
         self._subscribed = max(1, self._wanted - held)
         session.channel.basic_qos(prefetch_count=self._subscribed)
         self._consumer_tag = session.channel.basic_consume(
@@ -125,7 +121,7 @@ class Consumer(Role):
 
     @property
     def _wanted(self) -> int:
-        """How many to hold: one where messages may kill workers, few where all of them fail."""
+        """The prefetch: one for suspected poison messages, and few while handlers fail."""
         if self._poison.due:
             return 1
         if self._pause.tries:
@@ -133,8 +129,8 @@ class Consumer(Role):
         return self._prefetch.wanted(self._executor.size, self._executor.least)
 
     def _unsubscribe(self, then: Callable[[Any], None] | None = None) -> None:
-        """Have nothing more delivered, and hand back what no handler has begun."""
-        # First the cancel, or the broker sends what the nacks give back here again.
+        """Stop deliveries and requeue waiting messages."""
+        # Cancel first, or the broker redelivers the requeued messages here.
         self._cancel(then)
         if self._acks.session:
             self._acks.hand_back(self._take_back())
@@ -151,13 +147,13 @@ class Consumer(Role):
         return taken
 
     def _adapt(self) -> None:
-        """Subscribe anew where handlers need many more messages, or far fewer; end a pause."""
+        """Resubscribe after a pause, or if the prefetch is far from what handlers need."""
         session = self._acks.session
         if session is None or self._draining or (self._pause.until and not self._pause.ends()):
             return
         held = self._executor.in_hand + len(self._surplus)
         if self._consumer_tag is None:
-            # While some are tried after a pause, the others wait for how it goes.
+            # After a pause, wait for the results of the trial messages.
             if self._status.hindrance or (held < self._wanted and not (held and self._pause.tries)):
                 self._status.hindrance = None
                 self._subscribe(session, held)
@@ -168,11 +164,11 @@ class Consumer(Role):
                 self._unsubscribe()
         elif not self._subscribed / 4 < self._wanted < self._subscribed * 2:
             before = self._consumer_tag
-            self._subscribe(session)  # first: a queue may go with its last consumer
+            self._subscribe(session)  # First, or an auto-delete queue would disappear.
             session.channel.basic_cancel(before)
 
     def _rest(self) -> None:
-        """Take nothing for a while: whatever comes fails."""
+        """Pause after repeated failures."""
         pause = self._pause
         self._unsubscribe()
         detail = f"handlers have failed {pause.failures} times in a row"
@@ -205,15 +201,15 @@ class Consumer(Role):
             self._adapt()
 
     def _admit(self) -> None:
-        """Give the handlers what the limit allows."""
+        """Pass deliveries to the executor, up to MQ_COUNT."""
         while self._surplus and self._acks.handled + self.in_flight < (self._limit or inf):
             self._executor.put([self._surplus.popleft()])
 
     def _collect(self) -> None:
-        """Answer the broker for each message that a handler has finished."""
+        """Settle the messages that handlers have finished."""
         outcomes = self._executor.collect()
         if self._pause.tries and any(each.result.failed for each in outcomes):
-            self._cancel()  # What has failed is to come again after the next pause.
+            self._cancel()  # Failed messages should wait for the next pause to end.
         self._acks.settle(outcomes)
         self._prefetch.measure(outcomes)
         if self._pause.begins(outcomes, self._executor.in_hand) and not self._draining:

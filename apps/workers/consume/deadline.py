@@ -1,4 +1,4 @@
-"""How long a handler may run, in its thread and on the event loop."""
+"""Handler timeouts, in threads and on the event loop."""
 
 from __future__ import annotations
 
@@ -20,20 +20,19 @@ from workers.shutdown import end_fork
 Argument = TypeVar("Argument")
 
 TURNS = 100
-"""Of a loop; Python looks at each of them whether there is something to raise."""
+"""Loop iterations that give Python the chance to raise a pending exception."""
 RAISE: Any = ctypes.pythonapi.PyThreadState_SetAsyncExc
 
 
 class HandlerTimeout(BaseException):
-    """Raised in a handler that has run for too long.
+    """Raised in a handler that exceeds its timeout. `except Exception` doesn't catch it.
 
-    No `except Exception` of the handler's catches it. Python raises it between two of its own
-    instructions: a handler that waits in a call to C, such as `time.sleep`, gets it after that.
+    A handler that is blocked in C code, such as `time.sleep`, gets it when that call returns.
     """
 
 
 def too_late(seconds: float | None) -> HandlerTimeout:
-    """Return what a handler ends with that may take so long."""
+    """Return the error for a handler that exceeded `seconds`."""
     return HandlerTimeout(f"the handler ran longer than {seconds:g} s")
 
 
@@ -48,7 +47,7 @@ class Deadline:
         self._interrupted = False
 
     def limit(self, handler: Callable[[Argument], object]) -> Callable[[Argument], object]:
-        """Return a handler that ends with HandlerTimeout once `enforce` finds it over its time."""
+        """Wrap a handler so that `enforce` can interrupt it with HandlerTimeout."""
 
         def limited(argument: Argument) -> object:
             returned = False
@@ -70,9 +69,9 @@ class Deadline:
         return limited
 
     def enforce(self, now: float) -> float | None:
-        """Interrupt a handler whose time is over; from another thread, now and then.
+        """Interrupt an overdue handler. Call this periodically from another thread.
 
-        Returns for how many seconds it has run, when it did not end within its time again.
+        Returns its run time in seconds if it is still running after twice its timeout.
         """
         with self._lock:
             if self._until is None or now < self._until:
@@ -90,11 +89,9 @@ class Deadline:
             self._until = monotonic() + self._seconds
 
     def _finish(self) -> None:
-        """Make sure that nothing is raised after this: not in the thread's own work.
+        """Absorb a pending interrupt, so that it can't hit the executor's own code.
 
-        What was asked for and has not come yet is let come. It is not taken back: Python 3.11 would
-        go on to look for it, at each turn in the slow way, and under a debugger or a coverage's
-        trace without an end.
+        Cancelling it instead slows Python 3.11 down, and hangs it under a debugger or coverage.
         """
         with self._lock:
             self._until = None
@@ -109,11 +106,11 @@ class Deadline:
 
 MANY = (list, tuple, set)
 IDLE = (GeneratorType, AsyncGeneratorType, map, filter, starmap)
-"""What calls nothing until somebody iterates over it."""
+"""Lazy iterators, which do nothing until they are consumed."""
 
 
 def _is_open(returned: object) -> bool:
-    """Tell whether something is left to wait for. Raises TypeError for what would never run."""
+    """Return True if there is something to await. Raises TypeError for a lazy iterator."""
     if isinstance(returned, IDLE):
         kind = type(returned).__name__
         raise TypeError(f"the handler returned a {kind}, which does nothing by itself")
@@ -123,7 +120,7 @@ def _is_open(returned: object) -> bool:
 
 
 async def _completed(returned: Any) -> Any:
-    """Wait for all that is open in what a handler returned, and in what comes of it."""
+    """Await everything in a handler's return value, recursively."""
     while _is_open(returned):  # An `async def` may have left out an `await`.
         if isinstance(returned, MANY):
             returned = await asyncio.gather(*map(_completed, returned))
@@ -137,10 +134,9 @@ async def _completed(returned: Any) -> Any:
 
 
 class Completion:
-    """Completes what handlers return, on an event loop in a thread of its own.
+    """Awaits what handlers return, on one event loop, and cancels it after `seconds`.
 
-    The loop is started for the first awaitable, and `on_async` is called then. What is awaited may
-    take `seconds`, and is cancelled after that.
+    The first awaitable starts the loop's thread and calls `on_async`.
     """
 
     def __init__(self, seconds: float | None, on_async: Callable[[], None] = lambda: None) -> None:
@@ -152,7 +148,7 @@ class Completion:
         self._begun: dict[Future[Any], float] = {}
 
     def over(self, handler: Callable[[Any], object]) -> Callable[[Any], None]:
-        """Return a handler that returns once all is done, in the thread that called it."""
+        """Wrap a handler so that it blocks until its return value is awaited."""
 
         def completed(argument: Any) -> None:
             try:
@@ -165,7 +161,7 @@ class Completion:
         return completed
 
     def enforce(self, now: float) -> float | None:
-        """Return for how many seconds something has run that did not end when it was cancelled."""
+        """Return the run time in seconds of a task that ignored its cancellation, if any."""
         begun = min(self._begun.copy().values(), default=now)
         stuck = self._seconds is not None and now - begun >= 2 * self._seconds
         return now - begun if stuck else None
@@ -189,7 +185,7 @@ class Completion:
             raise error
 
     async def _outcome(self, returned: Any) -> BaseException | None:
-        """Return what it raises: let out of a task, SystemExit would end the loop."""
+        """Return the exception instead of raising it: SystemExit would stop the loop."""
         limit = asyncio.timeout(self._seconds)
         try:
             async with limit:
@@ -207,7 +203,7 @@ class Completion:
             return self._loop
 
     def _run(self, loop: asyncio.AbstractEventLoop) -> None:
-        """Turn the loop until `close`, whatever a handler's own tasks do to it."""
+        """Run the loop until `close`, even if a handler's tasks stop it."""
         while not (self._closed or loop.is_closed()):
             with suppress(BaseException):
                 loop.run_forever()

@@ -1,4 +1,4 @@
-"""Runs handlers away from the connection: in threads, or in threads with a process each."""
+"""Runs handlers off the I/O thread, in threads or child processes."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from threading import Lock, Thread
 from time import monotonic
 from typing import Any, cast
 
-from workers import handlers, logs, tracing
+from workers import handlers, logs
 from workers.consume.deadline import Completion, Deadline, too_late
 from workers.consume.result import Delivery, HandlerError, Outcome, failures, judge
 from workers.dedup import Dedup
@@ -27,34 +27,34 @@ from workers.handlers import AnyHandler, takes_batches
 from workers.message import Message, Reject, SomeFailed
 from workers.settings import ConfigError, Settings
 from workers.shutdown import guard_forks, own
+from workers.spans import Spans
 
 MOST_AWAITED = 1000
-"""How many messages async handlers work on at the same time, at most: a thread waits for each."""
+"""The limit on concurrent async handlers: a thread waits for each."""
 
 
 class Executor:
-    """The handlers of a consumer, as its settings want them.
+    """Runs a consumer's handlers. Call its methods from the I/O thread.
 
-    Its methods are for the I/O thread. Raises ConfigError when the settings do not go together with
-    the handler, or when a process cannot load it.
+    Raises ConfigError if the settings don't fit the handler, or a process can't load it.
     """
 
     def __init__(self, settings: Settings, handler: AnyHandler, dedup: Dedup | None) -> None:
         self.size = settings.threads
         """How many handlers run at the same time."""
         self.in_hand = 0
-        """Deliveries put in whose outcome was not collected."""
+        """Deliveries whose outcome has not been collected."""
         self._settings = settings
         self._handler = cast(Callable[[Any], object], handler)
         self._dedup = dedup
         self._in_batches = takes_batches(handler)
         if settings.batch and not self._in_batches:
             raise ConfigError(
-                f"MQ_BATCH={settings.batch}: of no use, {settings.handler} takes one message;"
+                f"MQ_BATCH={settings.batch}: unused, since {settings.handler} takes one message;"
                 " expected a handler whose first parameter is annotated list[Message]"
             )
         self._waiting: SimpleQueue[Delivery | None] = SimpleQueue()
-        """What no thread has taken; None ends a thread."""
+        """Deliveries that wait for a thread. None stops a thread."""
         self._gathering = Lock()
         self._outcomes: deque[Outcome] = deque()
         self._announced = False
@@ -68,8 +68,7 @@ class Executor:
     def start(self, on_finished: Callable[[], None], enough: int = 1) -> None:
         """Start the threads.
 
-        `on_finished` is called from one of them when nothing waits or `enough` outcomes do, and not
-        again before they were collected.
+        They call `on_finished` when idle or with `enough` outcomes, once per `collect`.
         """
         self._on_finished = on_finished
         self._enough = enough
@@ -81,13 +80,13 @@ class Executor:
         return self.size * (self._settings.batch_size if self._in_batches else 1)
 
     def put(self, deliveries: Iterable[Delivery]) -> None:
-        """Give deliveries to the threads that are free next."""
+        """Queue deliveries for the next free threads."""
         for each in deliveries:
             self.in_hand += 1
             self._waiting.put(each)
 
     def take_back(self) -> list[Delivery]:
-        """Give back the deliveries that no handler has begun."""
+        """Remove and return the deliveries that no handler has started."""
         taken: list[Delivery] = []
         while delivery := self._next(0):
             taken.append(delivery)
@@ -95,15 +94,15 @@ class Executor:
         return taken
 
     def collect(self) -> list[Outcome]:
-        """Give what the handlers have finished."""
-        # Before the first look, so that an outcome after the last one is announced again.
+        """Remove and return the finished outcomes."""
+        # Reset first, so that an outcome added meanwhile is announced.
         self._announced = False
         taken = [self._outcomes.popleft() for _ in range(len(self._outcomes))]
         self.in_hand -= len(taken)
         return taken
 
     def enforce_deadlines(self) -> str | None:
-        """Interrupt the handlers that run too long, and say what only a restart can help."""
+        """Interrupt overdue handlers. Returns a reason if the worker needs a restart."""
         if not self._closed and not all(each.is_alive() for each in self._threads):
             return "a thread that runs handlers has ended"
         now = monotonic()
@@ -114,7 +113,7 @@ class Executor:
         return f"a handler has run for {max(stuck):.0f} s and cannot be interrupted"
 
     def close(self) -> None:
-        """End the threads once they have nothing to do, and the processes at once."""
+        """Stop the threads once they are idle, and the processes immediately."""
         self._closed = True
         for _ in self._threads:
             self._waiting.put(None)
@@ -132,7 +131,7 @@ class Executor:
             self._threads.append(thread)
 
     def _run(self, handler: Callable[[Any], object]) -> None:
-        """Have deliveries handled, until there will be no more; in a thread."""
+        """Handle deliveries until closed. Runs in a thread."""
         while batch := self._gather():
             started = monotonic()
             messages = [delivery.message for delivery in batch]
@@ -146,10 +145,10 @@ class Executor:
                 self._on_finished()
 
     def _gather(self) -> list[Delivery]:
-        """Wait for a message, and take as many more as a batch has, or as come in time."""
+        """Wait for a message, or for a batch until it is full or MQ_BATCH_WAIT is over."""
         if not self._in_batches:
             return [delivery] if (delivery := self._waiting.get()) else []
-        with self._gathering:  # one at a time: a batch is the better the fuller it is
+        with self._gathering:  # One thread at a time makes fuller batches.
             delivery = self._waiting.get()
             batch: list[Delivery] = []
             until = monotonic() + self._settings.batch_wait
@@ -161,17 +160,17 @@ class Executor:
             return batch
 
     def _next(self, seconds: float) -> Delivery | None:
-        """Return the next delivery if it comes in so many seconds."""
+        """Return the next delivery, or None after `seconds`."""
         try:
             delivery = self._waiting.get(timeout=max(0.0, seconds))
         except Empty:
             return None
         if delivery is None:
-            self._waiting.put(None)  # It is for a thread that has nothing else to do.
+            self._waiting.put(None)  # Leave the stop signal for an idle thread.
         return delivery
 
     def _make_room(self) -> None:
-        """Have a thread for each message that may be delivered: the handler is async."""
+        """Add a thread per prefetched message, for an async handler."""
         settings = self._settings
         calls = settings.prefetch // (settings.batch_size if self._in_batches else 1)
         more = min(calls, MOST_AWAITED) - self.size
@@ -180,7 +179,7 @@ class Executor:
             self._start(self._made(more))
 
     def _made(self, count: int) -> list[Callable[[Any], object]]:
-        """Return the handlers of so many threads, each with its deadline or its process."""
+        """Return `count` wrapped handlers, each with its own deadline or process."""
         settings = self._settings
         if settings.pool == "processes":
             processes = [Process(settings) for _ in range(count)]
@@ -196,22 +195,18 @@ class Executor:
         completed = [self._completion.over(each) for each in limited]
         if not settings.trace:
             return list(completed)
-        # Around the deadline: once that is over nothing is raised in the midst of a span's end.
-        return list(map(tracing.load(settings.queue).over, completed))
+        # Outside the deadline, so that a timeout can't interrupt the end of a span.
+        return list(map(Spans(settings.queue).over, completed))
 
 
 END_WITHIN = 5.0
-"""Seconds that a process has to end after its connection is closed or it was killed."""
+"""Seconds to wait for a process to exit before killing it."""
 LEAVE_WITHIN = 0.5
-"""Seconds that an idle process has to end in good order once its worker is gone."""
+"""Seconds that a process gets to exit cleanly once its worker is gone."""
 
 
 class Process:
-    """A child that has loaded the handler. All calls come from the thread that it works for.
-
-    One that dies, or is killed because its `timeout` in seconds is over, is replaced when the next
-    message comes.
-    """
+    """One thread's child process. If it dies or times out, the next message replaces it."""
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
@@ -227,10 +222,9 @@ class Process:
             raise fault
 
     def handle(self, given: Message | list[Message]) -> None:
-        """Have a message or a batch handled.
+        """Handle a message or a batch in the child.
 
-        Raises SomeFailed for a batch, and for a message its error: Reject, or HandlerError for all
-        else that a handler raises; HandlerTimeout, and HandlerError for a process that has died.
+        Raises Reject, SomeFailed, HandlerTimeout, or HandlerError for any other error or a crash.
         """
         if self._child.poll() is not None:
             self._end()
@@ -254,7 +248,7 @@ class Process:
             )
 
     def hang_up(self) -> None:
-        """Have the child end soon, in the midst of a handler too; from any thread."""
+        """Make the child exit soon, even during a handler. Thread-safe."""
         with suppress(OSError):
             self._socket.shutdown(socket.SHUT_RDWR)
 
@@ -268,7 +262,7 @@ class Process:
             self._child.wait()
 
     def _kill(self) -> None:
-        """End the child and all that its handler has started."""
+        """Kill the child's process group."""
         with suppress(ProcessLookupError):
             os.killpg(self._child.pid, signal.SIGKILL)
 
@@ -277,7 +271,7 @@ class Process:
         for each in (self._socket, theirs):
             each.setblocking(True)  # even where a handler's module has set a default timeout
         with theirs:
-            # -P: what a handler may import is what it may in threads, not also the working folder.
+            # -P keeps the working directory off the path, as it is with threads.
             script = f"from {__name__} import serve; serve({theirs.fileno()})"
             self._child = subprocess.Popen(
                 [sys.executable, "-P", "-c", script],
@@ -288,7 +282,7 @@ class Process:
         self._connection.send(self._settings)
 
     def _end(self) -> str:
-        """Let go of the child, and say how it has ended."""
+        """Clean up the child and describe its exit."""
         self._connection.close()
         self.close()
         self._socket.close()
@@ -299,12 +293,12 @@ class Process:
 
 
 def serve(descriptor: int) -> None:
-    """Handle what comes over a connection until its other end is closed; in the child."""
+    """Handle messages from a connection until it closes. Runs in the child."""
     for number in (signal.SIGTERM, signal.SIGINT):
         # The parent gets it too and lets the handler finish. Not SIG_IGN, which programs that a
         # handler starts would inherit.
         signal.signal(number, lambda *_: None)
-    # Whatever this process starts and leaves would hide its end, if it kept the connection.
+    # A grandchild that kept the connection would hide this process's exit.
     os.set_inheritable(descriptor, False)
     own(descriptor)
     guard_forks()
@@ -320,7 +314,7 @@ def serve(descriptor: int) -> None:
             return
         handler: Callable[[Any], object] = Completion(None).over(loaded)
         if settings.trace:
-            handler = tracing.load(settings.queue).over(handler)
+            handler = Spans(settings.queue).over(handler)
         connection.send(None)
         while True:
             given: Message | list[Message] = connection.recv()
@@ -332,7 +326,7 @@ def serve(descriptor: int) -> None:
 
 
 def _end_with_worker(descriptor: int) -> None:
-    """End this process soon after its worker, however that ended and whatever runs here."""
+    """Kill this process group once the worker is gone."""
     watch = select.poll()
     watch.register(descriptor, 0)  # only for the end of the connection
     watch.poll()
@@ -341,7 +335,7 @@ def _end_with_worker(descriptor: int) -> None:
 
 
 def _told(error: BaseException) -> Exception:
-    """Return what stands for an error in the worker, which may not know its class."""
+    """Convert an error for the worker, which may not be able to unpickle its class."""
     text = logs.text(error)
     if isinstance(error, Reject):
         return Reject(text)

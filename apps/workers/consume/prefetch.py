@@ -1,4 +1,4 @@
-"""How many messages a consumer holds, and when it takes none."""
+"""Prefetch control: by handler speed, after failures and around poison messages."""
 
 from __future__ import annotations
 
@@ -10,24 +10,20 @@ from workers.consume.result import Delivery, Outcome
 from workers.message import Message
 
 AHEAD = 1.0
-"""Seconds of work that may wait for handlers. What waits longer could be done by another worker,
-and RabbitMQ takes back what is not answered within its consumer timeout."""
+"""Seconds of work to prefetch. More would starve other workers and risk the consumer timeout."""
 STALLED = 10.0
 """Seconds that a prefetched message may wait before the handlers count as slow."""
 WEIGHT = 0.1
-"""Of the newest measurement."""
+"""The weight of the newest sample in a moving average."""
 IN_A_ROW = 10
-"""Failures that begin a pause: half of those that RabbitMQ allows a message by default."""
+"""Consecutive failures that start a pause: half of RabbitMQ's default delivery limit."""
 FIRST_PAUSE = 0.1
 FAILED_DELIVERIES = "x-delivery-count"
 """The header in which a quorum queue says how many deliveries failed."""
 
 
 class Prefetch:
-    """The number for basic.qos: AHEAD seconds of work, `most` messages and `most_bytes` at most.
-
-    It begins with one message for each handler, as nothing is measured yet.
-    """
+    """Sizes the prefetch to AHEAD seconds of work, within `most` messages and `most_bytes`."""
 
     def __init__(self, most: int, most_bytes: int) -> None:
         self._most = most
@@ -39,17 +35,17 @@ class Prefetch:
 
     @property
     def too_large(self) -> bool:
-        """The bodies that are held take more than they may."""
+        """True if the held bodies exceed the byte limit."""
         return self._held > self._most_bytes
 
     def crowded(self, count: int) -> bool:
-        """Tell, and remember, that `count` messages are larger than the last ones were."""
+        """Return `too_large`, and if so reset the size estimate from the `count` held messages."""
         if self.too_large:
             self._size = self._held / max(count, 1)
         return self.too_large
 
     def took(self, size: int) -> None:
-        """Note a body that has come."""
+        """Track a delivered body of `size` bytes."""
         self._arrivals.append(monotonic())
         self._held += size
         self._size = _mean(self._size, size)
@@ -61,14 +57,14 @@ class Prefetch:
             self._arrivals.popleft()
 
     def measure(self, outcomes: Sequence[Outcome]) -> None:
-        """Learn from handlers that have ended how long they take."""
+        """Update the estimate of the handler's duration."""
         self.let_go([each.delivery for each in outcomes])
         handled = [each.seconds for each in outcomes if not each.result.failed]
         if handled:
             self._seconds = _mean(self._seconds, sum(handled) / len(handled))
 
     def stalled(self) -> bool:
-        """Tell, and remember, that handlers are much slower than they were."""
+        """Return True, and reset the estimate, if the oldest held message has waited too long."""
         waited = monotonic() - self._arrivals[0]
         if waited < STALLED:
             return False
@@ -76,40 +72,36 @@ class Prefetch:
         return True
 
     def wanted(self, threads: int, least: int) -> int:
-        """Return how many to hold for so many threads, which need `least` to be busy."""
+        """Return the prefetch for `threads`. It starts at `least`, which keeps them busy."""
         by_time = threads * AHEAD / max(self._seconds, 1e-6) if self._seconds is not None else 0
         by_size = self._most_bytes / self._size if self._size else self._most
         return max(1, int(min(self._most, max(least, by_time), by_size)))
 
 
 def _mean(before: float | None, newest: float) -> float:
-    """Return a mean that forgets slowly."""
+    """Return an exponential moving average."""
     return newest if before is None else before + (newest - before) * WEIGHT
 
 
 class Pause:
-    """A pause for when handlers fail one after the other: what they need may be down.
+    """Backs off while handlers keep failing, for up to `longest` seconds; 0 disables it.
 
-    Each is twice as long as the one before, up to `longest` seconds; 0 for none. One message that
-    does not fail ends them. After each of them one message more is tried, each of them once: those
-    that always fail come first again, and others wait behind them.
+    A success resets it. Each pause is followed by one more trial message than the last, so that
+    poison messages at the head of the queue can't block the rest.
     """
 
     def __init__(self, longest: float) -> None:
         self.failures = 0
-        """How many have failed since the last one that did not."""
+        """Consecutive failures."""
         self.until: float | None = None
         self.seconds = 0.0
-        """How long the last one was; 0 when all is well."""
+        """The length of the last pause; 0 when healthy."""
         self.tries = 0
-        """How many messages are taken after it; 0 when all is well."""
+        """Messages to try after the pause; 0 when healthy."""
         self._longest = longest
 
     def begins(self, outcomes: Sequence[Outcome], in_hand: int) -> bool:
-        """Take in how it went; True where nothing more should be taken for `seconds`.
-
-        `in_hand` messages are still at the handlers.
-        """
+        """Count outcomes, with `in_hand` still running. Returns True if a pause starts."""
         for each in outcomes:
             if each.result.failed:
                 self.failures += 1
@@ -124,7 +116,7 @@ class Pause:
         return True
 
     def ends(self) -> bool:
-        """Tell once that it is over."""
+        """Return True once, when the pause is over."""
         if self.until is None or monotonic() < self.until:
             return False
         self.until = None
@@ -132,17 +124,11 @@ class Pause:
 
 
 class PoisonWatch:
-    """Tells whether messages have to be taken singly: one of them may have killed a worker.
+    """Isolates a message that may have killed the previous worker.
 
-    When a worker dies, RabbitMQ counts a failed delivery of every message that it held, not only of
-    the one that killed it: with a prefetch of many, a few deaths make dead letters of all that
-    waited beside it. What was counted so comes back first, to a process that knows of nothing. So a
-    new process takes its messages singly until one comes that was not counted, and no more than
-    `most` so, as many as one worker can have held: where a handler fails for other reasons, the
-    whole queue may be counted.
-
-    Workers that run already get what another one's death gave back, beside all else. Where handlers
-    may kill their process, MQ_POOL=processes keeps each such death to its own message.
+    When a worker dies, RabbitMQ counts a failure for every message it held, so a few crashes can
+    dead-letter healthy ones. A new process therefore takes one at a time until it sees one without
+    failures, or has seen `most`. Running workers are not protected; MQ_POOL=processes covers them.
     """
 
     def __init__(self, most: int) -> None:
@@ -154,6 +140,6 @@ class PoisonWatch:
         return self._left > 0
 
     def look_at(self, message: Message) -> None:
-        """Judge by a message what the next ones may be."""
+        """Keep watching only if this message has failed before."""
         suspect = message.redelivered and message.headers.get(FAILED_DELIVERIES)
         self._left = self._left - 1 if suspect else 0

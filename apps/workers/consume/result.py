@@ -1,4 +1,4 @@
-"""What becomes of a message, by the way in which its handler ends."""
+"""The result of calling a handler."""
 
 from __future__ import annotations
 
@@ -22,18 +22,18 @@ class Result(Enum):
     FAILED = "failed"
     REJECTED = "rejected"
     TIMEOUT = "timeout"
-    """It ran longer than its deadline, which counts as failed."""
+    """It exceeded its timeout, which counts as a failure."""
     DUPLICATE = "duplicate"
-    """It was handled before, says the de-duplication, and needs no handler."""
+    """The deduplication store has seen it, so the handler was skipped."""
 
     @property
     def failed(self) -> bool:
-        """True when the message is to be tried again."""
+        """True if the message should be retried."""
         return self in (Result.FAILED, Result.TIMEOUT)
 
 
 class Delivery(NamedTuple):
-    """A message and where it came from: its tag means something on that session only."""
+    """A message with its delivery tag, which is valid only in that session."""
 
     session: Session
     tag: int
@@ -41,7 +41,7 @@ class Delivery(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    """How it went with a delivery."""
+    """A delivery and its result."""
 
     delivery: Delivery
     result: Result
@@ -51,16 +51,13 @@ class Outcome(NamedTuple):
 
 
 class HandlerError(Exception):
-    """What went wrong in a handler's process; the text says all of it."""
+    """An error in a handler's process."""
 
 
 def judge(
     handler: Callable[[Any], object], given: Message | list[Message], dedup: Dedup | None
 ) -> list[tuple[Result, BaseException | None]]:
-    """Have a message or a batch handled, and say how it went with each; it never raises.
-
-    What the de-duplication has seen handled is kept from the handler.
-    """
+    """Handle a message or a batch, skipping duplicates. Returns each result; never raises."""
     messages = given if isinstance(given, list) else [given]
     known: set[Message] = set()
     try:
@@ -71,7 +68,7 @@ def judge(
         for each in fresh:
             if dedup and each.id and each not in errors:
                 dedup.add(each.id)
-    except BaseException as error:  # the store's: it must not end this thread, as sys.exit() would
+    except BaseException as error:  # Even sys.exit() in the store must not end this thread.
         errors = dict.fromkeys(messages, error)
     return [
         (_told(errors[each], each), errors[each])
@@ -84,7 +81,7 @@ def judge(
 def failures(
     handler: Callable[[Any], object], given: Message | list[Message]
 ) -> Mapping[Message, BaseException]:
-    """Call a handler, and return its errors by the messages that they are about; never raises."""
+    """Call a handler and return its errors by message. Never raises."""
     messages = list(given) if isinstance(given, list) else [given]  # It may change its own list.
     try:
         handler(given)
@@ -101,21 +98,21 @@ def failures(
 
 
 def _raised(given: object) -> BaseException:
-    """Return what a `raise` would make of a class, and an error for what is none, as a text."""
+    """Coerce an exception class or any other value to an exception."""
     if isinstance(given, type) and issubclass(given, BaseException):
         given = given()
     return given if isinstance(given, BaseException) else ValueError(given)
 
 
 def _is_known(message: Message, dedup: Dedup) -> bool:
-    """Ask only about what may be one: the broker promises a first sight of all else."""
+    """Look up only redelivered or republished messages: no others can be duplicates."""
     return bool(message.id and message.repeated and dedup.seen(message.id))
 
 
 def _told(error: BaseException, message: Message) -> Result:
-    """Log how a handler failed, and name it. Never raises, whatever the error does."""
+    """Log and classify a handler's error. Never raises."""
     told: dict[str, Any] = {}
-    with suppress(BaseException):  # The handler may have made something else of the message.
+    with suppress(BaseException):  # The handler may have modified the message.
         told = logs.about(message)
     text = logs.text(error)
     match error:

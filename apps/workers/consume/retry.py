@@ -1,4 +1,4 @@
-"""Where failed messages go: to a queue that gives them back later, or to the dead letters."""
+"""The retry queue, and a startup check of dead-lettering."""
 
 from __future__ import annotations
 
@@ -30,29 +30,25 @@ BROKERS_OWN = (
     "x-acquired-count",
     "x-opt-enqueue-time",
 )
-"""How the headers begin that a broker adds by itself and will add again."""
+"""Prefixes of the headers that the broker adds."""
 LEFT_OUT = (RETRIES, "CC", "BCC")
-"""Headers that are counted anew, or name further queues, which got their copies the first time."""
+"""Headers to drop: the retry count, and extra routes that already got their copies."""
 DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange"
 DEAD_LETTER_KEY = "x-dead-letter-routing-key"
 CURRENT = re.compile(rf"arg '({DEAD_LETTER_EXCHANGE}|{DEAD_LETTER_KEY})'.* is the value '(.*)' of")
-"""How RabbitMQ words what a queue has that is declared again without it."""
+"""Matches a queue's current argument in RabbitMQ's error for an inequivalent declare."""
 
 
 Send = Callable[[list[Sending]], None]
-"""What publishes on a connection of its own, as Line.send does."""
+"""Publishes on a separate connection, like Line.send."""
 
 
 class RetryQueue:
-    """Publishes failed messages to a queue that dead-letters them back after its time to live.
+    """Publishes failed messages to a queue that dead-letters them back after its TTL.
 
-    The message keeps its id, its properties and its headers. It leaves its own queue only once the
-    broker has confirmed that it is in the other one; a connection lost in between leaves it in
-    both, marked as redelivered in one and as republished in the other. `on_decided` is told the
-    delivery tag of a message, and whether the retry queue has it for certain.
-
-    `send` may not use the consumer's connection: while it is low on memory, the broker reads
-    nothing from one that publishes, no acks either.
+    `on_decided` gets the delivery tag, and True if the copy is confirmed. A lost connection can
+    leave a marked duplicate. `send` needs its own connection: during an alarm, the broker stops
+    reading from connections that publish, including their acks.
     """
 
     def __init__(
@@ -66,17 +62,14 @@ class RetryQueue:
         self._on_decided = on_decided
 
     def publish(self, delivery: Delivery) -> str | None:
-        """Send a message there; its tag is decided on later.
-
-        Or say why not: it has had all its retries, or its properties cannot be written again.
-        """
+        """Start a retry. Returns a reason instead if the message can't be retried."""
         session, tag, message = delivery
         try:
             done = retries(message)
             more = {RETRIES: done + 1, REPUBLISHED: True}
             properties = anew(message.properties, more, message.exchange, message.routing_key)
             size = len(b"".join(properties.encode()))
-        except Exception as error:  # whatever a stranger's properties make pika raise
+        except Exception as error:  # Foreign properties can make pika raise anything.
             return f"its properties cannot be published again: {error}"
         if done >= self._limit:
             return f"it has had {done} retries"
@@ -94,7 +87,7 @@ class RetryQueue:
         return None
 
     def end(self) -> None:
-        """Forget what is on its way: the broker delivers it again."""
+        """Cancel pending retries: the broker redelivers the originals."""
         for sending in self.pending:
             sending.confirm.cancel()
         self.pending.clear()
@@ -116,10 +109,9 @@ def retries(message: Message) -> int:
 def anew(
     properties: BasicProperties, more: Mapping[str, Any], exchange: str = "", routing_key: str = ""
 ) -> BasicProperties:
-    """Return the properties to publish a delivered message again with, and with more headers.
+    """Return the properties for republishing a message, with its origin and `more` headers.
 
-    They are its own, but for what the broker has added, retries, and the user_id: it refuses that
-    of another user than who publishes. Those of a message that came by an exchange say so.
+    Drops the broker's headers and `user_id`, which must match the publishing user.
     """
     origin = {ORIGIN: [exchange, routing_key]} if exchange else {}
     again = copy.copy(properties)
@@ -135,11 +127,11 @@ def anew(
 
 
 def inspect_queue(session: Session) -> None:
-    """Warn of a queue that loses messages, and refuse a stream.
+    """Warn about a queue that loses messages, and refuse a stream.
 
-    AMQP has no question for it. But RabbitMQ says what is different when a queue is declared again,
-    and it compares the exchange for dead letters before its routing key. Either of them alone
-    creates nothing, should the queue be gone. A user who may not declare queues learns nothing.
+    AMQP can't read a queue's arguments, but the error for an inequivalent declare names them: the
+    dead-letter exchange first, then its routing key. Either argument alone creates nothing if the
+    queue is gone. Without the configure permission this check finds nothing.
     """
     queue = session.queue
 
@@ -158,7 +150,7 @@ def inspect_queue(session: Session) -> None:
             session.close(Fault("stream", why, Retry.NEVER))
         elif "'auto_delete'" in said:
             detail = (
-                f"queue {queue!r} goes with its last consumer, and its messages with it: declare it"
+                f"queue {queue!r} and its messages are deleted with its last consumer: declare it"
                 " without auto_delete"
             )
             logs.event("auto_delete", logging.WARNING, queue=queue, detail=detail)
@@ -166,7 +158,7 @@ def inspect_queue(session: Session) -> None:
             _warn(
                 queue,
                 "it has no x-dead-letter-exchange. Declare it with one, or set a policy with"
-                " dead-letter-exchange; with such a policy all is well",
+                " dead-letter-exchange; ignore this if you have such a policy",
             )
         elif current and current[1] == DEAD_LETTER_EXCHANGE and not current[2]:
             ask(DEAD_LETTER_EXCHANGE, "")
@@ -177,7 +169,7 @@ def inspect_queue(session: Session) -> None:
 
 
 def _look_for(session: Session, argument: str, name: str) -> None:
-    """Warn where the exchange or the queue that dead letters go to is not there."""
+    """Warn if the dead-letter exchange or queue doesn't exist."""
 
     def ask(channel: Channel) -> None:
         channel.add_on_close_callback(tell)
@@ -188,11 +180,11 @@ def _look_for(session: Session, argument: str, name: str) -> None:
 
     def tell(_channel: Channel, error: Any) -> None:
         if "NOT_FOUND" in str(error):
-            _warn(session.queue, f"its {argument} names {name!r}, which is not there. Declare that")
+            _warn(session.queue, f"its {argument} names {name!r}, which doesn't exist. Declare it")
 
     session.open_channel(ask)
 
 
 def _warn(queue: str, why: str) -> None:
-    detail = f"messages that queue {queue!r} gives up are lost: {why}"
+    detail = f"dead letters of queue {queue!r} are dropped: {why}"
     logs.event("no_dead_letters", logging.WARNING, queue=queue, detail=detail)

@@ -1,1 +1,1 @@
-"""What those who run workers need beside them."""
+"""Commands for operators."""

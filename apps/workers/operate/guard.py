@@ -1,34 +1,31 @@
-"""The command `workers guard`: what running brokers say to the RabbitMQ that is to replace them.
-
-The facts: https://www.rabbitmq.com/docs/upgrade and the release notes of 4.0.1 and 4.3.0.
-"""
+"""`workers guard`. Sources: https://www.rabbitmq.com/docs/upgrade, release notes 4.0.1, 4.3.0."""
 
 from __future__ import annotations
 
 import argparse
-import sys
+import re
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from pathlib import Path
 from time import monotonic
+from typing import Any
 
 from workers.amqp.address import TlsFiles
 from workers.operate.management import (
-    Cluster,
-    Flag,
     Management,
     NoHostError,
     RefusedError,
-    Series,
     UnansweredError,
-    Version,
     add_management,
-    named,
     patiently,
     read_login,
 )
 from workers.settings import ConfigError
 from workers.shutdown import Exit
 
+Series = tuple[int, int]
+ALARMS = {"mem_alarm": "memory", "disk_free_alarm": "disk"}
+COLUMNS = "name,running,applications.name,applications.version," + ",".join(ALARMS)
 OFF = "set broker.upgradeGuard.enabled to false"
 SOURCES: Mapping[Series, tuple[Series, ...]] = {
     (4, 0): ((3, 13),),
@@ -40,7 +37,54 @@ SOURCES: Mapping[Series, tuple[Series, ...]] = {
 NO_WAY = "no release that this guard knows can be upgraded to it"
 ENABLE = "run `rabbitmqctl enable_feature_flag all` in a broker's pod"
 METADATA = "khepri_db"
-"""The flag of the store that replaced Mnesia: poison in 3.13, required by 4.3."""
+"""The flag of the Khepri store. Enabled in 3.13 it blocks upgrades; 4.3 requires it."""
+
+
+@dataclass(frozen=True)
+class Version:
+    """A RabbitMQ version. Without a `patch`, any release of the series."""
+
+    series: Series
+    patch: int | None = None
+
+    @classmethod
+    def parse(cls, text: str) -> Version:
+        """Parse the start of a version or image tag, like 4.3.6-management. Raises ValueError."""
+        found = re.match(r"v?(\d+)\.(\d+)(?:\.(\d+))?(?![\d.])", text)
+        if not found:
+            raise ValueError(f"{text!r} does not begin with a version; expected one such as 4.3.6")
+        major, minor, patch = found.groups()
+        return cls((int(major), int(minor)), int(patch) if patch else None)
+
+    def __str__(self) -> str:
+        """Write it as RabbitMQ does."""
+        patch = "" if self.patch is None else f".{self.patch}"
+        return f"{named(self.series)}{patch}"
+
+
+@dataclass(frozen=True)
+class Flag:
+    """A feature flag as the broker lists it."""
+
+    name: str
+    enabled: bool
+    stable: bool
+    """Stable flags must be enabled before an upgrade."""
+
+
+@dataclass(frozen=True)
+class Cluster:
+    """A cluster's state. `versions` has the running nodes, and `down` the others."""
+
+    versions: Mapping[str, Version]
+    down: tuple[str, ...] = ()
+    flags: tuple[Flag, ...] = ()
+    alarms: tuple[str, ...] = ()
+
+
+def named(series: Series) -> str:
+    """Write a series as RabbitMQ does."""
+    return f"{series[0]}.{series[1]}"
 
 
 def guard(arguments: argparse.Namespace) -> Exit:
@@ -58,39 +102,67 @@ def guard(arguments: argparse.Namespace) -> Exit:
         raise ConfigError(f"--ca {arguments.ca}: {fault}")
     login = read_login(arguments)
     management = Management(arguments.management, *login, files, arguments.server_name)
+    end = monotonic() + arguments.patience
     try:
-        cluster = patiently(management.cluster, monotonic() + arguments.patience, UnansweredError)
+        cluster = patiently(lambda: read_cluster(management), end, UnansweredError)
     except NoHostError as error:
-        sys.stdout.write(f"upgrade guard: nothing runs yet that {target} could harm ({error})\n")
+        print(f"upgrade guard: nothing runs yet that {target} could harm ({error})")
         return Exit.DRAINED
     except UnansweredError as error:
         return _refuse(
-            f"the broker does not answer, so that nobody knows what {target} would do to it "
-            f"({error}). Have it run first; or if this upgrade is what will mend it, {OFF}"
+            f"the broker does not answer, so the upgrade to {target} can't be checked "
+            f"({error}). Start it first. If this upgrade is the fix, {OFF}"
         )
     except RefusedError as error:
         return _refuse(
-            f"{error}: the Secret has another password than the broker. "
+            f"{error}: the Secret's password differs from the broker's. "
             f"Upgrade with the old one first, and change it afterwards; or {OFF}"
         )
     if reasons := list(refusals(cluster, target)):
         return _refuse(*reasons)
     running = ", ".join(sorted({str(version) for version in cluster.versions.values()}))
-    sys.stdout.write(f"upgrade guard: {running} may be replaced by {target}\n")
+    print(f"upgrade guard: {running} may be replaced by {target}")
     return Exit.DRAINED
 
 
 def _refuse(*reasons: str) -> Exit:
     lines = "\n".join(f"- {reason}" for reason in reasons)
-    sys.stdout.write(f"upgrade guard: the brokers are left as they are\n{lines}\n")
+    print(f"upgrade guard: the brokers are left as they are\n{lines}")
     return Exit.FAILED
 
 
-def refusals(cluster: Cluster, target: Version) -> Iterator[str]:
-    """Give each reason why the cluster must not be replaced by the target now, with the way out.
+def read_cluster(management: Management) -> Cluster:
+    """Fetch the nodes' versions, feature flags and alarms. Raises ManagementError."""
+    overview = management.ask("/api/overview")
+    nodes = management.ask(f"/api/nodes?columns={COLUMNS}")
+    flags = management.ask("/api/feature-flags")
+    running = [node for node in nodes if node.get("running")]
+    first = Version.parse(overview["rabbitmq_version"])
+    return Cluster(
+        versions={node["name"]: _version(node) or first for node in running},
+        down=tuple(node["name"] for node in nodes if not node.get("running")),
+        flags=tuple(_flag(flag) for flag in flags),
+        alarms=tuple(
+            f"{what} of {node['name']}"
+            for node in running
+            for key, what in ALARMS.items()
+            if node.get(key)
+        ),
+    )
 
-    Nothing within a series is refused: its releases run beside each other.
-    """
+
+def _version(node: Mapping[str, Any]) -> Version | None:
+    """Return a node's version, which is missing for a few seconds after it starts."""
+    applications = {each["name"]: each["version"] for each in node.get("applications", [])}
+    return Version.parse(applications["rabbit"]) if "rabbit" in applications else None
+
+
+def _flag(flag: Mapping[str, Any]) -> Flag:
+    return Flag(flag["name"], flag["state"] == "enabled", flag.get("stability") != "experimental")
+
+
+def refusals(cluster: Cluster, target: Version) -> Iterator[str]:
+    """Yield each reason against an upgrade, with its fix. Patch upgrades always pass."""
     behind = [each for each in cluster.versions.values() if each.series != target.series]
     if not behind:
         return
@@ -101,7 +173,7 @@ def refusals(cluster: Cluster, target: Version) -> Iterator[str]:
 
 
 def route(running: Series, target: Series) -> tuple[Series, ...]:
-    """Return the shortest way from one series to another without the first; empty if none is."""
+    """Return the fewest upgrades that lead from one series to another; empty if none do."""
     ways: list[tuple[Series, ...]] = [(target,)]
     for way in ways:
         if way[0] == running:
@@ -113,7 +185,7 @@ def route(running: Series, target: Series) -> tuple[Series, ...]:
 def _jump(running: Version, target: Version) -> Iterator[str]:
     if target.series < running.series:
         yield (
-            f"{running} runs, and {target} is older: RabbitMQ has no way back. "
+            f"{running} runs, and {target} is older: RabbitMQ can't be downgraded. "
             f"Set broker.image.tag to {running} or newer"
         )
     elif target.series not in SOURCES:
@@ -130,21 +202,21 @@ def _jump(running: Version, target: Version) -> Iterator[str]:
 
 
 def _state(cluster: Cluster) -> Iterator[str]:
-    """Give what the upgrade guide wants in order beforehand."""
+    """Yield the health problems to fix before an upgrade."""
     if cluster.down:
         yield (
             f"{' and '.join(cluster.down)} does not run: a queue may lose its majority when "
-            "another broker stops for its upgrade. Have all brokers run first"
+            "another broker stops for its upgrade. Start all brokers first"
         )
     for alarm in cluster.alarms:
-        yield f"there is an alarm, {alarm}: free what is short first"
+        yield f"there is an alarm, {alarm}: free memory or disk first"
 
 
 def _flags(flags: tuple[Flag, ...], running: Version, target: Version) -> Iterator[str]:
     metadata = next((flag for flag in flags if flag.name == METADATA), None)
     if running.series == (3, 13) and metadata and metadata.enabled:
         yield (
-            f"{METADATA} is enabled in {running}, where it was an experiment: no release reads "
+            f"{METADATA} is enabled in {running}, where it was experimental: no release reads "
             "its data. Move to a new cluster (https://www.rabbitmq.com/docs/blue-green-upgrade)"
         )
         return
@@ -160,7 +232,7 @@ def _flags(flags: tuple[Flag, ...], running: Version, target: Version) -> Iterat
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
-    """Add what the command line may say."""
+    """Add the arguments of `guard`."""
     add_management(command, required=True, patience=60.0)
     command.add_argument(
         "--ca", metavar="FILE", type=Path, help="CA certificates to verify the brokers with"

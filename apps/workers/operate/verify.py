@@ -1,11 +1,10 @@
-"""The command `workers verify`: what `helm test` finds out beside sending a message."""
+"""`workers verify`: the checks behind `helm test`."""
 
 from __future__ import annotations
 
 import argparse
 import json
 import socket
-import sys
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from time import monotonic
@@ -31,11 +30,11 @@ REFUSED = 403
 CONNECT_WITHIN = 5.0
 CLUSTER_SIZE = "/api/health/checks/reached-target-cluster-size"
 FAULTS = "chart_faults"
-"""The global parameter in which the broker's start says what it could not import."""
+"""The global parameter where the broker's start script records failed imports."""
 
 
 class FailedError(Exception):
-    """A check did not find what it should; the text says what it found."""
+    """A check failed."""
 
 
 MAY_PASS = (FailedError, ManagementError)
@@ -52,15 +51,15 @@ def verify(arguments: argparse.Namespace) -> Exit:
     failed = False
     for check in _checks(settings, arguments):
         try:
-            sys.stdout.write(f"ok      {patiently(check, end, MAY_PASS)}\n")
+            print(f"ok      {patiently(check, end, MAY_PASS)}")
         except MAY_PASS as error:
             failed = True
-            sys.stdout.write(f"FAILED  {error}\n")
+            print(f"FAILED  {error}")
     return Exit.FAILED if failed else Exit.DRAINED
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
-    """Add what the command line may say."""
+    """Add the arguments of `verify`."""
     command.add_argument(
         "--may-not-declare", action="store_true", help="fail if the user may declare a queue"
     )
@@ -94,7 +93,7 @@ def _typed_queue(text: str) -> tuple[str, str]:
 
 
 def _checks(settings: Settings, expected: argparse.Namespace) -> Iterator[Callable[[], str]]:
-    """Give the checks; each returns what holds, or raises FailedError."""
+    """Yield the checks. Each returns a line to print, or raises FailedError."""
     hosts = settings.broker.hosts
     if expected.management:
         login = read_login(expected) if expected.login else ("", "")
@@ -130,14 +129,14 @@ def _connect(settings: Settings, host: Host) -> pika.Connection:
 
 
 def _login(settings: Settings, host: Host) -> str:
-    """Log in, over TLS if the address asks for it: then the broker has proven who it is."""
+    """Check the login and, over TLS, the broker's certificate."""
     _connect(settings, host).close()
-    how = "over TLS, and its certificate holds" if settings.broker.tls else "in the clear"
+    how = "over TLS, with a valid certificate" if settings.broker.tls else "in the clear"
     return f"{settings.broker.username} logs in at {settings.broker.at(host)}, {how}"
 
 
 def _declares_nothing(settings: Settings) -> str:
-    """Try to declare a queue, which the user of workers has no right to."""
+    """Check that the workers' user can't declare a queue."""
     queue = f"{settings.queue}.must-not-be"
     connection = _connect(settings, settings.broker.hosts[0])
     try:
@@ -155,7 +154,7 @@ def _declares_nothing(settings: Settings) -> str:
 
 
 def _all_joined(management: Management) -> str:
-    """Ask whether as many brokers as the values say are one cluster; nobody has to log in."""
+    """Check that all brokers have joined the cluster. Needs no login."""
     try:
         status, body = management.get(CLUSTER_SIZE)
     except ManagementError as error:
@@ -170,7 +169,7 @@ def _all_joined(management: Management) -> str:
 
 
 def _all_imported(management: Management) -> str:
-    """Ask what the broker's start could not import, such as a user whose Secret is missing."""
+    """Check for failed imports, such as a user whose Secret is missing."""
     parameters = {each["name"]: each["value"] for each in management.ask("/api/global-parameters")}
     if FAULTS not in parameters:
         raise FailedError("the broker has not imported its definitions yet")
@@ -180,7 +179,7 @@ def _all_imported(management: Management) -> str:
 
 
 def _plugins_run(management: Management, plugins: Iterable[str]) -> str:
-    """Look for plugins among what runs: the broker starts without those that its image lacks."""
+    """Check that plugins run: the broker starts without those that its image lacks."""
     for node in management.ask("/api/nodes?columns=name,applications.name"):
         running = {each["name"] for each in node.get("applications", [])}
         if missing := [name for name in plugins if name not in running]:
@@ -192,15 +191,15 @@ def _plugins_run(management: Management, plugins: Iterable[str]) -> str:
 
 
 def _queue(management: Management, queue: str, expected: str) -> str:
-    """Ask for a queue's type: none but a quorum queue gives a message up that always fails."""
+    """Check a queue's type: only quorum queues have a delivery limit."""
     name = unquote(queue.partition("/")[2])
     kind = management.ask(f"/api/queues/{queue}?columns=type").get("type")
-    endless = "no limit ends the deliveries of a message that always fails"
+    endless = "poison messages are retried forever"
     if kind != expected:
         raise FailedError(
             f"the queue {name} is of type {kind}, and the values say {expected}: it was there"
             f" before them{f', and {endless}' if kind == 'classic' else ''}. Empty it, delete it"
-            " with rabbitmqctl delete_queue, and restart the broker, which declares it anew"
+            " with rabbitmqctl delete_queue, and restart the broker, which declares it again"
         )
     return f"the queue {name} is of type {kind}{f': {endless}' if kind == 'classic' else ''}"
 

@@ -1,4 +1,4 @@
-"""The producer: publishes what its source gives until the broker has confirmed all of it."""
+"""The producer: publishes a source until the broker has confirmed all of it."""
 
 from __future__ import annotations
 
@@ -16,26 +16,23 @@ from typing import Any
 from pika.exceptions import ChannelClosedByBroker
 from pika.spec import Basic
 
-from workers import logs, tracing
+from workers import logs
 from workers.amqp.faults import Backoff, Fault
 from workers.amqp.session import Role, Session, Unconfirmed
 from workers.health import ProducerMetrics, Status
-from workers.logs import ConfirmedAudit
 from workers.message import AUDIT_ID, BadMessageError, Outgoing, outgoing
 from workers.produce import resume, source
 from workers.produce.resume import Mark, Resume
 from workers.produce.source import Intake, Origin
 from workers.settings import ConfigError, Settings
+from workers.spans import Spans
 
 MAX_LAG = 1.0
-"""Seconds of delay that are made up for; what is older is forgiven instead of sent in a burst."""
+"""Seconds of lag to catch up on. More would cause a burst."""
 
 
 class Pace:
-    """A steady rate kept by absolute deadlines, so that lateness does not add up.
-
-    `rate` is in messages a second; 0 means no limit. Times are in seconds of any one clock.
-    """
+    """Keeps `rate` messages per second without drift; 0 means no limit. Times are in seconds."""
 
     def __init__(self, rate: float, now: float) -> None:
         self._rate = rate
@@ -64,10 +61,7 @@ class Pace:
 
 
 class Hold:
-    """Holds publishing back, longer each time, instead of hammering a broker that takes nothing.
-
-    Times are in seconds of any one clock.
-    """
+    """Backs off while the broker refuses or returns messages. Times are in seconds."""
 
     def __init__(self, status: Status) -> None:
         self._status = status
@@ -75,11 +69,11 @@ class Hold:
         self._until = 0.0
 
     def on(self, now: float) -> bool:
-        """Tell whether to wait."""
+        """Return True while backing off."""
         return now < self._until
 
     def back(self, hindrance: str, now: float) -> None:
-        """Wait from now on, for this reason, unless a wait is on."""
+        """Start backing off, unless already waiting."""
         if self.on(now):
             return
         self._until = now + self._backoff.delay()
@@ -88,7 +82,7 @@ class Hold:
         self._status.hindrance = hindrance
 
     def release(self) -> None:
-        """The broker takes messages."""
+        """Reset after a confirm."""
         if self._status.hindrance:
             self._status.hindrance = None
             self._backoff = Backoff()
@@ -100,7 +94,7 @@ SHORTEST_WAIT = 0.001
 REFILL_SHARE = 10
 """The window is filled up once a tenth of it is free: fewer, larger writes."""
 TOO_LARGE = re.compile(r"message size (\d+) is larger")
-"""What RabbitMQ says of a body beyond its max_message_size."""
+"""Matches RabbitMQ's error for a body over max_message_size."""
 
 
 @dataclass(slots=True)
@@ -111,11 +105,9 @@ class _Sent:
 
 
 class Producer(Role):
-    """Publishes at a rate, and keeps each message until it is confirmed.
+    """Publishes at a rate, and keeps up to MQ_WINDOW messages until they are confirmed.
 
-    What the broker refuses or returns, or a connection leaves unconfirmed, is published again,
-    first and under the same id. Such messages and those on the wire are no more than MQ_WINDOW:
-    new ones are taken only while none waits to go again.
+    Refused, returned and unconfirmed messages are republished first, with the same ids.
     """
 
     def __init__(
@@ -126,7 +118,7 @@ class Producer(Role):
         instance: str,
     ) -> None:
         self.resume: Resume | None = None
-        """Keeps the mark on disk, if there is one."""
+        """Writes the checkpoint for MQ_RESUME."""
         self._settings = settings
         self._intake = intake
         self._metrics = metrics
@@ -137,7 +129,8 @@ class Producer(Role):
         self._timer_is_set = False
         self._pace = Pace(settings.rate, monotonic())
         self._hold = Hold(metrics.status)
-        self._audit = ConfirmedAudit(instance, settings.audit)
+        self._instance = instance
+        self._audited = 0
         self._ticked_at = monotonic()
         self._asked = 0
         metrics.gauge("unconfirmed", "Messages not confirmed yet", lambda: self._open)
@@ -149,12 +142,12 @@ class Producer(Role):
 
     @property
     def failure(self) -> str | None:
-        """The fault that the source ended with, and at which message."""
+        """The source's error and its message number, if it failed."""
         return self._intake.failure
 
     @property
     def _open(self) -> int:
-        """How many messages are on the wire, or to go there again."""
+        """How many messages are unconfirmed or wait to be republished."""
         return len(self._sent) + len(self._again)
 
     @property
@@ -177,11 +170,11 @@ class Producer(Role):
         self._intake.tell(lambda: session.call_threadsafe(self._publish))
 
     def tick(self) -> None:
-        """Publish what a hold kept back, and give up a connection that confirms nothing."""
+        """Resume after a backoff, and enforce the confirm timeout."""
         now = monotonic()
+        if int(now) > int(self._ticked_at):  # Once a second keeps the log small.
+            self._audit()
         self._count_time(now)
-        if self._audit.due(now):
-            self._audit.write(self.confirmed_through)
         if self.resume is not None:
             self.resume.tick(self._intake.taken, now)
         self._publish()
@@ -193,7 +186,7 @@ class Producer(Role):
                 session.close(Fault("confirm_timeout", text))
 
     def drain(self) -> None:
-        """Take no more from the source; what it has given goes out at once, whatever the rate."""
+        """Stop reading the source, and publish what was read regardless of the rate."""
         self._draining = True
         self._intake.stop()
         self._finish_if_done()
@@ -205,16 +198,21 @@ class Producer(Role):
         if lost := self._sent.lose():
             self._put_again(lost)
             logs.event("unconfirmed", logging.WARNING, messages=len(lost))
-        self._audit.write(self.confirmed_through)
+        self._audit()
 
     def close(self) -> None:
-        """Let the source end, and note where to go on; no session follows."""
+        """Close the source and write the final checkpoint."""
         self._intake.close()
         if self.resume is not None:
             self.resume.close(self._intake.taken)
 
+    def _audit(self) -> None:
+        if self._settings.audit and self.confirmed_through > self._audited:
+            self._audited = self.confirmed_through
+            logs.audit("confirmed", instance=self._instance, through=self._audited)
+
     def _publish(self) -> None:
-        """Put on the wire what is due and fits into the window."""
+        """Publish what is due and fits in the window."""
         session, now = self._session, monotonic()
         if session is None or not (session.ready and session.open):
             return
@@ -228,8 +226,9 @@ class Producer(Role):
             if not self._again:
                 self._send(session, self._due(room - len(again), now), now)
         self._finish_if_done()
-        if not self._intake.over and (wait := self._pace.wait(now)):
-            self._come_back(session, wait)
+        if not (self._intake.over or self._timer_is_set) and (wait := self._pace.wait(now)):
+            self._timer_is_set = True
+            session.call_later(max(wait, SHORTEST_WAIT), self._on_timer)
 
     def _due(self, room: int, now: float) -> list[Outgoing]:
         """Take the new messages that are due and may be sent."""
@@ -248,14 +247,8 @@ class Producer(Role):
         self._metrics.published.inc(len(messages))
 
     def _put_again(self, sent: list[_Sent]) -> None:
-        """Have messages published again before all others, in their order."""
+        """Queue messages to be republished first, in order."""
         self._again.extendleft(each.message for each in reversed(sent))
-
-    def _come_back(self, session: Session, wait: float) -> None:
-        """Publish again when the next message is due."""
-        if not self._timer_is_set:
-            self._timer_is_set = True
-            session.call_later(max(wait, SHORTEST_WAIT), self._on_timer)
 
     def _on_timer(self) -> None:
         self._timer_is_set = False
@@ -284,13 +277,13 @@ class Producer(Role):
         self._publish()
 
     def _on_return(self, _channel: object, _method: object, properties: Any, _body: bytes) -> None:
-        # Of messages that share an id, as a user's own may, nobody knows which one came back.
+        # Users' ids may repeat, so resend every message with this one.
         self._metrics.returned.inc()
         for each in self._sent:
             each.returned |= each.message.id == properties.message_id
 
     def _on_channel_closed(self, _channel: object, error: Exception) -> None:
-        """Name the message whose body the broker does not take: it says only its size."""
+        """Log which message is too large: the broker only names its size."""
         text = error.reply_text if isinstance(error, ChannelClosedByBroker) else ""
         size = int(found[1]) if (found := TOO_LARGE.search(text)) else None
         for message in self._unconfirmed:
@@ -300,7 +293,7 @@ class Producer(Role):
                 return
 
     def _count_time(self, now: float) -> None:
-        """Count what the rate asks for, and the time in which nothing may be published."""
+        """Update the metrics for expected messages and blocked time."""
         passed, self._ticked_at = now - self._ticked_at, now
         if not self._intake.over:
             asked = self._pace.asked(now)
@@ -318,17 +311,16 @@ class Producer(Role):
 
 INSTANCE_BYTES = 6
 READ_AHEAD = 0.1
-"""Seconds of the rate that are read ahead of a source that may keep its reader waiting."""
+"""Seconds' worth of messages to read ahead, since a source may block."""
 
 
 @contextmanager
 def assembled(
     settings: Settings, metrics: ProducerMetrics, given: Origin | None = None
 ) -> Iterator[Producer]:
-    """Give a producer with its source at work, and end both in good order.
+    """Open a producer on `given` or MQ_SOURCE.
 
-    A source that is `given` counts in place of that of the settings. Raises ConfigError for a
-    source or a mark that cannot be used.
+    Raises ConfigError for a bad source or checkpoint.
     """
     origin = given or source.load(settings.source, settings.max_body)
     with ExitStack() as stack:
@@ -337,7 +329,7 @@ def assembled(
             if not origin.has_position:
                 raise ConfigError(
                     f"{resume.VARIABLE}={settings.resume}: {source.VARIABLE}={origin.spec} has no"
-                    " position to go on from; expected counter, lines:PATH or a function that takes"
+                    " position to resume from; expected counter, lines:PATH or a function with"
                     " start: int"
                 )
             stack.enter_context(resume.lock(settings.resume))
@@ -361,15 +353,15 @@ def assembled(
 
 
 def _maker(settings: Settings, mark: Mark) -> Callable[[object, int], Outgoing]:
-    """Return what makes a message of what the source gave, and of its number."""
-    traced = tracing.load(settings.queue) if settings.trace else None
+    """Return a function that builds a message from a source's item and its number."""
+    traced = Spans(settings.queue) if settings.trace else None
 
     def make(given: object, sequence: int) -> Outgoing:
-        own_id = logs.message_id(mark.instance, sequence)
+        own_id = f"{mark.instance}-{sequence}"
         message = outgoing(given, own_id, settings.app_id, sequence)
         size, most = len(message.body), settings.max_body
         if size > most:
-            text = f"the body is of {size} bytes; expected at most {most}, as MQ_MAX_BODY says"
+            text = f"the body has {size} bytes; expected at most {most} (MQ_MAX_BODY)"
             raise BadMessageError(text)
         if settings.audit and message.id != own_id:
             message = message.with_headers({AUDIT_ID: own_id})

@@ -27,18 +27,18 @@ from workers.message import Body, Outgoing, Properties, Publishing, check_text, 
 from workers.settings import ConfigError, Settings, publisher_settings
 
 TIMEOUT = 10.0
-"""Seconds; a web server gives up on a request after some 30."""
+"""Seconds; less than a web server's usual 30."""
 LONGEST_WAIT = 2.0
-"""Seconds between two attempts to connect, at most: somebody waits."""
+"""Maximum seconds between connection attempts. Short, because a caller is waiting."""
 OF_A_MESSAGE = {reason for reason, _ in faults.CHANNEL_REASONS.values()}
-"""Faults that a message brought about, which has been told; the next session is for the others."""
-SILENT = "the broker is silent"
+"""Faults caused by one message. Its caller gets the error, and the others are resent."""
+SILENT = "the broker is not responding"
 WINDOW = 500
 """Messages published and not yet confirmed, at most."""
 
 
 class PublishError(Exception):
-    """The broker has not taken a message over; the text says why."""
+    """A message was not confirmed."""
 
 
 class UnroutableError(PublishError):
@@ -54,10 +54,9 @@ class UnconfirmedError(PublishError, TimeoutError):
 
 
 class Publisher:
-    """Publishes from any thread, process or event loop, and says when the broker has a message.
+    """A confirming publisher that is safe across threads, forks and event loops.
 
-    It connects at the first message, and again after a lost connection, by the variables that
-    workers have. A `url` counts in place of MQ_URL and of the login.
+    It connects on demand using the MQ_ variables. `url` overrides MQ_URL and the login.
     """
 
     def __init__(self, url: str | None = None) -> None:
@@ -78,13 +77,11 @@ class Publisher:
     ) -> None:
         """Publish a message, and return once the broker has confirmed it.
 
-        Without an exchange the routing key is the name of a queue. The properties are those of
-        Publishing. A message that a lost connection leaves unconfirmed is published again, with the
-        same id and the header x-republished.
+        Without an exchange, the routing key is a queue's name. See Publishing for the properties.
+        After a lost connection the message is resent with the same id and the x-republished header.
 
-        Raises UnroutableError where no queue gets it, RefusedError where the broker refuses the
-        login, the exchange or the message, UnconfirmedError after `timeout` seconds, ValueError for
-        what no broker would take, and ConfigError for settings that cannot be used.
+        Raises UnroutableError, RefusedError, UnconfirmedError after `timeout` seconds, ValueError
+        for an invalid message, or ConfigError.
         """
         self.publish_many([Publishing(body, **properties)], routing_key, exchange, timeout=timeout)
 
@@ -96,9 +93,9 @@ class Publisher:
         *,
         timeout: float = TIMEOUT,
     ) -> None:
-        """Publish many messages, and return once the broker has confirmed all of them.
+        """Publish many messages, and return once the broker has confirmed them all.
 
-        Raises what `publish` does, for the first that failed; others may have arrived.
+        Raises like `publish` for the first failure. Other messages may have arrived.
         """
         if isinstance(messages, str | bytes):
             raise TypeError("expected many messages, such as a list; for one there is publish()")
@@ -112,7 +109,7 @@ class Publisher:
             raise self._unconfirmed(timeout) from None
         finally:
             for each in sendings:
-                each.confirm.cancel()  # What nobody waits for is not published again.
+                each.confirm.cancel()  # Don't resend after the caller has given up.
 
     async def publish_async(
         self,
@@ -123,7 +120,7 @@ class Publisher:
         timeout: float = TIMEOUT,
         **properties: Unpack[Properties],
     ) -> None:
-        """Do what `publish` does, and let the event loop of asyncio go on in the meantime."""
+        """Like `publish`, without blocking the asyncio event loop."""
         sending = Sending.of(Publishing(body, **properties), routing_key, exchange)
         self._line.send([sending])
         try:
@@ -132,20 +129,20 @@ class Publisher:
             raise self._unconfirmed(timeout) from None
 
     def close(self) -> None:
-        """Close the connection; a further message opens a new one. Programs do it as they end."""
+        """Close the connection. The next message reopens it. Called at exit."""
         self._line.close()
 
     def _unconfirmed(self, timeout: float) -> UnconfirmedError:
         return UnconfirmedError(f"no confirm in {timeout:g} s: {self._line.trouble}")
 
     def _begin_anew(self) -> None:
-        """Leave the connection and its messages to the process that this one is a fork of."""
+        """After a fork, leave the connection and its messages to the parent."""
         self._line = Line(self._settings)
 
 
 @dataclass(eq=False)
 class Sending:
-    """A message on its way; `confirm` is for who waits for it."""
+    """A message, its destination and a future for its confirm."""
 
     message: Outgoing
     routing_key: str
@@ -154,13 +151,13 @@ class Sending:
 
     @classmethod
     def of(cls, given: Body, routing_key: str, exchange: str) -> Sending:
-        """Make it, or raise BadMessageError. How large a body may be is the broker's to say."""
+        """Validate a message, except for its size. Raises BadMessageError."""
         check_text("routing key", routing_key, least=0)
         check_text("name of the exchange", exchange, least=0)
         return cls(outgoing(given, uuid4().hex), routing_key, exchange)
 
     def settle(self, error: Exception | None = None) -> None:
-        """Tell who waits what has become of it, unless that is told already."""
+        """Resolve the future, unless it is already done."""
         with suppress(InvalidStateError):
             if error:
                 self.confirm.set_exception(error)
@@ -168,38 +165,31 @@ class Sending:
                 self.confirm.set_result(None)
 
     def is_meant(self, text: str) -> bool:
-        """Tell whether the broker closed a channel because of this message."""
+        """Return True if the broker's channel error is about this message."""
         exchange = self.exchange or "amq.default"
         return f"exchange '{exchange}'" in text or f"size {len(self.message.body)} " in text
 
 
 class Line(Role):
-    """Publishes what any thread gives it, on one connection that it takes when it is needed.
-
-    Each connection is by what `settings` returns then. It is the role of its sessions: `begin`,
-    `tick` and `end` are called by them.
-    """
+    """Publishes from any thread on one connection, opened on demand with fresh `settings`."""
 
     def __init__(self, settings: Callable[[], Settings]) -> None:
         self.trouble = SILENT
-        """Why a confirm is awaited, in words."""
+        """Why confirms are late, for the timeout error."""
         self._settings = settings
         self._lock = Lock()
         self._waiting: deque[Sending] = deque()
         self._sent: Unconfirmed[Sending] = Unconfirmed()
         self._suspects = 0
-        """How many of the next messages go out one by one: the broker refuses one of them."""
+        """How many messages to resend singly, to find the one that the broker refuses."""
         self._app_id = ""
         self._session: Session | None = None
         self._thread: Thread | None = None
 
     def send(self, sendings: Iterable[Sending]) -> None:
-        """Publish messages soon; their `confirm` tells when that is done.
-
-        Raises PublishError in its own thread, which logs and would wait for itself.
-        """
+        """Queue messages. Raises PublishError from its own thread, where waiting would deadlock."""
         if current_thread() is self._thread:
-            raise PublishError("a handler of log lines may not publish what the publisher logs")
+            raise PublishError("a logging handler can't publish the publisher's own log records")
         with self._lock:
             self._waiting.extend(sendings)
             if self._thread is None:
@@ -223,7 +213,7 @@ class Line(Role):
         session.confirm(self._on_confirm, self._on_return, lambda: self._open(session))
 
     def tick(self) -> None:
-        """Publish what waits."""
+        """Publish queued messages."""
         session = self._session
         if session is None or not session.open:
             return
@@ -243,7 +233,7 @@ class Line(Role):
             )
 
     def end(self) -> None:
-        """Have what is unconfirmed published again by the next session, and first."""
+        """Queue unconfirmed messages to be resent first."""
         with self._lock:
             self._session = None
         for sending in reversed(self._sent.lose()):
@@ -257,7 +247,7 @@ class Line(Role):
         self.tick()
 
     def _run(self) -> None:
-        """Hold one session after the other while somebody waits."""
+        """Reconnect for as long as a caller is waiting."""
         rota, backoff = Rota(), Backoff(cap=LONGEST_WAIT)
         while self._is_needed():
             fault = self._work(rota)
@@ -276,10 +266,7 @@ class Line(Role):
             return False
 
     def _work(self, rota: Rota) -> Fault | None:
-        """Hold one session, by the settings as they are now, and return the fault it ended with.
-
-        What the broker says to a login or a message is told to those who wait, and is no fault.
-        """
+        """Run one session. Returns a connection fault; refusals go to the waiting callers."""
         try:
             settings = self._settings()
             self._app_id = settings.app_id
@@ -289,7 +276,7 @@ class Line(Role):
         except ConfigError as error:
             self._fail(error)
             return None
-        except Exception as error:  # A thread that ends unseen would leave all waiting.
+        except Exception as error:  # If this thread died, callers would hang.
             return faults.judge(error)
         if session.begun:
             rota.renew()
@@ -312,8 +299,8 @@ class Line(Role):
         self.tick()
 
     def _on_return(self, _channel: object, method: Any, properties: Any, _body: bytes) -> None:
-        """Tell that no queue gets a message; its confirm follows, and is no news."""
-        # Those that share an id, or have none, are all told: of them nobody knows which came back.
+        """Fail an unroutable message before its confirm arrives."""
+        # Messages with the same id and route can't be told apart, so all of them fail.
         returned = (properties.message_id, method.routing_key, method.exchange)
         why = f"there is no queue {method.routing_key!r}"
         if method.exchange:
@@ -323,7 +310,7 @@ class Line(Role):
                 each.settle(UnroutableError(why))
 
     def _on_channel_closed(self, _channel: object, error: Exception) -> None:
-        """Tell what the broker has against a message; it names but its exchange or its size."""
+        """Fail the message that closed the channel. The broker only names its exchange or size."""
         if not isinstance(error, ChannelClosedByBroker):
             return
         sent = list(self._sent)

@@ -1,4 +1,4 @@
-"""Where a producer goes on after its process was killed: a small mark on disk."""
+"""The checkpoint that lets a killed producer resume."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ VARIABLE = "MQ_RESUME"
 EVERY = 1.0
 """Seconds between two writes, unless the reserve is used up before."""
 LEAST_RESERVE = 16
-BEGIN_ANEW = "remove the file to begin anew"
+BEGIN_ANEW = "delete the file to start over"
 
 
 @dataclass(frozen=True, config=ConfigDict(strict=True, extra="forbid"))
 class Mark:
-    """What is known for certain of a run."""
+    """A producer's progress."""
 
     source: str
     instance: str = Field(min_length=1)
@@ -37,10 +37,7 @@ MARK = TypeAdapter(Mark)
 
 
 def load(path: Path, source: str) -> Mark | None:
-    """Return the mark of an earlier run of the same source, or None when there is none.
-
-    Raises ConfigError that says what to do about a file that is no such mark.
-    """
+    """Load a source's checkpoint, or return None. Raises ConfigError for a wrong file."""
     try:
         mark = MARK.validate_json(path.read_bytes())
     except FileNotFoundError:
@@ -50,17 +47,16 @@ def load(path: Path, source: str) -> Mark | None:
     except ValidationError as error:
         first = error.errors()[0]
         why = f"{'.'.join(map(str, first['loc']))}: {first['msg']}".removeprefix(": ")
-        raise _fault(path, f"it holds no mark of a producer: {why}; {BEGIN_ANEW}") from None
+        raise _fault(path, f"it is not a checkpoint: {why}; {BEGIN_ANEW}") from None
     if mark.source != source:
-        raise _fault(path, f"it is the mark of {mark.source!r}, not of {source!r}; {BEGIN_ANEW}")
+        raise _fault(
+            path, f"it is the checkpoint of {mark.source!r}, not of {source!r}; {BEGIN_ANEW}"
+        )
     return mark
 
 
 def save(path: Path, mark: Mark) -> None:
-    """Write the mark so that a crash at any moment leaves the old one or the new one.
-
-    Raises OSError.
-    """
+    """Write the checkpoint atomically and durably. Raises OSError."""
     draft = path.with_name(path.name + ".tmp")
     with draft.open("wb") as file:
         file.write(MARK.dump_json(mark))
@@ -75,10 +71,7 @@ def save(path: Path, mark: Mark) -> None:
 
 
 def lock(path: Path) -> IO[bytes]:
-    """Keep every other producer from the mark, for as long as what is returned is open.
-
-    Raises ConfigError.
-    """
+    """Lock the checkpoint until the returned file is closed. Raises ConfigError."""
     try:
         import fcntl
     except ImportError:
@@ -96,10 +89,7 @@ def lock(path: Path) -> IO[bytes]:
 
 
 class Resume:
-    """Keeps a run's mark ahead of what is sent, and behind what is confirmed.
-
-    `confirmed` tells up to which message everything is confirmed.
-    """
+    """Reserves message numbers before they are sent, and records how many are `confirmed`."""
 
     def __init__(self, path: Path, mark: Mark, confirmed: Callable[[], int]) -> None:
         self._path = path
@@ -111,18 +101,18 @@ class Resume:
         self._failed = False
 
     def room(self, taken: int, now: float) -> int:
-        """Return how many messages may be sent beyond `taken`; 0 while no mark can be written."""
+        """Return how many messages may follow `taken`; 0 while the checkpoint is unwritable."""
         if taken >= self._mark.reserved and (not self._failed or now >= self._next):
             self._extend(taken, now)
         return max(0, self._mark.reserved - taken)
 
     def tick(self, taken: int, now: float) -> None:
-        """Note what was confirmed, once in a while."""
+        """Record progress periodically."""
         if now >= self._next and self._confirmed() != self._mark.confirmed:
             self._extend(taken, now)
 
     def close(self, taken: int) -> None:
-        """Note how the run ended: nothing is reserved that was not sent."""
+        """Record the end of the run, releasing unused numbers."""
         self._write(taken)
 
     def _extend(self, taken: int, now: float) -> None:
@@ -133,7 +123,7 @@ class Resume:
         self._next = now + EVERY
 
     def _write(self, reserved: int) -> bool:
-        # What an earlier run may have sent stays so until this one has come past it.
+        # Keep the previous run's reservation until this run passes it.
         reserved = max(reserved, self._reserved_before)
         mark = Mark(self._mark.source, self._mark.instance, self._confirmed(), reserved)
         try:

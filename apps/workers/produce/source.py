@@ -7,7 +7,6 @@ import inspect
 import logging
 import os
 import stat
-import traceback
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -29,45 +28,38 @@ START = "start"
 
 
 class Source(Protocol):
-    """What MQ_SOURCE names: a function that gives messages, most often a generator.
+    """A function for MQ_SOURCE, usually a generator. It runs in its own thread and may block.
 
-    It can give lists of messages as well: a generator goes on after a list once the broker has
-    confirmed all of it. The producer ends when the source does. What it raises ends the producer
-    with exit code 1, after all that it gave before is confirmed. It runs in a thread of its own and
-    may wait for what comes.
+    If it yields a list, it continues once the whole list is confirmed. The producer exits when the
+    source ends. If it raises, the producer waits for confirms and exits with 1.
     """
 
     def __call__(self) -> Iterable[Body | Sequence[Body]]:
-        """Begin to give messages."""
+        """Yield messages."""
 
 
 class PositionedSource(Protocol):
-    """A source that can begin anywhere, as MQ_RESUME needs it.
-
-    It gives the same messages each time: the one of number `start`, which counts from 1, is the
-    same in every run.
-    """
+    """A source for MQ_RESUME. It must yield the same messages in the same order in every run."""
 
     def __call__(self, start: int) -> Iterable[Body | Sequence[Body]]:
-        """Begin to give messages with the one of this number."""
+        """Yield messages from number `start`, counted from 1."""
 
 
 @dataclass(frozen=True)
 class Origin:
-    """What gives messages, each as bytes, str or Publishing."""
+    """A loaded source."""
 
     spec: str
     open: Callable[[int], Iterable[object]]
-    """Begins with the message of this number, which is 1 where `has_position` is false. Raises
-    ConfigError where there is nothing to read from."""
+    """Opens it at a message number, always 1 without a position. Raises ConfigError."""
     has_position: bool
-    """It can begin anywhere, and gives the same messages each time."""
+    """True if it can resume at any message."""
 
 
 def load(spec: str, largest: int) -> Origin:
-    """Return the source that MQ_SOURCE names; a line is read up to `largest` bytes and a bit.
+    """Load the source that MQ_SOURCE names, for bodies up to `largest` bytes.
 
-    Raises ConfigError that says what is wrong with the name.
+    Raises ConfigError.
     """
     if spec == COUNTER:
         return Origin(spec, greetings, has_position=True)
@@ -81,7 +73,7 @@ def load(spec: str, largest: int) -> Origin:
 
 
 def greetings(start: int = 1) -> Iterator[bytes]:
-    """Give the tutorial's "Hello World N!" from N = `start` on, without an end."""
+    """Yield "Hello World N!" forever, from N = `start`."""
     for number in count(start):
         yield b"Hello World %d!" % number
 
@@ -113,17 +105,14 @@ def _lines(spec: str, path: str, largest: int) -> Origin:
 
 
 def _each_line(file: BinaryIO, largest: int) -> Iterator[bytes]:
-    """Give each line without its line break. One that is too long comes in a part too long."""
+    """Yield lines without line breaks. An oversized line is cut just above the limit."""
     with file:
         while line := file.readline(largest + 2):
             yield line.removesuffix(b"\n")
 
 
 def of(function: Callable[..., Any], spec: str) -> Origin:
-    """Return the source that a function of the user's is; `spec` is its name in errors.
-
-    Raises ConfigError for what is none.
-    """
+    """Wrap a user function, called `spec` in errors. Raises ConfigError if it isn't a source."""
     why = None
     parameters = loader.parameters(function) or []
     needed = [
@@ -152,16 +141,14 @@ def of(function: Callable[..., Any], spec: str) -> Origin:
 
 
 CLOSE_WITHIN = 1.0
-"""Seconds that a source has to end in, once it need not give more."""
+"""Seconds to wait for a source to close."""
 
 
 class Intake:
-    """Takes the messages of a source, the first of which has the number `after` + 1.
+    """Reads a source in a thread, numbering its messages from `after` + 1 to `limit` (0: no end).
 
-    No more than `ahead` of them are read before they are taken, and no more after `most_bytes`
-    until some are let go. A list comes whole, and the source goes on after it once all of it is
-    confirmed. The end comes with the source's, after the message `limit` (0: no limit), once
-    stopped, or at what cannot be published.
+    It buffers up to `ahead` messages and `most_bytes`. A list is read whole, and reading continues
+    once it is confirmed.
     """
 
     def __init__(
@@ -177,7 +164,7 @@ class Intake:
         self.taken = after
         """The number of the last message that was taken."""
         self.failure: str | None = None
-        """What ended it before its time: the source raised, or gave what cannot be published."""
+        """The error, if the source raised or yielded an invalid message."""
         self._given = given
         self._make = make
         self._ahead = ahead
@@ -201,44 +188,41 @@ class Intake:
 
     @property
     def at_hand(self) -> int:
-        """How many messages are still to be taken, and would be lost: no position leads back."""
+        """How many buffered messages an exit would lose. A resumable source loses none."""
         return 0 if self._has_position else len(self._messages)
 
     @property
     def over(self) -> bool:
-        """All that was read is taken, and nothing more will be."""
+        """True once reading has ended and the buffer is empty."""
         return (self._ended or self._is_done) and not self._messages
 
     def take(self, count: int) -> list[Outgoing]:
-        """Take so many of what is at hand, or fewer; never waits for the source."""
+        """Take up to `count` buffered messages, without blocking."""
         taken = [self._messages.popleft() for _ in range(min(count, len(self._messages)))]
         self.taken += len(taken)
         self._change.set()
         return taken
 
     def confirm(self) -> None:
-        """Let the source go on after a list: all that was taken is confirmed."""
+        """Report that all taken messages are confirmed, so the source continues after a list."""
         self._confirmed = self.taken
         self._change.set()
 
     def let_go(self, size: int) -> None:
-        """Make room for as many bytes as were confirmed."""
+        """Free `size` bytes of confirmed bodies."""
         self._bytes_let_go += size
-        # Only now, so that what is read in the meantime counts. To wake the reader takes time.
+        # Check after the update, to see concurrent reads. Waking the reader is costly.
         if self._bytes_read - self._bytes_let_go + size >= self._most_bytes:
             self._change.set()
 
     def stop(self) -> None:
-        """Read no more. What the source gave already can still be taken."""
-        with self._making:  # What it gave just now is there once this returns.
+        """Stop reading. Buffered messages can still be taken."""
+        with self._making:  # Wait for a message that is being buffered.
             self._stopped = True
         self._change.set()
 
     def tell(self, news: Callable[[], None] | None) -> None:
-        """Have `news` called, from any thread, when there is something to take or the end.
-
-        Once this returns, nobody else is told.
-        """
+        """Atomically replace the callback that the reader calls for new messages and at the end."""
         with self._news_lock:
             self._news = news
 
@@ -264,23 +248,22 @@ class Intake:
                 if not self._hand_over(item):
                     break
             if close := getattr(given, "close", None):
-                close()  # Have a generator run what it does at its end.
+                close()  # Run the generator's `finally` blocks.
         except BadMessageError as error:
             self._fail(str(error))
         except BaseException as error:  # a SystemExit would end this thread unseen
-            frames = traceback.extract_tb(error.__traceback__)
-            where = f" ({frames[-1].filename}:{frames[-1].lineno})"
-            self._fail(f"the source raised {type(error).__name__}: {error}{where}")
+            where = loader.raised_at(error)
+            self._fail(f"the source raised {type(error).__name__}: {logs.text(error)}{where}")
         finally:
             self._ended = True
             self._tell()
 
     def _hand_over(self, item: object) -> bool:
-        """Have a message taken, or a list confirmed; tell whether the source is to go on."""
+        """Buffer a message, or a list until it is confirmed. Returns True to keep reading."""
         items = item if isinstance(item, list) else [item]
         made: list[Outgoing] = []
         with self._making:
-            if self._is_done:  # After the last list it was asked only to let it note the confirms.
+            if self._is_done:  # It was resumed only to record the last list's confirms.
                 return False
             room = self._limit - self._read if self._limit else len(items)
             first = self._read + 1
@@ -301,7 +284,7 @@ class Intake:
 
     def _wait_until(self, condition: Callable[[], bool]) -> None:
         while not condition():
-            # First the clear, then the look: what changes in between sets it again.
+            # Clear before checking, or a wakeup could be lost.
             self._change.clear()
             if not condition():
                 self._change.wait()

@@ -1,8 +1,6 @@
-"""Handlers and sources in unit tests, with no broker: the real worker on a queue in memory.
+"""Unit tests for handlers and sources, without a broker.
 
-`consume` gives messages to a handler and says what became of each; `produce` takes messages from a
-source and says what was published. Both run the code that `workers consume` and `workers produce`
-run, on a stand-in for the connection that keeps the rules of a quorum queue of RabbitMQ 4.3.
+`consume` and `produce` run the real worker on an in-memory model of a RabbitMQ 4.3 quorum queue.
 """
 
 from workers.testing.consume import Attempt, Consumed, Fate, consume

@@ -1,4 +1,4 @@
-"""The stand-ins for a session and its channel, by the names of the worker's and pika's methods."""
+"""In-memory fakes of a session and a pika channel."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from workers.amqp.session import Role, Session
 from workers.settings import Settings, checked
 
 TICK = 0.01
-"""Seconds between two looks at deadlines: shorter than a worker's, as tests are not to wait."""
+"""Seconds between ticks: shorter than a worker's, to keep tests fast."""
 NAME = "queue"
 
 
@@ -27,7 +27,7 @@ class FakeSession(Session):
         self.unblocked_at = 0.0
         self.finished = False
         self.lost = False
-        """The connection is gone: nothing that is said on it arrives."""
+        """True after a simulated connection loss."""
         self._callbacks: SimpleQueue[Callable[[], None]] = SimpleQueue()
         self._ticked_at = 0.0
 
@@ -37,11 +37,11 @@ class FakeSession(Session):
         return not (self.lost or self.finished)
 
     def close(self, fault: Fault | None = None, _within: float = 0.0) -> None:
-        """Note that the role's work is done, or give the connection up."""
+        """Finish, or lose the connection if there is a fault."""
         self.finished, self.lost = not fault, bool(fault)
 
     def open_channel(self, _on_open: object) -> None:
-        """Open none: there is nothing to ask."""
+        """Skip the queue inspection."""
 
     def call_threadsafe(self, callback: Callable[[], None]) -> None:
         """Call back soon; the only method for other threads."""
@@ -57,7 +57,7 @@ class FakeSession(Session):
 
 
 class FakeChannel:
-    """A channel, from session to session: what consuming and publishing have in common."""
+    """The base of the fake queue and exchange. It outlives its sessions."""
 
     is_open = True
 
@@ -71,20 +71,17 @@ class FakeChannel:
         self.session = FakeSession(self)
 
     def deliver(self) -> None:
-        """Hand over what is ready."""
+        """Deliver ready messages."""
 
     def add_on_cancel_callback(self, _on_cancel: object) -> None:
-        """Cancel nothing: the queue is there."""
+        """Ignore it: the fake never cancels."""
 
     def add_on_close_callback(self, _on_close: object) -> None:
-        """Never close by the broker's wish."""
+        """Ignore it: the fake never closes a channel."""
 
 
 def serve(role: Role, channel: FakeChannel, patience: float) -> None:
-    """Hold one session after the other until all is done.
-
-    Raises TimeoutError when nothing was answered for `patience` seconds.
-    """
+    """Run a role to its end. Raises TimeoutError after `patience` seconds without progress."""
     seen, since = -1, monotonic()
     while not channel.session.finished:
         channel.connect()
@@ -103,10 +100,7 @@ def serve(role: Role, channel: FakeChannel, patience: float) -> None:
 
 
 def settings(**fields: Any) -> Settings:
-    """Return the settings with these fields; one that is None keeps its default.
-
-    Raises ConfigError with a line for each fault, by the names of the variables.
-    """
+    """Return test settings. None keeps a field's default. Raises ConfigError."""
     given = {name: value for name, value in fields.items() if value is not None}
     url = "amqp://test:test@in-memory"
     return checked({"url": url, "MQ_CH": NAME, "name": "test", "failure_pause": 0, **given})

@@ -6,37 +6,31 @@ import argparse
 import inspect
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import replace
+from contextlib import suppress
+from math import inf
 from pathlib import Path
-from typing import Any, get_type_hints
+from typing import Any
 
 from workers import dedup, handlers, loader, logs
-from workers.consume.result import Result
 from workers.handlers import AnyHandler, takes_batches
 from workers.message import Message
 from workers.produce import source
 from workers.produce.source import Origin
 from workers.settings import ConfigError, Settings
 from workers.shutdown import Exit
-from workers.testing import SourceFailedError, broker, consume
-from workers.testing.produce import Exchange, produce_from
+from workers.testing import SourceFailedError, consume, produce
 
 VARIABLES = {
     "handler": handlers.VARIABLE,
     "source": source.VARIABLE,
     "dedup": dedup.VARIABLE,
 }
-"""Where the name of a function or class goes, by what that is."""
+"""The variable for each kind of user code."""
 
 
 def kind_of(found: Callable[..., Any]) -> str:
-    """Tell what a function or class is meant as, which says nothing of whether it is a good one.
-
-    A class with seen() is a de-duplication, and so is what returns one. A source gives
-    messages and takes none: it yields, or it needs nothing but `start` and returns something. All
-    else is a handler.
-    """
-    returned = found if inspect.isclass(found) else _returned(found)
+    """Guess whether a callable is meant as a handler, a source or a deduplication store."""
+    returned = found if inspect.isclass(found) else loader.hints(found).get("return")
     if hasattr(returned, "seen"):
         return "dedup"
     parameters = loader.parameters(found)
@@ -51,30 +45,11 @@ def kind_of(found: Callable[..., Any]) -> str:
     return "handler" if takes or gives_nothing else "source"
 
 
-def _returned(found: Callable[..., Any]) -> Any:
-    """Return what it is annotated to return."""
-    try:
-        return get_type_hints(inspect.unwrap(found)).get("return")
-    except Exception:  # a name that is imported for type checkers only, or no function
-        return None
-
-
-ENDS = {
-    Result.HANDLED: "ack",
-    Result.DUPLICATE: "ack",
-    Result.FAILED: "retry",
-    Result.TIMEOUT: "retry",
-    Result.REJECTED: "dead letter",
-}
-"""What becomes of a message after one attempt, by how that ended."""
 SHOWN_BYTES = 40
 
 
 def _try_handler(handler: AnyHandler, messages: Sequence[Message], seconds: float) -> bool:
-    """Give a handler messages, once each, and tell whether all went well.
-
-    It is interrupted after so many seconds.
-    """
+    """Run a handler once per message, with a timeout. Returns True if all are acknowledged."""
     many = len(messages)
     try:
         consumed = consume(
@@ -87,37 +62,34 @@ def _try_handler(handler: AnyHandler, messages: Sequence[Message], seconds: floa
             patience=2 * seconds + 1,
         )
     except TimeoutError:
-        _say(f"it still runs after {2 * seconds:g} s, and cannot be interrupted")
+        print(f"it still runs after {2 * seconds:g} s, and cannot be interrupted")
         return False
     for number, fate in enumerate(consumed.fates, 1):
         [(_, result, error)] = fate.attempts
         why = f": {type(error).__name__}: {error}{loader.raised_at(error)}" if error else ""
-        _say(f"message {number}  {len(fate.message.body)} bytes  {ENDS[result]}{why}")
+        end = "ack" if fate.acked else "retry" if result.failed else "dead letter"
+        print(f"message {number}  {len(fate.message.body)} bytes  {end}{why}")
     return all(fate.acked for fate in consumed.fates)
 
 
 def _try_source(origin: Origin, count: int, seconds: float) -> bool:
-    """Take so many messages of a source, and tell whether that went well.
-
-    It may keep its reader waiting for so many seconds.
-    """
-    shown = replace(origin, open=lambda start: _up_to_a_list(origin.open(start)))
+    """Print up to `count` messages of a source, with a timeout. Returns False if it fails."""
+    given = origin.open(1)
     fault = None
     try:
-        settings = broker.settings(rate=0, count=count)
-        produced = produce_from(shown, settings, Exchange(), seconds)
+        produced = produce(lambda: _up_to_a_list(given), count=count, patience=seconds)
     except SourceFailedError as failed:
         produced, fault = failed.produced, str(failed)
     for number, message in enumerate(produced.taken, 1):
-        _say(f"message {number}  {'  '.join(_told(message))}")
+        print(f"message {number}  {'  '.join(_told(message))}")
     taken = len(produced.taken)
     if fault or taken < count:
-        _say(fault or f"it ended after {taken} message{'' if taken == 1 else 's'}")
+        print(fault or f"it ended after {taken} message{'' if taken == 1 else 's'}")
     return fault is None
 
 
-def _up_to_a_list(given: Iterable[object]) -> Iterator[object]:
-    """Give what a source gives, and end after a list: asked for more, it would note a confirm."""
+def _up_to_a_list(given: Iterable[object]) -> Iterator[Any]:
+    """Stop after the first list: resuming the source would signal a confirm."""
     for item in given:
         if isinstance(item, list):
             yield from item
@@ -140,7 +112,7 @@ LARGEST: int = Settings.model_fields["max_body"].default
 
 
 def check(arguments: argparse.Namespace) -> Exit:
-    """Check a handler, a source or a de-duplication without a broker, and try it on request.
+    """Check a handler, a source or a dedup store without a broker, and try it on request.
 
     Reports what kind it is, which variable takes it, and any problem. The module must be installed
     or on PYTHONPATH. Try a handler with --body or --message, and a source with --count. Exits with
@@ -166,8 +138,8 @@ def check(arguments: argparse.Namespace) -> Exit:
             what = f"a source {position} a position for MQ_RESUME"
         case _:
             dedup.load(spec)
-            what = "a de-duplication: it knows handled messages again"
-    _say(f"{VARIABLES[kind]}={spec} is {what}{'' if is_named else loader.where(found)}")
+            what = "a deduplication store"
+    print(f"{VARIABLES[kind]}={spec} is {what}{'' if is_named else loader.where(found)}")
     good = True
     if messages:
         good = _try_handler(found, messages, arguments.timeout)
@@ -176,12 +148,8 @@ def check(arguments: argparse.Namespace) -> Exit:
     return Exit.DRAINED if good else Exit.FAILED
 
 
-def _say(line: str) -> None:
-    sys.stdout.write(f"{line}\n")
-
-
 def _messages(arguments: argparse.Namespace) -> Iterator[Message]:
-    """Give the messages to try a handler on."""
+    """Yield the messages from the command line."""
     headers = dict(map(_header, arguments.header))
     for number, body in enumerate(arguments.bodies, 1):
         own_id = arguments.id or f"check-{number}"
@@ -252,28 +220,22 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     )
     giver = command.add_argument_group("trying a source")
     giver.add_argument(
-        "--count", metavar="N", type=_natural, default=0, help="show its first N messages"
+        "--count", metavar="N", type=_positive(int), default=0, help="show its first N messages"
     )
     command.add_argument(
         "--timeout",
         metavar="SECONDS",
-        type=_seconds,
+        type=_positive(float),
         default=SECONDS,
         help="how long a handler may run, or a source may block (default %(default)g)",
     )
 
 
-def _natural(text: str) -> int:
-    if not text.isdecimal() or not int(text):
-        raise argparse.ArgumentTypeError(f"{text}: expected a number from 1 on")
-    return int(text)
+def _positive(kind: type[float]) -> Callable[[str], float]:
+    def parse(text: str) -> float:
+        with suppress(ValueError):
+            if 0 < kind(text) < inf:
+                return kind(text)
+        raise argparse.ArgumentTypeError(f"{text}: expected a positive {kind.__name__}")
 
-
-def _seconds(text: str) -> float:
-    try:
-        seconds = float(text)
-    except ValueError:
-        seconds = 0.0
-    if not 0 < seconds < float("inf"):
-        raise argparse.ArgumentTypeError(f"{text}: expected seconds, more than 0")
-    return seconds
+    return parse

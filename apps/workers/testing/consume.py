@@ -1,9 +1,7 @@
-"""Giving messages to a handler, as `workers consume` does, from a quorum queue in memory.
+"""Runs a handler on an in-memory quorum queue, with a retry queue and dead letters but no delays.
 
-Behind it are a dead-letter queue and a retry queue. Its rules are those of RabbitMQ 4.3 (docs:
-quorum-queues, "Poison Message Handling"; dlx, "Effects on messages"): a reject that requeues counts
-as a failed delivery, so does a lost connection; a message whose failures exceed the delivery limit
-is dead-lettered; one that was delivered before is marked as redelivered. Delays are left out.
+It follows RabbitMQ 4.3 (docs: quorum-queues, "Poison Message Handling"; dlx): a requeuing reject
+and a lost connection each count as a failure, and exceeding the delivery limit dead-letters.
 """
 
 from __future__ import annotations
@@ -31,7 +29,7 @@ from workers.testing.broker import NAME, FakeChannel
 
 
 class Attempt(NamedTuple):
-    """One time that a message was given to the worker."""
+    """One delivery of a message."""
 
     message: Message
     """The message as it was delivered, with what the broker adds: `redelivered`, headers."""
@@ -42,13 +40,13 @@ class Attempt(NamedTuple):
 
 @dataclass(eq=False)
 class Fate:
-    """The way of one message, from the queue to its end."""
+    """The history of one message."""
 
     message: Message
     """The message as the test gave it."""
     attempts: list[Attempt] = field(default_factory=list)
     dead: Message | None = None
-    """The dead letter, with the headers of its death; None for a message that was acknowledged."""
+    """The dead letter with its x-death headers, or None if it was acknowledged."""
     reason: str | None = None
     """Why it is a dead letter, in RabbitMQ's words: `rejected`, or `delivery_limit`."""
     retries: int = 0
@@ -67,11 +65,9 @@ class Fate:
 
 @dataclass(frozen=True)
 class Consumed:
-    """What became of all messages, in the order in which the test gave them."""
+    """The history of all messages, in input order."""
 
     fates: tuple[Fate, ...]
-    batches: tuple[tuple[Message, ...], ...]
-    """What each call of the handler got; of one message each unless it takes batches."""
 
     @property
     def acked(self) -> list[Message]:
@@ -80,7 +76,7 @@ class Consumed:
 
     @property
     def retried(self) -> list[Message]:
-        """The messages that failed and were given to the worker once more, at least."""
+        """The messages that were retried at least once."""
         return [each.message for each in self.fates if any(r.failed for r in each.results[:-1])]
 
     @property
@@ -93,7 +89,7 @@ RETRY_NAME = "queue.retry"
 REJECTED, DELIVERY_LIMIT, EXPIRED = "rejected", "delivery_limit", "expired"
 TAG = "consumer"
 _FATE = "fate"
-"""An attribute that the worker's copies of properties keep; AMQP has nothing of the kind."""
+"""An extra attribute on properties. The worker's copies keep it."""
 
 
 @dataclass
@@ -110,7 +106,7 @@ class Stored:
 
     @property
     def delivered(self) -> BasicProperties:
-        """The properties of its next delivery: a copy, which remembers where it is from."""
+        """The properties for its next delivery, tagged with its history."""
         counts = {"x-delivery-count": self.failures, "x-acquired-count": self.deliveries}
         properties = with_headers(self.properties, {name: n for name, n in counts.items() if n})
         setattr(properties, _FATE, self.fate)
@@ -121,10 +117,7 @@ OnMessage = Callable[[Any, Any, BasicProperties, bytes], None]
 
 
 class Queue(FakeChannel):
-    """Delivers its messages as far as the prefetch allows, and takes the answers.
-
-    After `lose_after` outcomes the connection is lost, once.
-    """
+    """A fake quorum queue. It loses the connection once, after `lose_after` outcomes."""
 
     def __init__(
         self, messages: Iterable[Message], delivery_limit: int, lose_after: int | None
@@ -142,17 +135,15 @@ class Queue(FakeChannel):
         self._noted = 0
         self._held: dict[int, Stored] = {}
         """What was delivered and not answered, by delivery tag."""
-        self._fates: dict[tuple[object, int], Fate] = {}
-        """By session and delivery tag."""
         self._delivered = 0
         """The last delivery tag."""
         self._prefetch = 1
         self._before = 0
-        """The last tag of the subscription before."""
+        """The last tag of the previous subscription."""
         self._on_message: OnMessage | None = None
 
     def connect(self) -> None:
-        """Begin a session; what was held on the one before counts as failed."""
+        """Start a session. Messages held in the previous one count as failed."""
         super().connect()
         self._on_message = None
         self._delivered = 0
@@ -161,7 +152,7 @@ class Queue(FakeChannel):
         self._held.clear()
 
     def deliver(self) -> None:
-        """Hand over what is ready, up to the prefetch; the end of all messages is the end."""
+        """Deliver up to the prefetch, and finish when no message is left."""
         while (
             self._on_message
             and self._ready
@@ -170,7 +161,6 @@ class Queue(FakeChannel):
             stored = self._ready.popleft()
             self._delivered += 1
             self._held[self._delivered] = stored
-            self._fates[self.session, self._delivered] = stored.fate
             given = stored.fate.message
             key = given.routing_key or NAME
             method = spec.Basic.Deliver(
@@ -183,19 +173,16 @@ class Queue(FakeChannel):
             self.session.close()
 
     def note(self, outcomes: Iterable[Outcome]) -> None:
-        """Note how the handlers ended."""
-        for (session, tag, message), result, _, error in outcomes:
+        """Record the handlers' outcomes."""
+        for (_, _, message), result, _, error in outcomes:
             self._noted += 1
-            self._fates[session, tag].attempts.append(Attempt(message, result, error))
+            getattr(message.properties, _FATE).attempts.append(Attempt(message, result, error))
         if self._lose_after is not None and self._noted >= self._lose_after:
             self._lose_after = None
             self.session.lost = True
 
     def send(self, sendings: Iterable[Sending]) -> None:
-        """Take what the worker publishes to the retry queue, out of which it expires.
-
-        It comes back as a new message: it was never delivered from here.
-        """
+        """Accept retries, and expire them straight back into the queue as new messages."""
         for sending in sendings:
             body, properties, _ = sending.message
             fate: Fate = getattr(properties, _FATE)
@@ -207,13 +194,13 @@ class Queue(FakeChannel):
             sending.settle()
 
     def basic_qos(self, prefetch_count: int) -> None:
-        """Deliver no more than so many before one is answered."""
+        """Set the prefetch."""
         self._prefetch = prefetch_count
 
     def basic_consume(
         self, _queue: str, on_message: OnMessage, callback: Callable[[object], None]
     ) -> str:
-        """Begin to deliver soon."""
+        """Subscribe."""
 
         def consuming() -> None:
             callback(spec.Basic.ConsumeOk(TAG))
@@ -224,17 +211,17 @@ class Queue(FakeChannel):
         return TAG
 
     def basic_cancel(self, _tag: str, _callback: object = None) -> None:
-        """Deliver nothing more."""
+        """Unsubscribe."""
         self._on_message = None
 
     def basic_ack(self, tag: int, multiple: bool = False) -> None:
-        """Let go of one message, or of all up to it."""
+        """Acknowledge one message, or all up to it."""
         for each in [each for each in self._held if each <= tag] if multiple else [tag]:
             self._answered(each)
             self._open -= 1
 
     def basic_reject(self, tag: int, requeue: bool = True) -> None:
-        """Take back a message as failed, or dead-letter it."""
+        """Requeue a message as failed, or dead-letter it."""
         stored = self._answered(tag)
         if requeue:
             self._fail(stored)
@@ -243,7 +230,7 @@ class Queue(FakeChannel):
             self._die(stored, REJECTED)
 
     def basic_nack(self, tag: int, requeue: bool) -> None:  # noqa: ARG002 (the worker's is true)
-        """Take back what was not begun, which RabbitMQ 4.3 does not count as failed."""
+        """Requeue a message without counting a failure, as RabbitMQ 4.3 does."""
         self._take_back(self._answered(tag))
 
     def _answered(self, tag: int) -> Stored:
@@ -251,7 +238,7 @@ class Queue(FakeChannel):
         return self._held.pop(tag)
 
     def _fail(self, stored: Stored) -> None:
-        """Take back a message whose delivery failed, unless that was once too often."""
+        """Requeue a failed message, or dead-letter it at the delivery limit."""
         stored.failures += 1
         if stored.failures > self._delivery_limit:
             self._die(stored, DELIVERY_LIMIT)
@@ -307,18 +294,14 @@ def consume(
     lose_connection_after: int | None = None,
     patience: float = 30.0,
 ) -> Consumed:
-    """Have messages handled until each is acknowledged or dead-lettered, and say which is what.
+    """Run a handler until each message is acknowledged or dead-lettered, and return the history.
 
-    A message given as its body gets an id, `test-1` for the first. `delivery_limit` is the
-    queue's: a message that fails comes again so many times. With `retry_limit` there is a retry
-    queue, through which a failed message goes so many times instead; the pause is left out.
-    `lose_connection_after` so many outcomes the connection is lost once, before they are
-    acknowledged: those messages come again, to a handler that has handled them. The other
-    arguments are the variables of the same names, with the same defaults, whatever this process's
-    environment says; times are in seconds.
+    Plain bodies get the ids `test-1`, `test-2` and so on. Failed messages are retried
+    `delivery_limit` times, or `retry_limit` times through a retry queue. `lose_connection_after`
+    drops the connection once, after that many outcomes and before their acks. The other arguments
+    match the MQ_ variables; the environment is ignored. Times are in seconds.
 
-    Raises ConfigError for a handler or arguments that no worker would take, and TimeoutError when
-    nothing happened for `patience` seconds.
+    Raises ConfigError for invalid input, and TimeoutError after `patience` without progress.
     """
     handlers.check(handler, f"{getattr(handler, '__name__', handler)}")
     settings = broker.settings(
@@ -339,39 +322,28 @@ def consume(
         raise TimeoutError(text) from None
     finally:
         executor.close()
-    return Consumed(tuple(queue.fates), tuple(executor.batches))
+    return Consumed(tuple(queue.fates))
 
 
 class WatchedExecutor(Executor):
-    """An executor that notes what its handlers get, and how they end."""
+    """An executor that reports its outcomes to the fake queue."""
 
     def __init__(
         self, settings: Settings, handler: AnyHandler, dedup: Dedup | None, queue: Queue
     ) -> None:
-        self.batches: list[tuple[Message, ...]] = []
         self._queue = queue
         super().__init__(settings, handler, dedup)
 
     @property
     def least(self) -> int:
-        """Have all come at once that may: a test is not to depend on how fast its handler is."""
+        """Prefetch fully, so that tests don't depend on the handler's speed."""
         return super().least if self._in_batches else self._settings.prefetch
 
     def collect(self) -> list[Outcome]:
-        """Give what the handlers have finished, and note it."""
+        """Record and return the finished outcomes."""
         outcomes = super().collect()
         self._queue.note(outcomes)
         return outcomes
-
-    def _made(self, count: int) -> list[Callable[[Any], object]]:
-        return [self._noting(each) for each in super()._made(count)]
-
-    def _noting(self, handler: Callable[[Any], object]) -> Callable[[Any], object]:
-        def noted(given: Message | list[Message]) -> object:
-            self.batches.append(tuple(given) if isinstance(given, list) else (given,))
-            return handler(given)
-
-        return noted
 
 
 def _message(given: Message | bytes | str, number: int) -> Message:

@@ -1,4 +1,4 @@
-"""Taking messages from a source, as `workers produce` does."""
+"""Runs a source against an in-memory exchange."""
 
 from __future__ import annotations
 
@@ -13,17 +13,13 @@ from workers.health import ProducerMetrics
 from workers.message import Message
 from workers.produce import source
 from workers.produce.producer import assembled
-from workers.produce.source import Origin, PositionedSource, Source
-from workers.settings import Settings
+from workers.produce.source import PositionedSource, Source
 from workers.testing import broker
 from workers.testing.broker import NAME, FakeChannel
 
 
 class SourceFailedError(Exception):
-    """The source raised, or gave what cannot be published, or nothing.
-
-    `produced` is what came before.
-    """
+    """The source raised, timed out or yielded an invalid message, after `produced`."""
 
     def __init__(self, text: str, produced: Produced) -> None:
         super().__init__(text)
@@ -35,15 +31,13 @@ class Produced:
     """What a producer did with the messages of a source."""
 
     published: tuple[Message, ...]
-    """Every publish in its order; a message that was refused or returned is there again, with the
-    same id and the header x-republished."""
+    """Every publish in order. Resent messages have the same id and the x-republished header."""
     taken: tuple[Message, ...]
-    """What the broker took over, in the order in which it did. After a lost connection a message
-    may be there twice."""
+    """What the broker accepted, in order. A lost connection can cause duplicates."""
 
     @property
     def bodies(self) -> list[bytes]:
-        """The bodies of what the broker took over."""
+        """The bodies that the broker accepted."""
         return [message.body for message in self.taken]
 
 
@@ -58,41 +52,39 @@ def produce(
     max_body: int | None = None,
     patience: float = 30.0,
 ) -> Produced:
-    """Have the messages of a source published until it ends, or `count` of them, and say how.
+    """Publish a source until it ends or reaches `count` messages, and return the history.
 
-    A source is a function, or one of MQ_SOURCE's names such as `lines:orders.txt`. `nack` and
-    `give_back` are the numbers of messages, counted from 1, that the broker refuses, or returns as
-    unroutable, the first time; the producer then waits for up to half a second, as ever.
-    `lose_connection_after` so many messages the connection is lost once, before the last of them
-    is confirmed. The other arguments are the variables of the same names, with the same defaults,
-    whatever this process's environment says.
+    The source is a function, or a name such as `lines:orders.txt`. `nack` and `give_back` are
+    message numbers, from 1, that the broker refuses or returns once. `lose_connection_after` drops
+    the connection once, before that message's confirm. The other arguments match the MQ_ variables;
+    the environment is ignored.
 
-    Raises ConfigError for a source that no worker would take, SourceFailedError for one that ends
-    with a fault or gives nothing for `patience` seconds.
+    Raises ConfigError, or SourceFailedError if the source fails or blocks for `patience` seconds.
     """
     settings = broker.settings(rate=0, count=count, window=window, max_body=max_body)
     if isinstance(given, str):
         origin = source.load(given, settings.max_body)
     else:
         origin = source.of(given, f"{getattr(given, '__name__', given)}")
-    return produce_from(
-        origin, settings, Exchange(nack, give_back, lose_connection_after), patience
-    )
+    exchange = Exchange(nack, give_back, lose_connection_after)
+    with assembled(settings, ProducerMetrics(), origin) as producer:
+        try:
+            broker.serve(producer, exchange, patience)
+            failure = producer.failure
+        except TimeoutError:
+            number = len(exchange.published) + 1
+            failure = f"message {number}: it did not come within {patience:g} s"
+    produced = Produced(tuple(exchange.published), tuple(exchange.taken))
+    if failure:
+        raise SourceFailedError(failure, produced)
+    return produced
 
 
 class Exchange(FakeChannel):
-    """Takes what is published, but for what it refuses or returns at first.
-
-    `nack` and `give_back` are the numbers of those messages. They count from 1, in the order in
-    which the source gives them. After `lose_after` messages the connection is lost, once, with the
-    confirm of the last one.
-    """
+    """Confirms what is published, with the faults that `produce` describes."""
 
     def __init__(
-        self,
-        nack: Iterable[int] = (),
-        give_back: Iterable[int] = (),
-        lose_after: int | None = None,
+        self, nack: Iterable[int], give_back: Iterable[int], lose_after: int | None
     ) -> None:
         super().__init__()
         self.published: list[Message] = []
@@ -103,8 +95,6 @@ class Exchange(FakeChannel):
         self._numbers: dict[str | None, int] = {}
         """By id: a message that comes again keeps its number."""
         self._last_tag = 0
-        self._on_confirm: Callable[[Any], None]
-        self._on_return: Callable[..., None]
 
     def connect(self) -> None:
         """Begin a session, whose delivery tags begin again at 1."""
@@ -119,7 +109,7 @@ class Exchange(FakeChannel):
         self.session.call_threadsafe(lambda: callback(None))
 
     def add_on_return_callback(self, on_return: Callable[..., None]) -> None:
-        """Tell there what is returned."""
+        """Register the callback for unroutable messages."""
         self._on_return = on_return
 
     def basic_publish(
@@ -130,7 +120,7 @@ class Exchange(FakeChannel):
         properties: BasicProperties,
         mandatory: bool,  # noqa: ARG002 (what is returned is for `take` to say)
     ) -> None:
-        """Note a message, and answer soon."""
+        """Record a message and schedule its confirm."""
         self._last_tag += 1
         tag = self._last_tag
         method = spec.Basic.Deliver(redelivered=False, exchange="", routing_key=NAME)
@@ -147,7 +137,7 @@ class Exchange(FakeChannel):
         self.session.call_threadsafe(answer)
 
     def take(self, message: Message) -> bool | None:
-        """Take one message, refuse or return it; None where the connection is lost instead."""
+        """Return True to ack a message, False to nack it, or None if the connection is lost."""
         number = self._numbers.setdefault(message.id, len(self._numbers) + 1)
         if number in self._nack:
             self._nack.remove(number)
@@ -159,20 +149,3 @@ class Exchange(FakeChannel):
         self.taken.append(message)
         self.session.lost = len(self.taken) == self._lose_after
         return None if self.session.lost else True
-
-
-def produce_from(
-    origin: Origin, settings: Settings, exchange: Exchange, patience: float
-) -> Produced:
-    """Do what `produce` does with a source that is loaded."""
-    with assembled(settings, ProducerMetrics(), origin) as producer:
-        try:
-            broker.serve(producer, exchange, patience)
-            failure = producer.failure
-        except TimeoutError:
-            number = len(exchange.published) + 1
-            failure = f"message {number}: it did not come within {patience:g} s"
-        produced = Produced(tuple(exchange.published), tuple(exchange.taken))
-        if failure:
-            raise SourceFailedError(failure, produced)
-    return produced

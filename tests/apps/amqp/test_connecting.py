@@ -96,7 +96,7 @@ def session(url: str, timeout: float) -> tuple[Fault | None, float]:
         (silent, "the connection"),
         (begun, "the connection"),
         (logged_in, "the opening of a channel"),
-        (without_queue, "the question for the queue"),
+        (without_queue, "the queue lookup"),
     ],
 )
 def test_the_time_ends_wherever_the_host_stops_answering(script: Script, unanswered: str) -> None:

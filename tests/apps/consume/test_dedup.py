@@ -51,13 +51,12 @@ def test_one_is_made_from_what_the_variable_names() -> None:
         ),
         (
             "trial:Forgetful",
-            "Forgetful.add() is not there; expected seen(message_id) and add(message_id)"
+            "Forgetful.add() is missing; expected seen(message_id) and add(message_id)"
             " (trial.py: class Forgetful:)",
         ),
         (
             "trial:Asynchronous",
-            "Asynchronous.seen() is async, and is run as a plain method"
-            " (trial.py: class Asynchronous:)",
+            "Asynchronous.seen() is async; expected a plain method (trial.py: class Asynchronous:)",
         ),
         (
             "trial:Timed",

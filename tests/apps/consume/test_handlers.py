@@ -44,12 +44,12 @@ def test_a_function_is_found_by_module_and_name() -> None:
         ),
         (
             "trial:generated",
-            "it is a generator, and is run as a plain function"
+            "it is a generator, so its body would never run"
             " (trial.py: def generated(_message: Message) -> Iterator[None]:)",
         ),
         (
             "trial:Forgetful",
-            f"it is a class, and a call only makes one; {SHAPE} (trial.py: class Forgetful:)",
+            f"it is a class, not a function; {SHAPE} (trial.py: class Forgetful:)",
         ),
         ("trial:no_store", f"it takes (); {SHAPE} (trial.py: def no_store() -> None:)"),
         (

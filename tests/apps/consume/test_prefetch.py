@@ -198,7 +198,7 @@ def test_a_consumer_whose_handler_turns_slow_requeues_what_it_prefetched(bench: 
 def test_dead_letters_that_lead_nowhere_are_told(bench: Bench, arguments: dict[str, str]) -> None:
     declare(bench, x_queue_type="quorum", **arguments)
     warning = bench.start("consume").wait_for("no_dead_letters")
-    assert "names 'not-there', which is not there" in warning["detail"]
+    assert "names 'not-there', which doesn't exist" in warning["detail"]
 
 
 @pytest.mark.needs("broker")

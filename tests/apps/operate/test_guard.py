@@ -88,7 +88,7 @@ def test_a_broker_that_does_not_answer_stops_the_upgrade_and_says_how_to_go_on(
     assert "does not answer" in result.stdout
     assert "set broker.upgradeGuard.enabled to false" in result.stdout
     with serving({}) as url:
-        assert "answers 404, and not as RabbitMQ does" in guard(url, "4.3.6", login).stdout
+        assert "answers 404; expected RabbitMQ's JSON" in guard(url, "4.3.6", login).stdout
 
 
 def test_brokers_that_speak_tls_have_to_be_those_that_the_authority_vouches_for(
@@ -118,7 +118,7 @@ def test_a_certificate_may_be_for_another_name_than_the_host(tmp_path: Path, log
     ("url", "version", "more", "said"),
     [
         ("http://h", "latest", (), "--version: 'latest' does not begin with a version"),
-        ("h:15672", "4.3.6", (), "--management: 'h:15672' is no address of a management API"),
+        ("h:15672", "4.3.6", (), "--management: 'h:15672' is not a management URL"),
         ("https://h", "4.3.6", ("--ca", "/nowhere"), "--ca /nowhere: No such file or directory"),
     ],
 )

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from workers.operate.guard import refusals, route
-from workers.operate.management import Cluster, Flag, Version
+from workers.operate.guard import Cluster, Flag, Version, refusals, route
 
 GOOD = (Flag("khepri_db", enabled=True, stable=True), Flag("rabbitmq_4.2.0", True, True))
 
@@ -58,7 +57,7 @@ def test_a_supported_jump_is_let_through(running: str, target: str) -> None:
         ("4.1.8", "4.3.6", "upgrade to 4.2, then to 4.3"),
         ("4.0.9", "4.3.6", "upgrade to 4.2, then to 4.3"),
         ("3.12.14", "4.3.6", "no release that this guard knows"),
-        ("4.3.6", "4.2.10", "RabbitMQ has no way back"),
+        ("4.3.6", "4.2.10", "RabbitMQ can't be downgraded"),
         ("4.2.10", "4.4.0", "newer than what this chart knows"),
         ("4.3.6", "5.0.0", "newer than what this chart knows"),
     ],

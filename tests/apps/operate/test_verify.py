@@ -113,7 +113,7 @@ def test_a_queue_that_was_there_as_a_classic_one_fails_with_what_follows(
     broker.delete("old")
     assert result.returncode == Exit.FAILED
     assert "FAILED  the queue old is of type classic, and the values say quorum" in result.stdout
-    assert "no limit ends the deliveries of a message that always fails" in result.stdout
+    assert "poison messages are retried forever" in result.stdout
 
 
 def test_a_user_who_may_not_ask_fails_and_is_named(broker: Broker, tmp_path: Path) -> None:

@@ -252,18 +252,21 @@ def test_a_source_that_raises_is_over_after_what_it_gave(
 @pytest.mark.parametrize(
     ("given", "detail"),
     [
-        (3, "int is no message; expected bytes, str or workers.Publishing"),
-        (None, "NoneType is no message; expected bytes, str or workers.Publishing"),
-        (Publishing(3), "int is no message; expected bytes, str or workers.Publishing"),  # type: ignore[arg-type]
-        ("\ud800", "the body is no text: 'utf-8' codec can't encode character '\\ud800' in "),
+        (3, "int is not a message; expected bytes, str or workers.Publishing"),
+        (None, "NoneType is not a message; expected bytes, str or workers.Publishing"),
+        (Publishing(3), "int is not a message; expected bytes, str or workers.Publishing"),  # type: ignore[arg-type]
+        (
+            "\ud800",
+            "the body is not valid text: 'utf-8' codec can't encode character '\\ud800' in ",
+        ),
         (Publishing("", ""), "the id takes 0 bytes; expected 1 to 255: ''"),
         (Publishing("", "\u00e9" * 128), "the id takes 256 bytes; expected 1 to 255: '\u00e9"),
         (Publishing("", 7), "the id is of type int; expected str"),  # type: ignore[arg-type]
         (Publishing("", content_type=""), "the content_type takes 0 bytes; expected 1 to 255"),
         (Publishing("", headers=[1]), "the headers are of type list; expected a dict"),  # type: ignore[arg-type]
-        (Publishing("", headers={1: 2}), "the header 1 is no str"),  # type: ignore[dict-item]
+        (Publishing("", headers={1: 2}), "the header 1 is not a str"),  # type: ignore[dict-item]
         (Publishing("", headers={"n" * 256: 2}), "the name of a header takes 256 bytes"),
-        (Publishing("", headers={"n": {1}}), "AMQP has no way to write a header of type set: {1}"),
+        (Publishing("", headers={"n": {1}}), "AMQP can't encode a header of type set: {1}"),
         (Publishing("", headers={"n": 1 << 70}), "the headers cannot be written: "),
         (Publishing("", headers={"n": "x" * 140_000}), "the headers take 140"),
     ],

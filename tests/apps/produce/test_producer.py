@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+import sys
+
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from workers import Message
 from workers.amqp.faults import Backoff
-from workers.produce import source
-from workers.testing import SourceFailedError, broker, produce
-from workers.testing.produce import Exchange, produce_from
+from workers.testing import SourceFailedError, produce
+from workers.testing.produce import Exchange
 
 COUNT = 30
 some = st.sets(st.integers(1, COUNT))
@@ -32,11 +33,11 @@ class Watched(Exchange):
 def test_what_is_refused_or_returned_goes_again_within_the_window(
     nack: set[int], give_back: set[int], window: int
 ) -> None:
-    exchange = Watched(nack, give_back)
-    told = broker.settings(rate=0, count=COUNT, window=window)
+    exchange = Watched(nack, give_back, None)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("workers.produce.producer.Backoff", lambda: Backoff(base=0.0))
-        produced = produce_from(source.load("counter", 100), told, exchange, 10)
+        patch.setattr(sys.modules[produce.__module__], "Exchange", lambda *_: exchange)
+        produced = produce("counter", count=COUNT, window=window)
     assert len(produced.bodies) == len(set(produced.bodies)) == COUNT
     assert len(produced.published) == COUNT + len(nack) + len(give_back)
     assert exchange.most <= window
@@ -45,5 +46,5 @@ def test_what_is_refused_or_returned_goes_again_within_the_window(
 def test_a_body_beyond_the_limit_is_told() -> None:
     with pytest.raises(SourceFailedError) as caught:
         produce(lambda: ["\u00e9" * 51], max_body=100)
-    told = "the body is of 102 bytes; expected at most 100, as MQ_MAX_BODY says"
+    told = "the body has 102 bytes; expected at most 100 (MQ_MAX_BODY)"
     assert str(caught.value) == f"message 1: {told}"

@@ -122,7 +122,7 @@ def test_what_is_confirmed_is_noted_before_a_producer_ends(
     [
         ("breaks_after_two_hundred", 200, "ValueError: row 201 is spoilt"),
         ("breaks_later", 1, "ValueError: row 2 is spoilt"),  # when all of it is confirmed
-        ("gives_a_number", 2, "int is no message; expected bytes, str or workers.Publishing"),
+        ("gives_a_number", 2, "int is not a message; expected bytes, str or workers.Publishing"),
     ],
 )
 def test_a_source_that_fails_has_what_it_gave_confirmed_and_then_ends_the_producer(
@@ -154,8 +154,8 @@ def test_an_unusable_source_or_mark_is_a_fault_of_the_configuration(
     spoilt = bench.start("produce", resume=tmp_path / "spoilt")
     assert [each.exit_code() for each in (source, no_position, spoilt)] == [2, 2, 2]
     assert source.lines[-1]["line"].endswith("did you mean counter?")
-    assert "MQ_SOURCE=sources:three has no position to go on from" in no_position.lines[-1]["line"]
-    assert spoilt.lines[-1]["line"].endswith("remove the file to begin anew")
+    assert "MQ_SOURCE=sources:three has no position to resume from" in no_position.lines[-1]["line"]
+    assert spoilt.lines[-1]["line"].endswith("delete the file to start over")
 
 
 @pytest.mark.slow

@@ -95,7 +95,7 @@ def test_what_the_broker_does_not_take_is_told_at_once_and_harms_no_other(
         publisher.publish("lost", "nowhere")
     with pytest.raises(workers.UnroutableError, match=r"exchange 'amq\.direct' has no queue for"):
         publisher.publish("lost", "nowhere", "amq.direct")
-    with pytest.raises(ValueError, match="dict is no message"):
+    with pytest.raises(ValueError, match="dict is not a message"):
         publisher.publish({"amount": 3}, bench.queue)  # type: ignore[arg-type]
     with ThreadPoolExecutor(8) as threads:
         good = [threads.submit(publisher.publish, f"{n}", bench.queue) for n in range(50)]
@@ -131,7 +131,7 @@ def test_a_log_handler_that_publishes_does_not_wait_for_itself(
 
     monkeypatch.setattr(logs, "event", publish)
     publisher.publish("hello", bench.queue)
-    assert refused == ["a handler of log lines may not publish what the publisher logs"]
+    assert refused == ["a logging handler can't publish the publisher's own log records"]
 
 
 def test_one_text_is_not_taken_for_many_messages(publisher: Publisher) -> None:

@@ -115,7 +115,7 @@ def test_where_there_is_no_mark_a_run_begins_anew(tmp_path: Path) -> None:
     assert resume.load(tmp_path / "mark", SOURCE) is None
 
 
-NO_MARK = "it holds no mark of a producer"
+NO_MARK = "it is not a checkpoint"
 
 
 @pytest.mark.parametrize(
@@ -139,7 +139,7 @@ NO_MARK = "it holds no mark of a producer"
         ),
         (
             '{"source": "counter", "instance": "b", "confirmed": 1, "reserved": 2}',
-            f"it is the mark of 'counter', not of '{SOURCE}'",
+            f"it is the checkpoint of 'counter', not of '{SOURCE}'",
         ),
     ],
 )
@@ -151,7 +151,7 @@ def test_a_spoilt_mark_or_anothers_is_refused_and_says_what_to_do(
     with pytest.raises(ConfigError) as caught:
         resume.load(path, SOURCE)
     assert str(caught.value).startswith(f"MQ_RESUME={path}: {fault}")
-    assert str(caught.value).endswith("remove the file to begin anew")
+    assert str(caught.value).endswith("delete the file to start over")
 
 
 def test_a_mark_that_cannot_be_read_is_told(tmp_path: Path) -> None:

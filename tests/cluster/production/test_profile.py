@@ -66,7 +66,7 @@ def test_helm_3_tests_it_behind_policies_and_kubectl_has_the_lines(closed: Targe
     lines = subprocess.run(command, capture_output=True, text=True, check=False).stdout
     assert tested.returncode == 0, lines
     assert "all brokers have joined the cluster" in lines
-    assert "over TLS, and its certificate holds" in lines
+    assert "over TLS, with a valid certificate" in lines
 
 
 def test_a_client_verifies_the_broker_and_takes_no_other_authority(closed: Target) -> None:
