@@ -139,6 +139,6 @@ PUBLISHERS = (
     Own("workers, 500 in flight", "produce", {"window": 500}),
 )
 CONSUMERS = (
-    Own("workers, 1 thread", "consume", {"threads": 1}, 80_000),
-    Own("workers, 8 threads", "consume", {"threads": 8}, 80_000),
+    Own("workers, 1 thread", "consume", {"threads": 1}, 35_000),
+    Own("workers, 8 threads", "consume", {"threads": 8}, 35_000),
 )

@@ -120,10 +120,10 @@ PUBLISHERS = (
     ),
 )
 CONSUMERS = (
-    Peer("pika, ack 1", lambda: python("with_pika", "consume", 1), "pika", 50_000),
-    Peer("pika, ack 50", lambda: python("with_pika", "consume", 50), "pika", 80_000),
-    Peer("rstream, no acks", lambda: python("with_rstream", "consume"), "rstream", 200_000),
-    Peer("kombu, ack 50", lambda: python("with_kombu", "consume", 50), "kombu", 65_000),
+    Peer("pika, ack 1", lambda: python("with_pika", "consume", 1), "pika", 25_000),
+    Peer("pika, ack 50", lambda: python("with_pika", "consume", 50), "pika", 35_000),
+    Peer("rstream, no acks", lambda: python("with_rstream", "consume"), "rstream", 100_000),
+    Peer("kombu, ack 50", lambda: python("with_kombu", "consume", 50), "kombu", 30_000),
     Peer(
         "aio-pika, ack 50",
         lambda: python("with_asyncio", "consume_aio_pika", 50),
@@ -145,7 +145,7 @@ CONSUMERS = (
         10_000,
         own_messages="with_dramatiq",
     ),
-    Peer("amqp091-go, ack 50", lambda: go("consume", 50), "amqp091-go", 100_000),
+    Peer("amqp091-go, ack 50", lambda: go("consume", 50), "amqp091-go", 45_000),
     Peer(
         "PerfTest, ack 50",
         lambda: java(
@@ -153,6 +153,6 @@ CONSUMERS = (
             *("--qos", str(PREFETCH), "--multi-ack-every", "50"),
         ),
         "PerfTest",
-        100_000,
+        45_000,
     ),
 )
