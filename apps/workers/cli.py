@@ -10,7 +10,7 @@ import sys
 import textwrap
 import threading
 from collections.abc import Callable
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from workers import dedup, handlers, health, logs
 from workers.amqp.session import Role, Session
@@ -178,12 +178,10 @@ def _variables(command: str | None = None) -> str:
     return "\n".join(lines)
 
 
-def _command(
-    commands: argparse._SubParsersAction[argparse.ArgumentParser], run: Callable[..., Exit]
-) -> argparse.ArgumentParser:
+def _command(commands: Any, run: Callable[..., Exit]) -> argparse.ArgumentParser:
     text = inspect.getdoc(run) or ""
     summary = text.split("\n\n")[0].replace("\n", " ")
-    command = commands.add_parser(
+    command: argparse.ArgumentParser = commands.add_parser(
         run.__name__,
         help=summary.rstrip("."),
         description=text,

@@ -141,12 +141,13 @@ class TlsFiles:
         if unreadable:
             return
         # OpenSSL does not say which file it means: each is tried by itself.
-        if not TlsFiles(self.ca)._load():
+        if not TlsFiles(self.ca).loads():
             yield "ca", "no certificate in PEM; expected -----BEGIN CERTIFICATE-----"
-        elif self.cert and not self._load():
+        elif self.cert and not self.loads():
             yield "cert", "no certificate in PEM, or not the one that the private key belongs to"
 
-    def _load(self) -> bool:
+    def loads(self) -> bool:
+        """Return True if OpenSSL accepts the files."""
         try:
             self.context()
         except ssl.SSLError:
