@@ -62,7 +62,7 @@ name, labels and annotations of an object.
 Usage: SCOPE ["suffix" "nodes"] ["name" NAME] ["labels" MAP] ["annotations" MAP]
 */}}
 {{- define "rabbitmq-workers.metadata" -}}
-name: {{ .name | default (include "rabbitmq-workers.componentName" .) | quote }}
+name: {{ or .name (include "rabbitmq-workers.componentName" .) | quote }}
 labels:
   {{- include "rabbitmq-workers.selectorLabels" . | nindent 2 }}
   {{- if .labels }}

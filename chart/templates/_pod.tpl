@@ -12,7 +12,7 @@ securityContext:
 {{- with concat (.root.Values.global.imagePullSecrets | default list) .root.Values.imagePullSecrets }}
 imagePullSecrets:
   {{- range . }}
-  - name: {{ kindIs "string" . | ternary . (get (kindIs "map" . | ternary . dict) "name") | quote }}
+  - name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }}
   {{- end }}
 {{- end }}
 {{- with .values.nodeSelector }}
@@ -64,7 +64,7 @@ labels:
 {{- if or .fingerprints .values.podAnnotations .root.Values.commonAnnotations }}
 annotations:
   {{- range $name, $content := .fingerprints }}
-  checksum/{{ $name }}: {{ kindIs "string" $content | ternary $content (toJson $content) | sha256sum }}
+  checksum/{{ $name }}: {{ include "rabbitmq-workers.text" $content | sha256sum }}
   {{- end }}
   {{- with merge (dict) .values.podAnnotations .root.Values.commonAnnotations }}
   {{- toYaml . | nindent 2 }}

@@ -2,7 +2,7 @@
 
 {{/* A scalar. Templates print a large number as 1e+06, which is no integer to who reads it. */}}
 {{- define "rabbitmq-workers.text" -}}
-{{- kindIs "string" . | ternary . (toJson .) -}}
+{{- if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end -}}
 {{- end -}}
 
 {{/* Text as it stands in a URL's user, password or path. urlquery is for queries, where a space is a plus sign. */}}

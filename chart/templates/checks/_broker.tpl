@@ -62,7 +62,7 @@ Usage: dict "root" $ "path" "broker.tls" "values" MAP, those there "secret" NAME
 {{- $secret := .secret -}}
 {{- $keys := .values.secretKeys -}}
 {{- $needed := .needed -}}
-{{- with $present := (empty $secret | ternary dict (lookup "v1" "Secret" .root.Release.Namespace $secret)).data }}
+{{- with $present := and $secret (lookup "v1" "Secret" .root.Release.Namespace $secret).data }}
 {{- range $key := $needed }}
 {{- $name := get $keys $key }}
 {{- if and $name (not (hasKey $present $name)) }}
@@ -97,10 +97,12 @@ Usage: dict "root" $ "path" "broker.tls" "values" MAP, those there "secret" NAME
 {{- $watermark := .facts.memory.watermark -}}
 {{- $limit := .facts.memory.limit -}}
 {{- with .Values.broker }}
+{{- if and .extraConfig .persistence.enabled }}
 {{- $free := regexFind "(?m)^\\s*disk_free_limit\\.absolute\\s*=\\s*\\S+" .extraConfig | trim }}
 {{- $freeBytes := regexFind "\\S+$" $free | trimSuffix "B" | include "rabbitmq-workers.bytes" | int64 }}
-{{- if and .persistence.enabled (ge $freeBytes (include "rabbitmq-workers.bytes" .persistence.size | int64)) }}
+{{- if ge $freeBytes (include "rabbitmq-workers.bytes" .persistence.size | int64) }}
 - broker.extraConfig has {{ $free }}, not below broker.persistence.size, {{ .persistence.size }}: the broker takes no message while less than that is free
+{{- end }}
 {{- end }}
 {{- $given := dig "limits" "memory" nil .resources }}
 {{- if eq $watermark "0" }}

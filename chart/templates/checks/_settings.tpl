@@ -47,10 +47,10 @@ another value, the pattern has the one that is not.
 {{- end }}
 {{- end }}
 {{- end }}
-{{- with regexFind "\\b(path_prefix|tcp_listeners|ssl_listeners|load_definitions)\\b" .Values.broker.advancedConfig }}
+{{- with .Values.broker.advancedConfig }}
+{{- with regexFind "\\b(path_prefix|tcp_listeners|ssl_listeners|load_definitions)\\b" . }}
 - broker.advancedConfig has {{ . }}, which the chart stands on: use {{ dict "path_prefix" "broker.managementPath" "load_definitions" "broker.definitions" | dig . "broker.tls and broker.extraPorts" }}
 {{- end }}
-{{- with .Values.broker.advancedConfig }}
 {{- if not (regexMatch "\\.\\s*(%.*\\s*)*$" .) }}
 - broker.advancedConfig does not end with a full stop, without which the broker cannot read it: [{rabbit, [...]}].
 {{- end }}

@@ -35,7 +35,10 @@ Usage: SCOPE
       "MQ_HEARTBEAT" $shared.heartbeatSeconds
       "MQ_CONNECT_TIMEOUT" $shared.connectTimeoutSeconds
       "MQ_RECONNECT_WAIT" $shared.reconnectWaitSeconds -}}
-{{- $own := dict
+{{- $own := dict -}}
+{{- $unlessEmpty := dict -}}
+{{- if eq $.role "consumer" -}}
+{{- $own = dict
       "MQ_PREFETCH" .prefetch
       "MQ_MAX_HELD" (include "rabbitmq-workers.bytes" .maxHeld)
       "MQ_FAILURE_PAUSE" .failurePauseSeconds
@@ -44,12 +47,12 @@ Usage: SCOPE
       "MQ_HANDLER" .handler
       "MQ_BATCH_WAIT" .batchWaitSeconds
       "MQ_RETRY_LIMIT" .retryLimit -}}
-{{- $unlessEmpty := dict
+{{- $unlessEmpty = dict
       "MQ_BATCH" .batch
       "MQ_HANDLER_TIMEOUT" .handlerTimeoutSeconds
       "MQ_DEDUP" .dedup
       "MQ_RETRY_QUEUE" .retryQueue -}}
-{{- if eq $.role "producer" -}}
+{{- else -}}
 {{- $own = dict
       "MQ_RATE" .rate
       "MQ_SOURCE" .source
