@@ -5,9 +5,9 @@ type: application
 version: 0.1.0
 # The RabbitMQ release; the broker's image tag follows it.
 appVersion: "4.3.6"
-# The -0 lets in the suffixes of vendors, as in 1.33.4-gke.1.
+# The -0 allows vendor suffixes, as in 1.33.4-gke.1.
 kubeVersion: ">=1.29.0-0"
-# A queue between what goes in and what comes out; drawn for this chart.
+# Original artwork: a queue between two arrows.
 icon: data:image/svg+xml;base64,PHN2ZyB4bWxucz0iaHR0cDovL3d3dy53My5vcmcvMjAwMC9zdmciIHZpZXdCb3g9IjAgMCA2NCA2NCI+PHJlY3Qgd2lkdGg9IjY0IiBoZWlnaHQ9IjY0IiByeD0iMTIiIGZpbGw9IiMxZjJhNDQiLz48ZyBmaWxsPSJub25lIiBzdHJva2U9IiNmZjhhM2QiIHN0cm9rZS13aWR0aD0iNCIgc3Ryb2tlLWxpbmVjYXA9InJvdW5kIj48cGF0aCBkPSJNOCAzMmgxMk00NCAzMmgxMiIvPjxwYXRoIGQ9Im0xNSAyNyA1IDUtNSA1TTUxIDI3bDUgNS01IDUiLz48L2c+PGcgZmlsbD0iI2ZmOGEzZCI+PHJlY3QgeD0iMjQiIHk9IjE3IiB3aWR0aD0iMTYiIGhlaWdodD0iNiIgcng9IjIiLz48cmVjdCB4PSIyNCIgeT0iMjkiIHdpZHRoPSIxNiIgaGVpZ2h0PSI2IiByeD0iMiIvPjxyZWN0IHg9IjI0IiB5PSI0MSIgd2lkdGg9IjE2IiBoZWlnaHQ9IjYiIHJ4PSIyIi8+PC9nPjwvc3ZnPg==
 maintainers:
   - name: The maintainers of rabbitmq-workers

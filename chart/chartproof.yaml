@@ -1,6 +1,6 @@
-# Cases that need more than a values file: a profile, or what a cluster already holds.
+# Cases that need more than a values file, such as a profile or existing cluster objects.
 cases:
-  profile-dev: # the profiles that docs/chart.md tells of; only what would be random is pinned
+  profile-dev: # the profiles from docs/chart.md, with generated passwords pinned
     values:
       - profiles/dev.yaml
       - broker:
@@ -23,7 +23,7 @@ cases:
   profile-external-broker:
     values: profiles/external-broker.yaml
 
-  tls-generated: # the certificates of an earlier upgrade are kept
+  tls-generated: # an upgrade keeps the existing certificates
     values: ci/default-values.yaml
     set: broker.tls.enabled=true
     upgrade: true
@@ -53,4 +53,4 @@ cases:
 waivers:
   - rule: policy-port-is-a-container-port
     object: NetworkPolicy/*-network-brokers
-    reason: Streams are replicated, and command line tools answered, over ports that are taken from 6000 to 6500, and from 35672 to 35682, as they are needed
+    reason: Stream replication (6000-6500) and CLI tools (35672-35682) open their ports on demand

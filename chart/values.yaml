@@ -92,7 +92,7 @@ broker:
     workerPassword: ""
     # -- Username of KEDA's monitoring-only user, created if a worker's autoscaling.type is keda
     scalerUsername: scaler
-    # -- Worker password; generated once if empty
+    # -- KEDA's password; generated once if empty
     scalerPassword: ""
     # -- Shared secret that authenticates brokers to each other; generated once if empty
     erlangCookie: ""

@@ -1,4 +1,4 @@
-# The defaults; only what would be random is pinned.
+# The defaults, with generated passwords pinned.
 broker:
   auth:
     password: admin-password

@@ -1,4 +1,4 @@
-# Every value differs from its default where it can.
+# Overrides as many defaults as possible.
 global:
   imageRegistry: registry.example.com
   imagePullSecrets:

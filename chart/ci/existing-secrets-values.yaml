@@ -1,4 +1,4 @@
-# Nothing secret in the values, and all that can be there before: Secrets, volumes, accounts, modules.
+# No secrets in the values: uses existing Secrets, volumes, accounts and modules.
 broker:
   auth:
     existingSecret: broker-credentials

@@ -1,4 +1,4 @@
-# The workers alone, with a cluster that someone else runs, of an older RabbitMQ.
+# Only the workers, with an external cluster on an older RabbitMQ.
 broker:
   enabled: false
 externalBroker:

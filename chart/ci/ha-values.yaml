@@ -1,4 +1,4 @@
-# Three brokers that tolerate the loss of one, and workers beside each other.
+# Three brokers, which tolerate one failure, and replicated workers.
 broker:
   replicas: 3
   auth:

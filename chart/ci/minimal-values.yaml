@@ -1,4 +1,4 @@
-# As little as can be: a broker without a volume or dead letters, and a consumer that someone else feeds.
+# The smallest release: a consumer, and a broker without a volume or dead-letter queue.
 queue:
   deadLetter:
     enabled: false

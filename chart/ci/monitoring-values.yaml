@@ -1,4 +1,4 @@
-# Everything that watches the release, with the defaults of each, on brokers that speak TLS alone.
+# All monitoring with its defaults, on TLS-only brokers.
 broker:
   replicas: 3
   auth:

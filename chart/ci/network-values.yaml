@@ -1,4 +1,4 @@
-# Only who has to reaches the pods, and the management page is behind an Ingress.
+# Network policies, and the management UI behind an Ingress.
 broker:
   auth:
     existingSecret: broker-credentials

@@ -1,4 +1,4 @@
-# OpenShift gives each namespace its users and groups: null leaves them to it.
+# OpenShift assigns user and group IDs per namespace, so unset ours.
 broker:
   auth:
     password: admin-password

@@ -1,4 +1,4 @@
-# A certificate that every system trusts, from a Secret, which is not for the Service's names; the old ports stay.
+# A publicly trusted certificate that doesn't cover the Service names. Plaintext ports stay open.
 broker:
   auth:
     existingSecret: broker-credentials

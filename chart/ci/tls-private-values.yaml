@@ -1,4 +1,4 @@
-# Certificates of a private authority, from Secrets, for brokers and workers both.
+# Broker and worker certificates from a private CA, in existing Secrets.
 broker:
   replicas: 3
   auth:

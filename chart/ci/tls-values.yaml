@@ -1,4 +1,4 @@
-# Three brokers on three nodes that cert-manager gives certificates, and that let nobody in without one.
+# Three brokers on three nodes, with mutual TLS from cert-manager.
 broker:
   replicas: 3
   auth:

@@ -1,4 +1,4 @@
-# Queues of every type, and users of applications that may do just what they have to.
+# Every queue type, and application users with minimal permissions.
 vhosts:
   - reports
 queues:

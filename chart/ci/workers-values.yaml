@@ -1,4 +1,4 @@
-# More workers than the two, each with a queue, a handler and a way to scale of its own.
+# Extra workers, each with its own queue, handler and autoscaling.
 broker:
   auth:
     password: admin-password

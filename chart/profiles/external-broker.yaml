@@ -1,5 +1,5 @@
-# The workers alone, with a RabbitMQ that someone else runs. The Secret holds its address under the
-# key MQ_URL, as amqps://user:password@host:5671/vhost; the queues must exist there.
+# Only the workers, with an external RabbitMQ. The Secret's MQ_URL key holds the URL, such as
+# amqps://user:password@host:5671/vhost. The queues must already exist.
 broker:
   enabled: false
 externalBroker:

@@ -1,32 +1,33 @@
 {{/*
-What all templates ask for, made once a render and kept at the root as the map `.facts`:
-  fullname, broker        what all names begin with; the name of what belongs to all brokers
-  releaseLabels           the text of those that all pods of the release have
-  labels, labelsText      what else every object has
-  present, leaving        the brokers' StatefulSet that is there, where Helm asks the cluster; whether one is being deleted
-  tls                     how the broker is encrypted, see broker/_broker.tpl
-  ports                   those that clients may use: {name, number, protocol, for}, the latter as in networkPolicy.from
-  listener                {scheme, port}: the one that clients should use
-  management              {scheme, port, number, path}: the API as probes and monitoring reach it
-  page                    {name, number}: the port that an Ingress or a gateway reaches the management page on
-  version                 the RabbitMQ that is to be, as far as the image's tag or the values say so; else nothing
-  rabbitmq                what this series of RabbitMQ takes, where somebody has asked, see broker/_broker.tpl
-  memory                  {limit, watermark}: the broker's, as text in bytes, empty where it cannot be told
-  workers, scaler         those that run, see workers/_workers.tpl; whether KEDA logs in as the chart's own user
-  queues                  the virtual host of each queue that workers use, by its name
-  credentials             names and passwords of the broker's own Secret, by its keys; nothing where another one has them
+Computes what the templates share, once per render, and stores it in the root context as `.facts`:
+  fullname, broker        the prefix of every name; the name of the broker's objects
+  releaseLabels           the labels of every pod in the release, as YAML
+  labels, labelsText      the other labels of every object, as a map and as YAML
+  present, leaving        the live StatefulSet, if Helm can reach the cluster; whether it is being deleted
+  tls                     {server, client, keys, serverName, names}: the broker's certificates
+  ports                   client ports: {name, number, protocol, for}, where `for` is a key of networkPolicy.from
+  listener                {scheme, port}: the AMQP listener that clients should use
+  management              {scheme, port, number, path}: the management API, for probes and monitoring
+  page                    {name, number}: the management port for an Ingress or gateway
+  version                 the RabbitMQ version to install; empty if unknown
+  rabbitmq                the definitions that RabbitMQ accepts; loaded on demand
+  memory                  {limit, watermark}: bytes as strings; empty if unknown
+  workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
+  queues                  the virtual host of each worker queue, by queue name
+  credentials             the data of the broker's Secret; empty with an existing Secret
   connection              how the workers reach the broker, see below
-  externalPorts           those in the address of an external broker, as texts, each once
-  clientTls               {env, sources}: what the workers know the broker by
-  users                   with a broker: its users, see broker/_users.tpl
-  described, topology     with a broker: each queue as the values describe it, and all that is declared but the next
-  policies                with a broker: those of the values, as RabbitMQ's definitions have them
-Each file that makes something begins with it. Usage: include "rabbitmq-workers.facts" $
+  externalPorts           the unique ports in externalBroker.url, as strings
+  clientTls               {env, sources}: the workers' TLS settings
+With broker.enabled, also:
+  users                   the broker's users
+  described               every queue, in the format of `queues`
+  topology, policies      RabbitMQ definitions: the chart's, and those from `policies`
+Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}
 {{- define "rabbitmq-workers.facts" -}}
 {{- if not (hasKey . "facts") -}}
 {{- $_ := set .Values "global" (.Values.global | default dict) -}}
-{{- /* A later file of values takes an entry of an earlier one out by null. */ -}}
+{{- /* A later values file can remove an entry by setting it to null. */ -}}
 {{- range $entries := pick .Values "queues" "exchanges" "policies" "users" "workers" -}}
 {{- range $name, $entry := $entries }}{{ if kindIs "invalid" $entry }}{{ $_ := unset $entries $name }}{{ end }}{{ end -}}
 {{- end -}}
@@ -52,11 +53,11 @@ Each file that makes something begins with it. Usage: include "rabbitmq-workers.
 {{- end -}}
 
 {{/*
-`.facts.credentials`, and `.facts.connection`:
-  url                     the address; with user and password unless `credentials` is there
-  credentials             {secret, usernameKey, passwordKey}: where the password is, and the user if it is another
-  urlFrom                 {secret, key} instead of both: where the whole address is
-A password is what the values give, else what the release's Secret already holds, else random.
+Sets `.facts.credentials`, `externalPorts` and `connection`. The connection has:
+  url                     the URL, including the password unless `credentials` is set
+  credentials             {secret, usernameKey, passwordKey}: the password and an optional username
+  urlFrom                 {secret, key}: the whole URL; replaces the other two
+A password comes from the values, then from the live Secret, and is otherwise generated.
 */}}
 {{- define "rabbitmq-workers.facts.connection" -}}
 {{- $external := .Values.externalBroker -}}

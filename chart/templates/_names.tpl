@@ -1,5 +1,5 @@
 {{/*
-Most helpers below take a scope, one for each component:
+Most helpers take a SCOPE, which identifies a component:
   dict "root" $ "component" "broker" "values" .Values.broker
 */}}
 
@@ -8,15 +8,15 @@ Most helpers below take a scope, one for each component:
 {{- end -}}
 
 {{/*
-The prefix of every object's name. A StatefulSet's name must leave room for the hash that Kubernetes appends to it
-in a label of 63 characters, so <fullname>-broker may have 52. A parent chart may have this one several times: a name that
-is cut off ends in a hash of the whole, and only the release's whole name stands for one that is in it.
+The prefix of every object's name. <fullname>-broker must fit in 52 characters, because Kubernetes appends a hash to it
+in a 63-character label. To keep subchart aliases apart, truncated names end in a hash, and an alias is only omitted if
+it equals the release name.
 */}}
 {{- define "rabbitmq-workers.fullname" -}}
 {{- $name := include "rabbitmq-workers.name" . -}}
 {{- $isAlias := ne .Chart.Name "rabbitmq-workers" -}}
-{{- $isThere := $isAlias | ternary (eq $name .Release.Name) (contains $name .Release.Name) -}}
-{{- $release := $isThere | ternary .Release.Name (printf "%s-%s" .Release.Name $name) -}}
+{{- $isInReleaseName := $isAlias | ternary (eq $name .Release.Name) (contains $name .Release.Name) -}}
+{{- $release := $isInReleaseName | ternary .Release.Name (printf "%s-%s" .Release.Name $name) -}}
 {{- $full := .Values.fullnameOverride | default $release | lower | replace "." "-" | replace "_" "-" | trimSuffix "-" -}}
 {{- if gt (len $full) 45 -}}
 {{- $full = printf "%s-%s" (trunc 36 $full | trimSuffix "-") (sha256sum $full | trunc 8) -}}
@@ -29,18 +29,18 @@ is cut off ends in a hash of the whole, and only the release's whole name stands
 {{- .root.facts.fullname }}-{{ .component }}{{ with .suffix }}-{{ . }}{{ end -}}
 {{- end -}}
 
-{{/* A queue for `helm test` alone, so that the release's consumers do not take its message. */}}
+{{/* `helm test` has its own queue, so that the consumers don't take its message. */}}
 {{- define "rabbitmq-workers.testQueue" -}}
 {{- printf "%s.helm-test" .Values.queue.name -}}
 {{- end -}}
 
-{{/* What selects all pods of the release. Usage: root */}}
+{{/* Labels that select every pod in the release. Usage: root */}}
 {{- define "rabbitmq-workers.releaseLabels" -}}
 app.kubernetes.io/name: {{ include "rabbitmq-workers.name" . | quote }}
 app.kubernetes.io/instance: {{ quote .Release.Name }}
 {{- end -}}
 
-{{/* The labels that every object has, beside those that select pods. */}}
+{{/* Sets `.facts.releaseLabels`, `labels` and `labelsText`. */}}
 {{- define "rabbitmq-workers.facts.labels" -}}
 {{- $_ := set .facts "releaseLabels" (include "rabbitmq-workers.releaseLabels" .) -}}
 {{- $_ := set .facts "labels" (merge (dict) .Values.commonLabels (dict
@@ -51,7 +51,7 @@ app.kubernetes.io/instance: {{ quote .Release.Name }}
 {{- $_ := set .facts "labelsText" (toYaml .facts.labels) -}}
 {{- end -}}
 
-{{/* What selects a component's pods: immutable, so nothing that a later version may change. Usage: SCOPE */}}
+{{/* Labels that select a component's pods. Selectors are immutable, so never add to these. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.selectorLabels" -}}
 {{ .root.facts.releaseLabels }}
 app.kubernetes.io/component: {{ quote .component }}

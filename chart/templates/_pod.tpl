@@ -1,6 +1,6 @@
 {{/*
-The part of a pod's spec that every component has. Service links are off: for a Service called rabbitmq-node they
-would set RABBITMQ_NODE_PORT, which the broker reads as its own. Usage: SCOPE ["podSecurityContext" MAP]
+The pod spec fields that all components share. Service links are off because a Service named rabbitmq-node would set
+RABBITMQ_NODE_PORT, which the broker reads. Usage: SCOPE ["podSecurityContext" MAP]
 */}}
 {{- define "rabbitmq-workers.podSpec" -}}
 serviceAccountName: {{ include "rabbitmq-workers.serviceAccountName" . | quote }}
@@ -52,8 +52,8 @@ dnsConfig:
 {{- end -}}
 
 {{/*
-labels and annotations of a component's pods. No version among them: a new chart that changes nothing else must not
-restart the broker. Usage: SCOPE "fingerprints" (dict "address" TEXT), what the pods must be replaced for
+Pod labels and annotations. There is no version label, so a chart upgrade alone doesn't restart the broker. Pods restart
+when a fingerprint changes. Usage: SCOPE ["fingerprints" (dict NAME CONTENT)]
 */}}
 {{- define "rabbitmq-workers.podMetadata" -}}
 labels:
@@ -73,28 +73,28 @@ annotations:
 {{- end -}}
 
 {{/*
-Those probes that the values have; `asks` says how where they do not.
-Usage: dict "values" VALUES "asks" (dict "startupProbe" MAP "readinessProbe" MAP "livenessProbe" MAP)
+The enabled probes. Each uses its default handler unless the values set one.
+Usage: dict "values" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe" MAP "livenessProbe" MAP)
 */}}
 {{- define "rabbitmq-workers.probes" -}}
 {{- $probes := dict -}}
-{{- range $name, $asks := .asks -}}
+{{- range $name, $handler := .handlers -}}
 {{- with get $.values $name -}}
 {{- $own := pick . "httpGet" "exec" "tcpSocket" "grpc" -}}
-{{- $_ := set $probes $name (empty $own | ternary (merge (dict) . $asks) .) -}}
+{{- $_ := set $probes $name (empty $own | ternary (merge (dict) . $handler) .) -}}
 {{- end -}}
 {{- end -}}
 {{- with $probes }}{{ toYaml . }}{{ end -}}
 {{- end -}}
 
-{{/* What a container may use and do. Usage: VALUES */}}
-{{- define "rabbitmq-workers.confinement" -}}
+{{/* A container's resources and securityContext. Usage: VALUES */}}
+{{- define "rabbitmq-workers.resourcesAndSecurity" -}}
 {{- $fields := dict "securityContext" .securityContext -}}
 {{- with .resources }}{{ $_ := set $fields "resources" . }}{{ end -}}
 {{- toYaml $fields -}}
 {{- end -}}
 
-{{/* A container's env from a map of names to values, or to what goes under valueFrom, with or without that word. */}}
+{{/* A container's env. Usage: a map of names to scalars, or to references with or without a `valueFrom` key */}}
 {{- define "rabbitmq-workers.env" -}}
 env:
   {{- range $name, $value := . }}
@@ -108,7 +108,7 @@ env:
   {{- end }}
 {{- end -}}
 
-{{/* Whether the values mount something at /tmp themselves: "true" or nothing. Usage: SCOPE */}}
+{{/* Prints "true" if extraVolumeMounts already mounts /tmp. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.hasOwnTmp" -}}
 {{- with .values.extraVolumeMounts -}}
 {{- $mounts := include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) -}}
@@ -140,8 +140,8 @@ automountServiceAccountToken: false
 {{- end -}}
 
 {{/*
-A version may have a plus sign, and a tag may not: Helm writes it as an underscore where it pushes a chart.
-Usage: include "rabbitmq-workers.image" (dict "root" $ "image" .Values.broker.image "tag" "the default tag")
+An image reference. Tags cannot contain a plus sign, so it becomes an underscore, as in `helm push`.
+Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 */}}
 {{- define "rabbitmq-workers.image" -}}
 {{- $registry := .root.Values.global.imageRegistry | default .image.registry -}}

@@ -1,17 +1,17 @@
-{{/* How values become text. */}}
+{{/* Helpers that format values. */}}
 
-{{/* A scalar. Templates print a large number as 1e+06, which is no integer to who reads it. */}}
+{{/* Prints a scalar. By default, templates print large numbers as 1e+06. */}}
 {{- define "rabbitmq-workers.text" -}}
 {{- if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end -}}
 {{- end -}}
 
-{{/* Text as it stands in a URL's user, password or path. urlquery is for queries, where a space is a plus sign. */}}
+{{/* Encodes a URL's user, password or path. urlquery alone would turn spaces into plus signs. */}}
 {{- define "rabbitmq-workers.percentEncoded" -}}
 {{- urlquery . | replace "+" "%20" -}}
 {{- end -}}
 
 {{/*
-A value as YAML, with the template expressions in it carried out, if any: `tpl` makes a copy of all templates.
+Prints a value as YAML and evaluates its template expressions. `tpl` is slow, so it only runs if there are any.
 Usage: dict "root" $ "value" VALUE
 */}}
 {{- define "rabbitmq-workers.rendered" -}}
@@ -20,8 +20,8 @@ Usage: dict "root" $ "value" VALUE
 {{- end -}}
 
 {{/*
-The bytes of a Kubernetes quantity such as 512Mi, 1.5Gi or 2000000000, rounded up as Kubernetes does; nothing when it is
-none. Usage: include "rabbitmq-workers.bytes" QUANTITY
+Converts a quantity such as 512Mi or 1.5Gi to bytes, rounding up like Kubernetes. Prints nothing if it is invalid.
+Usage: QUANTITY
 */}}
 {{- define "rabbitmq-workers.bytes" -}}
 {{- $text := include "rabbitmq-workers.text" . -}}

@@ -185,7 +185,7 @@ def test_an_external_secret_makes_the_existing_one(render: Render) -> None:
     assert made["secretStoreRef"] == {"name": "vault", "kind": "ClusterSecretStore"}
     assert made["dataFrom"] == [{"extract": {"key": "teams/shop/rabbitmq"}}]
     (fault,) = faults(render, {"broker": {"auth": {**auth, "existingSecret": ""}}})
-    assert "broker.auth.existingSecret does not say" in fault
+    assert "broker.auth.existingSecret is empty" in fault
 
 
 def test_the_whole_address_of_an_external_broker_may_stand_in_a_secret(render: Render) -> None:
@@ -316,7 +316,7 @@ def test_a_cookie_cannot_change_while_several_brokers_run(render: Render) -> Non
     options = RenderOptions(is_upgrade=True, objects=objects)
     assert render(values("old"), options=options).manifests
     (fault,) = faults(render, values("new"), options=options)
-    assert "broker.auth.erlangCookie is another" in fault
+    assert "broker.auth.erlangCookie differs" in fault
 
 
 @pytest.mark.parametrize("pull_secret", ["regcred", {"name": "regcred"}], ids=str)

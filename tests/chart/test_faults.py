@@ -41,7 +41,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             ["broker.extraPorts[0].name=epmd", "broker.extraPorts[0].port=1883"],
-            ["broker.extraPorts has epmd", "give it another"],
+            ["broker.extraPorts has epmd", "choose another name"],
         ),
         (
             ["broker.extraPorts[0].name=mqtt", "broker.extraPorts[0].port=5672"],
@@ -57,11 +57,11 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             ["broker.resources.limits.memory=4GB"],
-            ['broker.resources.limits.memory is "4GB"', "no quantity"],
+            ['broker.resources.limits.memory is "4GB"', "not a quantity"],
         ),
         (
             ["consumer.resources.requests.cpu=half"],
-            ['consumer.resources.requests.cpu is "half"', "no quantity"],
+            ['consumer.resources.requests.cpu is "half"', "not a quantity"],
         ),
         (["broker.memoryWatermark=0Mi"], ["broker.memoryWatermark is 0Mi", "no message"]),
         (["commonLabels.team=a b"], ['commonLabels has team as "a b"', "at most 63"]),
@@ -76,7 +76,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             [f"{MAILS}.role=consumer", rf"{MAILS}.podLabels.app\.kubernetes\.io/component=c"],
-            ["workers.mails.podLabels has app.kubernetes.io/component", "leave it out"],
+            ["workers.mails.podLabels has app.kubernetes.io/component", "remove it"],
         ),
         (
             [r"monitoring.podMonitor.labels.app\.kubernetes\.io/instance=other"],
@@ -129,7 +129,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             ["broker.extraConfig=heartbeat = 20\n  consumer_timout = 5"],
-            ["broker.extraConfig has consumer_timout", "there is consumer_disconnected_timeout"],
+            ["broker.extraConfig has consumer_timout", "mean consumer_disconnected_timeout"],
         ),
         (
             ["broker.extraConfig=mirroring = 1"],
@@ -157,11 +157,11 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             ["broker.advancedConfig=[{rabbit\\, []}]"],
-            ["broker.advancedConfig does not end with a full stop"],
+            ["broker.advancedConfig does not end with a period"],
         ),
         (
             ["broker.replicas=3", "broker.env.RABBITMQ_NODENAME=rabbit@a"],
-            ["broker.env.RABBITMQ_NODENAME is set", "broker.replicas is 3", "one name"],
+            ["broker.env.RABBITMQ_NODENAME is set", "broker.replicas is 3", "unique name"],
         ),
         (
             ["broker.env.RABBITMQ_USE_LONGNAME=false"],
@@ -186,8 +186,8 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["broker.advancedConfig=[{rabbit\\,[{tcp_listeners\\,[5673]}]}]."],
             ["broker.advancedConfig has tcp_listeners", "broker.extraPorts"],
         ),
-        (["broker.env.a-b=x"], ['broker.env has "a-b"', "no name of a variable"]),
-        (["consumer.env.9=x"], ['consumer.env has "9"', "no digit to begin with"]),
+        (["broker.env.a-b=x"], ['broker.env has "a-b"', "not a valid variable name"]),
+        (["consumer.env.9=x"], ['consumer.env has "9"', "do not start with a digit"]),
         (
             ["broker.auth.existingSecret=mine", "broker.auth.password=given"],
             ["broker.auth.password is set", "broker.auth.existingSecret"],
@@ -240,10 +240,10 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["consumer.prefetch=2", "consumer.batch=4"],
             ["consumer.batch is 4", "consumer.prefetch, 2"],
         ),
-        (["consumer.retryQueue=test"], ["consumer.retryQueue is test", "has to be another"]),
+        (["consumer.retryQueue=test"], ["consumer.retryQueue is test", "use a separate queue"]),
         (
             ["consumer.retryQueue=rest"],
-            ["consumer.retryQueue is rest", "not among queues", "queue.retry"],
+            ["consumer.retryQueue is rest", "not in queues", "queue.retry"],
         ),
         (
             ["consumer.retryQueue=rest", "queues.rest.deadLetter.queue=test"],
@@ -259,7 +259,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
                 "queues.rest.messageTtl=1000",
                 "queues.rest.deadLetter.queue=test.dead",
             ],
-            ["queues.rest.deadLetter.queue is test.dead", "of test would not come back"],
+            ["queues.rest.deadLetter.queue is test.dead", "would not return to test"],
         ),
         (
             [
@@ -268,7 +268,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
                 "queues.rest.messageTtl=1000",
                 "queues.rest.vhost=a",
             ],
-            ["consumer.retryQueue is rest", "not among queues, in the virtual host /"],
+            ["consumer.retryQueue is rest", "not in queues for the virtual host /"],
         ),
         (
             ["producer.source=lines:/data/orders.txt"],
@@ -296,7 +296,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             ["producer.sourceCode=x"],
-            ["producer.source is counter", "which is not in it", "orders:read"],
+            ["producer.source is counter", "does not use that code", "orders:read"],
         ),
         (
             ["workers.a-resume.role=producer"],
@@ -339,7 +339,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             [BUDGET, f"{SCALED}.type=hpa", "consumer.podDisruptionBudget.minAvailable=100%"],
-            ["consumer.podDisruptionBudget.minAvailable is 100%", "could be drained"],
+            ["consumer.podDisruptionBudget.minAvailable is 100%", "blocks node drains"],
         ),
         (
             [BUDGET, "consumer.podDisruptionBudget.maxUnavailable="],
@@ -351,7 +351,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             ["consumer.handlerCode=x"],
-            ["consumer.handler is workers.handlers:log_message", "which is not in it"],
+            ["consumer.handler is workers.handlers:log_message", "does not use that code"],
         ),
         (
             ["consumer.handlerCode=x", "consumer.handler=a.b:c"],
@@ -419,7 +419,7 @@ def test_a_password_among_the_brokers_lines_is_refused_and_not_repeated(
     with pytest.raises(ValuesError) as fault:
         render_with(f"broker.extraConfig=heartbeat = 20\n{key} = hunter2")
     text = str(fault.value)
-    assert f"broker.extraConfig has {key} in clear" in text
+    assert f"broker.extraConfig has {key} in plain text" in text
     assert "broker.env" in text
     assert "hunter2" not in text
 
@@ -449,7 +449,7 @@ def test_a_volume_or_mount_that_the_pod_has_already_is_refused_by_its_name(
 @pytest.mark.parametrize(
     ("component", "path", "named"),
     [
-        ("broker", "/etc/rabbitmq/conf.d/", "has a mount there already"),
+        ("broker", "/etc/rabbitmq/conf.d/", "already has a mount there"),
         ("broker", "/etc/rabbitmq/conf.d/99-mine.conf", "in /etc/rabbitmq/conf.d"),
         ("consumer", "/run/secrets/rabbitmq/extra", "in /run/secrets/rabbitmq"),
     ],
@@ -468,7 +468,7 @@ def test_a_mount_of_a_volume_that_is_not_there_is_refused_with_those_that_are(
 ) -> None:
     mounts = "consumer.extraVolumeMounts[0]"
     found = faults(render_with, f"{mounts}.name=orders", f"{mounts}.mountPath=/orders")
-    begins = "consumer.extraVolumeMounts has orders, and "
+    begins = "consumer.extraVolumeMounts has orders, but "
     assert any(each.startswith(begins) and "login, temporary" in each for each in found), found
 
 

@@ -49,4 +49,4 @@ def test_what_a_job_cannot_be_is_refused(render: Render) -> None:
         "podDisruptionBudget": {"enabled": True},
     }
     told = faults(render, {"producer": producer})
-    assert [line.partition(", and ")[0] for line in told] == ["producer.kind is Job"] * 3
+    assert [line.partition(", but ")[0] for line in told] == ["producer.kind is Job"] * 3

@@ -35,7 +35,7 @@ def test_fewer_brokers_than_before_are_refused_with_the_ways_out(render: Render)
     with pytest.raises(ValuesError) as fault:
         render({"broker": {"replicas": 1}}, left(0, 1, 2))
     text = str(fault.value)
-    assert f"has left the claims {CLAIM}-1, {CLAIM}-2 of more brokers" in text
+    assert f"and left the claims {CLAIM}-1, {CLAIM}-2:" in text
     assert "Set broker.replicas to 3" in text
     assert f"kubectl delete pvc --namespace default {CLAIM}-1 {CLAIM}-2" in text
 

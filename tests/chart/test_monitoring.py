@@ -174,7 +174,7 @@ def test_every_panel_of_a_dashboard_says_what_it_shows_and_has_room(render: Rend
         ),
         (
             {"prometheusRule": {"alerts": {"QueueBacklog": {"enabled": False}}}},
-            ["alerts.QueueBacklog is no alert", "RabbitMQQueueBacklog"],
+            ["alerts.QueueBacklog is not a known alert", "RabbitMQQueueBacklog"],
         ),
         (
             {"prometheusRule": {"alerts": {"WorkersMissing": {"threshold": 3}}}},

@@ -239,7 +239,7 @@ def test_the_page_is_shown_from_a_port_that_the_broker_has(
                 "broker": {"enabled": False},
                 "externalBroker": {"url": "amqps://u:p@one:5672,two/v"},
             },
-            ["networkPolicy.externalBroker.ports is 5672", "without 5671", "where it names none"],
+            ["networkPolicy.externalBroker.ports is 5672", "without 5671", "the default port"],
         ),
     ],
     ids=[

@@ -79,7 +79,10 @@ def test_a_budget_leaves_a_majority_and_can_be_left_out(render: Render) -> None:
     none = render(broker(replicas=5, podDisruptionBudget={"enabled": False}))
     assert none.of_kind("PodDisruptionBudget") == []
     (fault,) = faults(render, broker(replicas=5, podDisruptionBudget={"maxUnavailable": 3}))
-    assert "maxUnavailable is 3, and of broker.replicas 5 only 2 can be spared" in fault
+    assert (
+        "maxUnavailable is 3, but with broker.replicas 5 queues lose their quorum if more than 2"
+        in fault
+    )
 
 
 def test_services_are_reached_by_the_protocols_that_are_asked_for(render: Render) -> None:
@@ -94,7 +97,7 @@ def test_a_claim_that_is_there_serves_one_broker(render: Render) -> None:
     (volume,) = (each for each in pod(release)["volumes"] if each["name"] == "data")
     assert volume["persistentVolumeClaim"] == {"claimName": "mine"}
     (fault,) = faults(render, broker(replicas=3, persistence={"existingClaim": "mine"}))
-    assert "broker.persistence.existingClaim is one volume, and broker.replicas is 3" in fault
+    assert "broker.persistence.existingClaim is set, but broker.replicas is 3" in fault
     (fault,) = faults(render, broker(persistence={"existingClaim": "mine", "enabled": False}))
     assert "broker.persistence.enabled is false" in fault
 
@@ -129,11 +132,11 @@ def present(release: Release) -> RenderOptions:
 @pytest.mark.parametrize(
     ("persistence", "said"),
     [
-        ({"storageClass": "fast"}, 'storageClass asks for "fast", and the volumes were made with'),
-        ({"labels": {"a": "b"}}, "labels asks for"),
-        ({"annotations": {"a": "b"}}, 'annotations asks for {"a":"b"}, and the volumes were made'),
-        ({"accessModes": ["ReadWriteOncePod"]}, 'accessModes asks for ["ReadWriteOncePod"]'),
-        ({"enabled": False}, "persistence asks for no claims of volumes, and the StatefulSet"),
+        ({"storageClass": "fast"}, 'storageClass is "fast", but the volumes were created with'),
+        ({"labels": {"a": "b"}}, "labels is"),
+        ({"annotations": {"a": "b"}}, 'annotations is {"a":"b"}, but the volumes were created'),
+        ({"accessModes": ["ReadWriteOncePod"]}, 'accessModes is ["ReadWriteOncePod"]'),
+        ({"enabled": False}, "persistence would remove the StatefulSet's volume claim template"),
     ],
     ids=str,
 )
@@ -176,7 +179,9 @@ def test_a_larger_volume_is_had_by_the_steps_that_the_refusal_names(render: Rend
     def refused(*objects: str) -> list[str]:
         options = RenderOptions(is_upgrade=True, objects=objects)
         (fault,) = faults(render, larger, options=options)
-        assert fault.startswith("broker.persistence.size is 16Gi, and the volumes were made with 8")
+        assert fault.startswith(
+            "broker.persistence.size is 16Gi, but the volumes were created with 8"
+        )
         return re.findall("`(kubectl [^`]+)`", fault)
 
     small = [claim(ordinal, "8Gi") for ordinal in range(3)]
@@ -210,7 +215,7 @@ def test_sizes_are_compared_as_amounts_and_never_shrink(render: Render) -> None:
     [
         ({"fullnameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
         ({"nameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
-        ({"clusterDomain": "example.com"}, "the brokers that run have cluster.local"),
+        ({"clusterDomain": "example.com"}, "the running brokers have cluster.local"),
     ],
     ids=str,
 )
@@ -304,12 +309,12 @@ def test_a_service_says_what_its_type_allows(render: Render) -> None:
     [
         (
             {"nodePorts": {"amqp": 30672}},
-            "broker.service.nodePorts is set, and broker.service.type",
+            "broker.service.nodePorts is set, but broker.service.type",
         ),
         ({"externalTrafficPolicy": "Local"}, "broker.service.externalTrafficPolicy is set"),
         (
             {"type": "NodePort", "loadBalancerClass": "internal"},
-            "broker.service.loadBalancerClass is set, and broker.service.type is NodePort",
+            "broker.service.loadBalancerClass is set, but broker.service.type is NodePort",
         ),
         (
             {"loadBalancerSourceRanges": ["10.0.0.0/8"]},

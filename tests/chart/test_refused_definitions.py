@@ -108,18 +108,21 @@ REFUSED: list[tuple[dict[str, Any], str]] = [
     ),
     (
         {"policies": {"a": {"pattern": ".*", "definition": {"federation-upstream-set": "all"}}}},
-        "the plugin rabbitmq_federation brings: add it to broker.plugins",
+        "needs the plugin rabbitmq_federation: add it to broker.plugins",
     ),
     (
         {"policies": {"a": {"pattern": ".*", "definition": {"shards-per-node": 2}}}},
-        "the plugin rabbitmq_sharding brings",
+        "needs the plugin rabbitmq_sharding",
     ),
     (
         {"policies": {"a": {"pattern": ".*", "definition": {"queue-master-locator": "random"}}}},
         "queue-leader-locator",
     ),
-    ({"policies": {"a": {"pattern": "*", "definition": {"max-length": 5}}}}, 'write ".*"'),
-    ({"policies": {"a": {"pattern": "a(b", "definition": {"max-length": 5}}}}, "no regular"),
+    ({"policies": {"a": {"pattern": "*", "definition": {"max-length": 5}}}}, 'use ".*"'),
+    (
+        {"policies": {"a": {"pattern": "a(b", "definition": {"max-length": 5}}}},
+        "not a valid regular",
+    ),
     ({"users": {"a": {"permissions": {"/": {"read": "*"}}}}}, "users.a.permissions./.read"),
     ({"exchanges": {"a": {"type": "x-consistent-hash"}}}, "add it to broker.plugins"),
     ({"exchanges": {"a": {"type": "x-weighted"}}}, "x-local-random"),
@@ -280,12 +283,12 @@ def test_a_broker_serves_without_what_it_refuses_and_helm_test_says_what(
     broker: ChartBroker, words: list[str], tmp_path: Path
 ) -> None:
     end = time.monotonic() + 60
-    while "the broker refuses" not in (said := verified(broker, words, tmp_path)):
+    while "the broker rejected" not in (said := verified(broker, words, tmp_path)):
         assert time.monotonic() < end, said
     assert "definitions.json" in said
     assert "delayed-by" in said
     assert "ha-mode" in said
-    assert "no user crm" in said
+    assert "skipped user crm" in said
     assert "runs without rabbitmq_delayed_message_exchange" in said
     # A refused policy takes neither the queues with it nor their limits.
     queues = json.loads(broker.ctl("--formatter=json", "list_queues", "name", "policy"))

@@ -127,7 +127,7 @@ def test_brokers_that_keep_their_image_need_no_guard(render: Render, running: Ru
         ({"broker": {"image": {"tag": "latest"}}}, "set broker.upgradeGuard.version"),
         (
             {"producer": {"enabled": False}, "consumer": {"enabled": False}},
-            "no worker runs whose image could do it",
+            "no worker is enabled",
         ),
     ],
     ids=str,
@@ -164,9 +164,10 @@ def test_brokers_are_not_taken_away_by_an_upgrade(
     with pytest.raises(ValuesError) as fault:
         render({"broker": {"replicas": wanted}}, options=running(present))
     said = str(fault.value)
-    assert f"broker.replicas is {wanted}, and there are {present} brokers" in said
-    named = re.findall(r"-broker-(\d)", said.partition(" would go")[0])
+    assert f"broker.replicas is {wanted}, but there are {present} brokers" in said
+    named = re.findall(r"-broker-(\d)", said.partition(" would stop")[0])
     assert named == [str(ordinal) for ordinal in range(present - 1, wanted - 1, -1)]
+    assert said.count("`kubectl exec --namespace default ") == 3
     for way_out in ("rabbitmq-queues shrink", "forget_cluster_node", "broker.allowScaleDown"):
         assert way_out in said
 

@@ -157,7 +157,7 @@ def test_a_user_whose_secret_is_missing_is_left_out_and_told_of(
     definitions = start(script, tmp_path, files)
     assert "10-crm.json" not in definitions
     (told,) = definitions["40-faults.json"]["global_parameters"][0]["value"]
-    assert told == "no user crm: its existingSecret is missing, or has no key of its password"
+    assert told == "skipped user crm: its existingSecret or the password key is missing"
 
 
 def test_a_secret_without_a_name_takes_that_of_the_values(

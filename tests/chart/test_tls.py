@@ -392,16 +392,16 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
 @pytest.mark.parametrize(
     ("values", "fault"),
     [
-        (tls(source="existingSecret"), "broker.tls.existingSecret does not say which"),
-        (tls(existingSecret="mine"), "broker.tls.existingSecret is set, and broker.tls.source is"),
-        (tls(source="certManager"), "broker.tls.certManager.issuerRef.name does not say"),
+        (tls(source="existingSecret"), "broker.tls.existingSecret is empty"),
+        (tls(existingSecret="mine"), "broker.tls.existingSecret is set, but broker.tls.source is"),
+        (tls(source="certManager"), "broker.tls.certManager.issuerRef.name is empty"),
         (
             tls(source="existingSecret", existingSecret="mine", secretKeys={"ca": ""}),
-            "broker.tls.betweenBrokers is true, and broker.tls.secretKeys.ca names no authority",
+            "broker.tls.betweenBrokers is true, but broker.tls.secretKeys.ca is empty",
         ),
         (
             tls(source="existingSecret", existingSecret="mine", verifyClients=True),
-            "broker.tls.existingClientSecret does not say which certificate the workers have",
+            "broker.tls.existingClientSecret is empty: name the Secret with the workers' certificate",
         ),
         (
             merge(
@@ -412,22 +412,22 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
                     "workers": {"mails": {"role": "consumer"}},
                 },
             ),
-            "broker.tls.existingClientSecret does not say which certificate the workers have",
+            "broker.tls.existingClientSecret is empty: name the Secret with the workers' certificate",
         ),
         (
             merge(tls(serverName="h"), {"consumer": {"autoscaling": {"type": "keda"}}}),
-            "consumer.autoscaling.type is keda, and broker.tls.serverName is h, which KEDA cannot",
+            "consumer.autoscaling.type is keda, and broker.tls.serverName is h, which KEDA has no",
         ),
         (
             {"broker": {"env": {"RABBITMQ_CTL_ERL_ARGS": "-proto_dist inet6_tcp"}}},
-            "broker.env.RABBITMQ_CTL_ERL_ARGS has -proto_dist: leave it out",
+            "broker.env.RABBITMQ_CTL_ERL_ARGS has -proto_dist: remove it",
         ),
         (
             {
                 "broker": {"enabled": False},
                 "externalBroker": {"url": "amqp://u:p@h/", "tls": {"serverName": "h"}},
             },
-            "externalBroker.tls is set, and externalBroker.url is not amqps://",
+            "externalBroker.tls is set, but externalBroker.url is not amqps://",
         ),
         (
             {
@@ -437,7 +437,7 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
                     "tls": {"existingSecret": "a", "secretKeys": {"key": "tls.key"}},
                 },
             },
-            "externalBroker.tls.secretKeys.key is set, and the other of certificate and key is not",
+            "externalBroker.tls.secretKeys.key is set, but a client certificate needs both",
         ),
     ],
     ids=str,

@@ -333,26 +333,29 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
 @pytest.mark.parametrize(
     ("values", "fault"),
     [
-        ({"queues": {"test": {}}}, "queues.test is a queue of that name already, by queue.name"),
-        ({"queues": {"amq.mine": {}}}, "queues.amq.mine: names that begin with amq. are RabbitMQ"),
-        ({"users": {"administrator": {}}}, "users.administrator: the chart has a user of that"),
-        ({"queues": {"test.dead": {}}}, "queues.test.dead is a queue of that name already"),
+        (
+            {"queues": {"test": {}}},
+            "queues.test conflicts with the queue that the chart creates for queue.name",
+        ),
+        ({"queues": {"amq.mine": {}}}, "queues.amq.mine: names that begin with amq. are reserved"),
+        ({"users": {"administrator": {}}}, "users.administrator is reserved"),
+        ({"queues": {"test.dead": {}}}, "queues.test.dead conflicts with the queue"),
         (
             {"queues": {"a": {"type": "stream", "messageTtl": 1}}},
-            "queues.a.messageTtl is set, which a queue of type stream does not have",
+            "queues.a.messageTtl is set, but stream queues do not support it",
         ),
         (
             {"queues": {"a": {"type": "classic", "deliveryLimit": 1}}},
-            "queues.a.deliveryLimit is set, which a queue of type classic does not have",
+            "queues.a.deliveryLimit is set, but classic queues do not support it",
         ),
         (
             {"queues": {"a": {"overflow": "reject-publish-dlx"}}},
-            "queues.a.overflow is reject-publish-dlx, which is for classic queues alone",
+            "queues.a.overflow is reject-publish-dlx, which only classic queues support",
         ),
-        ({"queues": {"a": {"vhost": "b"}}}, "queues.a.vhost is b, which is not among vhosts"),
+        ({"queues": {"a": {"vhost": "b"}}}, "queues.a.vhost is b, which is not in vhosts"),
         (
             {"queues": {"a": {"type": "classic", "retry": {"type": "failed"}}}},
-            "queues.a.retry is set, which a queue of type classic does not have",
+            "queues.a.retry is set, but classic queues do not support it",
         ),
         (
             {"queues": {"a": {"retry": {"type": "failed", "maxDelay": 999}}}},
@@ -363,7 +366,7 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
                 "broker": {"image": {"tag": "4.2.10-management"}},
                 "queue": {"retry": {"type": "failed"}},
             },
-            "queue.retry.type is failed, and broker.image.tag is RabbitMQ 4.2.10, which does not",
+            "queue.retry.type is failed, but broker.image.tag is RabbitMQ 4.2.10, and delayed",
         ),
         (
             {"queue": {"retry": {"minDelay": 60001}}},
@@ -371,15 +374,15 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
         ),
         (
             {"queues": {"a": {"deadLetter": {"queue": "b"}}}},
-            "queues.a.deadLetter.queue is b, and there is no queue of that name",
+            "queues.a.deadLetter.queue is b, but there is no queue of that name",
         ),
         (
             {"queues": {"a": {"type": "classic", "deadLetter": {"exchange": "b"}}}},
-            "queues.a.deadLetter.exchange is b, and there is no exchange of that name",
+            "queues.a.deadLetter.exchange is b, but there is no exchange of that name",
         ),
         (
             {"queues": {"a": {"deadLetter": {"exchange": "amq.topics"}}}},
-            "queues.a.deadLetter.exchange is amq.topics, and there is no exchange of that name",
+            "queues.a.deadLetter.exchange is amq.topics, but there is no exchange of that name",
         ),
         (
             {"queues": {"a": {"deadLetter": {"queue": "test", "routingKey": "b"}}}},
@@ -387,52 +390,52 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
         ),
         (
             {"policies": {"test": {"pattern": "a", "definition": {"max-length": 1}}}},
-            "policies.test has the name of the policy that queue.name makes",
+            "policies.test conflicts with the chart's policy for queue.name",
         ),
         (
             {"policies": {"test.dead": {"pattern": "a", "definition": {"max-length": 1}}}},
-            "policies.test.dead has the name of the policy for the dead letters of test",
+            "policies.test.dead conflicts with the chart's policy for the dead letters of test",
         ),
         (
             {"bindings": [{"source": "evnets", "destination": "test"}]},
-            "bindings[0].source is evnets, and there is no exchange of that name",
+            "bindings[0].source is evnets, but there is no exchange of that name",
         ),
         (
             {"bindings": [{"source": "amq.topics", "destination": "test"}]},
-            "bindings[0].source is amq.topics, and there is no exchange of that name",
+            "bindings[0].source is amq.topics, but there is no exchange of that name",
         ),
         (
             {"bindings": [{"source": "amq.topic", "destination": "tset"}]},
-            "bindings[0].destination is tset, and there is no queue of that name",
+            "bindings[0].destination is tset, but there is no queue of that name",
         ),
         (
             {"users": {"a": {"permissions": {"b": {}}}}},
-            "users.a.permissions has b, which is not among vhosts",
+            "users.a.permissions has b, which is not in vhosts",
         ),
         (
             {"users": {"a": {"username": "worker"}}},
-            'users.a has the name "worker", as broker.auth.workerUsername has',
+            'users.a has the name "worker", which broker.auth.workerUsername already uses',
         ),
         (
             {"users": {"a": {"username": "b"}, "b": {}}},
-            'users.b has the name "b", as users.a has',
+            'users.b has the name "b", which users.a already uses',
         ),
         (
             {"users": {"a": {"existingSecret": "s", "password": "p"}}},
-            "users.a.password is set, and so is users.a.existingSecret",
+            "users.a.password is set, but users.a.existingSecret",
         ),
         (
             {"users": {"a": {"secretKeys": {"username": "u"}}}},
-            "users.a.secretKeys is set, and users.a.existingSecret does not say",
+            "users.a.secretKeys is set, but users.a.existingSecret is empty",
         ),
-        ({"users": {"Shop": {}}}, "users.Shop: Secrets are called by it"),
+        ({"users": {"Shop": {}}}, "users.Shop: the key becomes part of a Secret name"),
         ({"users": {"a" * 41: {}}}, "at most 40 lower-case letters, digits and dashes"),
         ({"queues": {"": {}}}, "queues has an entry without a name"),
-        ({"exchanges": {"e" * 256: {}}}, "its name has 256 bytes, and RabbitMQ takes 255"),
-        ({"queues": {"ü" * 128: {}}}, "its name has 256 bytes, and RabbitMQ takes 255"),
+        ({"exchanges": {"e" * 256: {}}}, "a name of 256 bytes, but RabbitMQ allows 255"),
+        ({"queues": {"ü" * 128: {}}}, "a name of 256 bytes, but RabbitMQ allows 255"),
         (
             {"queue": {"name": "ü" * 125, "deadLetter": {"enabled": False}}},
-            "its name has 260 bytes, and RabbitMQ takes 255",  # for `helm test`
+            "a name of 260 bytes, but RabbitMQ allows 255",  # for `helm test`
         ),
         (
             {
@@ -440,7 +443,7 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
                 "externalBroker": {"url": "amqps://u:p@h/"},
                 "queues": {"a": {}},
             },
-            "queues is set, and broker.enabled is false",
+            "queues is set, but broker.enabled is false",
         ),
         (
             {
@@ -448,7 +451,7 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
                 "externalBroker": {"url": "amqp://u:p@h/"},
                 "queue": {"retry": {"type": "failed"}},
             },
-            "queue.retry.type is failed, and broker.enabled is false",
+            "queue.retry.type is failed, but broker.enabled is false",
         ),
     ],
     ids=str,

@@ -60,7 +60,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
         ),
         (
             ["broker.tls.enabled=true", *MQTT],
-            "broker.extraPorts has mqtt, and broker.tls is for AMQP, management and metrics alone",
+            "broker.extraPorts has mqtt, but broker.tls only covers AMQP, management and metrics",
         ),
         (
             ["broker.tls.enabled=true", "broker.service.type=LoadBalancer"],
@@ -69,7 +69,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
         (["queue.deadLetter.enabled=false"], "queue.deadLetter.enabled is false"),
         (
             ["queues.letters.maxLength=9", "queues.orders.deadLetter.queue=letters"],
-            "queues.letters takes the dead letters of orders, and drops them",
+            "queues.letters receives the dead letters of orders and drops them",
         ),
         (
             [
@@ -79,11 +79,11 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
                 "bindings[0].source=returns",
                 "bindings[0].destination=letters",
             ],
-            "queues.letters takes the dead letters of orders, and drops them",
+            "queues.letters receives the dead letters of orders and drops them",
         ),
         (
             ["consumer.queue=orders", "queues.orders.type=classic"],
-            "consumer takes messages from orders, and queues.orders.type is classic",
+            "consumer consumes from orders, and queues.orders.type is classic",
         ),
         (
             [
@@ -91,7 +91,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
                 "policies.all.priority=1",
                 "policies.all.definition.max-length=9",
             ],
-            "policies.all counts in place of the limits of the queue test",
+            "policies.all overrides the chart's policy for the queue test",
         ),
         (
             [
@@ -99,7 +99,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
                 "policies.most.priority=1",
                 "policies.most.definition.max-length=9",
             ],
-            "policies.most counts in place of the limits of the queue test",
+            "policies.most overrides the chart's policy for the queue test",
         ),
         (
             ["broker.plugins={rabbitmq_delayed_message_exchange,rabbitmq_mqtt}"],
@@ -165,7 +165,7 @@ def test_latest_is_warned_of_twice_since_nothing_guards_it(
     found = warnings(render_with(*SAFE, "broker.image.tag=latest"))
     assert [each.partition(":")[0] for each in found] == [
         "broker.image.tag is latest",
-        "broker.upgradeGuard.enabled is true, and upgrades are not guarded",
+        "broker.upgradeGuard.enabled is true, but upgrades are not guarded",
     ]
 
 

@@ -300,10 +300,10 @@ def test_a_virtual_host_replaces_that_of_an_external_address(render: Render) -> 
 @pytest.mark.parametrize(
     ("values", "fault"),
     [
-        ({"consumer": {"vhost": "shop"}}, "consumer.vhost is shop, which is not among vhosts"),
+        ({"consumer": {"vhost": "shop"}}, "consumer.vhost is shop, which is not in vhosts"),
         (
             {"vhosts": ["shop"], "consumer": {"vhost": "shop"}},
-            "consumer.vhost is shop, and its queue test is in the virtual host /",
+            "consumer.vhost is shop, but its queue test is in the virtual host /",
         ),
         (
             {
@@ -311,7 +311,7 @@ def test_a_virtual_host_replaces_that_of_an_external_address(render: Render) -> 
                 "externalBroker": {"existingSecret": "theirs"},
                 "consumer": {"vhost": "shop"},
             },
-            "the whole address is in externalBroker.existingSecret",
+            "the URL comes from externalBroker.existingSecret",
         ),
     ],
     ids=str,

@@ -125,13 +125,13 @@ def test_fewer_brokers_are_refused_and_had_as_the_refusal_says_with_tls_alone(
     production: Target,
 ) -> None:
     said = refused(production, "broker.replicas=1")
-    assert "broker.replicas is 1, and there are 3 brokers" in said
+    assert "broker.replicas is 1, but there are 3 brokers" in said
     watch = Watch(production)
     old, authority = certificate(production, "tls"), certificate(production, "ca")
     fewer = "broker.replicas=1,broker.allowScaleDown=true"
     another_name = "broker.tls.extraNames[0]=rabbit.example.com"
     with loses_nothing(production):
-        for broker in re.findall(r"[\w-]+-broker-\d", said.partition(" would go")[0]):
+        for broker in re.findall(r"[\w-]+-broker-\d", said.partition(" would stop")[0]):
             take_out(watch, said, broker)
         upgrade(production, "--set", f"{fewer},{TLS_ALONE},{another_name}")
     assert certificate(production, "tls") != old
@@ -170,7 +170,7 @@ def test_an_upgrade_of_the_workers_of_an_external_broker_loses_nothing(external:
 def take_out(watch: Watch, said: str, broker: str) -> None:
     """Follow what the refusal says about one broker, to the letter."""
     api = watch.api
-    for command in re.findall(r"`kubectl exec ([^`]+)`", said):
+    for command in re.findall(r"`kubectl exec --namespace \S+ ([^`]+)`", said):
         pod, _, words = command.replace("BROKER", broker).partition(" -- ")
         (body,) = (each for each in watch.pods(BROKERS) if name(each) == pod)
         done = Pod(dict(body), api=api).exec(words.split(), container="broker", check=False)

@@ -1,40 +1,40 @@
-# Alerts on the workers; written as those on the broker are.
+# Worker alerts, in the same format as broker.yaml.
 - alert: WorkersMissing
   to: constant workers
   expr: $absentWorkers
   for: 5m
   severity: critical
   summary: A worker is missing
-  description: 'No pod of {{ $labels.worker }} shows metrics.'
+  description: 'No {{ $labels.worker }} pod is reporting metrics.'
 - alert: WorkersNotReady
   to: workers
   expr: max by (worker) (workers_ready{$workers}) == 0
   for: 5m
   severity: critical
-  summary: No message moves
-  description: 'No pod of {{ $labels.worker }} is ready: none has a connection that the broker lets it use.'
+  summary: A worker has no ready pods
+  description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
 - alert: WorkerNotReady
   to: workers
   expr: workers_ready{$workers} == 0
   for: 10m
   severity: warning
-  summary: A worker's pod moves no messages
-  description: '{{ $labels.pod }} is not ready, while it runs.'
+  summary: A worker pod is not ready
+  description: '{{ $labels.pod }} is running but not ready.'
 - alert: WorkerBlocked
   to: workers
   expr: max by (worker) (workers_blocked{$workers}) > 0
   for: 5m
   severity: warning
-  summary: The broker holds a publisher back
-  description: 'Pods of {{ $labels.worker }} may not publish until the broker has memory and disk again.'
+  summary: The broker is blocking a publisher
+  description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'
 - alert: WorkerSessionsEnd
   to: workers
   expr: sum by (worker, reason) (increase(workers_sessions_ended_total{$workers}[15m])) > $threshold
   for: 0m
   threshold: 5
   severity: warning
-  summary: Connections to the broker end again and again
-  description: 'Pods of {{ $labels.worker }} lost some {{ printf "%.0f" $value }} connections in 15 minutes; the reason is {{ $labels.reason }}.'
+  summary: A worker keeps losing its connection
+  description: '{{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections in 15 minutes. Reason: {{ $labels.reason }}.'
 - alert: ProducerUnconfirmed
   to: workers
   expr: |
@@ -42,24 +42,24 @@
     unless sum by (worker) (rate(workers_confirmed_total{$workers}[5m])) > 0
   for: 5m
   severity: critical
-  summary: The broker confirms nothing of what it is sent
-  description: '{{ $labels.worker }} publishes, and has had no confirm for 5 minutes.'
+  summary: The broker is not confirming messages
+  description: '{{ $labels.worker }} is publishing but has received no confirms for 5 minutes.'
 - alert: ProducerReturned
   to: workers
   expr: sum by (worker) (increase(workers_returned_total{$workers}[10m])) > $threshold
   for: 0m
   threshold: 0
   severity: warning
-  summary: Messages reach no queue
-  description: 'The broker gave some {{ printf "%.0f" $value }} messages back to {{ $labels.worker }} in 10 minutes; it sends them again.'
+  summary: Messages are unroutable
+  description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. The producer retries them.'
 - alert: ProducerRefused
   to: workers
   expr: sum by (worker) (increase(workers_nacked_total{$workers}[10m])) > $threshold
   for: 10m
   threshold: 0
   severity: warning
-  summary: The broker refuses messages
-  description: 'The broker refused some {{ printf "%.0f" $value }} messages of {{ $labels.worker }} in 10 minutes; it sends them again.'
+  summary: The broker is rejecting messages
+  description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. The producer retries them.'
 - alert: ConsumerFails
   to: workers
   expr: |
@@ -69,8 +69,8 @@
   for: 10m
   threshold: 5
   severity: warning
-  summary: Handlers fail
-  description: '{{ printf "%.0f" $value }} % of the deliveries to {{ $labels.worker }} are not handled.'
+  summary: Handlers are failing
+  description: '{{ printf "%.0f" $value }}% of deliveries to {{ $labels.worker }} are failing.'
 - alert: ConsumerSlow
   to: workers
   expr: |
@@ -79,4 +79,4 @@
   threshold: 10
   severity: warning
   summary: Handlers are slow
-  description: 'One in a hundred messages keeps a handler of {{ $labels.worker }} busy for {{ printf "%.1f" $value }} s or longer.'
+  description: 'The 99th percentile handler time of {{ $labels.worker }} is {{ printf "%.1f" $value }} s.'

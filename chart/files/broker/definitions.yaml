@@ -1,5 +1,5 @@
-# What the import of RabbitMQ 4.3 takes. All else keeps a definition, and those beside it, out of the broker.
-# A value is of a form (text, number, integer, age), one of a list, or a number with bounds.
+# What RabbitMQ 4.3 accepts on import. One invalid definition aborts the import of its file.
+# A format is a type (text, number, integer, boolean, age), a list of choices, or a range.
 policies:
   alternate-exchange: text
   consumer-disconnected-timeout: number
@@ -26,7 +26,7 @@ policies:
   stream-filter-size-bytes: {least: 16, most: 255}
   stream-max-segment-size-bytes: {most: 3000000000}
   target-group-size: {least: 1}
-# Those that plugins bring, by what the names of the plugins have.
+# Policy keys from plugins, by a substring of the plugin name.
 pluginPolicies:
   federation:
     federation-upstream: text
@@ -77,16 +77,16 @@ arguments:
     x-queue-leader-locator: [client-local, balanced]
     x-stream-filter-size-bytes: number
     x-stream-max-segment-size-bytes: number
-# Types of exchanges by the plugin that brings them.
+# Exchange types and the plugins that provide them.
 exchanges:
   x-consistent-hash: rabbitmq_consistent_hash_exchange
   x-delayed-message: rabbitmq_delayed_message_exchange
   x-jms-topic: rabbitmq_jms_topic_exchange
   x-random: rabbitmq_random_exchange
   x-recent-history: rabbitmq_recent_history_exchange
-# Those that RabbitMQ has itself.
+# Exchange types that need no plugin.
 builtIn: [x-local-random, x-modulus-hash]
-# Those in the official image.
+# Plugins in the official image.
 plugins:
   - rabbitmq_amqp1_0
   - rabbitmq_auth_backend_cache
@@ -128,7 +128,7 @@ plugins:
   - rabbitmq_web_mqtt_examples
   - rabbitmq_web_stomp
   - rabbitmq_web_stomp_examples
-# What the names of rabbitmq.conf begin with. The broker does not start with others.
+# Valid prefixes of rabbitmq.conf keys. Any other key stops the broker from starting.
 settings:
   - amqp10_client
   - amqp_client
@@ -247,7 +247,7 @@ settings:
   - vm_memory_high_watermark_paging_ratio
   - web_mqtt
   - web_stomp
-# Those of them that are whole numbers, without a unit.
+# Settings that take a whole number without a unit.
 wholeNumbers:
   - background_gc_target_interval
   - channel_max

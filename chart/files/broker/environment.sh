@@ -1,5 +1,5 @@
-# RabbitMQ reads this when it starts, and before every command of its tools: what depends on the pod's
-# addresses. Brokers reach each other by the family of the first, over which alone Erlang then talks.
+# Settings that depend on the pod's IP addresses. RabbitMQ and its CLI tools source this file.
+# Erlang uses a single IP family between brokers: that of the pod's first address.
 settings=/etc/rabbitmq/conf.d
 family=inet
 streams=
@@ -12,7 +12,7 @@ case ${POD_IPS%%,*} in
     family=inet6
     export ERL_INETRC=$settings/inetrc
     streams="-osiris replica_ip_address_family inet6"
-    # Streams follow the encryption of IPv4 by themselves.
+    # Streams only inherit the inter-node TLS settings on IPv4.
     [ -f $settings/streams_tls.config ] && streams="$streams -config $settings/streams_tls"
     ;;
 esac

@@ -1,6 +1,6 @@
 {{/*
-`.facts.ports`, `listener`, `management` and `page`. Who talks TLS must be told to, and whom to trust: an Ingress or a gateway
-takes the port without, where there is one.
+Sets `.facts.ports`, `listener`, `management` and `page`. An Ingress or gateway needs extra configuration for a TLS
+backend, so `page` prefers the plaintext port.
 */}}
 {{- define "rabbitmq-workers.facts.listeners" -}}
 {{- $tls := .Values.broker.tls -}}
@@ -29,11 +29,11 @@ takes the port without, where there is one.
 {{- end -}}
 
 {{/*
-`.facts.tls`:
-  server, client, keys    the Secrets with the brokers' and the workers' certificate, and their keys
-  serverName              the name that the brokers' certificate is for, where clients have to be told it
-  names                   with TLS: all that clients and brokers know a broker by
-  dnsNames, addresses     the same apart
+Sets `.facts.tls`:
+  server, client, keys    the Secrets with the broker and worker certificates, and their keys
+  serverName              the name that clients verify, if it isn't the Service name
+  names                   every name in the broker certificate; only with TLS
+  dnsNames, addresses     `names`, split into DNS names and IP addresses
 */}}
 {{- define "rabbitmq-workers.facts.tls" -}}
 {{- $tls := .Values.broker.tls -}}
@@ -64,8 +64,8 @@ takes the port without, where there is one.
 {{- end -}}
 
 {{/*
-`.facts.memory`. The watermark, above which the broker blocks publishers, is always absolute: a broker in a container may
-take the node's memory for its own.
+Sets `.facts.memory`. The watermark is always absolute, because a broker in a container may base a relative one on the
+node's memory.
 */}}
 {{- define "rabbitmq-workers.facts.memory" -}}
 {{- $limit := include "rabbitmq-workers.bytes" (dig "limits" "memory" nil .Values.broker.resources) -}}
@@ -85,9 +85,9 @@ take the node's memory for its own.
 {{- end -}}
 
 {{/*
-`.facts.rabbitmq`, read once a render, and only where somebody asks: files/broker/definitions.yaml, and
-  isOfSeries              whether the broker is a RabbitMQ of the series that this is about
-  foreign                 those of broker.plugins that the official image lacks
+Loads files/broker/definitions.yaml into `.facts.rabbitmq` on first use, and adds:
+  isOfSeries              whether that file describes the broker's release series
+  foreign                 the entries of broker.plugins that the official image lacks
 */}}
 {{- define "rabbitmq-workers.facts.rabbitmq" -}}
 {{- if not (hasKey .facts "rabbitmq") -}}

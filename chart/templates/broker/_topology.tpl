@@ -1,7 +1,7 @@
 {{/*
-What the broker declares at its start, so that no worker needs the right to, as `.facts.topology`: RabbitMQ's definitions.
-Limits are a policy: a queue keeps the arguments it was first declared with, a policy follows the values. The policies of the
-values are apart, as `.facts.policies`: one that the broker refuses would take all that is beside it along.
+Sets `.facts.topology`, the definitions that the broker imports so that workers need no configure permission. Limits go
+into policies, because queue arguments are immutable. The user's policies go into `.facts.policies` and a separate file,
+because one invalid policy aborts the import of its file.
 */}}
 {{- define "rabbitmq-workers.facts.topology" -}}
 {{- $queues := list -}}
@@ -19,8 +19,8 @@ values are apart, as `.facts.policies`: one that the broker refuses would take a
 {{- if include "rabbitmq-workers.topology.ownDeadLetters" . -}}
 {{- $dead := printf "%s.dead" $name -}}
 {{- $_ := set $limits "dead-letter-exchange" $dead -}}
-{{- /* A message brings its failures along: with a limit the next one would drop it. The argument holds whatever policies
-       say, the policy for a queue that was declared without it. */ -}}
+{{- /* Dead letters keep their delivery count, so any limit would drop them. The argument survives other policies; the
+       policy covers queues that were declared without the argument. */ -}}
 {{- $arguments := dict "x-queue-type" "quorum" "x-delivery-limit" -1 -}}
 {{- $queues = append $queues (dict "name" $dead "vhost" $vhost "durable" true "auto_delete" false "arguments" $arguments) -}}
 {{- $policies = append $policies (dict
@@ -46,7 +46,7 @@ values are apart, as `.facts.policies`: one that the broker refuses would take a
       "routing_key" ""
       "arguments" dict) -}}
 {{- end -}}
-{{- /* A broker has one policy of a name: that of the values takes the place of the chart's. */ -}}
+{{- /* Policy names are unique, so the user's policy replaces the chart's. */ -}}
 {{- $own := get $.Values.policies $name -}}
 {{- if and $limits (not (and $own (eq ($own.vhost | default "/") $vhost))) -}}
 {{- $policies = append $policies (dict
@@ -79,7 +79,7 @@ values are apart, as `.facts.policies`: one that the broker refuses would take a
 {{- end -}}
 {{- $given := list -}}
 {{- range $name, $_ := .Values.policies -}}
-{{- /* Of two with one priority RabbitMQ obeys either: those up to 0 go one down, to be below the chart's own. */ -}}
+{{- /* RabbitMQ breaks ties arbitrarily, so shift priorities of 0 or less below the chart's policies. */ -}}
 {{- $priority := int .priority -}}
 {{- $given = append $given (dict
       "name" $name
@@ -97,7 +97,7 @@ values are apart, as `.facts.policies`: one that the broker refuses would take a
 {{- $_ := set .facts "topology" $topology -}}
 {{- end -}}
 
-{{/* Whether a queue's dead letters have a queue of their own, NAME.dead: "true" or nothing. Usage: MAP, one of `queues` */}}
+{{/* Prints "true" if the queue dead-letters to NAME.dead. Usage: an entry of `queues` */}}
 {{- define "rabbitmq-workers.topology.ownDeadLetters" -}}
 {{- with .deadLetter -}}
 {{- if and .enabled (not (or .exchange .queue)) -}}true{{- end -}}
@@ -105,8 +105,8 @@ values are apart, as `.facts.policies`: one that the broker refuses would take a
 {{- end -}}
 
 {{/*
-A queue's limits, in the words of a policy. An exchange of its own for dead letters is left empty.
-Usage: dict "into" MAP "queue" MAP, one of `queues`
+Writes a queue's limits into a policy definition. For NAME.dead, the caller fills in the exchange.
+Usage: dict "into" MAP "queue" (an entry of `queues`)
 */}}
 {{- define "rabbitmq-workers.topology.limits" -}}
 {{- $limits := .into -}}
@@ -142,9 +142,8 @@ Usage: dict "into" MAP "queue" MAP, one of `queues`
 {{- end -}}
 
 {{/*
-Every queue of the values, as `.facts.described` by its name. A worker's own is as `queue` says, and `queues` may say more of
-it; one that is no quorum queue has nothing from `queue`. Where a worker takes the dead letters of another queue, these are
-declared with that one.
+Sets `.facts.described`, every queue by name. A worker's quorum queue gets its defaults from `queue` and overrides from
+`queues`. NAME.dead is left out even if a worker consumes it, because it is declared along with NAME.
 */}}
 {{- define "rabbitmq-workers.facts.described" -}}
 {{- $queues := dict -}}

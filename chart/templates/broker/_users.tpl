@@ -1,9 +1,8 @@
 {{/*
-Every user of the broker, as `.facts.users` by the name it has in the values:
-  tags, permissions       the latter by virtual host
-  username, password      as far as the chart knows them
-  login                   {secret, usernameKey, passwordKey}: where the broker's start reads both; nothing where the chart
-                          knows them
+Sets `.facts.users`, every broker user by its key in the values:
+  tags, permissions       permissions are by virtual host
+  username, password      if the chart knows them
+  login                   {secret, usernameKey, passwordKey}, if start.sh reads the credentials from a Secret
 */}}
 {{- define "rabbitmq-workers.facts.users" -}}
 {{- $auth := .Values.broker.auth -}}
@@ -50,7 +49,7 @@ Every user of the broker, as `.facts.users` by the name it has in the values:
 {{- $_ := set .facts "users" $users -}}
 {{- end -}}
 
-{{/* How to log in as the administrator, as far as there is a Secret. Usage: root */}}
+{{/* A secret volume source with the administrator's credentials. Usage: root */}}
 {{- define "rabbitmq-workers.administrator.secret" -}}
 {{- with .facts.users.administrator.login -}}
 secretName: {{ quote .secret }}

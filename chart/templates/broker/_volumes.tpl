@@ -6,9 +6,8 @@
   projected:
     defaultMode: 0440
     sources:
-      {{- /* What the broker's start reads: the Erlang cookie, without which no broker starts; all definitions that the chart
-             writes, so that more of them are no other volume; and where a Secret has them, which need not be there yet, a
-             user's name and password and definitions from elsewhere. */}}
+      {{- /* Input for start.sh. The chart's definitions share one Secret, so adding some doesn't restart the pod.
+             Users and extra definitions are optional, so a missing Secret doesn't block it. */}}
       {{- $auth := .Values.broker.auth }}
       - secret:
           name: {{ $auth.existingSecret | default .facts.broker | quote }}
@@ -39,7 +38,7 @@
               path: definitions.json
       {{- end }}
       {{- end }}
-# The login of every user, in clear.
+# In memory, because it holds every password in plain text.
 - name: home
   emptyDir:
     medium: Memory
@@ -77,7 +76,7 @@
 {{- end }}
 {{- end -}}
 
-{{/* No labels but those of the selector and those made for it: claims cannot be changed. */}}
+{{/* Claim templates are immutable, so this leaves out commonLabels and version labels. */}}
 {{- define "rabbitmq-workers.broker.volumeClaim" -}}
 {{- with .Values.broker.persistence -}}
 apiVersion: v1

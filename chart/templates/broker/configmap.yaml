@@ -43,7 +43,7 @@ data:
   15-tls.conf: |
     {{- if not .plainListeners }}
     listeners.tcp = none
-    # Metrics, unlike management, are served in the clear until told not to.
+    # Unlike management, metrics keep their plaintext listener by default.
     prometheus.tcp.listener = none
     {{- end }}
     listeners.ssl.default = 5671
@@ -62,7 +62,7 @@ data:
     {{ $prefix }}.versions.{{ add1 $i }} = {{ $version }}
     {{- end }}
     {{- end }}
-    {{- /* Metrics and management ask for no certificate: the kubelet and browsers have none. */}}
+    {{- /* Only AMQP requires client certificates: the kubelet and browsers have none. */}}
     ssl_options.verify = verify_{{ .verifyClients | ternary "peer" "none" }}
     ssl_options.fail_if_no_peer_cert = {{ .verifyClients }}
   {{- if .betweenBrokers }}
@@ -77,14 +77,14 @@ data:
         {{- if eq $side "server" }}
         {fail_if_no_peer_cert, true},
         {{- else }}
-        % For names such as *.broker-nodes, which Erlang matches by the rules of HTTPS alone.
+        % Erlang only matches wildcards such as *.broker-nodes under the HTTPS rules.
         {customize_hostname_check, [{match_fun, public_key:pkix_verify_hostname_match_fun(https)}]},
         {{- end }}
         {verify, verify_peer}
       ]}
     {{- end }}
     ].
-  # What RabbitMQ makes of the above for streams, but with IPv6. A file of this kind can have no function to match names by.
+  # RabbitMQ derives this from the file above, except on IPv6. This format cannot hold a match function.
   streams_tls.config: |
     [{osiris, [
       {replication_transport, ssl}
@@ -106,13 +106,13 @@ data:
     cluster_name = {{ .facts.fullname }}
     cluster_formation.peer_discovery_backend = k8s
     cluster_formation.target_cluster_size_hint = {{ .Values.broker.replicas }}
-    # A queue that was made on one broker grows onto those that join later.
+    # Add replicas to existing queues when more brokers join.
     quorum_queue.continuous_membership_reconciliation.enabled = true
     quorum_queue.continuous_membership_reconciliation.target_group_size = {{ min .Values.broker.replicas 3 }}
   30-memory.conf: |
     {{- with .facts.memory.watermark }}
     vm_memory_high_watermark.absolute = {{ . }}
-    # What is in memory must fit on the disk.
+    # Leave enough disk space to write out everything in memory.
     disk_free_limit.absolute = {{ . }}
     {{- end }}
   {{- with .Values.broker.extraConfig }}

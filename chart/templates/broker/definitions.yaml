@@ -13,7 +13,7 @@ stringData:
   policies.json: |
     {{- dict "policies" .facts.policies | toPrettyJson | nindent 4 }}
   {{- range $name, $user := .facts.users }}
-  {{- /* Name and password of an existing Secret are placeholders, which the broker's start fills in. */}}
+  {{- /* start.sh replaces the placeholders with credentials from the user's Secret. */}}
   {{- $username := empty .login | ternary .username "@username@" }}
   {{- $permissions := list }}
   {{- range $vhost, $may := .permissions }}

@@ -35,7 +35,7 @@ spec:
       {{- end }}
     {{- end }}
 ---
-# Gives each broker its name in DNS; before it is ready, since brokers must find each other to become so.
+# Gives each broker a DNS name before it is ready, because brokers must find each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:

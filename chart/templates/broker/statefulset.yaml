@@ -11,7 +11,7 @@ metadata:
 spec:
   replicas: {{ .replicas }}
   serviceName: {{ $nodes }}
-  # After a full stop a broker is ready only once most of them run: one after another would wait for ever.
+  # After a full shutdown, no broker is ready until a majority runs. Starting them in order would deadlock.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -50,7 +50,7 @@ spec:
           envFrom:
             {{- toYaml . | nindent 12 }}
           {{- end }}
-          # In the order of their names: one that another refers to must come before it, as POD_NAME does.
+          # Sorted by name. A variable can only refer to earlier ones, such as POD_NAME.
           {{- $own := dict
                 "POD_IPS" (dict "fieldRef" (dict "fieldPath" "status.podIPs"))
                 "POD_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name"))
@@ -78,21 +78,21 @@ spec:
                 "port" $management.port
                 "scheme" (upper $management.scheme)) }}
           {{- $listens := dict "tcpSocket" (dict "port" $.facts.listener.scheme) }}
-          {{- $asks := dict "startupProbe" $ready "readinessProbe" $ready "livenessProbe" $listens }}
-          {{- with include "rabbitmq-workers.probes" (dict "values" . "asks" $asks) }}
+          {{- $handlers := dict "startupProbe" $ready "readinessProbe" $ready "livenessProbe" $listens }}
+          {{- with include "rabbitmq-workers.probes" (dict "values" . "handlers" $handlers) }}
           {{- . | nindent 10 }}
           {{- end }}
           lifecycle:
             preStop:
               exec:
-                # Half of the grace period for the others to catch up, a quarter to hand over, the rest to stop.
+                # Half of the grace period to wait for a quorum, a quarter to hand over queues, the rest to stop.
                 command:
                   - bash
                   - -c
                   - |
                     rabbitmq-upgrade await_online_quorum_plus_one -t {{ div .terminationGracePeriodSeconds 2 }}
                     rabbitmq-upgrade drain -t {{ div .terminationGracePeriodSeconds 4 }}
-          {{- include "rabbitmq-workers.confinement" . | nindent 10 }}
+          {{- include "rabbitmq-workers.resourcesAndSecurity" . | nindent 10 }}
           volumeMounts:
             - name: config
               mountPath: /etc/rabbitmq/conf.d

@@ -1,8 +1,8 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- with .Values.broker -}}
 {{- if and .enabled .tls.enabled (eq .tls.source "generated") -}}
-{{- /* The authority is kept for as long as its Secret is there, the others as long as their names stay the same: brokers with
-       certificates of two authorities would not talk to each other while they restart one by one. */ -}}
+{{- /* Reuse the CA while its Secret exists, and certificates while their names are unchanged. With a new CA, brokers
+       would reject each other during the rollout. */ -}}
 {{- $days := int .tls.validityDays -}}
 {{- $name := printf "%s-ca" $.facts.broker -}}
 {{- $ca := dict -}}
@@ -11,7 +11,7 @@
 {{- else -}}
 {{- $ca = genCAWithKey $name $days (genPrivateKey "ecdsa") -}}
 {{- end -}}
-# The authority's key signs the certificates of a later version. No pod gets it.
+# Upgrades use the CA key to sign new certificates. No pod mounts it.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -1,7 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- $isGuarded := and .Values.broker.enabled .Values.broker.upgradeGuard.enabled .facts.version .facts.workers -}}
-{{- /* Brokers that are there with the very image that is asked for need no guard, and a broken release of theirs must be
-       mendable without one. */ -}}
+{{- /* Skip the guard if the image is unchanged, so that an upgrade can still repair broken brokers. */ -}}
 {{- range dig "spec" "template" "spec" "containers" list .facts.present -}}
 {{- if and (eq .name "broker") (eq .image (include "rabbitmq-workers.broker.image" $)) }}{{ $isGuarded = false }}{{ end -}}
 {{- end -}}
@@ -14,7 +13,7 @@
     ) (pick .Values.producer "podSecurityContext" "nodeSelector" "tolerations") -}}
 {{- $scope := dict "root" . "component" "upgrade-guard" "values" $values -}}
 {{- $image := .Values.worker.image -}}
-{{- /* The brokers that run are asked, and TLS that this upgrade brings is not there yet. */ -}}
+{{- /* The guard queries the running brokers, which may not have TLS yet. */ -}}
 {{- $management := .facts.management -}}
 {{- $ports := list -}}
 {{- range dig "spec" "ports" list (lookup "v1" "Service" .Release.Namespace .facts.broker) }}{{ $ports = append $ports .name }}{{ end -}}
@@ -30,7 +29,7 @@
 {{- if .facts.tls.keys.ca }}{{ $command = concat $command (list "--ca" "/run/secrets/broker-tls/ca.crt") }}{{ end -}}
 {{- with .facts.tls.serverName }}{{ $command = concat $command (list "--server-name" .) }}{{ end -}}
 {{- end -}}
-# Before an upgrade: ask the brokers that run whether the RabbitMQ of this one can take over from them.
+# Checks that the running brokers can be upgraded to the new RabbitMQ version.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -53,7 +52,7 @@ spec:
           image: {{ include "rabbitmq-workers.image" (dict "root" . "image" $image "tag" .Chart.Version) }}
           imagePullPolicy: {{ $image.pullPolicy }}
           command: {{ toJson $command }}
-          {{- include "rabbitmq-workers.confinement" .Values.producer | nindent 10 }}
+          {{- include "rabbitmq-workers.resourcesAndSecurity" .Values.producer | nindent 10 }}
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
@@ -63,8 +62,8 @@ spec:
               mountPath: /run/secrets/broker-tls
             {{- end }}
       volumes:
-        {{- /* The Secrets as they are before the upgrade, for the brokers know no others. Those that this upgrade brings are
-               missing, and the guard says so. */}}
+        {{- /* A pre-upgrade hook sees the old Secrets, which match the running brokers. They are optional so that the
+               guard can report a missing one. */}}
         - name: login
           secret:
             {{- include "rabbitmq-workers.administrator.secret" . | nindent 12 }}

@@ -5,7 +5,7 @@
 {{- $permissions := .permissions | default dict }}
 {{- $vhosts := keys $permissions | sortAlpha }}
 {{- $vhost := has "/" $vhosts | ternary "" (first $vhosts | default "") }}
-{{- /* An application can bind to it: it has the keys that the Cluster Operator gives its default user's. */}}
+{{- /* Uses the same keys as the Cluster Operator's default user, so that service bindings work. */}}
 ---
 apiVersion: v1
 kind: Secret

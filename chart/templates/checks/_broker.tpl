@@ -1,35 +1,35 @@
-{{- define "rabbitmq-workers.faults.broker" -}}
-{{- /* Helm would take it over, and Kubernetes remove it none the less: a release without brokers. */}}
+{{- define "rabbitmq-workers.checks.broker" -}}
+{{- /* Helm would adopt it and Kubernetes would still delete it, leaving a release without brokers. */}}
 {{- if .facts.leaving }}
-- the StatefulSet {{ .facts.broker }} of an earlier release is still being deleted: install once `kubectl wait --namespace {{ .Release.Namespace }} --for=delete statefulset/{{ .facts.broker }} --timeout=10m` has ended
+- the StatefulSet {{ .facts.broker }} from an earlier release is still being deleted: run `kubectl wait --namespace {{ .Release.Namespace }} --for=delete statefulset/{{ .facts.broker }} --timeout=10m`, then install again
 {{- end }}
 {{- with .Values.broker }}
 {{- $replicas := int .replicas }}
 {{- if eq (mod $replicas 2) 0 }}
-- broker.replicas is {{ $replicas }}: an even number of brokers tolerates no more failures than {{ sub $replicas 1 }}, and half of them can never decide; use {{ sub $replicas 1 }} or {{ add $replicas 1 }}
+- broker.replicas is {{ $replicas }}: an even number of brokers tolerates no more failures than {{ sub $replicas 1 }}; use {{ sub $replicas 1 }} or {{ add $replicas 1 }}
 {{- end }}
 {{- if and (gt $replicas 1) (lt (int .terminationGracePeriodSeconds) 60) }}
-- broker.terminationGracePeriodSeconds is {{ int .terminationGracePeriodSeconds }}, with broker.replicas {{ $replicas }}: to wait for the others, hand over and stop takes at least 60
+- broker.terminationGracePeriodSeconds is {{ int .terminationGracePeriodSeconds }}, with broker.replicas {{ $replicas }}: a clustered broker needs at least 60 seconds to hand over its queues and stop
 {{- end }}
 {{- if or .extraVolumes .extraVolumeMounts }}
 {{- with (include (printf "%s/broker/statefulset.yaml" $.Template.BasePath) $ | fromYaml).spec }}
-{{- dict "pod" .template.spec "claims" .volumeClaimTemplates | include "rabbitmq-workers.faults.twice" | replace "$worker" "broker" }}
+{{- dict "pod" .template.spec "claims" .volumeClaimTemplates | include "rabbitmq-workers.checks.mounts" | replace "$worker" "broker" }}
 {{- end }}
 {{- end }}
 {{- with .auth }}
 {{- if .existingSecret }}
 {{- range $key := list "password" "workerPassword" "erlangCookie" }}
 {{- if get $.Values.broker.auth $key }}
-- broker.auth.{{ $key }} is set, and so is broker.auth.existingSecret, which it should come from: remove one of the two
+- broker.auth.{{ $key }} is set, but broker.auth.existingSecret provides it: remove one of them
 {{- end }}
 {{- end }}
 {{- else }}
 {{- if eq .username .workerUsername }}
-- broker.auth.username and broker.auth.workerUsername are both {{ .username | quote }}: the workers' user must be another, with fewer rights
+- broker.auth.username and broker.auth.workerUsername are both {{ .username | quote }}: give the workers a different username, since they get fewer permissions
 {{- end }}
 {{- range $key := $.facts.scaler | ternary (list "username" "workerUsername") list }}
 {{- if eq $.Values.broker.auth.scalerUsername (get $.Values.broker.auth $key) }}
-- broker.auth.scalerUsername is {{ $.Values.broker.auth.scalerUsername }}, and so is broker.auth.{{ $key }}: KEDA's user must be another, who may only look
+- broker.auth.scalerUsername is {{ $.Values.broker.auth.scalerUsername }}, and so is broker.auth.{{ $key }}: give KEDA a different username, since it gets read-only access
 {{- end }}
 {{- end }}
 {{- end }}
@@ -37,7 +37,7 @@
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.guest" -}}
+{{- define "rabbitmq-workers.checks.guest" -}}
 {{- if not (contains "loopback_users" .Values.broker.extraConfig) }}
 {{- $auth := .Values.broker.auth }}
 {{- $names := dict
@@ -47,17 +47,17 @@
 {{- range $name, $user := .Values.users }}{{ $_ := set $names (printf "users.%s" $name) ($user.username | default $name) }}{{ end }}
 {{- range $path, $name := $names }}
 {{- if eq $name "guest" }}
-- {{ $path }} is guest, whom RabbitMQ lets in from its own host alone: choose another name, or set broker.extraConfig to `loopback_users = none`
+- {{ $path }} is guest, which RabbitMQ only accepts from localhost: choose another name, or set broker.extraConfig to `loopback_users = none`
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
 {{/*
-Keys that a Secret has not got, as far as Helm can ask: pods would wait for them without a word.
-Usage: dict "root" $ "path" "broker.tls" "values" MAP, those there "secret" NAME "needed" LIST, of the keys of secretKeys
+Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to the cluster.
+Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "needed" (list of keys in secretKeys)
 */}}
-{{- define "rabbitmq-workers.faults.secretKeys" -}}
+{{- define "rabbitmq-workers.checks.secretKeys" -}}
 {{- $path := .path -}}
 {{- $secret := .secret -}}
 {{- $keys := .values.secretKeys -}}
@@ -66,34 +66,34 @@ Usage: dict "root" $ "path" "broker.tls" "values" MAP, those there "secret" NAME
 {{- range $key := $needed }}
 {{- $name := get $keys $key }}
 {{- if and $name (not (hasKey $present $name)) }}
-- {{ $path }}.existingSecret is {{ $secret }}, which has no key {{ $name }}: add it, or set {{ $path }}.secretKeys.{{ $key }} to one of {{ keys $present | sortAlpha | join ", " }}{{ if eq $key "ca" }}, or to nothing where every system trusts the authority{{ end }}
+- {{ $path }}.existingSecret is {{ $secret }}, which has no key {{ $name }}: add it, or set {{ $path }}.secretKeys.{{ $key }} to one of {{ keys $present | sortAlpha | join ", " }}{{ if eq $key "ca" }}, or to "" for a publicly trusted CA{{ end }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.existingSecret" -}}
+{{- define "rabbitmq-workers.checks.existingSecret" -}}
 {{- $auth := .Values.broker.auth }}
 {{- if and $auth.externalSecret.key (not (and $auth.existingSecret $auth.externalSecret.storeRef.name)) }}
-- broker.auth.externalSecret.key is set, and {{ empty $auth.existingSecret | ternary "broker.auth.existingSecret does not say what the Secret is to be called" "broker.auth.externalSecret.storeRef.name does not say which store has it" }}
+- broker.auth.externalSecret.key is set, but {{ empty $auth.existingSecret | ternary "broker.auth.existingSecret is empty: name the Secret to create" "broker.auth.externalSecret.storeRef.name is empty: name the store to read from" }}
 {{- end }}
 {{- with $auth.existingSecret }}
 {{- $needed := list "password" "erlangCookie" }}
 {{- range $.facts.workers }}{{ if not .values.existingSecret }}{{ $needed = append $needed "workerPassword" }}{{ end }}{{ end }}
 {{- if $.facts.scaler }}{{ $needed = concat $needed (list "scalerUsername" "scalerPassword") }}{{ end }}
-{{- include "rabbitmq-workers.faults.secretKeys" (dict
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
       "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" (uniq $needed)) }}
 {{- end }}
-{{- /* Brokers restart one by one, and one with another cookie is let in by none. */}}
+{{- /* Brokers restart one at a time, and the rest would reject one with a new cookie. */}}
 {{- if and $auth.erlangCookie (gt (int (dig "spec" "replicas" 0 .facts.present)) 1) }}
 {{- $present := (lookup "v1" "Secret" .Release.Namespace .facts.broker).data | default dict }}
 {{- if ne (get $present "erlang-cookie" | b64dec) $auth.erlangCookie }}
-- broker.auth.erlangCookie is another than that of the brokers that run, which would not let in one that restarts with it. Leave it out, or stop them all with `kubectl scale statefulset --namespace {{ .Release.Namespace }} {{ .facts.broker }} --replicas=0` and upgrade then
+- broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or stop all brokers with `kubectl scale statefulset --namespace {{ .Release.Namespace }} {{ .facts.broker }} --replicas=0` and upgrade again
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.memory" -}}
+{{- define "rabbitmq-workers.checks.memory" -}}
 {{- $watermark := .facts.memory.watermark -}}
 {{- $limit := .facts.memory.limit -}}
 {{- with .Values.broker }}
@@ -101,51 +101,51 @@ Usage: dict "root" $ "path" "broker.tls" "values" MAP, those there "secret" NAME
 {{- $free := regexFind "(?m)^\\s*disk_free_limit\\.absolute\\s*=\\s*\\S+" .extraConfig | trim }}
 {{- $freeBytes := regexFind "\\S+$" $free | trimSuffix "B" | include "rabbitmq-workers.bytes" | int64 }}
 {{- if ge $freeBytes (include "rabbitmq-workers.bytes" .persistence.size | int64) }}
-- broker.extraConfig has {{ $free }}, not below broker.persistence.size, {{ .persistence.size }}: the broker takes no message while less than that is free
+- broker.extraConfig has {{ $free }}, not below broker.persistence.size, {{ .persistence.size }}: the broker would always block publishers; lower the limit or use a larger volume
 {{- end }}
 {{- end }}
 {{- $given := dig "limits" "memory" nil .resources }}
 {{- if eq $watermark "0" }}
-- broker.memoryWatermark is {{ .memoryWatermark }}: above nothing at all the broker would take no message
+- broker.memoryWatermark is {{ .memoryWatermark }}: the broker would accept no messages; use a value such as 60%
 {{- else if and $given (not (include "rabbitmq-workers.isQuantity" $given)) }}
-{{- /* That it is none is told already. */}}
+{{- /* Already reported as an invalid quantity. */}}
 {{- else if not $watermark }}
-- broker.memoryWatermark is {{ .memoryWatermark }} of broker.resources.limits.memory, which is {{ $given | default "not set" }}: set a whole quantity such as 2Gi, or give the watermark itself as one
+- broker.memoryWatermark is {{ .memoryWatermark }} of broker.resources.limits.memory, which is {{ $given | default "not set" }}: set the limit, or the watermark itself, to a quantity such as 2Gi
 {{- else if and $limit (ge (int64 $watermark) (int64 $limit)) }}
-- broker.memoryWatermark is {{ .memoryWatermark }}, not below broker.resources.limits.memory, {{ include "rabbitmq-workers.text" $given }}: the broker would be killed before it slows its publishers down
+- broker.memoryWatermark is {{ .memoryWatermark }}, not below broker.resources.limits.memory, {{ include "rabbitmq-workers.text" $given }}: the broker would run out of memory before it blocks publishers; lower the watermark or raise the limit
 {{- else if and .persistence.enabled (lt (include "rabbitmq-workers.bytes" .persistence.size | int64) (mul 2 (int64 $watermark))) }}
-- broker.persistence.size is {{ .persistence.size }}, less than twice the memory watermark of {{ $watermark }} bytes (broker.memoryWatermark {{ .memoryWatermark }}{{ with $given }}, broker.resources.limits.memory {{ include "rabbitmq-workers.text" . }}{{ end }}): the broker takes no message while less than the watermark is free
+- broker.persistence.size is {{ .persistence.size }}, less than twice the memory watermark of {{ $watermark }} bytes (broker.memoryWatermark {{ .memoryWatermark }}{{ with $given }}, broker.resources.limits.memory {{ include "rabbitmq-workers.text" . }}{{ end }}): the broker blocks publishers when free disk space falls below the watermark; use a larger volume
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.placement" -}}
+{{- define "rabbitmq-workers.checks.placement" -}}
 {{- with .Values.broker }}
 {{- $away := .podDisruptionBudget.maxUnavailable }}
 {{- $spare := div (sub .replicas 1) 2 }}
 {{- if and .podDisruptionBudget.enabled (gt $spare 0) (gt (int64 $away) $spare) }}
-- broker.podDisruptionBudget.maxUnavailable is {{ $away }}, and of broker.replicas {{ .replicas }} only {{ $spare }} can be spared: without most of its members a queue stands still
+- broker.podDisruptionBudget.maxUnavailable is {{ $away }}, but with broker.replicas {{ .replicas }} queues lose their quorum if more than {{ $spare }} can be down: use at most {{ $spare }}
 {{- end }}
 {{- if .persistence.existingClaim }}
 {{- if gt (int .replicas) 1 }}
-- broker.persistence.existingClaim is one volume, and broker.replicas is {{ .replicas }}: brokers cannot share one
+- broker.persistence.existingClaim is set, but broker.replicas is {{ .replicas }}: brokers cannot share a volume; remove the claim or run one broker
 {{- end }}
 {{- if not .persistence.enabled }}
-- broker.persistence.existingClaim is set, and broker.persistence.enabled is false: it would not be used
+- broker.persistence.existingClaim is set, but broker.persistence.enabled is false: enable persistence or remove the claim
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{/* Brokers that go stay members: of five with three gone there is no majority, whatever became of their pods. */}}
-{{- define "rabbitmq-workers.faults.scaleDown" -}}
+{{/* Deleted brokers still count as members: remove three of five, and the rest have no majority. */}}
+{{- define "rabbitmq-workers.checks.scaleDown" -}}
 {{- $name := .facts.broker -}}
 {{- $present := int (dig "spec" "replicas" 0 .facts.present) -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- if and (lt $replicas $present) (not .Values.broker.allowScaleDown) }}
-{{- $going := list -}}
-{{- range $ordinal := untilStep (sub $present 1 | int) (sub $replicas 1 | int) -1 }}{{ $going = append $going (printf "%s-%d" $name $ordinal) }}{{ end }}
+{{- $removed := list -}}
+{{- range $ordinal := untilStep (sub $present 1 | int) (sub $replicas 1 | int) -1 }}{{ $removed = append $removed (printf "%s-%d" $name $ordinal) }}{{ end }}
 {{- $node := printf "rabbit@BROKER.%s-nodes.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain }}
-- broker.replicas is {{ $replicas }}, and there are {{ $present }} brokers: {{ join ", " $going }} would go and still count as members of queues and cluster, which lose their majority. For each BROKER of these, one after the other, run `kubectl exec {{ $name }}-0 -- rabbitmq-queues shrink {{ $node }}`, `kubectl exec BROKER -- rabbitmqctl stop_app` and `kubectl exec {{ $name }}-0 -- rabbitmqctl forget_cluster_node {{ $node }}`; upgrade with broker.allowScaleDown true; then delete the claim data-BROKER of each, whose data nobody may join with again
+- broker.replicas is {{ $replicas }}, but there are {{ $present }} brokers: {{ join ", " $removed }} would stop but remain members, so queues could lose their quorum. For each such BROKER in turn, run `kubectl exec --namespace {{ .Release.Namespace }} {{ $name }}-0 -- rabbitmq-queues shrink {{ $node }}`, `kubectl exec --namespace {{ .Release.Namespace }} BROKER -- rabbitmqctl stop_app` and `kubectl exec --namespace {{ .Release.Namespace }} {{ $name }}-0 -- rabbitmqctl forget_cluster_node {{ $node }}`; upgrade with broker.allowScaleDown true; then delete each claim data-BROKER, since a broker cannot rejoin with that data
 {{- end }}
 {{- end -}}

@@ -1,16 +1,16 @@
-{{- define "rabbitmq-workers.faults.monitoring" -}}
+{{- define "rabbitmq-workers.checks.monitoring" -}}
 {{- $monitoring := .Values.monitoring -}}
 {{- $wanted := list -}}
 {{- range $kind := list "serviceMonitor" "podMonitor" "prometheusRule" -}}
 {{- if (get $monitoring $kind).enabled }}{{ $wanted = append $wanted (printf "monitoring.%s.enabled" $kind) }}{{ end -}}
 {{- end -}}
 {{- if and $wanted $monitoring.requireOperator (not (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1")) }}
-- monitoring.requireOperator is true, and the cluster does not serve monitoring.coreos.com/v1, which {{ join ", " $wanted }} needs: install the Prometheus operator first
+- monitoring.requireOperator is true, but the cluster does not serve monitoring.coreos.com/v1, which {{ join ", " $wanted }} needs: install the Prometheus operator first
 {{- end }}
 {{- range $kind := list "serviceMonitor" "podMonitor" }}
 {{- with get $monitoring $kind }}
 {{- if and .enabled (gt (include "rabbitmq-workers.seconds" .scrapeTimeout | int) (include "rabbitmq-workers.seconds" .interval | int)) }}
-- monitoring.{{ $kind }}.scrapeTimeout is {{ .scrapeTimeout }}, more than monitoring.{{ $kind }}.interval, {{ .interval }}: the operator would leave the monitor out
+- monitoring.{{ $kind }}.scrapeTimeout is {{ .scrapeTimeout }}, more than monitoring.{{ $kind }}.interval, {{ .interval }}: the operator would ignore the monitor; lower the timeout
 {{- end }}
 {{- end }}
 {{- end }}
@@ -21,15 +21,15 @@
 {{- end }}
 {{- range $name, $changes := . }}
 {{- if not (hasKey $known $name) }}
-- monitoring.prometheusRule.alerts.{{ $name }} is no alert; there are {{ keys $known | sortAlpha | join ", " }}
+- monitoring.prometheusRule.alerts.{{ $name }} is not a known alert: use one of {{ keys $known | sortAlpha | join ", " }}
 {{- else if and (hasKey $changes "threshold") (not (hasKey (get $known $name) "threshold")) }}
-- monitoring.prometheusRule.alerts.{{ $name }}.threshold is {{ include "rabbitmq-workers.text" $changes.threshold }}, and that alert has no threshold
+- monitoring.prometheusRule.alerts.{{ $name }}.threshold is {{ include "rabbitmq-workers.text" $changes.threshold }}, but that alert has no threshold: remove it
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{/* The seconds of a duration such as 30s or 2m. */}}
+{{/* Converts a duration such as 30s or 2m to seconds. */}}
 {{- define "rabbitmq-workers.seconds" -}}
 {{- $number := trimSuffix "s" . | trimSuffix "m" | int -}}
 {{- hasSuffix "m" . | ternary (mul 60 $number) $number -}}

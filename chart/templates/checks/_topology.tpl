@@ -1,15 +1,15 @@
-{{/* What RabbitMQ would refuse about the definitions, and not start for. */}}
-{{- define "rabbitmq-workers.faults.topology" -}}
+{{/* Reports topology that would stop RabbitMQ from starting. */}}
+{{- define "rabbitmq-workers.checks.topology" -}}
 {{- range $about := list "reserved" "queues" "retries" "deadLetters" "bindings" "vhosts" "users" "definitions" }}
-{{- include (printf "rabbitmq-workers.faults.%s" $about) $ }}
+{{- include (printf "rabbitmq-workers.checks.%s" $about) $ }}
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.reserved" -}}
+{{- define "rabbitmq-workers.checks.reserved" -}}
 {{- range $key := list "queues" "exchanges" -}}
 {{- range $name, $_ := get $.Values $key -}}
 {{- if hasPrefix "amq." $name }}
-- {{ $key }}.{{ $name }}: names that begin with amq. are RabbitMQ's own
+- {{ $key }}.{{ $name }}: names that begin with amq. are reserved by RabbitMQ
 {{- else if not $name }}
 - {{ $key }} has an entry without a name
 {{- end }}
@@ -17,14 +17,14 @@
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.queues" -}}
+{{- define "rabbitmq-workers.checks.queues" -}}
 {{- $taken := dict .Values.queue.name "queue.name" -}}
 {{- range $name, $queue := .facts.described -}}
 {{- if include "rabbitmq-workers.topology.ownDeadLetters" $queue -}}
 {{- $dead := printf "%s.dead" $name -}}
 {{- $_ := set $taken $dead (printf "the dead letters of %s" $name) -}}
 {{- if hasKey $.Values.policies $dead }}
-- policies.{{ $dead }} has the name of the policy for the dead letters of {{ $name }}: give it another
+- policies.{{ $dead }} conflicts with the chart's policy for the dead letters of {{ $name }}: choose another name
 {{- end }}
 {{- end -}}
 {{- end -}}
@@ -37,26 +37,26 @@
 {{- range $name, $queue := .Values.queues -}}
 {{- $type := $queue.type | default "quorum" -}}
 {{- with get $taken $name }}
-- queues.{{ $name }} is a queue of that name already, by {{ . }}: give it another
+- queues.{{ $name }} conflicts with the queue that the chart creates for {{ . }}: choose another name
 {{- end }}
 {{- range $key, $types := $only }}
 {{- if and (hasKey $queue $key) (not (has $type $types)) }}
-- queues.{{ $name }}.{{ $key }} is set, which a queue of type {{ $type }} does not have: it is for {{ join " and " $types }}
+- queues.{{ $name }}.{{ $key }} is set, but {{ $type }} queues do not support it: it is for {{ join " and " $types }} queues
 {{- end }}
 {{- end }}
 {{- if and (eq $type "quorum") (eq ($queue.overflow | default "") "reject-publish-dlx") }}
-- queues.{{ $name }}.overflow is reject-publish-dlx, which is for classic queues alone
+- queues.{{ $name }}.overflow is reject-publish-dlx, which only classic queues support: use reject-publish or drop-head
 {{- end }}
 {{- if hasKey $.Values.policies $name }}
-- policies.{{ $name }} has the name of the policy that queues.{{ $name }} makes for its limits: give it another
+- policies.{{ $name }} conflicts with the chart's policy for queues.{{ $name }}: choose another name
 {{- end }}
 {{- end }}
 {{- if hasKey .Values.policies .Values.queue.name }}
-- policies.{{ .Values.queue.name }} has the name of the policy that queue.name makes for its limits: give it another
+- policies.{{ .Values.queue.name }} conflicts with the chart's policy for queue.name: choose another name
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.retries" -}}
+{{- define "rabbitmq-workers.checks.retries" -}}
 {{- $queues := .facts.described -}}
 {{- $retries := dict "queue" .Values.queue.retry -}}
 {{- range $name, $queue := .Values.queues -}}
@@ -67,7 +67,7 @@
 {{- $version := .facts.version | trimPrefix "v" -}}
 {{- range $path, $retry := $retries -}}
 {{- if and (ne .type "disabled") $version (semverCompare "<4.3.0-0" ($version | default "0")) }}
-- {{ $path }}.retry.type is {{ .type }}, and broker.image.tag is RabbitMQ {{ $version }}, which does not know it and would not start: set it to disabled, and use consumer.retryQueue
+- {{ $path }}.retry.type is {{ .type }}, but broker.image.tag is RabbitMQ {{ $version }}, and delayed retries need 4.3: set the type to disabled and use consumer.retryQueue
 {{- end }}
 {{- if lt (int .maxDelay) (int .minDelay) }}
 - {{ $path }}.retry.maxDelay is {{ int .maxDelay }}, less than {{ $path }}.retry.minDelay, {{ int .minDelay }}
@@ -75,13 +75,13 @@
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.deadLetters" -}}
+{{- define "rabbitmq-workers.checks.deadLetters" -}}
 {{- range $name, $queue := .Values.queues -}}
 {{- $path := printf "queues.%s.deadLetter" $name -}}
 {{- with $queue.deadLetter }}
 {{- range $key := list "exchange" "routingKey" }}
 {{- if and $queue.deadLetter.queue (get $queue.deadLetter $key) }}
-- {{ $path }}.queue is set, and so is {{ $path }}.{{ $key }}: remove one of the two
+- {{ $path }}.queue is set, and so is {{ $path }}.{{ $key }}: remove one of them
 {{- end }}
 {{- end }}
 {{- end }}
@@ -89,18 +89,18 @@
 {{- end -}}
 
 {{/*
-Every name of the definitions has to be there, and short: a binding to none keeps the broker from starting, and dead letters
-to none are lost.
+Reports names that are too long or don't exist. A dangling binding stops the broker from starting, and a missing
+dead-letter target loses messages.
 */}}
-{{- define "rabbitmq-workers.faults.bindings" -}}
+{{- define "rabbitmq-workers.checks.bindings" -}}
 {{- $definitions := .facts.topology -}}
-{{- $there := dict -}}
+{{- $declared := dict -}}
 {{- range $kind := list "queues" "exchanges" -}}
 {{- range index $definitions $kind -}}
-{{- $_ := set $there (printf "%s %s %s" (trimSuffix "s" $kind) .vhost .name) true -}}
-{{- /* Bytes, of which a letter may have several, and with what the chart appends. */ -}}
+{{- $_ := set $declared (printf "%s %s %s" (trimSuffix "s" $kind) .vhost .name) true -}}
+{{- /* The limit is in bytes, and includes suffixes that the chart adds. */ -}}
 {{- if gt (len .name) 255 }}
-- {{ trimSuffix "s" $kind }} {{ .name | trunc 30 | quote }} and so on: its name has {{ len .name }} bytes, and RabbitMQ takes 255; shorten what it is made of in {{ $kind }}, queue.name or a worker's queue
+- {{ trimSuffix "s" $kind }} {{ .name | trunc 30 | quote }}... has a name of {{ len .name }} bytes, but RabbitMQ allows 255: shorten it in {{ $kind }}, queue.name or the worker's queue
 {{- end }}
 {{- end -}}
 {{- end -}}
@@ -110,7 +110,7 @@ to none are lost.
 {{- $_ := set $ends (printf "bindings[%d].source" $i) (list "exchange" $vhost .source) -}}
 {{- $_ := set $ends (printf "bindings[%d].destination" $i) (list (.destinationType | default "queue") $vhost .destination) -}}
 {{- end -}}
-{{- /* Definitions from elsewhere may have the exchange. */ -}}
+{{- /* The exchange may come from broker.definitions. */ -}}
 {{- $known := empty .Values.broker.definitions.existingSecret | ternary (list "exchange" "queue") (list "queue") -}}
 {{- range $name, $queue := .Values.queues -}}
 {{- $vhost := (get $.facts.described $name).vhost | default "/" -}}
@@ -120,35 +120,35 @@ to none are lost.
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- /* RabbitMQ's own. That of events comes with a plugin. */ -}}
+{{- /* Built-in exchanges. The event exchange needs a plugin. */ -}}
 {{- $own := "^exchange .* amq\\.(direct|fanout|headers|match|topic|rabbitmq\\.(event|log|trace))$" -}}
 {{- range $path, $end := $ends -}}
 {{- $wanted := join " " $end -}}
-{{- if not (or (hasKey $there $wanted) (regexMatch $own $wanted)) }}
-- {{ $path }} is {{ last $end }}, and there is no {{ first $end }} of that name in the virtual host {{ index $end 1 }}: add it to {{ first $end }}s, or name another
+{{- if not (or (hasKey $declared $wanted) (regexMatch $own $wanted)) }}
+- {{ $path }} is {{ last $end }}, but there is no {{ first $end }} of that name in the virtual host {{ index $end 1 }}: add it to {{ first $end }}s, or correct the name
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.vhosts" -}}
+{{- define "rabbitmq-workers.checks.vhosts" -}}
 {{- $vhosts := concat (list "/") .Values.vhosts -}}
 {{- range $key := list "queues" "exchanges" "policies" -}}
 {{- range $name, $entry := get $.Values $key -}}
 {{- if not (has ($entry.vhost | default "/") $vhosts) }}
-- {{ $key }}.{{ $name }}.vhost is {{ $entry.vhost }}, which is not among vhosts
+- {{ $key }}.{{ $name }}.vhost is {{ $entry.vhost }}, which is not in vhosts: add it there
 {{- end }}
 {{- end }}
 {{- end }}
 {{- range $name, $user := .Values.users -}}
 {{- range $vhost, $_ := $user.permissions -}}
 {{- if not (has $vhost $vhosts) }}
-- users.{{ $name }}.permissions has {{ $vhost }}, which is not among vhosts
+- users.{{ $name }}.permissions has {{ $vhost }}, which is not in vhosts: add it there
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.users" -}}
+{{- define "rabbitmq-workers.checks.users" -}}
 {{- $auth := .Values.broker.auth -}}
 {{- $taken := dict -}}
 {{- if not $auth.existingSecret -}}
@@ -158,23 +158,23 @@ to none are lost.
 {{- end -}}
 {{- range $name, $user := .Values.users -}}
 {{- if not (regexMatch "^[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?$" $name) }}
-- users.{{ $name }}: Secrets are called by it, so it has at most 40 lower-case letters, digits and dashes; users.{{ $name }}.username may be any name
+- users.{{ $name }}: the key becomes part of a Secret name, so use at most 40 lower-case letters, digits and dashes; put any other name in users.{{ $name }}.username
 {{- else if has $name (list "administrator" "worker" "scaler") }}
-- users.{{ $name }}: the chart has a user of that name, whom broker.auth describes; give it another
+- users.{{ $name }} is reserved for a user in broker.auth: choose another name
 {{- end }}
 {{- if $user.existingSecret }}
 {{- range $key := list "username" "password" }}
 {{- if get $user $key }}
-- users.{{ $name }}.{{ $key }} is set, and so is users.{{ $name }}.existingSecret, which it should come from: remove one of the two
+- users.{{ $name }}.{{ $key }} is set, but users.{{ $name }}.existingSecret provides it: remove one of them
 {{- end }}
 {{- end }}
 {{- else }}
 {{- $username := $user.username | default $name }}
 {{- with get $taken $username }}
-- users.{{ $name }} has the name {{ $username | quote }}, as {{ . }} has: give it another
+- users.{{ $name }} has the name {{ $username | quote }}, which {{ . }} already uses: choose another name
 {{- end }}
 {{- if $user.secretKeys }}
-- users.{{ $name }}.secretKeys is set, and users.{{ $name }}.existingSecret does not say of which Secret
+- users.{{ $name }}.secretKeys is set, but users.{{ $name }}.existingSecret is empty: name the Secret
 {{- end }}
 {{- $_ := set $taken $username (printf "users.%s" $name) }}
 {{- end }}

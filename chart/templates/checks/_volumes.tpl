@@ -1,19 +1,19 @@
 {{/*
-Kubernetes refuses to change a StatefulSet's volume claims, in words that name no value. The one that is there is known
-to an upgrade, not to `helm template`.
+A StatefulSet's volume claim templates are immutable, and the error from Kubernetes doesn't name the value. Needs access
+to the cluster.
 */}}
-{{- define "rabbitmq-workers.faults.volumes" -}}
+{{- define "rabbitmq-workers.checks.volumes" -}}
 {{- $name := .facts.broker -}}
-{{- $makeWay := printf "`kubectl delete statefulset --namespace %s %s --cascade=orphan`, which leaves brokers and volumes" .Release.Namespace $name -}}
+{{- $orphanCommand := printf "`kubectl delete statefulset --namespace %s %s --cascade=orphan` (this keeps the pods and volumes)" .Release.Namespace $name -}}
 {{- $wantsClaims := and .Values.broker.persistence.enabled (not .Values.broker.persistence.existingClaim) -}}
 {{- $spec := .facts.present.spec | default dict -}}
 {{- $present := first ($spec.volumeClaimTemplates | default list) | default dict -}}
 {{- if $wantsClaims }}
-{{- include "rabbitmq-workers.faults.volumeSize" (dict "root" . "present" $present "makeWay" $makeWay) }}
+{{- include "rabbitmq-workers.checks.volumeSize" (dict "root" . "present" $present "orphanCommand" $orphanCommand) }}
 {{- end }}
 {{- if not $spec }}
 {{- else if eq $wantsClaims (empty $present) }}
-- broker.persistence asks for {{ $wantsClaims | ternary "claims of volumes" "no claims of volumes" }}, and the StatefulSet that is there has {{ empty $present | ternary "none" "some" }}, which cannot be changed: to have it so, run {{ $makeWay }}, and upgrade again
+- broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's volume claim template, which is immutable: run {{ $orphanCommand }}, and upgrade again
 {{- else if $wantsClaims }}
 {{- $wanted := include "rabbitmq-workers.broker.volumeClaim" . | fromYaml }}
 {{- range $key, $paths := dict
@@ -28,17 +28,17 @@ to an upgrade, not to `helm template`.
 {{- $then = get ($then | default dict) . -}}
 {{- end }}
 {{- if and (ne (toJson $now) (toJson $then)) (or $now $then) (not (and (eq $key "storageClass") (not $then))) }}
-- broker.persistence.{{ $key }} asks for {{ $then | default "none" | toJson }}, and the volumes were made with {{ $now | default "none" | toJson }}, which cannot be changed. To have it so for the volumes of brokers to come, run {{ $makeWay }}, and upgrade again
+- broker.persistence.{{ $key }} is {{ $then | default "none" | toJson }}, but the volumes were created with {{ $now | default "none" | toJson }}, which cannot be changed. To use it for new volumes, run {{ $orphanCommand }}, and upgrade again
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
 {{/*
-A volume grows by its claim, which belongs to nobody but Kubernetes: the StatefulSet only says how large new ones are.
-Usage: dict "root" $ "present" MAP, the StatefulSet's template of claims, if there is one "makeWay" TEXT
+Volumes grow through their claims, which Helm doesn't manage. The StatefulSet only sets the size of new ones.
+Usage: dict "root" $ "present" LIVE_CLAIM_TEMPLATE "orphanCommand" COMMAND
 */}}
-{{- define "rabbitmq-workers.faults.volumeSize" -}}
+{{- define "rabbitmq-workers.checks.volumeSize" -}}
 {{- $root := .root -}}
 {{- $size := .root.Values.broker.persistence.size -}}
 {{- $wanted := include "rabbitmq-workers.bytes" $size | int64 -}}
@@ -59,19 +59,19 @@ Usage: dict "root" $ "present" MAP, the StatefulSet's template of claims, if the
 {{- with $made }}{{ $madeBytes = include "rabbitmq-workers.bytes" . | int64 }}{{ end -}}
 {{- $differs := ne $madeBytes $wanted -}}
 {{- if lt $wanted $madeBytes }}
-- broker.persistence.size is {{ $size }}, and the volumes were made with {{ $made }}: a volume cannot shrink; set it to {{ $made }}
+- broker.persistence.size is {{ $size }}, but the volumes were created with {{ $made }}: a volume cannot shrink; set it to {{ $made }}
 {{- else if or $small $differs }}
 {{- $steps := $small }}
-{{- if $differs }}{{ $steps = append $steps .makeWay }}{{ end }}
-- broker.persistence.size is {{ $size }}, and the volumes were made with {{ $found | default $made }}. To have them grow, where their storage class allows it, run {{ join ", then " $steps }}; and {{ .root.Release.IsInstall | ternary "install" "upgrade" }} again
+{{- if $differs }}{{ $steps = append $steps .orphanCommand }}{{ end }}
+- broker.persistence.size is {{ $size }}, but the volumes were created with {{ $found | default $made }}. If their storage class allows expansion, run {{ join ", then " $steps }}, and {{ .root.Release.IsInstall | ternary "install" "upgrade" }} again
 {{- end }}
 {{- end -}}
 
 {{/*
-A broker's messages are in a folder that is called after its node. A release whose brokers get other names, by
-fullnameOverride, nameOverride, clusterDomain or another version, would leave them behind.
+RabbitMQ names its data directory after the node. An upgrade that renames the brokers, such as through fullnameOverride,
+nameOverride or clusterDomain, would leave their messages behind.
 */}}
-{{- define "rabbitmq-workers.faults.nodeNames" -}}
+{{- define "rabbitmq-workers.checks.nodeNames" -}}
 {{- if and .Release.IsUpgrade .Values.broker.persistence.enabled }}
 {{- $name := .facts.broker }}
 {{- $part := "app.kubernetes.io/part-of" }}
@@ -81,7 +81,7 @@ fullnameOverride, nameOverride, clusterDomain or another version, would leave th
 {{- $old := .metadata.name }}
 {{- if not (and $isOurs (eq (get $labels $part) (get $.Values.commonLabels $part | default $.Chart.Name))) }}
 {{- else if ne $old $name }}
-- the brokers would be called {{ $name }}, and those that run are {{ $old }}: the new ones would begin without their messages. Set fullnameOverride to {{ trimSuffix "-broker" $old }}
+- this upgrade would rename the brokers from {{ $old }} to {{ $name }}, and they would start without their messages. Set fullnameOverride to {{ trimSuffix "-broker" $old }}
 {{- else }}
 {{- $node := "" }}
 {{- range .spec.template.spec.containers }}
@@ -89,7 +89,7 @@ fullnameOverride, nameOverride, clusterDomain or another version, would leave th
 {{- end }}
 {{- $domain := regexFind "[.]svc[.].*$" $node | trimPrefix ".svc." }}
 {{- if and $domain (ne $domain $.Values.clusterDomain) (not (hasKey $.Values.broker.env "RABBITMQ_NODENAME")) }}
-- clusterDomain is {{ $.Values.clusterDomain }}, and the brokers that run have {{ $domain }} in the names of their nodes: with others they would begin without their messages. Set it back
+- clusterDomain is {{ $.Values.clusterDomain }}, but the running brokers have {{ $domain }} in their node names: renamed nodes would start without their messages. Set it back to {{ $domain }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -97,10 +97,10 @@ fullnameOverride, nameOverride, clusterDomain or another version, would leave th
 {{- end -}}
 
 {{/*
-Volumes outlive a release. Another of the same name takes them up again, messages, users and all, but never with fewer
-brokers than before: those that start would wait for the others for ever. Known only where Helm asks the cluster.
+Volumes outlive a release, and a new release of the same name reuses them. It needs at least as many brokers, or they
+wait forever for their former peers. Needs access to the cluster.
 */}}
-{{- define "rabbitmq-workers.faults.keptVolumes" -}}
+{{- define "rabbitmq-workers.checks.keptVolumes" -}}
 {{- if and .Release.IsInstall .Values.broker.persistence.enabled -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- $left := list -}}
@@ -109,25 +109,24 @@ brokers than before: those that start would wait for the others for ever. Known 
 {{- if lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $claim }}{{ $left = append $left $claim }}{{ end -}}
 {{- end -}}
 {{- with $left }}
-- broker.replicas is {{ $replicas }}, and an earlier release of this name has left the {{ gt (len .) 1 | ternary "claims" "claim" }} {{ join ", " . }} of more brokers: with fewer than before none could start. Set broker.replicas to {{ add $replicas (len .) }}, or delete what is left: kubectl delete pvc --namespace {{ $.Release.Namespace }} {{ join " " . }}, and if the messages of that release are not needed the other claims of {{ $.facts.broker }} as well
+- broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the {{ gt (len .) 1 | ternary "claims" "claim" }} {{ join ", " . }}: a smaller cluster cannot start. Set broker.replicas to {{ add $replicas (len .) }}, or run `kubectl delete pvc --namespace {{ $.Release.Namespace }} {{ join " " . }}`. If you don't need the old messages, delete the other claims of {{ $.facts.broker }} too
 {{- end -}}
 {{- end -}}
 {{- end -}}
 
 {{/*
-Kubernetes refuses a second volume of one name, a second mount at one path, and a mount of a volume that is not there. A
-broker's claim takes the place of a volume of its name without a word, and no container starts that is to have a mount in
-what it cannot write to, as Secrets and ConfigMaps. Known from the whole pod, as which of them the chart has depends on other values.
-Usage: dict "pod" MAP, its spec "claims" LIST, those of a StatefulSet; for $worker it says where the values are
+Reports duplicate volumes and mount paths, mounts without a volume, and mounts inside a read-only volume. It reads the
+rendered pod, because the chart's own volumes depend on other values. The caller replaces $worker with a values path.
+Usage: dict "pod" POD_SPEC "claims" CLAIM_TEMPLATES
 */}}
-{{- define "rabbitmq-workers.faults.twice" -}}
+{{- define "rabbitmq-workers.checks.mounts" -}}
 {{- $claims := list -}}
 {{- range .claims }}{{ $claims = append $claims .metadata }}{{ end -}}
 {{- $volumes := list -}}
 {{- $fixed := list -}}
 {{- range concat $claims .pod.volumes }}
 {{- if has .name $volumes }}
-- $worker.extraVolumes has {{ .name }}, and the pod has a volume of that name already: choose another name
+- $worker.extraVolumes has {{ .name }}, but the pod already has a volume of that name: choose another name
 {{- end }}
 {{- $volumes = append $volumes .name }}
 {{- if or .configMap .secret .projected }}{{ $fixed = append $fixed .name }}{{ end }}
@@ -137,15 +136,15 @@ Usage: dict "pod" MAP, its spec "claims" LIST, those of a StatefulSet; for $work
 {{- range (first .pod.containers).volumeMounts }}
 {{- $path := trimSuffix "/" .mountPath }}
 {{- if has $path $paths }}
-- $worker.extraVolumeMounts has {{ .mountPath }}, and the container has a mount there already: choose another path
+- $worker.extraVolumeMounts has {{ .mountPath }}, but the container already has a mount there: choose another path
 {{- end }}
 {{- range $closed }}
 {{- if hasPrefix (printf "%s/" .) $path }}
-- $worker.extraVolumeMounts has {{ $path }}, which is in {{ . }}, where the container can make nothing: choose a path elsewhere
+- $worker.extraVolumeMounts has {{ $path }}, which is in {{ . }}, a read-only mount: choose a path outside it
 {{- end }}
 {{- end }}
 {{- if not (has .name $volumes) }}
-- $worker.extraVolumeMounts has {{ .name }}, and there is no volume of that name: add it to $worker.extraVolumes, or name one of {{ sortAlpha $volumes | join ", " }}
+- $worker.extraVolumeMounts has {{ .name }}, but there is no volume of that name: add it to $worker.extraVolumes, or use one of {{ sortAlpha $volumes | join ", " }}
 {{- end }}
 {{- $paths = append $paths $path }}
 {{- if has .name $fixed }}{{ $closed = append $closed $path }}{{ end }}

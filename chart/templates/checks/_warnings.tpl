@@ -1,14 +1,11 @@
-{{/*
-The risks that the values take, for NOTES.txt: a line each, which names the value, what follows, and what is safer.
-Usage: root
-*/}}
+{{/* Warnings for NOTES.txt, one per line. Each names the value, the risk and a safer choice. Usage: root */}}
 {{- define "rabbitmq-workers.warnings" -}}
 {{- if .Values.broker.enabled }}
 {{- range list "messages" "queues" "deadLetters" "cluster" "secrets" "network" }}
 {{- include (printf "rabbitmq-workers.warnings.%s" .) $ }}
 {{- end }}
 {{- else if hasPrefix "amqp://" .Values.externalBroker.url }}
-WARNING: externalBroker.url is amqp://: passwords and messages cross the network in the clear. Use amqps://.
+WARNING: externalBroker.url is amqp://: passwords and messages are sent unencrypted. Use amqps://.
 {{- end }}
 {{- include "rabbitmq-workers.warnings.workers" . }}
 {{- end -}}
@@ -18,13 +15,13 @@ WARNING: externalBroker.url is amqp://: passwords and messages cross the network
 {{- if not .persistence.enabled }}
 WARNING: broker.persistence.enabled is false: a broker that moves to another node loses its messages.
 {{- else if and (eq .persistence.retentionPolicy.whenDeleted "Delete") (not .persistence.existingClaim) }}
-WARNING: broker.persistence.retentionPolicy.whenDeleted is Delete: an uninstall takes the messages with it.
+WARNING: broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling deletes all messages.
 {{- end }}
 {{- if eq (int .replicas) 1 }}
-WARNING: broker.replicas is 1: while that broker is away no message is taken or handed out. Three tolerate one failure.
+WARNING: broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.
 {{- end }}
 {{- if not (dig "limits" "memory" nil .resources) }}
-WARNING: broker.resources.limits.memory is not set: nothing stops a broker from taking memory that others on its node need.
+WARNING: broker.resources.limits.memory is not set: a broker can use up its node's memory.
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -32,29 +29,29 @@ WARNING: broker.resources.limits.memory is not set: nothing stops a broker from 
 {{- define "rabbitmq-workers.warnings.cluster" -}}
 {{- with .Values.broker }}
 {{- if eq .image.tag "latest" }}
-WARNING: broker.image.tag is latest: a restart can become an upgrade.
+WARNING: broker.image.tag is latest: any restart can upgrade RabbitMQ. Pin a version.
 {{- end }}
 {{- if and .plugins (eq .image.repository "library/rabbitmq") }}
 {{- include "rabbitmq-workers.facts.rabbitmq" $ }}
 {{- with $.facts.rabbitmq.foreign }}
-WARNING: broker.plugins has {{ join ", " . }}, which the official image lacks: the broker would run without. Set broker.image to one that has it.
+WARNING: broker.plugins has {{ join ", " . }}, which the official image lacks: the broker will run without it. Set broker.image to an image that includes it.
 {{- end }}
 {{- end }}
 {{- if not .upgradeGuard.enabled }}
-WARNING: broker.upgradeGuard.enabled is false: an upgrade that RabbitMQ does not support leaves brokers that cannot start.
+WARNING: broker.upgradeGuard.enabled is false: an unsupported RabbitMQ upgrade can leave the brokers unable to start.
 {{- end }}
 {{- if and .upgradeGuard.enabled (not (and $.facts.version $.facts.workers)) }}
-WARNING: broker.upgradeGuard.enabled is true, and upgrades are not guarded: {{ empty $.facts.version | ternary (printf "broker.image.tag %s names no version: set broker.upgradeGuard.version" .image.tag) "no worker runs whose image could do it" }}.
+WARNING: broker.upgradeGuard.enabled is true, but upgrades are not guarded: {{ empty $.facts.version | ternary (printf "broker.image.tag %s has no version number, so set broker.upgradeGuard.version" .image.tag) "the guard runs in a worker's image, and no worker is enabled" }}.
 {{- end }}
 {{- if .allowScaleDown }}
-WARNING: broker.allowScaleDown is true: a smaller broker.replicas takes brokers out of queues that may need them. Set it for one upgrade.
+WARNING: broker.allowScaleDown is true: lowering broker.replicas can cost queues their quorum. Turn it off after scaling down.
 {{- end }}
 {{- if gt (int .replicas) 1 }}
 {{- if not .podDisruptionBudget.enabled }}
-WARNING: broker.podDisruptionBudget.enabled is false: a drain of nodes may stop all brokers at the same time.
+WARNING: broker.podDisruptionBudget.enabled is false: draining nodes can stop all brokers at once.
 {{- end }}
 {{- if and (eq .podAntiAffinity.preset "none") (not .affinity) (not .topologySpreadConstraints) }}
-WARNING: broker.podAntiAffinity.preset is none: all brokers may be on one node, and go with it.
+WARNING: broker.podAntiAffinity.preset is none: all brokers can land on one node and fail together.
 {{- end }}
 {{- end }}
 {{- end }}
@@ -69,36 +66,36 @@ WARNING: broker.podAntiAffinity.preset is none: all brokers may be on one node, 
 {{- end -}}
 {{- end -}}
 {{- with $given }}
-WARNING: {{ join ", " . }} {{ eq (len .) 1 | ternary "is" "are" }} in the values, which are kept with the release and wherever you keep them. Use broker.auth.existingSecret.
+WARNING: {{ join ", " . }} {{ eq (len .) 1 | ternary "is" "are" }} in the values, which Helm stores with the release. Use broker.auth.existingSecret.
 {{- end }}
 {{- if and (not .existingSecret) (not (and .password .workerPassword .erlangCookie)) }}
-NOTE: passwords were made up, and are kept where Helm can look at the cluster. A tool that only renders, such as Argo CD, would make up others each time: give it broker.auth.existingSecret.
+NOTE: passwords were generated, and `helm upgrade` keeps them. Tools that only render, such as Argo CD, generate new ones every time: set broker.auth.existingSecret for those.
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{/* What lets a message that always fails come for ever, or drops it. */}}
+{{/* Warns when a failing message would be redelivered forever, or dropped. */}}
 {{- define "rabbitmq-workers.warnings.queues" -}}
 {{- range .facts.workers -}}
 {{- $queue := .queue -}}
 {{- if eq .role "consumer" -}}
 {{- if eq (dig $queue "type" "" $.Values.queues) "classic" }}
-WARNING: {{ .path }} takes messages from {{ $queue }}, and queues.{{ $queue }}.type is classic: no limit ends the deliveries of a message that its handler always fails with. Use quorum.
+WARNING: {{ .path }} consumes from {{ $queue }}, and queues.{{ $queue }}.type is classic: a message that always fails is redelivered forever. Use quorum.
 {{- end }}
 {{- range $name, $policy := $.Values.policies }}
 {{- $isFor := has ($policy.applyTo | default "all") (list "all" "queues" "quorum_queues") }}
-{{- /* One that Go cannot read, such as (?!...), matches nothing here, and may well match in RabbitMQ. */}}
+{{- /* A pattern that Go cannot compile, such as (?!...), may still match in RabbitMQ. */}}
 {{- $fits := or (regexMatch $policy.pattern $queue) (not (regexMatch (printf "|%s" $policy.pattern) "")) }}
 {{- $wins := and $isFor (gt (int $policy.priority) 0) $fits }}
 {{- if and $wins $.Values.queue.deadLetter.enabled (not (hasKey $policy.definition "dead-letter-exchange")) }}
-WARNING: policies.{{ $name }} counts in place of the limits of the queue {{ $queue }}, and has no dead-letter-exchange: messages that are given up are dropped. Repeat there what the queue is to keep, or narrow the pattern.
+WARNING: policies.{{ $name }} overrides the chart's policy for the queue {{ $queue }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{/* A dead letter has its failures counted already, and a queue that has a limit drops it at the next one. */}}
+{{/* A dead letter keeps its delivery count, so a queue with a delivery limit drops it on the next failure. */}}
 {{- define "rabbitmq-workers.warnings.deadLetters" -}}
 {{- $queues := .facts.described -}}
 {{- range $from, $queue := $queues -}}
@@ -116,7 +113,7 @@ WARNING: policies.{{ $name }} counts in place of the limits of the queue {{ $que
 {{- $its := $target.deadLetter | default dict -}}
 {{- $limited := and (eq ($target.type | default "quorum") "quorum") (ne (int $target.deliveryLimit) -1) -}}
 {{- if and (hasKey $.Values.queues .) $limited (not (or $its.enabled $its.exchange $its.queue)) }}
-WARNING: queues.{{ . }} takes the dead letters of {{ $from }}, and drops them when they fail there: set queues.{{ . }}.deliveryLimit to -1.
+WARNING: queues.{{ . }} receives the dead letters of {{ $from }} and drops them if they fail again: set queues.{{ . }}.deliveryLimit to -1.
 {{- end }}
 {{- end }}
 {{- end }}
@@ -124,27 +121,27 @@ WARNING: queues.{{ . }} takes the dead letters of {{ $from }}, and drops them wh
 
 {{- define "rabbitmq-workers.warnings.network" -}}
 {{- if and .Values.ingress.enabled (not .Values.ingress.tls) }}
-WARNING: ingress.tls is empty: passwords for the management page cross the network in the clear, unless what is before the Ingress encrypts.
+WARNING: ingress.tls is empty: management UI passwords are sent unencrypted, unless a proxy in front of the Ingress terminates TLS.
 {{- end }}
 {{- if .Values.httpRoute.enabled }}
 {{- range .Values.httpRoute.parentRefs }}
 {{- if not (or .sectionName (eq (int .port) 443)) }}
-WARNING: httpRoute.parentRefs has {{ .name }} without a sectionName: a listener without TLS would show the management page too, and take passwords in the clear. Name the one with TLS.
+WARNING: httpRoute.parentRefs has {{ .name }} without a sectionName: the gateway may also serve the management UI over plain HTTP. Set sectionName to its HTTPS listener.
 {{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.broker }}
 {{- $open := ne .service.type "ClusterIP" }}
 {{- if and $open (not .tls.enabled) }}
-WARNING: broker.service.type is {{ .service.type }} without broker.tls.enabled: passwords and messages leave the cluster in the clear.
+WARNING: broker.service.type is {{ .service.type }} without broker.tls.enabled: passwords and messages leave the cluster unencrypted.
 {{- else if and .tls.enabled .tls.plainListeners }}
-WARNING: broker.tls.plainListeners is true: nothing keeps a client from sending its password in the clear.
+WARNING: broker.tls.plainListeners is true: clients can still send passwords unencrypted.
 {{- end }}
 {{- if and .extraPorts .tls.enabled (not .tls.plainListeners) (not (regexMatch "\\.ssl\\b" .extraConfig)) }}
-WARNING: broker.extraPorts has {{ (first .extraPorts).name }}, and broker.tls is for AMQP, management and metrics alone: nothing in broker.extraConfig has the plugin listen by TLS, as mqtt.listeners.ssl.default does.
+WARNING: broker.extraPorts has {{ (first .extraPorts).name }}, but broker.tls only covers AMQP, management and metrics. Add a TLS listener, such as mqtt.listeners.ssl.default, to broker.extraConfig.
 {{- end }}
 {{- if and $open (eq .service.type "LoadBalancer") (not .service.loadBalancerSourceRanges) }}
-WARNING: broker.service.loadBalancerSourceRanges is empty: the load balancer lets in whoever can reach it, to the management API too.
+WARNING: broker.service.loadBalancerSourceRanges is empty: the load balancer accepts connections from any address, including to the management API.
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -154,7 +151,7 @@ WARNING: broker.service.loadBalancerSourceRanges is empty: the load balancer let
 WARNING: queue.deadLetter.enabled is false: a message that fails more than {{ .Values.queue.deliveryLimit }} times is dropped.
 {{- end }}
 {{- if .Values.audit }}
-WARNING: audit is true: the workers log the id of every message. It is for proofs, not for every day.
+WARNING: audit is true: the workers log the id of every message. Turn it off in production.
 {{- end }}
 {{- $shared := false }}
 {{- range .facts.workers }}
@@ -167,7 +164,7 @@ WARNING: worker.image.registry is empty, and no public registry has the image {{
 {{- end }}
 {{- range .facts.workers }}
 {{- if not (dig "limits" "memory" nil .values.resources) }}
-WARNING: {{ .path }}.resources.limits.memory is not set: nothing stops the worker from taking memory that others on its node need.
+WARNING: {{ .path }}.resources.limits.memory is not set: the worker can use up its node's memory.
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -1,51 +1,51 @@
-{{- define "rabbitmq-workers.faults.workers" -}}
+{{- define "rabbitmq-workers.checks.workers" -}}
 {{- range list "producer" "consumer" }}
 {{- if hasKey (get $.Values .) "role" }}
-- {{ . }}.role is set, which only entries of workers have: leave it out, or describe another worker there
+- {{ . }}.role is set, but only entries of workers have a role: remove it, or add an entry to workers
 {{- end }}
 {{- end }}
 {{- range $worker := .facts.workers }}
 {{- range $about := list "worker" .role "autoscaling" }}
-{{- include (printf "rabbitmq-workers.faults.%s" $about) $worker | replace "$worker" $worker.path }}
+{{- include (printf "rabbitmq-workers.checks.%s" $about) $worker | replace "$worker" $worker.path }}
 {{- end }}
 {{- end }}
 {{- if not (or .Values.broker.enabled .facts.workers) }}
-- broker.enabled, producer.enabled and consumer.enabled are all false, and workers has none: there is nothing to install
+- broker.enabled, producer.enabled and consumer.enabled are all false, and no entry in workers is enabled: there is nothing to install
 {{- end }}
 {{- end -}}
 
-{{/* The faults of one worker, here and below. For $worker it says where its values are. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.faults.worker" -}}
+{{/* The checks below take one worker. The caller replaces $worker with its values path. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.checks.worker" -}}
 {{- $name := include "rabbitmq-workers.componentName" . }}
 {{- if .isJob }}{{ $name = printf "%s-12345678" $name }}{{ end }}
 {{- if ne .path .component }}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" .component) }}
-- $worker: a worker's name has lower-case letters, digits and dashes, begins with a letter and does not end with a dash
+- $worker: use a name of lower-case letters, digits and dashes that begins with a letter and does not end with a dash
 {{- else if regexMatch "^(producer|consumer|test|scaler|upgrade-guard|workers-dashboard|broker.*|.*-(handler-code|source-code|resume))$" .component }}
-- $worker: objects of the chart have names that begin with {{ quote $name }}: choose another name
+- $worker: {{ quote $name }} is reserved for the chart's own objects: choose another name
 {{- end }}
 {{- end }}
 {{- if gt (len $name) 63 }}
-- $worker: {{ $name }} has {{ len $name }} characters, and a label may have 63: shorten the name or set fullnameOverride
+- $worker: {{ $name }} has {{ len $name }} characters, but the limit is 63: shorten the name or set fullnameOverride
 {{- end }}
 {{- with .values }}
 {{- if and .queue (hasPrefix "amq." .queue) }}
-- $worker.queue is {{ .queue }}: names that begin with amq. are RabbitMQ's own
+- $worker.queue is {{ .queue }}: names that begin with amq. are reserved by RabbitMQ
 {{- end }}
-{{- include "rabbitmq-workers.faults.vhost" $ }}
+{{- include "rabbitmq-workers.checks.vhost" $ }}
 {{- if or .extraVolumes .extraVolumeMounts }}
 {{- with (include "rabbitmq-workers.worker.template" $ | fromYaml).spec }}
-{{- include "rabbitmq-workers.faults.twice" (dict "pod" . "claims" list) }}
+{{- include "rabbitmq-workers.checks.mounts" (dict "pod" . "claims" list) }}
 {{- end }}
 {{- end }}
 {{- with .image }}
 {{- if and .repository (not .tag) (not .digest) }}
-- $worker.image.repository is {{ .repository }}, without $worker.image.tag or $worker.image.digest: say which image
+- $worker.image.repository is {{ .repository }}, without $worker.image.tag or $worker.image.digest: set one of them
 {{- else if and (not .repository) (or .tag .digest) }}
-- $worker.image.{{ empty .tag | ternary "digest" "tag" }} is set, and $worker.image.repository is not: set it, or worker.image for all workers
+- $worker.image.{{ empty .tag | ternary "digest" "tag" }} is set, but $worker.image.repository is not: set it, or use worker.image to change the image of all workers
 {{- end }}
 {{- end }}
-{{- /* A budget that Kubernetes refuses, or that lets no node be drained. */}}
+{{- /* Reports a budget that is invalid or blocks every drain. */}}
 {{- $replicas := eq .autoscaling.type "none" | ternary (int .replicas) 0 }}
 {{- with .podDisruptionBudget }}
 {{- if .enabled }}
@@ -53,9 +53,9 @@
 {{- if not (or $fewest (toString .maxUnavailable)) }}
 - $worker.podDisruptionBudget.minAvailable and $worker.podDisruptionBudget.maxUnavailable are both empty: set one of them
 {{- else if eq $fewest "100%" }}
-- $worker.podDisruptionBudget.minAvailable is 100%: no node with one of its pods could be drained
+- $worker.podDisruptionBudget.minAvailable is 100%: this blocks node drains; lower it
 {{- else if and $replicas (regexMatch "^[0-9]+$" $fewest) (ge (int $fewest) $replicas) }}
-- $worker.podDisruptionBudget.minAvailable is {{ $fewest }}, with $worker.replicas {{ $replicas }}: no node with one of its pods could be drained
+- $worker.podDisruptionBudget.minAvailable is {{ $fewest }}, with $worker.replicas {{ $replicas }}: this blocks node drains; lower it or add replicas
 {{- end }}
 {{- end }}
 {{- end }}
@@ -65,19 +65,19 @@
 {{- $value := printf "$worker.%s" .key }}
 {{- $named := get $.values .key }}
 {{- if get $.values (printf "%sConfigMap" .key) }}
-- {{ $value }}Code and {{ $value }}ConfigMap are both set: remove one of the two
+- {{ $value }}Code and {{ $value }}ConfigMap are both set: remove one of them
 {{- end }}
 {{- if regexMatch "^(counter$|workers[.:]|lines:)" $named }}
 {{- $function := eq .key "source" | ternary "read" "handle" }}
-- {{ $value }}Code is set, and {{ $value }} is {{ $named }}, which is not in it: set it to module:function, as orders:{{ $function }} for a function `{{ $function }}`
+- {{ $value }}Code is set, but {{ $value }} is {{ $named }}, which does not use that code: set it to module:function, such as orders:{{ $function }} for a function `{{ $function }}`
 {{- else if contains "." $named }}
-- {{ $value }} is {{ $named }}, a module in a package, and {{ $value }}Code is one module: use a name without a dot
+- {{ $value }} is {{ $named }}, a module in a package, but {{ $value }}Code is a single file: use a name without a dot
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.vhost" -}}
+{{- define "rabbitmq-workers.checks.vhost" -}}
 {{- $vhost := .vhost }}
 {{- $root := .root.Values }}
 {{- if $root.broker.enabled }}
@@ -85,83 +85,83 @@
 {{- $described := dig .queue "vhost" $other $root.queues }}
 {{- if not (has $vhost (prepend $root.vhosts "/")) }}
 {{- if .values.vhost }}
-- $worker.vhost is {{ $vhost }}, which is not among vhosts
+- $worker.vhost is {{ $vhost }}, which is not in vhosts: add it there
 {{- end }}
 {{- else if or (ne $vhost $other) (ne $vhost $described) }}
-- $worker.vhost is {{ $vhost }}, and its queue {{ .queue }} is in the virtual host {{ ne $vhost $other | ternary $other $described }}, by queues or another worker: have both in one, or give the queue another name
+- $worker.vhost is {{ $vhost }}, but its queue {{ .queue }} is in the virtual host {{ ne $vhost $other | ternary $other $described }}, according to queues or another worker: use the same virtual host, or rename the queue
 {{- end }}
 {{- else if and .values.vhost (not (or $root.externalBroker.url .values.existingSecret)) }}
-- $worker.vhost is {{ .values.vhost }}, and the whole address is in externalBroker.existingSecret: write the virtual host there, or set externalBroker.url
+- $worker.vhost is {{ .values.vhost }}, but the URL comes from externalBroker.existingSecret: put the virtual host in that URL, or set externalBroker.url
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.producer" -}}
+{{- define "rabbitmq-workers.checks.producer" -}}
 {{- $body := int64 .settings.MQ_MAX_BODY }}
 {{- with .root.Values.broker }}
 {{- if and .enabled (gt $body 16777216) (not (contains "max_message_size" (print .extraConfig .advancedConfig))) }}
-- $worker.maxBody is {{ include "rabbitmq-workers.text" $.values.maxBody }}, and the broker takes 16Mi: say in broker.extraConfig `max_message_size = {{ $body }}`
+- $worker.maxBody is {{ include "rabbitmq-workers.text" $.values.maxBody }}, but the broker accepts at most 16Mi: add `max_message_size = {{ $body }}` to broker.extraConfig
 {{- end }}
 {{- end }}
 {{- with .values }}
 {{- if and (hasPrefix "lines:" .source) (not $.resume) (not $.isJob) }}
-- $worker.source is {{ .source }}, and $worker.resume.type is none: after the last line the container begins anew, and would publish all of them again; set $worker.kind to Job, or the type to pod or volume
+- $worker.source is {{ .source }}, and $worker.resume.type is none: the container would restart after the last line and publish the file again; set $worker.kind to Job, or $worker.resume.type to pod or volume
 {{- end }}
 {{- $isScaled := ne .autoscaling.type "none" }}
 {{- if $.isJob }}
 {{- if eq .source "counter" }}
-- $worker.kind is Job, and $worker.source is counter, which has no end: use Deployment, or a source that ends
+- $worker.kind is Job, but $worker.source is counter, which never ends: use Deployment, or a finite source
 {{- end }}
 {{- if $isScaled }}
-- $worker.kind is Job, and $worker.autoscaling.type is {{ .autoscaling.type }}: a Job has as many pods as $worker.replicas says
+- $worker.kind is Job, but $worker.autoscaling.type is {{ .autoscaling.type }}: a Job cannot autoscale; set $worker.replicas instead
 {{- end }}
 {{- if .podDisruptionBudget.enabled }}
-- $worker.kind is Job, and $worker.podDisruptionBudget.enabled is true: a budget is for pods that run for ever
+- $worker.kind is Job, but $worker.podDisruptionBudget.enabled is true: disable the budget, or use Deployment
 {{- end }}
 {{- end }}
 {{- if eq $.resume "volume" }}
 {{- if $isScaled }}
-- $worker.resume.type is volume, and $worker.autoscaling.type is {{ .autoscaling.type }}: a note on a volume is for one pod; use pod, or no scaling
+- $worker.resume.type is volume, but $worker.autoscaling.type is {{ .autoscaling.type }}: pods cannot share a checkpoint volume; use pod, or turn off autoscaling
 {{- else if gt (int .replicas) 1 }}
-- $worker.resume.type is volume, and $worker.replicas is {{ .replicas }}: a note on a volume is for one pod; use pod, or several workers of one replica
+- $worker.resume.type is volume, but $worker.replicas is {{ .replicas }}: pods cannot share a checkpoint volume; use pod, or several workers with one replica each
 {{- end }}
 {{- if and .strategy (ne (.strategy.type | default "RollingUpdate") "Recreate") }}
-- $worker.resume.type is volume, and $worker.strategy is not of type Recreate: a new pod would wait for the volume that the old one holds
+- $worker.resume.type is volume, but $worker.strategy is not of type Recreate: a new pod would wait forever for the old pod's volume
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.faults.consumer" -}}
+{{- define "rabbitmq-workers.checks.consumer" -}}
 {{- with .values }}
 {{- if lt (int .prefetch) (int .threads) }}
-- $worker.prefetch is {{ .prefetch }}, less than $worker.threads, {{ .threads }}: some threads would never get a message
+- $worker.prefetch is {{ .prefetch }}, less than $worker.threads, {{ .threads }}: some threads would never get a message; raise prefetch
 {{- end }}
 {{- if lt (int .prefetch) (int .batch) }}
-- $worker.batch is {{ .batch }}, more than $worker.prefetch, {{ .prefetch }}: no more come before one is acknowledged
+- $worker.batch is {{ .batch }}, more than $worker.prefetch, {{ .prefetch }}: a batch could never fill; raise prefetch
 {{- end }}
-{{- /* A message that goes to a queue without an end, or to none, does not come back. */}}
+{{- /* Messages only come back from a retry queue that exists, expires them and dead-letters them. */}}
 {{- with .retryQueue }}
 {{- $queue := get $.root.Values.queues . | default dict }}
 {{- $arguments := $queue.arguments | default dict }}
 {{- $back := dig "deadLetter" "queue" $.queue $queue }}
 {{- if eq . $.queue }}
-- $worker.retryQueue is {{ . }}, the queue that the worker takes messages from: it has to be another, which dead-letters to it
+- $worker.retryQueue is {{ . }}, which the worker consumes from: use a separate queue that dead-letters to it
 {{- else if not $.root.Values.broker.enabled }}
 {{- else if not (and $queue (eq ($queue.vhost | default "/") $.vhost)) }}
-- $worker.retryQueue is {{ . }}, which is not among queues, in the virtual host {{ $.vhost }}: describe it there, with a messageTtl and deadLetter.queue, or use queue.retry, with which RabbitMQ 4.3 needs no other queue
+- $worker.retryQueue is {{ . }}, which is not in queues for the virtual host {{ $.vhost }}: add it with messageTtl and deadLetter.queue, or use queue.retry on RabbitMQ 4.3 and later
 {{- else if not (or $queue.messageTtl (hasKey $arguments "x-message-ttl")) }}
-- $worker.retryQueue is {{ . }}, and queues.{{ . }}.messageTtl is not set: messages would stay there
+- $worker.retryQueue is {{ . }}, but queues.{{ . }}.messageTtl is not set: messages would stay there forever
 {{- else if not (or $queue.deadLetter (hasKey $arguments "x-dead-letter-exchange")) }}
-- $worker.retryQueue is {{ . }}, and queues.{{ . }}.deadLetter.queue is not set: messages would be dropped there
+- $worker.retryQueue is {{ . }}, but queues.{{ . }}.deadLetter.queue is not set: expired messages would be dropped; set it to {{ $.queue }}
 {{- else if ne $back $.queue }}
-- $worker.retryQueue is {{ . }}, and queues.{{ . }}.deadLetter.queue is {{ $back }}: messages of {{ $.queue }} would not come back to it
+- $worker.retryQueue is {{ . }}, but queues.{{ . }}.deadLetter.queue is {{ $back }}: messages would not return to {{ $.queue }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
-{{/* What is wrong about who sets the number of a worker's pods. */}}
-{{- define "rabbitmq-workers.faults.autoscaling" -}}
+{{/* Checks a worker's HPA or KEDA settings. */}}
+{{- define "rabbitmq-workers.checks.autoscaling" -}}
 {{- $root := .root }}
 {{- with .values.autoscaling }}
 {{- if ne .type "none" }}
@@ -171,26 +171,26 @@
 {{- end }}
 {{- if eq .type "hpa" }}
 {{- if eq (int .minReplicas) 0 }}
-- $worker.autoscaling.minReplicas is 0, with $worker.autoscaling.type hpa: without a pod there is nothing to measure; use 1, or keda
+- $worker.autoscaling.minReplicas is 0, with $worker.autoscaling.type hpa: an HPA cannot scale to zero; use 1, or keda
 {{- end }}
 {{- if not (or .hpa.metrics (dig "requests" "cpu" "" ($.values.resources | default dict))) }}
-- $worker.autoscaling.type is hpa, by a share of $worker.resources.requests.cpu, which is not set: set it, or $worker.autoscaling.hpa.metrics
+- $worker.autoscaling.type is hpa and scales on a percentage of $worker.resources.requests.cpu, which is not set: set it, or $worker.autoscaling.hpa.metrics
 {{- end }}
 {{- else if eq .type "keda" }}
 {{- $keda := .keda }}
 {{- range $key := $root.Values.broker.enabled | ternary list (list "authentication" "managementUrl") }}
 {{- if not (get $keda $key) }}
-- $worker.autoscaling.type is keda, and broker.enabled is false: set $worker.autoscaling.keda.{{ $key }}, for the management API of the external broker
+- $worker.autoscaling.type is keda, and broker.enabled is false: set $worker.autoscaling.keda.{{ $key }} so that KEDA can query the external broker
 {{- end }}
 {{- end }}
 {{- if and $root.facts.tls.serverName (not .keda.managementUrl) }}
-- $worker.autoscaling.type is keda, and broker.tls.serverName is {{ $root.facts.tls.serverName }}, which KEDA cannot be told: set $worker.autoscaling.keda.managementUrl to an address with that name
+- $worker.autoscaling.type is keda, and broker.tls.serverName is {{ $root.facts.tls.serverName }}, which KEDA has no setting for: set $worker.autoscaling.keda.managementUrl to a URL with that hostname
 {{- end }}
 {{- if contains " " $.queue }}
-- $worker.autoscaling.type is keda, and the queue {{ $.queue }} has a space in its name, with which KEDA cannot ask for it
+- $worker.autoscaling.type is keda, but the queue {{ $.queue }} has a space in its name, which KEDA cannot query: rename the queue
 {{- end }}
 {{- if and $root.Values.worker.requireKeda (not ($root.Capabilities.APIVersions.Has "keda.sh/v1alpha1")) }}
-- $worker.autoscaling.type is keda, and the cluster does not serve keda.sh/v1alpha1: install KEDA first, or set worker.requireKeda to false
+- $worker.autoscaling.type is keda, but the cluster does not serve keda.sh/v1alpha1: install KEDA first, or set worker.requireKeda to false
 {{- end }}
 {{- end }}
 {{- end }}

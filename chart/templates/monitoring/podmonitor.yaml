@@ -21,7 +21,7 @@ spec:
       interval: {{ .interval }}
       scrapeTimeout: {{ .scrapeTimeout }}
       relabelings:
-        # What the alerts and dashboards know a worker by.
+        # Alerts and dashboards identify workers by this label.
         - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
           targetLabel: worker
         {{- with .relabelings }}

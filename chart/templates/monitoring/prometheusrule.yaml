@@ -3,13 +3,13 @@
 {{- if $rule.enabled -}}
 {{- $broker := $rule.selectors.broker | default (printf "namespace=%q,service=%q" .Release.Namespace .facts.broker) -}}
 {{- $workers := $rule.selectors.workers | default (printf "job=\"%s/%s-workers\"" .Release.Namespace .facts.fullname) -}}
-{{- /* For the workers that show no metrics, but for those that end or may be scaled to none. */ -}}
+{{- /* Detect missing workers, except Jobs and those that can scale to zero. */ -}}
 {{- $absent := list -}}
 {{- range .facts.workers -}}
 {{- $fewest := eq .values.autoscaling.type "none" | ternary .values.replicas .values.autoscaling.minReplicas -}}
 {{- if and (gt (int $fewest) 0) (not .isJob) }}{{ $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) }}{{ end -}}
 {{- end -}}
-{{- /* What the dollar words in files/alerts stand for. */ -}}
+{{- /* Values for the $placeholders in files/alerts. */ -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- $words := dict
       "broker" $broker
@@ -17,7 +17,7 @@
       "replicas" (toString $replicas)
       "majority" (add1 (div $replicas 2) | toString)
       "absentWorkers" (join " or " $absent) -}}
-{{- /* Whether what an alert is about is there; `queues` are their figures one by one. */ -}}
+{{- /* Which alerts apply, by their `to` field. `queues` means per-queue metrics. */ -}}
 {{- $subjects := dict
       "broker" .Values.broker.enabled
       "queues" (and .Values.broker.enabled .Values.monitoring.serviceMonitor.detailed.enabled)

@@ -28,8 +28,8 @@ spec:
             key: {{ quote . }}
         {{- end }}
       {{- end }}
-      {{- /* The two share their Service, pod and port: only a label that differs keeps Prometheus from taking what both have,
-             such as `up`, for one series. */}}
+      {{- /* Both endpoints share a Service, pod and port. Without a distinct label, metrics such as `up` would
+             collide. */}}
       {{- $isDetailed := eq $path "/metrics/detailed" }}
       {{- $apart := $isDetailed | ternary (list (dict "targetLabel" "endpoint" "replacement" "detailed")) list }}
       {{- with concat $apart $monitor.relabelings }}

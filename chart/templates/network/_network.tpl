@@ -1,4 +1,4 @@
-{{/* The head of a NetworkPolicy. Usage: dict "root" $ "suffix" "dns" */}}
+{{/* A NetworkPolicy up to its spec. Usage: dict "root" $ "suffix" "dns" */}}
 {{- define "rabbitmq-workers.networkPolicy.head" -}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -6,7 +6,7 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (merge (dict "component" "network") .) | nindent 2 }}
 {{- end -}}
 
-{{/* A selector of the brokers' pods, or with "NotIn" of all others of the release. Usage: dict "root" $ "operator" "In" */}}
+{{/* Selects the broker pods, or with "NotIn" the release's other pods. Usage: dict "root" $ "operator" "In" */}}
 {{- define "rabbitmq-workers.networkPolicy.brokers" -}}
 podSelector:
   matchLabels:
@@ -17,7 +17,7 @@ podSelector:
       values: [broker]
 {{- end -}}
 
-{{/* The broker's ports for a purpose, a key of networkPolicy.from. Usage: dict "root" $ "for" "amqp" */}}
+{{/* The broker ports for a key of networkPolicy.from. Usage: dict "root" $ "for" "amqp" */}}
 {{- define "rabbitmq-workers.networkPolicy.ports" -}}
 {{- range .root.facts.ports }}
 {{- if eq $.for .for }}
@@ -27,10 +27,7 @@ podSelector:
 {{- end }}
 {{- end -}}
 
-{{/*
-What brokers need of each other: epmd, distribution, replication of streams. A command line tool uses
-the second to its own broker; others send what they list to where it listens itself, the last.
-*/}}
+{{/* Ports between brokers: epmd, distribution, stream replication, and replies to CLI tools. */}}
 {{- define "rabbitmq-workers.networkPolicy.betweenPorts" -}}
 - protocol: TCP
   port: 4369

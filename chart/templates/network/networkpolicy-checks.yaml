@@ -1,17 +1,17 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.networkPolicy.enabled .Values.broker.enabled }}
-{{- $asking := dict
+{{- $callers := dict
       "matchLabels" (.facts.releaseLabels | fromYaml)
       "matchExpressions" (list (dict
         "key" "app.kubernetes.io/component"
         "operator" "In"
         "values" (list "test" "upgrade-guard"))) }}
 {{- $ports := include "rabbitmq-workers.networkPolicy.ports" (dict "root" . "for" "management") | trim }}
-# `helm test` and the upgrade guard ask the management API.
+# `helm test` and the upgrade guard call the management API.
 {{ include "rabbitmq-workers.networkPolicy.head" (dict "root" . "suffix" "checks") }}
 spec:
   podSelector:
-    {{- toYaml $asking | nindent 4 }}
+    {{- toYaml $callers | nindent 4 }}
   policyTypes: [Egress]
   egress:
     - to:
@@ -26,7 +26,7 @@ spec:
   ingress:
     - from:
         - podSelector:
-            {{- toYaml $asking | nindent 12 }}
+            {{- toYaml $callers | nindent 12 }}
       ports:
         {{- $ports | nindent 8 }}
 {{- end }}

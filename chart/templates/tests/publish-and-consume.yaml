@@ -7,7 +7,7 @@
       "MQ_COUNT" 1
       "MQ_SECRETS_DIR" "/run/secrets/rabbitmq")) $worker) -}}
 {{- $scope := merge (dict "environment" $environment) $worker -}}
-{{- /* What `workers verify` is to find. */ -}}
+{{- /* Arguments for `workers verify`. */ -}}
 {{- $arguments := list -}}
 {{- $mounts := dict -}}
 {{- if $broker.enabled -}}
@@ -46,10 +46,10 @@ spec:
   {{- $pod := set (omit $scope "values") "values" (omit $scope.values "topologySpreadConstraints") }}
   {{- include "rabbitmq-workers.podSpec" $pod | nindent 2 }}
   restartPolicy: Never
-  {{- /* Less than the five minutes after which `helm test` gives up without its logs. */}}
+  {{- /* Fail before the five-minute timeout of `helm test`, which would print no logs. */}}
   activeDeadlineSeconds: 270
   initContainers:
-    {{- /* Those that run beside it may be the way to the broker. */}}
+    {{- /* The worker may reach the broker through a native sidecar. */}}
     {{- with $scope.values.extraInitContainers }}
     {{- range include "rabbitmq-workers.rendered" (dict "root" $ "value" .) | fromYamlArray }}
     {{- if eq (.restartPolicy | default "") "Always" }}

@@ -1,9 +1,9 @@
 {{/*
-Where a worker's address, name and password come from. They are files and not variables, so that a changed Secret
-reaches the worker while it runs: files follow a Secret, variables stay what they were when the container began.
+Workers read their URL and credentials from files, because Kubernetes updates mounted Secrets in running pods but never
+updates environment variables.
 */}}
 
-{{/* The address of a worker's broker with its virtual host, or nothing where a Secret has it. Usage: SCOPE */}}
+{{/* The worker's broker URL with its virtual host; empty if it comes from an existing Secret. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.url" -}}
 {{- $url := .root.facts.connection.url | default "" -}}
 {{- if and $url .vhost (ne .vhost "/") -}}
@@ -13,20 +13,20 @@ reaches the worker while it runs: files follow a Secret, variables stay what the
 {{- end -}}
 {{- end -}}
 
-{{/* The address without the password, for a change of which a worker must be replaced. Usage: SCOPE */}}
+{{/* The URL without the password. Pods restart when this changes. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.address" -}}
 {{- if not .values.existingSecret -}}
 {{- regexReplaceAll "(//[^:@/]*):[^@/]*@" (include "rabbitmq-workers.worker.url" .) "${1}@" -}}
 {{- end -}}
 {{- end -}}
 
-{{/* The volumes of a worker's pods. In that of the login each file is called as the variable that it stands for. Usage: SCOPE */}}
+{{/* A worker's volumes. Each file in `login` is named after the variable it provides. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.volumes" -}}
 - name: login
   projected:
     sources:
       {{- if .values.existingSecret }}
-      # They may as well be variables.
+      # Optional, because these can also be set as environment variables.
       - secret:
           name: {{ quote .values.existingSecret }}
           optional: true
@@ -87,9 +87,9 @@ reaches the worker while it runs: files follow a Secret, variables stay what the
 {{- end -}}
 
 {{/*
-What the workers need to know the broker by, as `.facts.clientTls`; nothing in it where the system's authorities will do:
-  env                     variables that name the mounted files
-  sources                 those of the projected volume that holds the files
+Sets `.facts.clientTls`, the workers' TLS settings. Both fields are empty if the system's CAs are enough:
+  env                     variables that point to the mounted files
+  sources                 sources of the projected volume with those files
 */}}
 {{- define "rabbitmq-workers.facts.clientTls" -}}
 {{- $external := .Values.externalBroker.tls -}}

@@ -1,6 +1,6 @@
 {{/*
-What a worker's pods are made from. Most volumes belong to root, and fsGroup lets a group write on them; where the values
-give no group, as on OpenShift, the namespace does. Usage: SCOPE
+A worker's pod template. Most volumes are owned by root, so a checkpoint volume needs fsGroup. On OpenShift the values
+set no group, and the namespace provides one. Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.worker.template" -}}
 {{- $name := include "rabbitmq-workers.componentName" . -}}
@@ -17,7 +17,7 @@ metadata:
 spec:
   {{- include "rabbitmq-workers.podSpec" (merge (dict "podSecurityContext" $context) .) | nindent 2 }}
   initContainers:
-    {{- /* The way to the broker may lead through them. */}}
+    {{- /* These come first, because the worker may reach the broker through a sidecar. */}}
     {{- with .values.extraInitContainers }}
     {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 4 }}
     {{- end }}
@@ -33,8 +33,8 @@ spec:
           containerPort: 8080
       {{- $live := dict "httpGet" (dict "path" "/livez" "port" "metrics") }}
       {{- $ready := dict "httpGet" (dict "path" "/readyz" "port" "metrics") }}
-      {{- $asks := dict "startupProbe" $live "readinessProbe" $ready "livenessProbe" $live }}
-      {{- with include "rabbitmq-workers.probes" (dict "values" .values "asks" $asks) }}
+      {{- $handlers := dict "startupProbe" $live "readinessProbe" $ready "livenessProbe" $live }}
+      {{- with include "rabbitmq-workers.probes" (dict "values" .values "handlers" $handlers) }}
       {{- . | nindent 6 }}
       {{- end }}
     {{- with .values.extraContainers }}
@@ -53,7 +53,7 @@ spec:
     {{- end }}
 {{- end -}}
 
-{{/* What all containers of a worker's pod have alike. Usage: SCOPE ["configMap" NAME] ["env" MAP] */}}
+{{/* The fields that all containers in a worker's pod share. Usage: SCOPE ["configMap" NAME] ["env" MAP] */}}
 {{- define "rabbitmq-workers.worker.environment" -}}
 {{- if or .configMap .values.existingSecret .values.envFrom }}
 envFrom:
@@ -70,12 +70,12 @@ envFrom:
 {{ include "rabbitmq-workers.env" (merge (dict) (.env | default dict) .values.env $code .root.facts.clientTls.env (dict
       "MQ_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name"))
     )) }}
-{{ include "rabbitmq-workers.confinement" .values }}
+{{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
 {{- end -}}
 
 {{/*
-A container of a worker without its name.
-Usage: SCOPE "environment" TEXT, as above "command" "produce" ["arguments" LIST] ["mounts" (dict "resume" PATH)]
+A worker container, without its name.
+Usage: SCOPE "environment" RENDERED_FIELDS "command" "produce" ["arguments" LIST] ["mounts" (dict "resume" PATH)]
 */}}
 {{- define "rabbitmq-workers.worker.container" -}}
 image: {{ .image }}

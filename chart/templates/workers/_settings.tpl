@@ -1,9 +1,9 @@
 {{/*
-Says of a worker where its handler or source is, as its `code`:
-  key         handler or source: what names the function, and what the values begin with
-  text        the module's source, if it is in the values
-  suffix      the end of the name of the ConfigMap that it is in
-  configMap   the ConfigMap's name, or nothing
+Sets a worker's `code`, which locates its handler or source:
+  key         handler or source; also the prefix of the related values
+  text        the module's source code, if it is in the values
+  suffix      the name suffix of the ConfigMap for that code
+  configMap   the name of the ConfigMap to mount, if any
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.worker.code" -}}
@@ -15,12 +15,12 @@ Usage: SCOPE
 {{- $_ := set . "code" (dict "key" $key "text" $text "suffix" $suffix "configMap" $configMap) -}}
 {{- end -}}
 
-{{/* Says what a worker is told, as its `settings`. Usage: SCOPE */}}
+{{/* Sets a worker's `settings`, its environment variables. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.settings" -}}
 {{- $shared := .root.Values.worker -}}
 {{- with .values -}}
-{{- /* The grace is what Kubernetes grants, less a reserve to leave in good order. A login that is refused is tried for longer
-       than Kubernetes takes until a changed Secret is in the files of all pods, which broker and workers see at other times. */ -}}
+{{- /* MQ_GRACE leaves 5 seconds for a clean exit. MQ_REFUSAL_GRACE outlasts a password rotation, which reaches
+       brokers and workers at different times. */ -}}
 {{- $settings := dict
       "MQ_CH" $.queue
       "MQ_APP_ID" $.root.Release.Name
@@ -59,7 +59,7 @@ Usage: SCOPE
       "MQ_WINDOW" .window
       "MQ_CONFIRM_TIMEOUT" .confirmTimeoutSeconds
       "MQ_MAX_BODY" (include "rabbitmq-workers.bytes" .maxBody) -}}
-{{- /* Named by the worker, as two of them may be given one claim. */ -}}
+{{- /* Named after the worker, because two workers may share a claim. */ -}}
 {{- $unlessEmpty = dict "MQ_RESUME" (empty $.resume | ternary "" (printf "/var/lib/workers/%s.json" $.component)) -}}
 {{- end -}}
 {{- range $name, $value := $unlessEmpty }}{{ if $value }}{{ $_ := set $own $name $value }}{{ end }}{{ end -}}

@@ -1,16 +1,16 @@
 {{/*
-The workers that run, as `.facts.workers`: the producer and the consumer first, then those of the map by name. Each is
-  root        the root, so that each is a scope as helpers take it
-  component   its name, and the component label of all that it consists of
-  path        where its values are, for messages
-  role        producer or consumer
-  values      what it is told: its own values over those of `producer` or `consumer`
-  queue, vhost            what it publishes to or takes from; no vhost where an external broker's address says it
-  image, pullPolicy       those of its containers
-  isJob       whether it runs until its source ends
-  resume      where a producer notes how far it came: pod, volume or nothing
-  code        the Python modules that its handler or source is looked for in first, see below
-  settings    its variables, as texts
+Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries of `workers` by name. Each has:
+  root                the root context, so that a worker can be passed as a SCOPE
+  component           its name and component label
+  path                its values path, for error messages
+  role                producer or consumer
+  values              its values, merged over `producer` or `consumer`
+  queue, vhost        its queue; vhost is empty if the external broker's URL sets it
+  image, pullPolicy   its container image
+  isJob               whether it stops when its source ends
+  resume              where a producer stores its checkpoint: pod, volume or empty
+  code                {key, text, suffix, configMap}: the module with its handler or source
+  settings            its environment variables, as strings
 */}}
 {{- define "rabbitmq-workers.facts.workers" -}}
 {{- $workers := list
@@ -18,7 +18,7 @@ The workers that run, as `.facts.workers`: the producer and the consumer first, 
       (dict "component" "consumer" "path" "consumer" "role" "consumer" "values" .Values.consumer) -}}
 {{- range $name, $own := .Values.workers -}}
 {{- $values := deepCopy (get $.Values $own.role) -}}
-{{- include "rabbitmq-workers.keepToItself" (dict "values" $values "own" $own) -}}
+{{- include "rabbitmq-workers.resetUninherited" (dict "values" $values "own" $own) -}}
 {{- $values = mergeOverwrite $values (omit (deepCopy $own) "role") -}}
 {{- include "rabbitmq-workers.dropNulls" $values -}}
 {{- $workers = append $workers (dict "component" $name "path" (printf "workers.%s" $name) "role" $own.role "values" $values) -}}
@@ -56,10 +56,10 @@ The workers that run, as `.facts.workers`: the producer and the consumer first, 
 {{- end -}}
 
 {{/*
-Takes out of `producer` or `consumer` what a worker of the map must not take over. Usage: dict "values" MAP, a copy, which
-is changed "own" MAP, an entry of `workers`
+Resets the values that an entry of `workers` must not inherit.
+Usage: dict "values" (a copy of `producer` or `consumer`, changed in place) "own" (the entry)
 */}}
-{{- define "rabbitmq-workers.keepToItself" -}}
+{{- define "rabbitmq-workers.resetUninherited" -}}
 {{- $values := .values -}}
 {{- $_ := set $values "enabled" true -}}
 {{- $_ := set $values.serviceAccount "name" "" -}}
@@ -67,7 +67,7 @@ is changed "own" MAP, an entry of `workers`
 {{- $_ := set $values "vhost" "" -}}
 {{- if hasKey $values "retryQueue" }}{{ $_ := set $values "retryQueue" "" }}{{ end -}}
 {{- end -}}
-{{- /* Code is one module; a ConfigMap may have any. */ -}}
+{{- /* Inline code is a single module, while a ConfigMap can hold several. */ -}}
 {{- $key := eq .own.role "producer" | ternary "source" "handler" -}}
 {{- $code := printf "%sCode" $key -}}
 {{- $configMap := printf "%sConfigMap" $key -}}
@@ -83,7 +83,7 @@ is changed "own" MAP, an entry of `workers`
 {{- end -}}
 {{- end -}}
 
-{{/* Takes out of a map what is null, as Helm does with values that the chart has defaults for. Usage: MAP */}}
+{{/* Removes nulls from a map, as Helm does for values that have defaults. Usage: MAP */}}
 {{- define "rabbitmq-workers.dropNulls" -}}
 {{- range $key, $value := . -}}
 {{- if kindIs "map" $value -}}

@@ -1,7 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- range .facts.workers }}
 {{- if not .isJob }}
-{{- /* The next pod can have a volume only when this one has let go of it. */}}
+{{- /* The old pod must release the volume before a new one can attach it. */}}
 {{- $alone := eq .resume "volume" | ternary (dict "type" "Recreate") dict }}
 ---
 apiVersion: apps/v1

@@ -3,7 +3,7 @@
 {{- if .isJob }}
 {{- $template := include "rabbitmq-workers.worker.template" . | fromYaml }}
 {{- $_ := set $template.spec "restartPolicy" "OnFailure" }}
-{{- /* A Job cannot change: the name says what its pods are, so that other pods are another Job. */}}
+{{- /* Jobs are immutable, so the name includes a hash of the pods. A change creates a new Job. */}}
 {{- $suffix := list $template .values.replicas | toJson | sha256sum | trunc 8 }}
 ---
 apiVersion: batch/v1

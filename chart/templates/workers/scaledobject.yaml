@@ -27,7 +27,7 @@ spec:
   triggers:
     - type: rabbitmq
       metadata:
-        # With amqp only waiting messages count, and a consumer could be taken away from those it holds.
+        # The amqp protocol ignores unacknowledged messages, so KEDA could scale down a busy consumer.
         protocol: http
         {{- if .keda.managementUrl }}
         host: {{ .keda.managementUrl | quote }}

@@ -18,7 +18,7 @@ spec:
     - parameter: ca
       name: {{ quote .facts.tls.server }}
       key: {{ quote .facts.tls.keys.ca }}
-  # KEDA takes no authority but with this, and reads it from no trigger.
+  # KEDA ignores the CA without this parameter, and doesn't read it from the trigger.
   configMapTargetRef:
     - parameter: tls
       name: {{ include "rabbitmq-workers.componentName" $scope }}

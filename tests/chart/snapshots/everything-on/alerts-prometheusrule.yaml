@@ -20,7 +20,7 @@ spec:
       rules:
         - alert: RabbitMQBrokerMissing
           annotations:
-            description: '{{ $value }} of 5 brokers show metrics.'
+            description: '{{ $value }} of 5 brokers are reporting metrics.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqbrokermissing'
             summary: A broker is missing
           expr: '(count(rabbitmq_identity_info{job="rabbitmq",rabbitmq_endpoint="aggregated"}) or vector(0)) < 5'
@@ -30,9 +30,9 @@ spec:
             team: orders
         - alert: RabbitMQQuorumLost
           annotations:
-            description: '{{ $value }} of 5 brokers show metrics, and quorum queues need 3 to take or hand out messages.'
+            description: '{{ $value }} of 5 brokers are reporting metrics, but quorum queues need 3 to accept or deliver messages.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqquorumlost'
-            summary: Too few brokers run to decide anything
+            summary: The cluster has lost its quorum
           expr: '(count(rabbitmq_identity_info{job="rabbitmq",rabbitmq_endpoint="aggregated"}) or vector(0)) < 3'
           for: 2m
           labels:
@@ -42,7 +42,7 @@ spec:
           annotations:
             description: '{{ $labels.pod }} cannot reach {{ $value }} of the other brokers.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqpeerunreachable'
-            summary: A broker cannot reach others
+            summary: A broker cannot reach its peers
           expr: 'max by (pod) (rabbitmq_unreachable_cluster_peers_count{job="rabbitmq"}) > 0'
           for: 2m
           labels:
@@ -50,9 +50,9 @@ spec:
             team: orders
         - alert: RabbitMQMemoryAlarm
           annotations:
-            description: '{{ $labels.pod }} uses more memory than its watermark; every publisher of the cluster waits.'
+            description: '{{ $labels.pod }} is above its memory watermark. All publishers in the cluster are blocked.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqmemoryalarm'
-            summary: A broker blocks publishers, since it is short of memory
+            summary: A memory alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_memory_used_watermark{job="rabbitmq"}) > 0'
           for: 1m
           labels:
@@ -60,9 +60,9 @@ spec:
             team: orders
         - alert: RabbitMQDiskAlarm
           annotations:
-            description: '{{ $labels.pod }} has less space than its limit; every publisher of the cluster waits.'
+            description: '{{ $labels.pod }} is below its free disk space limit. All publishers in the cluster are blocked.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqdiskalarm'
-            summary: A broker blocks publishers, since it is short of disk
+            summary: A disk alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_free_disk_space_watermark{job="rabbitmq"}) > 0'
           for: 1m
           labels:
@@ -70,9 +70,9 @@ spec:
             team: orders
         - alert: RabbitMQMemoryHigh
           annotations:
-            description: '{{ $labels.pod }} uses {{ printf "%.0f" $value }} % of the memory at which it blocks publishers.'
+            description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of the memory at which it blocks publishers.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqmemoryhigh'
-            summary: A broker comes near its memory watermark
+            summary: A broker is close to its memory watermark
           expr: |-
             100 * max by (pod) (rabbitmq_process_resident_memory_bytes{job="rabbitmq"} / rabbitmq_resident_memory_limit_bytes{job="rabbitmq"})
             > 85
@@ -82,9 +82,9 @@ spec:
             team: orders
         - alert: RabbitMQDiskFillsUp
           annotations:
-            description: 'If it goes on as in the last 6 hours, {{ $labels.pod }} blocks publishers within 24 hours.'
+            description: 'At the rate of the last 6 hours, {{ $labels.pod }} will block publishers within 24 hours.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqdiskfillsup'
-            summary: 'A broker''s disk fills up'
+            summary: 'A broker''s disk is filling up'
           expr: |-
             min by (pod) (
               predict_linear(rabbitmq_disk_space_available_bytes{job="rabbitmq"}[6h], 24 * 3600)
@@ -96,9 +96,9 @@ spec:
             team: orders
         - alert: RabbitMQFileDescriptorsHigh
           annotations:
-            description: '{{ $labels.pod }} uses {{ printf "%.0f" $value }} % of them; without any it takes no connections.'
+            description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of its file descriptors. At the limit it rejects new connections.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqfiledescriptorshigh'
-            summary: A broker runs out of file descriptors
+            summary: A broker is running out of file descriptors
           expr: '100 * max by (pod) (rabbitmq_process_open_fds{job="rabbitmq"} / rabbitmq_process_max_fds{job="rabbitmq"}) > 80'
           for: 10m
           labels:
@@ -106,9 +106,9 @@ spec:
             team: orders
         - alert: RabbitMQErlangProcessesHigh
           annotations:
-            description: '{{ $labels.pod }} uses {{ printf "%.0f" $value }} % of them; connections, channels and queues need some each.'
+            description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of its Erlang processes. Every connection, channel and queue needs some.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqerlangprocesseshigh'
-            summary: A broker runs out of Erlang processes
+            summary: A broker is running out of Erlang processes
           expr: '100 * max by (pod) (rabbitmq_erlang_processes_used{job="rabbitmq"} / rabbitmq_erlang_processes_limit{job="rabbitmq"}) > 80'
           for: 10m
           labels:
@@ -116,9 +116,9 @@ spec:
             team: orders
         - alert: RabbitMQMessagesUnroutable
           annotations:
-            description: 'Some {{ printf "%.0f" $value }} messages of the last 10 minutes found no queue, and their publisher did not ask to have them back.'
+            description: 'About {{ printf "%.0f" $value }} messages in the last 10 minutes matched no queue and were not published as mandatory.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqmessagesunroutable'
-            summary: Messages reached no queue and are gone
+            summary: Unroutable messages were dropped
           expr: 'sum(increase(rabbitmq_global_messages_unroutable_dropped_total{job="rabbitmq"}[10m])) > 0'
           for: 0m
           labels:
@@ -126,9 +126,9 @@ spec:
             team: orders
         - alert: RabbitMQLoginsFail
           annotations:
-            description: 'Some {{ printf "%.0f" $value }} logins over {{ $labels.protocol }} were refused in the last 10 minutes.'
+            description: 'About {{ printf "%.0f" $value }} logins over {{ $labels.protocol }} failed in the last 10 minutes.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqloginsfail'
-            summary: Logins are refused
+            summary: Logins are failing
           expr: 'sum by (protocol) (increase(rabbitmq_auth_attempts_failed_total{job="rabbitmq"}[10m])) > 10'
           for: 0m
           labels:
@@ -136,9 +136,9 @@ spec:
             team: orders
         - alert: RabbitMQVersionsDiffer
           annotations:
-            description: 'The brokers run {{ $value }} versions of RabbitMQ.'
+            description: 'The brokers are running {{ $value }} versions of RabbitMQ.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqversionsdiffer'
-            summary: An upgrade has stopped half-way
+            summary: An upgrade is incomplete
           expr: 'count(count by (rabbitmq_version) (rabbitmq_build_info{job="rabbitmq"})) > 1'
           for: 1h
           labels:
@@ -146,9 +146,9 @@ spec:
             team: orders
         - alert: RabbitMQQueueBacklog
           annotations:
-            description: '{{ $value }} messages wait in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+            description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqqueuebacklog'
-            summary: Messages pile up in a queue
+            summary: Messages are piling up in a queue
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.]dead"}) > 250000'
           for: 30m
           labels:
@@ -156,9 +156,9 @@ spec:
             team: orders
         - alert: RabbitMQQueueUnconsumed
           annotations:
-            description: '{{ $value }} messages wait in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
+            description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqqueueunconsumed'
-            summary: Nobody takes messages out of a queue
+            summary: A queue has messages but no consumers
           expr: |-
             max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.](dead|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{job="rabbitmq"}) == 0
@@ -168,9 +168,9 @@ spec:
             team: orders
         - alert: RabbitMQDeadLetters
           annotations:
-            description: '{{ $value }} messages that no consumer could handle are kept in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+            description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqdeadletters'
-            summary: Messages were given up
+            summary: Messages were dead-lettered
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages{job="rabbitmq",queue=~".+[.]dead"}) > 0'
           for: 0m
           labels:
@@ -180,7 +180,7 @@ spec:
       rules:
         - alert: WorkersMissing
           annotations:
-            description: 'No pod of {{ $labels.worker }} shows metrics.'
+            description: 'No {{ $labels.worker }} pod is reporting metrics.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#workersmissing'
             summary: A worker is missing
           expr: 'absent(workers_ready{job="workers",worker="producer"}) or absent(workers_ready{job="workers",worker="consumer"})'
@@ -190,9 +190,9 @@ spec:
             team: orders
         - alert: WorkersNotReady
           annotations:
-            description: 'No pod of {{ $labels.worker }} is ready: none has a connection that the broker lets it use.'
+            description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#workersnotready'
-            summary: No message moves
+            summary: A worker has no ready pods
           expr: 'max by (worker) (workers_ready{job="workers"}) == 0'
           for: 5m
           labels:
@@ -200,9 +200,9 @@ spec:
             team: orders
         - alert: WorkerNotReady
           annotations:
-            description: '{{ $labels.pod }} is not ready, while it runs.'
+            description: '{{ $labels.pod }} is running but not ready.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#workernotready'
-            summary: 'A worker''s pod moves no messages'
+            summary: A worker pod is not ready
           expr: 'workers_ready{job="workers"} == 0'
           for: 10m
           labels:
@@ -210,9 +210,9 @@ spec:
             team: orders
         - alert: WorkerBlocked
           annotations:
-            description: 'Pods of {{ $labels.worker }} may not publish until the broker has memory and disk again.'
+            description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#workerblocked'
-            summary: The broker holds a publisher back
+            summary: The broker is blocking a publisher
           expr: 'max by (worker) (workers_blocked{job="workers"}) > 0'
           for: 5m
           labels:
@@ -220,9 +220,9 @@ spec:
             team: orders
         - alert: WorkerSessionsEnd
           annotations:
-            description: 'Pods of {{ $labels.worker }} lost some {{ printf "%.0f" $value }} connections in 15 minutes; the reason is {{ $labels.reason }}.'
+            description: '{{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections in 15 minutes. Reason: {{ $labels.reason }}.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#workersessionsend'
-            summary: Connections to the broker end again and again
+            summary: A worker keeps losing its connection
           expr: 'sum by (worker, reason) (increase(workers_sessions_ended_total{job="workers"}[15m])) > 5'
           for: 0m
           labels:
@@ -230,9 +230,9 @@ spec:
             team: orders
         - alert: ProducerUnconfirmed
           annotations:
-            description: '{{ $labels.worker }} publishes, and has had no confirm for 5 minutes.'
+            description: '{{ $labels.worker }} is publishing but has received no confirms for 5 minutes.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#producerunconfirmed'
-            summary: The broker confirms nothing of what it is sent
+            summary: The broker is not confirming messages
           expr: |-
             sum by (worker) (rate(workers_published_total{job="workers"}[5m])) > 0
             unless sum by (worker) (rate(workers_confirmed_total{job="workers"}[5m])) > 0
@@ -242,9 +242,9 @@ spec:
             team: orders
         - alert: ProducerReturned
           annotations:
-            description: 'The broker gave some {{ printf "%.0f" $value }} messages back to {{ $labels.worker }} in 10 minutes; it sends them again.'
+            description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. The producer retries them.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#producerreturned'
-            summary: Messages reach no queue
+            summary: Messages are unroutable
           expr: 'sum by (worker) (increase(workers_returned_total{job="workers"}[10m])) > 0'
           for: 0m
           labels:
@@ -252,9 +252,9 @@ spec:
             team: orders
         - alert: ProducerRefused
           annotations:
-            description: 'The broker refused some {{ printf "%.0f" $value }} messages of {{ $labels.worker }} in 10 minutes; it sends them again.'
+            description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. The producer retries them.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#producerrefused'
-            summary: The broker refuses messages
+            summary: The broker is rejecting messages
           expr: 'sum by (worker) (increase(workers_nacked_total{job="workers"}[10m])) > 0'
           for: 10m
           labels:
@@ -262,9 +262,9 @@ spec:
             team: orders
         - alert: ConsumerFails
           annotations:
-            description: '{{ printf "%.0f" $value }} % of the deliveries to {{ $labels.worker }} are not handled.'
+            description: '{{ printf "%.0f" $value }}% of deliveries to {{ $labels.worker }} are failing.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#consumerfails'
-            summary: Handlers fail
+            summary: Handlers are failing
           expr: |-
             100 * sum by (worker) (rate(workers_consumed_total{job="workers",result!="handled"}[10m]))
             / sum by (worker) (rate(workers_consumed_total{job="workers"}[10m]))
@@ -275,7 +275,7 @@ spec:
             team: orders
         - alert: ConsumerSlow
           annotations:
-            description: 'One in a hundred messages keeps a handler of {{ $labels.worker }} busy for {{ printf "%.1f" $value }} s or longer.'
+            description: 'The 99th percentile handler time of {{ $labels.worker }} is {{ printf "%.1f" $value }} s.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#consumerslow'
             summary: Handlers are slow
           expr: 'histogram_quantile(0.99, sum by (worker, le) (rate(workers_handler_seconds_bucket{job="workers"}[10m]))) > 10'

@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 05945a110d55fb507ae3bd37428827b2628992094c1be109fa854fe2f4322a59
+        checksum/configmap: e34b8b9b94b9156752ac0f2fe2cf2e7ca1e52a381e1edf9903c004260484c7ff
         example.com/backup: data
         example.com/owner: orders
       labels:

@@ -21,7 +21,7 @@ data:
     {
       "uid": "rabbitmq-workers-workers",
       "title": "RabbitMQ workers",
-      "description": "Producers and consumers: what they move, and what keeps them from it",
+      "description": "Throughput, latency and failures of producers and consumers",
       "tags": ["rabbitmq"],
       "schemaVersion": 39,
       "version": 1,
@@ -74,7 +74,7 @@ data:
         {
           "id": 1,
           "type": "row",
-          "title": "Now",
+          "title": "Overview",
           "collapsed": false,
           "gridPos": {"x": 0, "y": 0, "w": 24, "h": 1},
           "panels": []
@@ -83,7 +83,7 @@ data:
           "id": 2,
           "type": "stat",
           "title": "Pods ready",
-          "description": "Pods through which messages can move",
+          "description": "Pods that can publish or consume",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 1, "w": 4, "h": 4},
           "fieldConfig": {
@@ -143,7 +143,7 @@ data:
           "id": 4,
           "type": "stat",
           "title": "Pods blocked",
-          "description": "Pods that the broker holds back",
+          "description": "Pods blocked by a broker alarm",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 1, "w": 4, "h": 4},
           "fieldConfig": {
@@ -173,7 +173,7 @@ data:
           "id": 5,
           "type": "stat",
           "title": "Confirmed",
-          "description": "Messages that the broker has taken over",
+          "description": "Messages confirmed by the broker",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 12, "y": 1, "w": 4, "h": 4},
           "fieldConfig": {
@@ -227,7 +227,7 @@ data:
           "id": 7,
           "type": "stat",
           "title": "Not handled",
-          "description": "Share of deliveries whose handler failed or refused",
+          "description": "Percentage of deliveries that failed or were rejected",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 20, "y": 1, "w": 4, "h": 4},
           "fieldConfig": {
@@ -269,7 +269,7 @@ data:
           "id": 9,
           "type": "timeseries",
           "title": "Published and confirmed",
-          "description": "The broker is behind where the two differ",
+          "description": "A gap means that the broker is falling behind",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 6, "w": 8, "h": 8},
           "fieldConfig": {
@@ -304,8 +304,8 @@ data:
         {
           "id": 10,
           "type": "timeseries",
-          "title": "Sent again",
-          "description": "Republished after a fault, refused by the broker, or returned because no queue took them",
+          "title": "Publish retries",
+          "description": "Republished after a failure, refused by the broker, or returned as unroutable",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 6, "w": 8, "h": 8},
           "fieldConfig": {
@@ -347,8 +347,8 @@ data:
         {
           "id": 11,
           "type": "timeseries",
-          "title": "Time to a confirm",
-          "description": "Of the oldest message of each confirm: half and 99 in 100 are faster",
+          "title": "Confirm latency",
+          "description": "Median and 99th percentile, for the oldest message in each confirm",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 6, "w": 8, "h": 8},
           "fieldConfig": {
@@ -363,14 +363,14 @@ data:
             {
               "datasource": {"type": "prometheus", "uid": "${datasource}"},
               "expr": "histogram_quantile(0.5, sum by (worker, le) (rate(workers_confirm_seconds_bucket{job=\"$job\",worker=~\"$worker\"}[$__rate_interval])))",
-              "legendFormat": "{{worker}} 50 %",
+              "legendFormat": "{{worker}} p50",
               "refId": "A",
               "range": true
             },
             {
               "datasource": {"type": "prometheus", "uid": "${datasource}"},
               "expr": "histogram_quantile(0.99, sum by (worker, le) (rate(workers_confirm_seconds_bucket{job=\"$job\",worker=~\"$worker\"}[$__rate_interval])))",
-              "legendFormat": "{{worker}} 99 %",
+              "legendFormat": "{{worker}} p99",
               "refId": "B",
               "range": true
             }
@@ -392,7 +392,7 @@ data:
           "id": 13,
           "type": "timeseries",
           "title": "Consumed",
-          "description": "Deliveries by what became of them",
+          "description": "Deliveries by result",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 15, "w": 8, "h": 8},
           "fieldConfig": {
@@ -420,8 +420,8 @@ data:
         {
           "id": 14,
           "type": "timeseries",
-          "title": "Time in handlers",
-          "description": "Half and 99 in 100 are faster",
+          "title": "Handler duration",
+          "description": "Median and 99th percentile",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 15, "w": 8, "h": 8},
           "fieldConfig": {
@@ -436,14 +436,14 @@ data:
             {
               "datasource": {"type": "prometheus", "uid": "${datasource}"},
               "expr": "histogram_quantile(0.5, sum by (worker, le) (rate(workers_handler_seconds_bucket{job=\"$job\",worker=~\"$worker\"}[$__rate_interval])))",
-              "legendFormat": "{{worker}} 50 %",
+              "legendFormat": "{{worker}} p50",
               "refId": "A",
               "range": true
             },
             {
               "datasource": {"type": "prometheus", "uid": "${datasource}"},
               "expr": "histogram_quantile(0.99, sum by (worker, le) (rate(workers_handler_seconds_bucket{job=\"$job\",worker=~\"$worker\"}[$__rate_interval])))",
-              "legendFormat": "{{worker}} 99 %",
+              "legendFormat": "{{worker}} p99",
               "refId": "B",
               "range": true
             }
@@ -457,7 +457,7 @@ data:
           "id": 15,
           "type": "timeseries",
           "title": "Busy handlers",
-          "description": "Handlers that run at the same time, on average",
+          "description": "Average number of concurrent handlers",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 15, "w": 8, "h": 8},
           "fieldConfig": {
@@ -485,7 +485,7 @@ data:
         {
           "id": 16,
           "type": "timeseries",
-          "title": "Deliveries that were not the first",
+          "title": "Redeliveries",
           "description": "After a failure, a lost connection or a restart",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 23, "w": 8, "h": 8},
@@ -514,8 +514,8 @@ data:
         {
           "id": 17,
           "type": "timeseries",
-          "title": "Results too late",
-          "description": "Handlers that returned after their connection had ended: the message comes again",
+          "title": "Late results",
+          "description": "Handlers that finished after the connection closed, so the message is redelivered",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 23, "w": 8, "h": 8},
           "fieldConfig": {
@@ -552,7 +552,7 @@ data:
           "id": 19,
           "type": "timeseries",
           "title": "Ready",
-          "description": "1 while messages can move",
+          "description": "1 if the pod can publish or consume",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 32, "w": 8, "h": 8},
           "fieldConfig": {
@@ -580,8 +580,8 @@ data:
         {
           "id": 20,
           "type": "timeseries",
-          "title": "Connections that ended",
-          "description": "By the reason",
+          "title": "Disconnects",
+          "description": "By reason",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 32, "w": 8, "h": 8},
           "fieldConfig": {
@@ -610,7 +610,7 @@ data:
           "id": 21,
           "type": "timeseries",
           "title": "CPU",
-          "description": "Processors that a pod keeps busy",
+          "description": "CPU cores used by each pod",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 32, "w": 8, "h": 8},
           "fieldConfig": {

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: cacb23f2801f1e9dbf12b500e75e250e70d728abd0bec8cb0dc5ff4ae9e6027a
+        checksum/configmap: 14edc91168bc30e883eef310620da86f7eac1f014a6d687d4ca4caaf8f28924f
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 4d743a38cb0aecf8f08438de6704d69c585e741d333233bfde0cf87ef39dc867
+        checksum/configmap: e0860303a5e75174c73428048a16282eb1a2580ad8550d33a68fb1f5945d7678
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -16,7 +16,7 @@ spec:
       rules:
         - alert: RabbitMQBrokerMissing
           annotations:
-            description: '{{ $value }} of 3 brokers show metrics.'
+            description: '{{ $value }} of 3 brokers are reporting metrics.'
             runbook_url: 'docs/alerts.md#rabbitmqbrokermissing'
             summary: A broker is missing
           expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) or vector(0)) < 3'
@@ -25,9 +25,9 @@ spec:
             severity: warning
         - alert: RabbitMQQuorumLost
           annotations:
-            description: '{{ $value }} of 3 brokers show metrics, and quorum queues need 2 to take or hand out messages.'
+            description: '{{ $value }} of 3 brokers are reporting metrics, but quorum queues need 2 to accept or deliver messages.'
             runbook_url: 'docs/alerts.md#rabbitmqquorumlost'
-            summary: Too few brokers run to decide anything
+            summary: The cluster has lost its quorum
           expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) or vector(0)) < 2'
           for: 2m
           labels:
@@ -36,34 +36,34 @@ spec:
           annotations:
             description: '{{ $labels.pod }} cannot reach {{ $value }} of the other brokers.'
             runbook_url: 'docs/alerts.md#rabbitmqpeerunreachable'
-            summary: A broker cannot reach others
+            summary: A broker cannot reach its peers
           expr: 'max by (pod) (rabbitmq_unreachable_cluster_peers_count{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 2m
           labels:
             severity: critical
         - alert: RabbitMQMemoryAlarm
           annotations:
-            description: '{{ $labels.pod }} uses more memory than its watermark; every publisher of the cluster waits.'
+            description: '{{ $labels.pod }} is above its memory watermark. All publishers in the cluster are blocked.'
             runbook_url: 'docs/alerts.md#rabbitmqmemoryalarm'
-            summary: A broker blocks publishers, since it is short of memory
+            summary: A memory alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_memory_used_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 1m
           labels:
             severity: critical
         - alert: RabbitMQDiskAlarm
           annotations:
-            description: '{{ $labels.pod }} has less space than its limit; every publisher of the cluster waits.'
+            description: '{{ $labels.pod }} is below its free disk space limit. All publishers in the cluster are blocked.'
             runbook_url: 'docs/alerts.md#rabbitmqdiskalarm'
-            summary: A broker blocks publishers, since it is short of disk
+            summary: A disk alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_free_disk_space_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 1m
           labels:
             severity: critical
         - alert: RabbitMQMemoryHigh
           annotations:
-            description: '{{ $labels.pod }} uses {{ printf "%.0f" $value }} % of the memory at which it blocks publishers.'
+            description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of the memory at which it blocks publishers.'
             runbook_url: 'docs/alerts.md#rabbitmqmemoryhigh'
-            summary: A broker comes near its memory watermark
+            summary: A broker is close to its memory watermark
           expr: |-
             100 * max by (pod) (rabbitmq_process_resident_memory_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_resident_memory_limit_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"})
             > 85
@@ -72,9 +72,9 @@ spec:
             severity: warning
         - alert: RabbitMQDiskFillsUp
           annotations:
-            description: 'If it goes on as in the last 6 hours, {{ $labels.pod }} blocks publishers within 24 hours.'
+            description: 'At the rate of the last 6 hours, {{ $labels.pod }} will block publishers within 24 hours.'
             runbook_url: 'docs/alerts.md#rabbitmqdiskfillsup'
-            summary: 'A broker''s disk fills up'
+            summary: 'A broker''s disk is filling up'
           expr: |-
             min by (pod) (
               predict_linear(rabbitmq_disk_space_available_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"}[6h], 24 * 3600)
@@ -85,72 +85,72 @@ spec:
             severity: warning
         - alert: RabbitMQFileDescriptorsHigh
           annotations:
-            description: '{{ $labels.pod }} uses {{ printf "%.0f" $value }} % of them; without any it takes no connections.'
+            description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of its file descriptors. At the limit it rejects new connections.'
             runbook_url: 'docs/alerts.md#rabbitmqfiledescriptorshigh'
-            summary: A broker runs out of file descriptors
+            summary: A broker is running out of file descriptors
           expr: '100 * max by (pod) (rabbitmq_process_open_fds{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_process_max_fds{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 80'
           for: 10m
           labels:
             severity: warning
         - alert: RabbitMQErlangProcessesHigh
           annotations:
-            description: '{{ $labels.pod }} uses {{ printf "%.0f" $value }} % of them; connections, channels and queues need some each.'
+            description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of its Erlang processes. Every connection, channel and queue needs some.'
             runbook_url: 'docs/alerts.md#rabbitmqerlangprocesseshigh'
-            summary: A broker runs out of Erlang processes
+            summary: A broker is running out of Erlang processes
           expr: '100 * max by (pod) (rabbitmq_erlang_processes_used{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_erlang_processes_limit{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 80'
           for: 10m
           labels:
             severity: warning
         - alert: RabbitMQMessagesUnroutable
           annotations:
-            description: 'Some {{ printf "%.0f" $value }} messages of the last 10 minutes found no queue, and their publisher did not ask to have them back.'
+            description: 'About {{ printf "%.0f" $value }} messages in the last 10 minutes matched no queue and were not published as mandatory.'
             runbook_url: 'docs/alerts.md#rabbitmqmessagesunroutable'
-            summary: Messages reached no queue and are gone
+            summary: Unroutable messages were dropped
           expr: 'sum(increase(rabbitmq_global_messages_unroutable_dropped_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[10m])) > 0'
           for: 0m
           labels:
             severity: warning
         - alert: RabbitMQLoginsFail
           annotations:
-            description: 'Some {{ printf "%.0f" $value }} logins over {{ $labels.protocol }} were refused in the last 10 minutes.'
+            description: 'About {{ printf "%.0f" $value }} logins over {{ $labels.protocol }} failed in the last 10 minutes.'
             runbook_url: 'docs/alerts.md#rabbitmqloginsfail'
-            summary: Logins are refused
+            summary: Logins are failing
           expr: 'sum by (protocol) (increase(rabbitmq_auth_attempts_failed_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[10m])) > 10'
           for: 0m
           labels:
             severity: warning
         - alert: RabbitMQConnectionChurn
           annotations:
-            description: '{{ printf "%.1f" $value }} connections are opened a second. Each costs the broker far more than a message.'
+            description: 'Clients are opening {{ printf "%.1f" $value }} connections per second. They should reuse connections.'
             runbook_url: 'docs/alerts.md#rabbitmqconnectionchurn'
-            summary: Connections are opened all the time
+            summary: Connection churn is high
           expr: 'sum(rate(rabbitmq_connections_opened_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[5m])) > 5'
           for: 15m
           labels:
             severity: warning
         - alert: RabbitMQVersionsDiffer
           annotations:
-            description: 'The brokers run {{ $value }} versions of RabbitMQ.'
+            description: 'The brokers are running {{ $value }} versions of RabbitMQ.'
             runbook_url: 'docs/alerts.md#rabbitmqversionsdiffer'
-            summary: An upgrade has stopped half-way
+            summary: An upgrade is incomplete
           expr: 'count(count by (rabbitmq_version) (rabbitmq_build_info{namespace="default",service="release-name-rabbitmq-workers-broker"})) > 1'
           for: 1h
           labels:
             severity: warning
         - alert: RabbitMQQueueBacklog
           annotations:
-            description: '{{ $value }} messages wait in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+            description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'docs/alerts.md#rabbitmqqueuebacklog'
-            summary: Messages pile up in a queue
+            summary: Messages are piling up in a queue
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.]dead"}) > 10000'
           for: 15m
           labels:
             severity: warning
         - alert: RabbitMQQueueUnconsumed
           annotations:
-            description: '{{ $value }} messages wait in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
+            description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
             runbook_url: 'docs/alerts.md#rabbitmqqueueunconsumed'
-            summary: Nobody takes messages out of a queue
+            summary: A queue has messages but no consumers
           expr: |-
             max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{namespace="default",service="release-name-rabbitmq-workers-broker"}) == 0
@@ -159,9 +159,9 @@ spec:
             severity: warning
         - alert: RabbitMQDeadLetters
           annotations:
-            description: '{{ $value }} messages that no consumer could handle are kept in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+            description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'docs/alerts.md#rabbitmqdeadletters'
-            summary: Messages were given up
+            summary: Messages were dead-lettered
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages{namespace="default",service="release-name-rabbitmq-workers-broker",queue=~".+[.]dead"}) > 0'
           for: 0m
           labels:
@@ -170,7 +170,7 @@ spec:
       rules:
         - alert: WorkersMissing
           annotations:
-            description: 'No pod of {{ $labels.worker }} shows metrics.'
+            description: 'No {{ $labels.worker }} pod is reporting metrics.'
             runbook_url: 'docs/alerts.md#workersmissing'
             summary: A worker is missing
           expr: 'absent(workers_ready{job="default/release-name-rabbitmq-workers-workers",worker="producer"}) or absent(workers_ready{job="default/release-name-rabbitmq-workers-workers",worker="consumer"}) or absent(workers_ready{job="default/release-name-rabbitmq-workers-workers",worker="mails"})'
@@ -179,45 +179,45 @@ spec:
             severity: critical
         - alert: WorkersNotReady
           annotations:
-            description: 'No pod of {{ $labels.worker }} is ready: none has a connection that the broker lets it use.'
+            description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
             runbook_url: 'docs/alerts.md#workersnotready'
-            summary: No message moves
+            summary: A worker has no ready pods
           expr: 'max by (worker) (workers_ready{job="default/release-name-rabbitmq-workers-workers"}) == 0'
           for: 5m
           labels:
             severity: critical
         - alert: WorkerNotReady
           annotations:
-            description: '{{ $labels.pod }} is not ready, while it runs.'
+            description: '{{ $labels.pod }} is running but not ready.'
             runbook_url: 'docs/alerts.md#workernotready'
-            summary: 'A worker''s pod moves no messages'
+            summary: A worker pod is not ready
           expr: 'workers_ready{job="default/release-name-rabbitmq-workers-workers"} == 0'
           for: 10m
           labels:
             severity: warning
         - alert: WorkerBlocked
           annotations:
-            description: 'Pods of {{ $labels.worker }} may not publish until the broker has memory and disk again.'
+            description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'
             runbook_url: 'docs/alerts.md#workerblocked'
-            summary: The broker holds a publisher back
+            summary: The broker is blocking a publisher
           expr: 'max by (worker) (workers_blocked{job="default/release-name-rabbitmq-workers-workers"}) > 0'
           for: 5m
           labels:
             severity: warning
         - alert: WorkerSessionsEnd
           annotations:
-            description: 'Pods of {{ $labels.worker }} lost some {{ printf "%.0f" $value }} connections in 15 minutes; the reason is {{ $labels.reason }}.'
+            description: '{{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections in 15 minutes. Reason: {{ $labels.reason }}.'
             runbook_url: 'docs/alerts.md#workersessionsend'
-            summary: Connections to the broker end again and again
+            summary: A worker keeps losing its connection
           expr: 'sum by (worker, reason) (increase(workers_sessions_ended_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) > 5'
           for: 0m
           labels:
             severity: warning
         - alert: ProducerUnconfirmed
           annotations:
-            description: '{{ $labels.worker }} publishes, and has had no confirm for 5 minutes.'
+            description: '{{ $labels.worker }} is publishing but has received no confirms for 5 minutes.'
             runbook_url: 'docs/alerts.md#producerunconfirmed'
-            summary: The broker confirms nothing of what it is sent
+            summary: The broker is not confirming messages
           expr: |-
             sum by (worker) (rate(workers_published_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
             unless sum by (worker) (rate(workers_confirmed_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
@@ -226,27 +226,27 @@ spec:
             severity: critical
         - alert: ProducerReturned
           annotations:
-            description: 'The broker gave some {{ printf "%.0f" $value }} messages back to {{ $labels.worker }} in 10 minutes; it sends them again.'
+            description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. The producer retries them.'
             runbook_url: 'docs/alerts.md#producerreturned'
-            summary: Messages reach no queue
+            summary: Messages are unroutable
           expr: 'sum by (worker) (increase(workers_returned_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 0m
           labels:
             severity: warning
         - alert: ProducerRefused
           annotations:
-            description: 'The broker refused some {{ printf "%.0f" $value }} messages of {{ $labels.worker }} in 10 minutes; it sends them again.'
+            description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. The producer retries them.'
             runbook_url: 'docs/alerts.md#producerrefused'
-            summary: The broker refuses messages
+            summary: The broker is rejecting messages
           expr: 'sum by (worker) (increase(workers_nacked_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 10m
           labels:
             severity: warning
         - alert: ConsumerFails
           annotations:
-            description: '{{ printf "%.0f" $value }} % of the deliveries to {{ $labels.worker }} are not handled.'
+            description: '{{ printf "%.0f" $value }}% of deliveries to {{ $labels.worker }} are failing.'
             runbook_url: 'docs/alerts.md#consumerfails'
-            summary: Handlers fail
+            summary: Handlers are failing
           expr: |-
             100 * sum by (worker) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers",result!="handled"}[10m]))
             / sum by (worker) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers"}[10m]))
@@ -256,7 +256,7 @@ spec:
             severity: warning
         - alert: ConsumerSlow
           annotations:
-            description: 'One in a hundred messages keeps a handler of {{ $labels.worker }} busy for {{ printf "%.1f" $value }} s or longer.'
+            description: 'The 99th percentile handler time of {{ $labels.worker }} is {{ printf "%.1f" $value }} s.'
             runbook_url: 'docs/alerts.md#consumerslow'
             summary: Handlers are slow
           expr: 'histogram_quantile(0.99, sum by (worker, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'

@@ -16,7 +16,7 @@ data:
     {
       "uid": "rabbitmq-workers-broker",
       "title": "RabbitMQ broker",
-      "description": "A RabbitMQ cluster: messages, queues, and what the brokers are short of",
+      "description": "Messages, queues and resource use of a RabbitMQ cluster",
       "tags": ["rabbitmq"],
       "schemaVersion": 39,
       "version": 1,
@@ -88,7 +88,7 @@ data:
         {
           "id": 1,
           "type": "row",
-          "title": "Now",
+          "title": "Overview",
           "collapsed": false,
           "gridPos": {"x": 0, "y": 0, "w": 24, "h": 1},
           "panels": []
@@ -97,7 +97,7 @@ data:
           "id": 2,
           "type": "stat",
           "title": "Brokers",
-          "description": "Brokers that show metrics",
+          "description": "Brokers reporting metrics",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 1, "w": 4, "h": 4},
           "fieldConfig": {
@@ -127,7 +127,7 @@ data:
           "id": 3,
           "type": "stat",
           "title": "Alarms",
-          "description": "Brokers that block publishers, since they are short of memory or disk",
+          "description": "Brokers blocking publishers because of a memory or disk alarm",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 4, "y": 1, "w": 4, "h": 4},
           "fieldConfig": {
@@ -157,7 +157,7 @@ data:
           "id": 4,
           "type": "stat",
           "title": "Messages ready",
-          "description": "Messages that wait for a consumer",
+          "description": "Messages waiting for a consumer",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 1, "w": 4, "h": 4},
           "fieldConfig": {
@@ -184,7 +184,7 @@ data:
           "id": 5,
           "type": "stat",
           "title": "Messages unacknowledged",
-          "description": "Messages that consumers hold",
+          "description": "Messages delivered but not yet acknowledged",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 12, "y": 1, "w": 4, "h": 4},
           "fieldConfig": {
@@ -211,7 +211,7 @@ data:
           "id": 6,
           "type": "stat",
           "title": "Dead letters",
-          "description": "Messages that were given up and are kept",
+          "description": "Messages in dead-letter queues",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 1, "w": 4, "h": 4},
           "fieldConfig": {
@@ -276,7 +276,7 @@ data:
           "id": 9,
           "type": "timeseries",
           "title": "In",
-          "description": "Messages from publishers, those that reached a queue, and those confirmed",
+          "description": "Messages received, routed to a queue and confirmed",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 6, "w": 8, "h": 8},
           "fieldConfig": {
@@ -319,7 +319,7 @@ data:
           "id": 10,
           "type": "timeseries",
           "title": "Out",
-          "description": "Messages to consumers, and what they acknowledged",
+          "description": "Messages delivered, acknowledged and redelivered",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 6, "w": 8, "h": 8},
           "fieldConfig": {
@@ -361,8 +361,8 @@ data:
         {
           "id": 11,
           "type": "timeseries",
-          "title": "Waiting and held",
-          "description": "All queues together",
+          "title": "Queued",
+          "description": "Total across all queues",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 6, "w": 8, "h": 8},
           "fieldConfig": {
@@ -403,8 +403,8 @@ data:
         {
           "id": 12,
           "type": "timeseries",
-          "title": "Lost on the way",
-          "description": "Messages that found no queue: dropped, or returned to a publisher that asked for that",
+          "title": "Unroutable",
+          "description": "Messages that matched no queue: returned if mandatory, otherwise dropped",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 14, "w": 8, "h": 8},
           "fieldConfig": {
@@ -439,8 +439,8 @@ data:
         {
           "id": 13,
           "type": "timeseries",
-          "title": "Given up",
-          "description": "Messages taken out of a queue without having been handled, by why",
+          "title": "Dead-lettered",
+          "description": "Messages removed from a queue unhandled, by reason",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 14, "w": 8, "h": 8},
           "fieldConfig": {
@@ -490,7 +490,7 @@ data:
           "id": 14,
           "type": "timeseries",
           "title": "Publishers and consumers",
-          "description": "As the brokers count them",
+          "description": "As reported by the brokers",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 14, "w": 8, "h": 8},
           "fieldConfig": {
@@ -534,7 +534,7 @@ data:
           "id": 16,
           "type": "timeseries",
           "title": "Ready, by queue",
-          "description": "Messages that wait for a consumer",
+          "description": "Messages waiting for a consumer",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 23, "w": 8, "h": 8},
           "fieldConfig": {
@@ -563,7 +563,7 @@ data:
           "id": 17,
           "type": "timeseries",
           "title": "Unacknowledged, by queue",
-          "description": "Messages that consumers hold",
+          "description": "Messages delivered but not yet acknowledged",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 23, "w": 8, "h": 8},
           "fieldConfig": {
@@ -592,7 +592,7 @@ data:
           "id": 18,
           "type": "timeseries",
           "title": "Consumers, by queue",
-          "description": "A queue without one only grows",
+          "description": "A queue without consumers keeps growing",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 23, "w": 8, "h": 8},
           "fieldConfig": {
@@ -629,7 +629,7 @@ data:
           "id": 20,
           "type": "timeseries",
           "title": "Memory",
-          "description": "What a broker uses, and the watermark at which it blocks publishers",
+          "description": "Memory in use, and the watermark at which a broker blocks publishers",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 32, "w": 8, "h": 8},
           "fieldConfig": {
@@ -665,7 +665,7 @@ data:
           "id": 21,
           "type": "timeseries",
           "title": "Free disk",
-          "description": "What is left, and the limit at which a broker blocks publishers",
+          "description": "Free space, and the limit at which a broker blocks publishers",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 32, "w": 8, "h": 8},
           "fieldConfig": {
@@ -701,7 +701,7 @@ data:
           "id": 22,
           "type": "timeseries",
           "title": "Commit latency",
-          "description": "How long most brokers take to have an entry of a quorum queue on disk, the slowest queue",
+          "description": "Time until a majority of brokers has written an entry to disk, for the slowest quorum queue",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 32, "w": 8, "h": 8},
           "fieldConfig": {
@@ -730,7 +730,7 @@ data:
           "id": 23,
           "type": "timeseries",
           "title": "Connections, by broker",
-          "description": "Uneven after a restart: clients stay where they are",
+          "description": "Uneven after a restart, because clients don't rebalance",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 40, "w": 8, "h": 8},
           "fieldConfig": {
@@ -759,7 +759,7 @@ data:
           "id": 24,
           "type": "timeseries",
           "title": "Connections opened and closed",
-          "description": "A high rate costs more than messages do",
+          "description": "High churn is expensive for the broker",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 40, "w": 8, "h": 8},
           "fieldConfig": {
@@ -795,7 +795,7 @@ data:
           "id": 25,
           "type": "timeseries",
           "title": "Logins",
-          "description": "Logins that were refused, by protocol",
+          "description": "Failed logins, by protocol",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 40, "w": 8, "h": 8},
           "fieldConfig": {
@@ -824,7 +824,7 @@ data:
           "id": 26,
           "type": "timeseries",
           "title": "File descriptors",
-          "description": "Share of those a broker may have",
+          "description": "Percentage of the limit in use",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 0, "y": 48, "w": 8, "h": 8},
           "fieldConfig": {
@@ -853,7 +853,7 @@ data:
           "id": 27,
           "type": "timeseries",
           "title": "Run queue",
-          "description": "Erlang processes that wait for a processor; steadily above 0 the broker is short of CPU",
+          "description": "Erlang processes waiting to run. If this stays above 0, the broker needs more CPU",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 8, "y": 48, "w": 8, "h": 8},
           "fieldConfig": {
@@ -882,7 +882,7 @@ data:
           "id": 28,
           "type": "timeseries",
           "title": "Unreachable peers",
-          "description": "Brokers that a broker cannot talk to",
+          "description": "Peers that each broker cannot reach",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "gridPos": {"x": 16, "y": 48, "w": 8, "h": 8},
           "fieldConfig": {

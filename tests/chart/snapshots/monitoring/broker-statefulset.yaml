@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 20056de647d1fd0f72c43cbed55fcae002fe73f3066ce30e51ca2df1e797fe7b
+        checksum/configmap: 9643f119b272ab66a6d7bf2cf7ac5984ea2960cb4e4146b2b8b9313b6e0a3a82
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -28,18 +28,18 @@ data:
     cluster_name = release-name-rabbitmq-workers
     cluster_formation.peer_discovery_backend = k8s
     cluster_formation.target_cluster_size_hint = 1
-    # A queue that was made on one broker grows onto those that join later.
+    # Add replicas to existing queues when more brokers join.
     quorum_queue.continuous_membership_reconciliation.enabled = true
     quorum_queue.continuous_membership_reconciliation.target_group_size = 1
   30-memory.conf: |
     vm_memory_high_watermark.absolute = 644245094
-    # What is in memory must fit on the disk.
+    # Leave enough disk space to write out everything in memory.
     disk_free_limit.absolute = 644245094
   enabled_plugins: |
     [rabbitmq_management, rabbitmq_peer_discovery_k8s, rabbitmq_prometheus].
   environment.sh: |
-    # RabbitMQ reads this when it starts, and before every command of its tools: what depends on the pod's
-    # addresses. Brokers reach each other by the family of the first, over which alone Erlang then talks.
+    # Settings that depend on the pod's IP addresses. RabbitMQ and its CLI tools source this file.
+    # Erlang uses a single IP family between brokers: that of the pod's first address.
     settings=/etc/rabbitmq/conf.d
     family=inet
     streams=
@@ -52,7 +52,7 @@ data:
         family=inet6
         export ERL_INETRC=$settings/inetrc
         streams="-osiris replica_ip_address_family inet6"
-        # Streams follow the encryption of IPv4 by themselves.
+        # Streams only inherit the inter-node TLS settings on IPv4.
         [ -f $settings/streams_tls.config ] && streams="$streams -config $settings/streams_tls"
         ;;
     esac
@@ -68,13 +68,11 @@ data:
     {inet6, true}.
   start.sh: |
     #!/bin/bash
-    # The first process of the broker's container. Two things have to be made anew at every start of it:
-    # - the Erlang cookie: Kubernetes makes a volume's files readable to the group each time it mounts
-    #   them, and the broker refuses a cookie that others than its owner can read.
-    # - the users: the chart cannot read a Secret that it did not write, so their definitions are made
-    #   here, from its files.
-    # What the broker declares is imported again when it changes, while the broker runs. What cannot be
-    # imported is told here and to `helm test`, and keeps no broker from running.
+    # The broker's entrypoint. On every start it writes:
+    # - the Erlang cookie, because mounted files are group-readable and Erlang rejects that;
+    # - the user definitions, because passwords in existing Secrets are unknown at render time.
+    # It then imports changed definitions while the broker runs. A failed import is logged and reported
+    # by `helm test`, but doesn't stop the broker.
     set -euo pipefail
     shopt -s nullglob
     umask 077
@@ -82,16 +80,16 @@ data:
     secrets=/run/secrets/rabbitmq
     definitions=$HOME/definitions
     renewed=$HOME/renewed
-    # There from the start of a broker until it serves.
+    # Exists until the broker accepts connections, so the next start can detect a failed one.
     starting=$HOME/starting
     faults=()
 
-    tell() { # fault
+    report() { # error
       faults+=("$1")
       echo "start.sh: $1"
     }
 
-    # Prints a text as a JSON string. A Secret's value may hold quotes, backslashes and line breaks.
+    # Prints a JSON string. Secret values may contain quotes, backslashes and line breaks.
     json_string() { # text
       local text=$1
       text=${text//\\/"\\\\"}
@@ -102,16 +100,16 @@ data:
       printf '"%s"' "$text"
     }
 
-    # Prints a user's definitions with name and password in place. A Secret without a name leaves that of
-    # the values.
-    user_definitions() { # definitions folder-with-the-login
+    # Prints a user's definitions with the credentials filled in. If the Secret has no username, the one
+    # from the values is used.
+    user_definitions() { # template credentials-folder
       local name=$2/username text password line
       [[ -f $name ]] || name=${1%.json}.name
       IFS= read -r -d '' text <"$name" || true
       name=$(json_string "$text")
       IFS= read -r -d '' text <"$2/password" || true
       password=$(json_string "$text")
-      # A line holds one of the two at most, so a name that reads like a placeholder stays a name.
+      # Replace once per line, in case a username looks like a placeholder.
       while IFS= read -r line; do
         case $line in
           *'"@username@"'*) line=${line/'"@username@"'/"$name"} ;;
@@ -121,11 +119,11 @@ data:
       done <"$1"
     }
 
-    # The broker imports the files in the order of their names. The administrator comes last of users: a
-    # Secret that gives two of them one name means one user, who keeps every right. The topology needs the
-    # virtual hosts that they bring. A file from elsewhere may have the same users and comes before them.
-    # Of a file the broker imports nothing more once it refuses something: the values' policies, of which
-    # only it can tell, are one of their own.
+    # The broker imports files in name order, and later ones win:
+    # 00      broker.definitions, so that it cannot override the chart's users
+    # 10, 20  users, then the administrator, who keeps full access if a username is shared
+    # 30      the topology, which needs the virtual hosts from the user files
+    # 31      custom policies, separate because an invalid one aborts the import of its file
     write_definitions() { # folder
       local file user order
       faults=()
@@ -133,7 +131,7 @@ data:
       if [[ -f $secrets/definitions.json ]]; then
         cp "$secrets/definitions.json" "$1/00-definitions.json"
       elif [[ -n ${DEFINITIONS_FROM:-} ]]; then
-        tell "no definitions of broker.definitions: the Secret $DEFINITIONS_FROM or its key is missing"
+        report "skipped broker.definitions: the Secret $DEFINITIONS_FROM or its key is missing"
       fi
       for file in "$secrets"/user-*.json; do
         user=${file##*/user-}
@@ -145,7 +143,7 @@ data:
         elif [[ -f $secrets/users/$user/password ]]; then
           user_definitions "$file" "$secrets/users/$user" >"$1/$order-$user.json"
         else
-          tell "no user $user: its existingSecret is missing, or has no key of its password"
+          report "skipped user $user: its existingSecret or the password key is missing"
         fi
       done
       cp "$secrets/topology.json" "$1/30-topology.json"
@@ -153,7 +151,7 @@ data:
       write_faults "$1"
     }
 
-    # `helm test` asks the management API for them.
+    # `helm test` reads these errors from the management API.
     write_faults() { # folder
       local fault list=
       for fault in "${faults[@]}"; do
@@ -166,8 +164,8 @@ data:
       sha256sum "$secrets"/users/*/* "$secrets"/*.json "$secrets"/*.name
     }
 
-    # The broker opens its AMQP ports last, after it has imported the definitions. Asking rabbitmqctl
-    # instead would take seconds of CPU from the start.
+    # The broker opens its AMQP ports after importing the definitions. Polling with rabbitmqctl would
+    # cost seconds of CPU during startup.
     serves() {
       local port
       for port in ${AMQP_PORTS:-5672 5671}; do
@@ -175,8 +173,8 @@ data:
       done
     }
 
-    # Does beside the broker what has to wait until it serves.
-    accompany() { # what-was-imported-at-the-start
+    # Runs the background tasks once the broker accepts connections.
+    after_startup() { # imported-checksums
       until serves; do
         kill -0 $$ 2>/dev/null || return 0
         sleep 1
@@ -188,23 +186,22 @@ data:
       follow "$1"
     }
 
-    # Kubernetes renews mounted files about a minute after their Secret. Every broker imports what it
-    # sees: they are few, and to import the same again changes nothing.
-    follow() { # what-was-imported-at-the-start
+    # Kubernetes updates mounted Secrets within about a minute. Imports are idempotent, so every broker
+    # runs its own.
+    follow() { # imported-checksums
       local known=$1 present
       while kill -0 $$ 2>/dev/null; do
-        if present=$(state) && [[ $present != "$known" ]] && import_anew; then
+        if present=$(state) && [[ $present != "$known" ]] && import_changes; then
           known=$present
-          echo "start.sh: imported users and topology anew"
+          echo "start.sh: reloaded users and topology"
         fi
         sleep "${FOLLOW_SECONDS:-10}"
       done
     }
 
-    # Each rabbitmqctl takes seconds of the processor: only what differs from the last import is imported.
-    # Fails where the broker is out of reach, or slower than rabbitmqctl waits: the rest is for the next
-    # time. What it refuses it would refuse again.
-    import_anew() {
+    # Imports only changed files, because each rabbitmqctl call costs seconds of CPU. Fails if the
+    # broker is unreachable or times out, so that the caller retries. Rejected files are not retried.
+    import_changes() {
       local file
       rm -rf "$renewed"
       write_definitions "$renewed"
@@ -222,55 +219,54 @@ data:
       if answer=$(rabbitmqctl --quiet import_definitions "$1" 2>&1); then
         cp "$1" "$definitions/"
       elif [[ $? == 75 || $answer == *"unable to perform an operation on node"* ]]; then
-        return 1 # 75 is EX_TEMPFAIL; a node out of reach has the exit code of one that refuses
+        return 1 # 75 is EX_TEMPFAIL; an unreachable node has no exit code of its own
       else
-        tell "the broker refuses ${1##*/??-}: ${answer//$'\n'/ }"
+        report "the broker rejected ${1##*/??-}: ${answer//$'\n'/ }"
       fi
     }
 
-    # A broker that stops hands its queues to the others, and does not get them back by itself. The first
-    # one is the last that a rollout restarts: once all run again it has the leaders spread over them.
-    spread_leaders() { # how-many-brokers
+    # A stopping broker hands over its queue leaders and doesn't get them back. A rollout restarts
+    # broker 0 last, so that one rebalances them.
+    spread_leaders() { # broker-count
       rabbitmqctl --quiet await_online_nodes "$1" --timeout 600 &&
-        echo "start.sh: spreading the leaders of queues" &&
+        echo "start.sh: rebalancing queue leaders" &&
         rabbitmq-queues --quiet --formatter json rebalance quorum
     }
 
-    # A broker keeps its messages in a folder called like its node. Under another name it would begin an
-    # empty one beside them, and nobody would miss the messages at once.
-    refuse_to_begin_beside() { # folder-of-the-data
+    # RabbitMQ names its data directory after the node. Under a new name it would silently start empty.
+    check_node_name() { # data-folder
       local folder node
       [[ -d $1/${RABBITMQ_NODENAME:-} ]] && return
       for folder in "$1"/*@*/; do
         node=$(basename "$folder")
         [[ $node == *-plugins-expand ]] && continue
         cat >&2 <<END
-    start.sh: the volume has the messages of the node $node, and this broker is
-    $RABBITMQ_NODENAME: it would begin empty beside them. To go on with them
-    - install under the names that they were made with (release, namespace, fullnameOverride, clusterDomain),
-    - or, with one broker, give it the old name: set broker.env.RABBITMQ_NODENAME to $node,
-      and broker.hostAliases to [{ip: 127.0.0.1, hostnames: [${node#*@}]}];
-      where that has no dot also broker.env.RABBITMQ_USE_LONGNAME to "false".
-    To begin without them take another volume.
+    start.sh: the volume holds the messages of the node $node, but this broker is
+    $RABBITMQ_NODENAME and would start empty. To keep the messages, either:
+    - install with the original release name, namespace, fullnameOverride and clusterDomain, or
+    - for a single broker, set broker.env.RABBITMQ_NODENAME to $node,
+      and broker.hostAliases to [{ip: 127.0.0.1, hostnames: [${node#*@}]}].
+      If that hostname has no dot, also set broker.env.RABBITMQ_USE_LONGNAME to "false".
+    To start empty, use another volume.
     END
         exit 1
       done
     }
 
-    refuse_to_begin_beside "$HOME/mnesia"
+    check_node_name "$HOME/mnesia"
     rm -rf "$HOME/.erlang.cookie" "$definitions"
     install -m 400 "$secrets/erlang-cookie" "$HOME/.erlang.cookie"
 
     imported=$(state)
     write_definitions "$definitions"
     if [[ -e $starting ]]; then
-      # A broker does not start with a definition that it refuses. The next time it gets what it cannot do
-      # without, and the rest when it serves.
-      echo "start.sh: the last start came to nothing; this one imports most definitions afterwards"
+      # An invalid definition may have stopped the last start. Boot with only the administrator, and
+      # import the rest once the broker is up.
+      echo "start.sh: the last start failed; importing definitions after startup this time"
       rm -f "$definitions"/{00,10,30,31}-*.json
       imported=
     fi
     touch "$starting"
 
-    accompany "$imported" &
+    after_startup "$imported" &
     exec rabbitmq-server

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 25d41c7a98893dcde768a373131fad4a56d0ab980f7270480c73471b275462d4
+        checksum/configmap: ab7bb2728f66c708e938c7db3f232d1d001bdaf4164ba85fd97d8f982dc79b96
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: b8d806c200bb044a3808b3ff6fb26bd92865b5d57c0194564aa910c421f161a1
+        checksum/configmap: 87196e29e185b3bec6d58b35a016966bf86900eb23788838510e7e54e982651b
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

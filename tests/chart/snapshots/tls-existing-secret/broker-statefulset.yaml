@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 195bf991febfd4fe48dce4e03a415eff28a8fd58514e33ab03318544fe21adb8
+        checksum/configmap: 4b415a7926cab72a9d32ba5e3eacde8654df41864db71a501f16eca44a58b5fe
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

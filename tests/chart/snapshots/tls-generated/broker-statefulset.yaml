@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: abd75e19788e205d7b11eb6477905b7e4a1139266c88296b0ecbc82d3d2961a0
+        checksum/configmap: 753ca835e4cccddd3abe5704f3a2bd418991017377f268cbdd12a91c1faaf242
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

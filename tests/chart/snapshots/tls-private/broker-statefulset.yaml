@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 520a9ea8d20a29e2114cf9528f1b44f6ffcc5f52cfa5839e1889a110e95400f0
+        checksum/configmap: 786bfe8b96cd7f878b9efff4a83367c54aff1e6799b2bf1d1c658f27c1bc3db1
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 2fca0a0be4a940594334968d04b40dd7195ee421e6d32a355c387f2f44c7843d
+        checksum/configmap: 72ad0c34f24a18ac97f10178dc9f330f1e99977ac062da48253bdad8c768c16a
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 5b6a8ee75e695d81a58b237788779b7f6f5d78c2a8b84d122becd4a08543c0f6
+        checksum/configmap: 600bf366952e6d352f184e3ffd14e4d233c4a4c4bae947819d3d908c6af57495
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -1,0 +1,93 @@
+{{/*
+Runs the checks that the schema cannot express, and fails with all errors at once. Each check prints one line per error,
+starting with a dash.
+*/}}
+{{- define "rabbitmq-workers.checks" -}}
+{{- $about := list "names" "externalTls" "noBroker" "connection" "workers" "monitoring" "network" -}}
+{{- if .Values.broker.enabled -}}
+{{- $about = list "names" "broker" "settings" "guest" "existingSecret" "memory" "keptVolumes" "tls" "externalTls" "placement" "ports"
+      "volumes" "nodeNames" "scaleDown" "topology" "connection" "workers" "monitoring" "network" -}}
+{{- end -}}
+{{- $errors := "" -}}
+{{- range $about }}{{ $errors = print $errors (include (printf "rabbitmq-workers.checks.%s" .) $) }}{{ end -}}
+{{- with trim $errors }}{{ fail (printf "invalid values:\n%s" .) }}{{ end -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks.names" -}}
+{{- if not (regexMatch "^[a-z]" .facts.fullname) }}
+- the release name {{ .Release.Name | quote }} gives the Service name {{ .facts.broker | quote }}, which must begin with a letter: set fullnameOverride
+{{- end }}
+{{- $components := .Values.broker.enabled | ternary (list (dict "path" "broker" "values" .Values.broker)) list }}
+{{- $accounts := dict }}
+{{- range concat $components .facts.workers }}
+{{- $path := .path }}
+{{- with .values }}
+{{- /* The schema could check this, but Helm's error would not include the path. */}}
+{{- range $name, $_ := .env }}
+{{- if not (regexMatch "^[A-Za-z_][A-Za-z0-9_]*$" $name) }}
+- {{ $path }}.env has {{ quote $name }}, which is not a valid variable name: use letters, digits and underscores, and do not start with a digit
+{{- end }}
+{{- end }}
+{{- $resources := .resources | default dict }}
+{{- range $kind := list "requests" "limits" }}
+{{- range $name, $quantity := get $resources $kind | default dict }}
+{{- if not (or (kindIs "invalid" $quantity) (include "rabbitmq-workers.isQuantity" $quantity)) }}
+- {{ $path }}.resources.{{ $kind }}.{{ $name }} is {{ include "rabbitmq-workers.text" $quantity | quote }}, which is not a quantity: use a value such as 256Mi, 1.5Gi, 0.5 or 100m
+{{- end }}
+{{- end }}
+{{- end }}
+{{- include "rabbitmq-workers.checks.labels" (dict "path" (printf "%s.podLabels" $path) "labels" .podLabels) }}
+{{- with .serviceAccount }}
+{{- if and .create .name }}
+{{- $name := .name }}
+{{- with get $accounts $name }}
+- {{ . }}.serviceAccount.name and {{ $path }}.serviceAccount.name are both {{ quote $name }}, and both would be created: set serviceAccount.create to false in one of them
+{{- end }}
+{{- $_ := set $accounts $name $path }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- include "rabbitmq-workers.checks.labels" (dict "path" "commonLabels" "labels" .Values.commonLabels) }}
+{{- if .Values.broker.enabled }}
+{{- include "rabbitmq-workers.checks.labels" (dict "path" "broker.persistence.labels" "labels" .Values.broker.persistence.labels) }}
+{{- end }}
+{{- range $kind := list "serviceMonitor" "podMonitor" "prometheusRule" "dashboards" }}
+{{- $labels := (get $.Values.monitoring $kind).labels }}
+{{- include "rabbitmq-workers.checks.labels" (dict "path" (printf "monitoring.%s.labels" $kind) "labels" $labels) }}
+{{- end }}
+{{- if hasPrefix "amq." .Values.queue.name }}
+- queue.name is {{ .Values.queue.name }}: names that begin with amq. are reserved by RabbitMQ
+{{- end }}
+{{- end -}}
+
+{{/*
+Reports invalid label values, and labels that the chart's selectors use. Others, such as part-of, may be overridden.
+Usage: dict "path" PATH "labels" MAP
+*/}}
+{{- define "rabbitmq-workers.checks.labels" -}}
+{{- range $name, $value := .labels -}}
+{{- if or (gt (len $value) 63) (not (regexMatch "^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$" $value)) }}
+- {{ $.path }} has {{ $name }} as {{ quote $value }}: use at most 63 letters, digits, dashes, dots and underscores, starting and ending with a letter or digit
+{{- else if regexMatch "^app\\.kubernetes\\.io/(name|instance|component)$" $name }}
+- {{ $.path }} has {{ $name }}, which the chart's selectors use: remove it{{ if hasSuffix "/name" $name }}, or set nameOverride{{ end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* Prints "true" for a valid Kubernetes quantity. Usage: SCALAR */}}
+{{- define "rabbitmq-workers.isQuantity" -}}
+{{- $form := "^([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][-+]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$" -}}
+{{- regexMatch $form (include "rabbitmq-workers.text" .) | ternary "true" "" -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks.noBroker" -}}
+{{- range $key := list "vhosts" "queues" "exchanges" "bindings" "policies" "users" }}
+{{- if get $.Values $key }}
+- {{ $key }} is set, but broker.enabled is false: remove it and declare these on the external broker yourself
+{{- end }}
+{{- end }}
+{{- if ne .Values.queue.retry.type "disabled" }}
+- queue.retry.type is {{ .Values.queue.retry.type }}, but broker.enabled is false: set a policy with delayed-retry-type on the external broker, or use consumer.retryQueue
+{{- end }}
+{{- end -}}

@@ -1,0 +1,2 @@
+{{- include "rabbitmq-workers.facts" . -}}
+{{- include "rabbitmq-workers.checks" . -}}

@@ -1,2 +1,0 @@
-{{- include "rabbitmq-workers.facts" . -}}
-{{- include "rabbitmq-workers.faults" . -}}
