@@ -1,8 +1,8 @@
-"""`make bench-render`: how long the own chart takes to render, by its defaults and in full.
+"""`make bench-render`: how long the chart takes to render, with its defaults and everything on.
 
-In process it is Helm's engine alone, over a chart that is loaded once, as in every test; beside it
-`helm template` as a whole process. The two take turns; every figure is the median of its runs.
-PEERS="FOLDER..." names other charts, whose defaults are rendered in process beside ours.
+"In process" is the CPU time of Helm's engine on a loaded chart, as in the tests. "helm template" is
+the wall time of the whole command. PEERS="FOLDER..." adds other charts with their defaults. The
+charts take turns, so that they share the machine's noise, and every figure is a median.
 """
 
 from __future__ import annotations
@@ -11,9 +11,11 @@ import json
 import os
 import sys
 import time
+from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
 from statistics import median
+from typing import Any
 
 from rich.console import Console
 from rich.table import Table
@@ -38,35 +40,38 @@ def main() -> None:
     processes = in_turns(
         {case: partial(cost, helm_template(files)) for case, files in CASES.items()}, ROUNDS
     )
+    # Keyed by the whole path, because most peers are in a folder named rabbitmq.
+    peers = {folder: (Chart.load(Path(folder)), load_values([])) for folder in sys.argv[1:]}
+    own = {case: (chart, load_values(files)) for case, files in CASES.items()}
+    inside = in_process_ms(own | peers)
     figures: dict[str, float] = {}
-    table = Table(title="one render of the chart, ms", title_justify="left")
-    for heading in ("case", "in process", "helm template"):
-        table.add_column(heading, justify="left" if heading == "case" else "right")
-    for case, files in CASES.items():
-        inside = in_process_ms(chart, files)
+    table = Table("case", title="one render of the chart, ms", title_justify="left")
+    for heading in ("in process", "helm template", "our defaults / peer"):
+        table.add_column(heading, justify="right")
+    for case in CASES:
         outside = typical(processes[case]).wall * 1000
-        table.add_row(case, f"{inside:.1f}", f"{outside:.0f}")
+        table.add_row(case, f"{inside[case]:.1f}", f"{outside:.0f}")
         name = case.replace("-", "_")
-        figures[f"{name}_ms"] = round(inside, 2)
+        figures[f"{name}_ms"] = round(inside[case], 2)
         figures[f"{name}_helm_template_ms"] = round(outside, 1)
-    # By the whole path: charts of two projects may be in folders of one name.
-    for folder in sys.argv[1:]:
-        inside = in_process_ms(Chart.load(Path(folder)), [])
-        table.add_row(folder, f"{inside:.1f}", "")
-        figures[f"{folder}_ms"] = round(inside, 2)
+    for folder in peers:
+        ratio = inside["defaults"] / inside[folder]
+        table.add_row(folder, f"{inside[folder]:.1f}", "", f"{ratio:.2f}")
+        figures[f"{folder}_ms"] = round(inside[folder], 2)
+        figures[f"{folder}_ratio"] = round(ratio, 2)
     Console(width=100).print(table)
     print(json.dumps({**figures, "load_average": round(os.getloadavg()[0], 1)}))
 
 
-def in_process_ms(chart: Chart, files: list[Path]) -> float:
-    """Return the processor time of one render to text in ms, the first ones left out."""
-    values, options = load_values(files), RenderOptions()
-    times = []
+def in_process_ms(cases: Mapping[str, tuple[Chart, Mapping[str, Any]]]) -> dict[str, float]:
+    """Return the CPU time of one render of each chart with its values, in ms, after a warm-up."""
+    times: dict[str, list[float]] = {name: [] for name in cases}
     for _ in range(RENDERS):
-        begin = time.process_time()
-        render_files(chart, values, options)
-        times.append(time.process_time() - begin)
-    return median(times[RENDERS // 5 :]) * 1000
+        for name, (chart, values) in cases.items():
+            begin = time.process_time()
+            render_files(chart, values, RenderOptions())
+            times[name].append(time.process_time() - begin)
+    return {name: median(runs[RENDERS // 5 :]) * 1000 for name, runs in times.items()}
 
 
 def helm_template(files: list[Path]) -> Command:
