@@ -258,8 +258,8 @@ broker:
     ipFamilies: []
 
   upgradeGuard:
-    # -- Before a RabbitMQ upgrade, run a Job in worker.image that rejects unsupported version jumps
-    # and disabled feature flags
+    # -- Before a RabbitMQ upgrade, run a Job that rejects unsupported version jumps and disabled
+    # feature flags
     enabled: true
     # -- RabbitMQ version in the image, such as 4.3.6; needed only if the tag doesn't start with it
     version: ""

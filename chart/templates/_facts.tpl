@@ -13,6 +13,7 @@ Computes what the templates share, once per render, and stores it in the root co
   rabbitmq                the definitions that RabbitMQ accepts; loaded on demand
   memory                  {limit, watermark}: bytes as strings; empty if unknown
   workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
+  missingImage            what to set, if nodes cannot pull the worker image
   queues                  the virtual host of each worker queue, by queue name
   credentials             the data of the broker's Secret; empty with an existing Secret
   connection              how the workers reach the broker, see below
@@ -42,6 +43,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.memory" . -}}
 {{- $_ := set .facts "version" (include "rabbitmq-workers.broker.version" .) -}}
 {{- include "rabbitmq-workers.facts.workers" . -}}
+{{- include "rabbitmq-workers.facts.missingImage" . -}}
 {{- include "rabbitmq-workers.facts.connection" . -}}
 {{- include "rabbitmq-workers.facts.clientTls" . -}}
 {{- if .Values.broker.enabled -}}

@@ -378,6 +378,14 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             [f"{SCALED}.type=keda", "broker.auth.scalerUsername=worker"],
             ["broker.auth.scalerUsername is worker", "broker.auth.workerUsername"],
         ),
+        (
+            ["broker.auth.existingSecret=mine", "broker.auth.scalerPassword=given"],
+            ["broker.auth.scalerPassword is set", "broker.auth.existingSecret"],
+        ),
+        (
+            ["consumer.queue=log", "queues.log.type=stream"],
+            ["consumer.queue is log", "queues.log.type is stream", "use quorum"],
+        ),
         (["queue.name=amq.orders"], ["queue.name is amq.orders"]),
         (
             ["producer.serviceAccount.name=one", "consumer.serviceAccount.name=one"],
@@ -489,6 +497,7 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
     "sets",
     [
         ["broker.replicas=5"],
+        ["producer.queue=log", "queues.log.type=stream"],
         ["broker.auth.username=guest", "broker.extraConfig=loopback_users = none"],
         ["broker.extraConfig=mqtt.listeners.tcp.default = 1883"],
         ["broker.extraConfig=# a comment: yes\n\nheartbeat=20\ntcp_listen_options.backlog = 5"],

@@ -205,3 +205,10 @@ def test_where_the_operator_is_there_it_may_be_required(render: Render) -> None:
 def _squares(place: dict[str, int]) -> list[tuple[int, int]]:
     xs, ys = (range(place[at], place[at] + place[size]) for at, size in (("x", "w"), ("y", "h")))
     return [(x, y) for x in xs for y in ys]
+
+
+def test_an_alerts_threshold_can_be_zero(render: Callable[..., Release]) -> None:
+    rule = {"enabled": True, "alerts": {"RabbitMQLoginsFail": {"threshold": 0}}}
+    (rendered,) = render({"monitoring": {"prometheusRule": rule}}).of_kind("PrometheusRule")
+    expressions = {it["alert"]: it["expr"] for it in rendered.body["spec"]["groups"][0]["rules"]}
+    assert expressions["RabbitMQLoginsFail"].endswith("> 0")

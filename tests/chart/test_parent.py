@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 from collections import Counter
@@ -109,3 +110,19 @@ def test_an_entry_of_a_map_is_taken_out_by_null(render: Render) -> None:
     assert [each.name for each in render(values).manifests] == [
         each.name for each in without.manifests
     ]
+
+
+def test_a_condition_turns_one_alias_off(chart: Chart, tmp_path: Path) -> None:
+    release = render_chart(with_aliases(chart, tmp_path, *ALIASES), {"bills": {"enabled": False}})
+    assert [it.name for it in release.of_kind("StatefulSet")] == ["release-name-orders-broker"]
+
+
+def test_an_upgrade_does_not_mistake_the_other_alias_for_a_renamed_broker(
+    chart: Chart, tmp_path: Path
+) -> None:
+    aliases = ("orders", "orders-2")
+    shop = with_aliases(chart, tmp_path, *aliases)
+    values = {alias: {"commonLabels": {"app.kubernetes.io/part-of": "shop"}} for alias in aliases}
+    live = tuple(json.dumps(it.body) for it in render_chart(shop, values).of_kind("StatefulSet"))
+    upgraded = render_chart(shop, values, RenderOptions(is_upgrade=True, objects=live))
+    assert len(upgraded.of_kind("StatefulSet")) == 2

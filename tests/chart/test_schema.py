@@ -126,6 +126,9 @@ def test_a_typo_anywhere_fails_with_its_path(
         "broker.service.type=ExternalName",
         "broker.env=null",
         "consumer.handler=no_module",
+        "consumer.pool=null",
+        "producer.window=null",
+        "producer.resume.size=null",
         "consumer.prefetch=0",
         "consumer.prefetch=65536",
         "fullnameOverride=Orders",
@@ -141,6 +144,16 @@ def test_a_wrong_value_fails_with_its_path(
     with pytest.raises(ValuesError) as fault:
         render_with(expression)
     assert expression.partition("=")[0] in str(fault.value)
+
+
+@pytest.mark.parametrize(
+    ("key", "missing"), [("extraContainers", "name"), ("topologySpreadConstraints", "maxSkew")]
+)
+def test_a_workers_list_entries_need_the_fields_that_kubernetes_requires(
+    render: Callable[..., Release], key: str, missing: str
+) -> None:
+    with pytest.raises(ValuesError, match=rf"consumer\.{key}.*{missing}"):
+        render({"consumer": {key: [{}]}})
 
 
 @pytest.mark.parametrize("quantity", ["1.5Gi", "500M", "1e9", "1500m", ".5Gi", "1073741824"])

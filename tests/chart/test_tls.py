@@ -401,7 +401,7 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
         ),
         (
             tls(source="existingSecret", existingSecret="mine", verifyClients=True),
-            "broker.tls.existingClientSecret is empty: name the Secret with the workers' certificate",
+            "broker.tls.existingClientSecret is empty: name the Secret with the workers",
         ),
         (
             merge(
@@ -412,7 +412,7 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
                     "workers": {"mails": {"role": "consumer"}},
                 },
             ),
-            "broker.tls.existingClientSecret is empty: name the Secret with the workers' certificate",
+            "broker.tls.existingClientSecret is empty: name the Secret with the workers",
         ),
         (
             merge(tls(serverName="h"), {"consumer": {"autoscaling": {"type": "keda"}}}),

@@ -494,3 +494,11 @@ def test_what_is_no_topology_is_refused_by_the_schema(
     with pytest.raises(ValuesError) as fault:
         render_with(expression)
     assert expression.partition(".")[0].partition("[")[0] in str(fault.value)
+
+
+def test_a_workers_queue_can_turn_off_the_dead_letters_that_it_inherits(render: Render) -> None:
+    queues = {"orders": {"deadLetter": {"enabled": False}}}
+    release = render({"consumer": {"queue": "orders"}, "queues": queues})
+    declared = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
+    assert "orders.dead" not in declared
+    assert "test.dead" in declared

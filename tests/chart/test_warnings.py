@@ -112,7 +112,13 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
         ),
         (
             ["worker.image.registry="],
-            "no public registry has the image rabbitmq-workers:",
+            "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:",
+        ),
+        (["broker.tls.existingSecret=mine"], "broker.tls.enabled is false"),
+        (["broker.tls.source=certManager"], "broker.tls.enabled is false"),
+        (
+            ["consumer.queue=orders", "queues.orders.deadLetter.enabled=false"],
+            "queues.orders.deadLetter.enabled is false",
         ),
         (["audit=true"], "audit is true"),
         (["producer.resources.limits=null"], "producer.resources.limits.memory is not set"),

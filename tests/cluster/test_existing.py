@@ -73,4 +73,5 @@ def test_volumes_of_more_brokers_than_asked_for_are_refused_before_anything_is_i
     )
     assert refused.returncode != 0
     assert "and left the claim data-twice-rabbitmq-workers-broker-1" in refused.stderr
+    assert "- worker.image.registry is empty" in refused.stderr
     assert Watch(target).pods() == []

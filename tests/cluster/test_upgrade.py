@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -71,7 +72,12 @@ def logs_of_the_guard(target: Target) -> str:
     """Return what kubectl shows of the upgrade guard, as docs/chart.md says."""
     page = (REPOSITORY / "docs/chart.md").read_text("utf-8")
     (typed,) = re.findall(r"`kubectl (logs job/.*?)`", page)
-    words = typed.replace("<fullname>", f"{target.release}-rabbitmq-workers").split()
+    return run_kubectl(target, typed.replace("<fullname>", f"{target.release}-rabbitmq-workers"))
+
+
+def run_kubectl(target: Target, arguments: str) -> str:
+    """Run kubectl in the release's namespace and return its output."""
+    words = shlex.split(arguments)
     where: Words = ["--kubeconfig", target.cluster.kubeconfig, "--namespace", target.namespace]
     return str(subprocess.check_output([kubectl(), *words, *where], text=True))
 
@@ -165,6 +171,22 @@ def test_an_upgrade_of_the_workers_of_an_external_broker_loses_nothing(external:
     with loses_nothing(external):
         upgrade(external)
     assert "worker logs in at" in helm_test(external)
+
+
+@ONE
+def test_a_claim_grows_by_the_steps_in_the_refusal_without_a_restart(default: Target) -> None:
+    # Volumes are folders here, so only the claim's size can change.
+    storage = run_kubectl(default, "get pvc -o jsonpath={.items[0].spec.storageClassName}")
+    run_kubectl(default, f"patch storageclass {storage} --patch 'allowVolumeExpansion: true'")
+    brokers = f"get pods --selector {BROKERS} -o jsonpath={{.items[*].metadata.uid}}"
+    before = run_kubectl(default, brokers)
+    larger = "broker.persistence.size=16Gi"
+    for step in re.findall(r"`kubectl ([^`]+)`", refused(default, larger)):
+        run_kubectl(default, step)
+    upgrade(default, "--set", larger)
+    size = run_kubectl(default, "get pvc -o jsonpath={.items[*].spec.resources.requests.storage}")
+    assert size == "16Gi"
+    assert run_kubectl(default, brokers) == before
 
 
 def take_out(watch: Watch, said: str, broker: str) -> None:

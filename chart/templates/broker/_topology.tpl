@@ -160,7 +160,8 @@ Sets `.facts.described`, every queue by name. A worker's quorum queue gets its d
 {{- range $name, $queue := .Values.queues -}}
 {{- if .retry }}{{ $_ := set $queues $name (merge (dict "retry" $.Values.queue.retry) (get $queues $name | default dict)) }}{{ end -}}
 {{- end -}}
-{{- $all := merge (deepCopy .Values.queues) $queues -}}
+{{- /* Not `merge`, which treats false as unset. Each entry gets its own copy of the defaults. */ -}}
+{{- $all := mergeOverwrite (deepCopy $queues) .Values.queues -}}
 {{- $dead := dict -}}
 {{- range $name := keys $all | sortAlpha -}}
 {{- $queue := get $all $name -}}

@@ -12,7 +12,7 @@
       "terminationGracePeriodSeconds" 5
     ) (pick .Values.producer "podSecurityContext" "nodeSelector" "tolerations") -}}
 {{- $scope := dict "root" . "component" "upgrade-guard" "values" $values -}}
-{{- $image := .Values.worker.image -}}
+{{- $worker := first .facts.workers -}}
 {{- /* The guard queries the running brokers, which may not have TLS yet. */ -}}
 {{- $management := .facts.management -}}
 {{- $ports := list -}}
@@ -49,8 +49,8 @@ spec:
       restartPolicy: Never
       containers:
         - name: guard
-          image: {{ include "rabbitmq-workers.image" (dict "root" . "image" $image "tag" .Chart.Version) }}
-          imagePullPolicy: {{ $image.pullPolicy }}
+          image: {{ $worker.image }}
+          imagePullPolicy: {{ $worker.pullPolicy }}
           command: {{ toJson $command }}
           {{- include "rabbitmq-workers.resourcesAndSecurity" .Values.producer | nindent 10 }}
           volumeMounts:

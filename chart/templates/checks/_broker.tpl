@@ -18,7 +18,7 @@
 {{- end }}
 {{- with .auth }}
 {{- if .existingSecret }}
-{{- range $key := list "password" "workerPassword" "erlangCookie" }}
+{{- range $key := list "password" "workerPassword" "scalerPassword" "erlangCookie" }}
 {{- if get $.Values.broker.auth $key }}
 - broker.auth.{{ $key }} is set, but broker.auth.existingSecret provides it: remove one of them
 {{- end }}

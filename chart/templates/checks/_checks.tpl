@@ -3,10 +3,10 @@ Runs the checks that the schema cannot express, and fails with all errors at onc
 starting with a dash.
 */}}
 {{- define "rabbitmq-workers.checks" -}}
-{{- $about := list "names" "externalTls" "noBroker" "connection" "workers" "monitoring" "network" -}}
+{{- $about := list "names" "externalTls" "noBroker" "connection" "workers" "image" "monitoring" "network" -}}
 {{- if .Values.broker.enabled -}}
 {{- $about = list "names" "broker" "settings" "guest" "existingSecret" "memory" "keptVolumes" "tls" "externalTls" "placement" "ports"
-      "volumes" "nodeNames" "scaleDown" "topology" "connection" "workers" "monitoring" "network" -}}
+      "volumes" "nodeNames" "scaleDown" "topology" "connection" "workers" "image" "monitoring" "network" -}}
 {{- end -}}
 {{- $errors := "" -}}
 {{- range $about }}{{ $errors = print $errors (include (printf "rabbitmq-workers.checks.%s" .) $) }}{{ end -}}
@@ -79,6 +79,29 @@ Usage: dict "path" PATH "labels" MAP
 {{- define "rabbitmq-workers.isQuantity" -}}
 {{- $form := "^([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][-+]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$" -}}
 {{- regexMatch $form (include "rabbitmq-workers.text" .) | ternary "true" "" -}}
+{{- end -}}
+
+{{/*
+`helm install --wait` would time out before it prints the notes, so a missing image is an error on a real cluster: one whose
+lists have a resourceVersion, even for a namespace that doesn't exist yet. `helm lint` and `helm template` still succeed.
+*/}}
+{{- define "rabbitmq-workers.checks.image" -}}
+{{- with .facts.missingImage }}
+{{- if dig "metadata" "resourceVersion" "" (lookup "apps/v1" "Deployment" $.Release.Namespace "") }}
+- {{ . }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* Sets `.facts.missingImage`. A published chart has a default registry, but a clone does not. */}}
+{{- define "rabbitmq-workers.facts.missingImage" -}}
+{{- range .facts.workers -}}
+{{- if not (or .values.image.repository (contains "/" .image) (eq .pullPolicy "Never")) -}}
+{{- $_ := set $.facts "missingImage" (print
+      "worker.image.registry is empty, so nodes cannot pull " .image ": build it from apps/, push it and set that value, "
+      "or load it onto every node and set worker.image.pullPolicy to Never") -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.noBroker" -}}

@@ -74,12 +74,13 @@ nameOverride or clusterDomain, would leave their messages behind.
 {{- define "rabbitmq-workers.checks.nodeNames" -}}
 {{- if and .Release.IsUpgrade .Values.broker.persistence.enabled }}
 {{- $name := .facts.broker }}
-{{- $part := "app.kubernetes.io/part-of" }}
+{{- /* The chart label includes the alias, which tells two copies of this subchart apart. */}}
+{{- $chart := printf "^%s-v?[0-9]+[.]" .Chart.Name }}
 {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
 {{- $labels := .metadata.labels | default dict }}
 {{- $isOurs := and (eq (dig "app.kubernetes.io/instance" "" $labels) $.Release.Name) (eq (dig "app.kubernetes.io/component" "" $labels) "broker") }}
 {{- $old := .metadata.name }}
-{{- if not (and $isOurs (eq (get $labels $part) (get $.Values.commonLabels $part | default $.Chart.Name))) }}
+{{- if not (and $isOurs (regexMatch $chart (get $labels "helm.sh/chart"))) }}
 {{- else if ne $old $name }}
 - this upgrade would rename the brokers from {{ $old }} to {{ $name }}, and they would start without their messages. Set fullnameOverride to {{ trimSuffix "-broker" $old }}
 {{- else }}

@@ -82,6 +82,11 @@ NOTE: passwords were generated, and `helm upgrade` keeps them. Tools that only r
 {{- if eq (dig $queue "type" "" $.Values.queues) "classic" }}
 WARNING: {{ .path }} consumes from {{ $queue }}, and queues.{{ $queue }}.type is classic: a message that always fails is redelivered forever. Use quorum.
 {{- end }}
+{{- with dig $queue "deadLetter" dict $.Values.queues }}
+{{- if not (or (dig "enabled" true .) .exchange .queue) }}
+WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and those over the delivery limit are dropped.
+{{- end }}
+{{- end }}
 {{- range $name, $policy := $.Values.policies }}
 {{- $isFor := has ($policy.applyTo | default "all") (list "all" "queues" "quorum_queues") }}
 {{- /* A pattern that Go cannot compile, such as (?!...), may still match in RabbitMQ. */}}
@@ -137,6 +142,9 @@ WARNING: broker.service.type is {{ .service.type }} without broker.tls.enabled: 
 {{- else if and .tls.enabled .tls.plainListeners }}
 WARNING: broker.tls.plainListeners is true: clients can still send passwords unencrypted.
 {{- end }}
+{{- if and (not .tls.enabled) (or .tls.existingSecret .tls.verifyClients (ne .tls.source "generated")) }}
+WARNING: broker.tls.enabled is false: your other broker.tls values have no effect, and traffic is unencrypted.
+{{- end }}
 {{- if and .extraPorts .tls.enabled (not .tls.plainListeners) (not (regexMatch "\\.ssl\\b" .extraConfig)) }}
 WARNING: broker.extraPorts has {{ (first .extraPorts).name }}, but broker.tls only covers AMQP, management and metrics. Add a TLS listener, such as mqtt.listeners.ssl.default, to broker.extraConfig.
 {{- end }}
@@ -153,14 +161,8 @@ WARNING: queue.deadLetter.enabled is false: a message that fails more than {{ .V
 {{- if .Values.audit }}
 WARNING: audit is true: the workers log the id of every message. Turn it off in production.
 {{- end }}
-{{- $shared := false }}
-{{- range .facts.workers }}
-{{- if not .values.image.repository }}{{ $shared = true }}{{ end }}
-{{- end }}
-{{- with .Values.worker.image }}
-{{- if and $shared (not (or .registry $.Values.global.imageRegistry (contains "/" .repository))) }}
-WARNING: worker.image.registry is empty, and no public registry has the image {{ include "rabbitmq-workers.image" (dict "root" $ "image" . "tag" $.Chart.Version) }}: build it from apps/ and push it to a registry of yours, or load it onto every node.
-{{- end }}
+{{- with .facts.missingImage }}
+WARNING: {{ . }}.
 {{- end }}
 {{- range .facts.workers }}
 {{- if not (dig "limits" "memory" nil .values.resources) }}

@@ -133,6 +133,9 @@
 
 {{- define "rabbitmq-workers.checks.consumer" -}}
 {{- with .values }}
+{{- if eq (dig $.queue "type" "" $.root.Values.queues) "stream" }}
+- $worker.queue is {{ $.queue }}, but queues.{{ $.queue }}.type is stream, which workers cannot consume: use quorum
+{{- end }}
 {{- if lt (int .prefetch) (int .threads) }}
 - $worker.prefetch is {{ .prefetch }}, less than $worker.threads, {{ .threads }}: some threads would never get a message; raise prefetch
 {{- end }}

@@ -34,7 +34,7 @@ spec:
     {{- range $alert := $.Files.Get (printf "files/alerts/%s.yaml" $about) | fromYamlArray }}
     {{- $changes := get $rule.alerts .alert | default dict }}
     {{- if and (dig "enabled" true $changes) (get $subjects .to) }}
-    {{- $alert = merge (dict) $changes . }}
+    {{- $alert = mergeOverwrite . $changes }}
     {{- $texts := dict }}
     {{- range $part := list "expr" "summary" "description" }}
     {{- $text := get $alert . | trim }}

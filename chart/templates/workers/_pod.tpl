@@ -23,6 +23,9 @@ spec:
     {{- end }}
     - name: wait-for-broker
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "wait") $scope) | nindent 6 }}
+  {{- with .root.facts.missingImage }}
+  # WARNING: {{ . }}.
+  {{- end }}
   containers:
     - name: {{ quote .component }}
       {{- $mounts := empty .resume | ternary dict (dict "resume" "/var/lib/workers") }}

@@ -43,8 +43,8 @@ spec:
             - root@orders
             - --version
             - '4.3.6'
-          image: registry.example.com/example/workers:1.2.3
-          imagePullPolicy: Always
+          image: registry.example.com/example/producer:1.2.4@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+          imagePullPolicy: Never
           resources:
             limits:
               cpu: '1'

@@ -1,0 +1,64 @@
+"""A chart from a clone has no registry for its worker image, and says what to set."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+
+import pytest
+
+from chartproof.chart import fake_api
+from chartproof.options import RenderOptions
+from chartproof.release import Release
+from chartproof.values import load_values
+from tests.chart.pods import containers, pod_specs
+from tests.chart.refusals import faults
+
+Render = Callable[..., Release]
+ADVICE = "worker.image.registry is empty"
+CUSTOM = "producer.enabled=false,consumer.image.repository=shop/orders,consumer.image.tag=v1"
+
+
+@pytest.fixture
+def install(monkeypatch: pytest.MonkeyPatch) -> RenderOptions:
+    """Give an install on an empty cluster. As on a real one, lists have a resourceVersion."""
+    listed = fake_api._listed
+    version = {"metadata": {"resourceVersion": "1"}}
+    monkeypatch.setattr(fake_api, "_listed", lambda *args: {**listed(*args), **version})
+    namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "default"}}
+    return RenderOptions(objects=(json.dumps(namespace),))
+
+
+def test_an_install_fails_with_one_line_instead_of_waiting_for_the_image(
+    render: Render, install: RenderOptions
+) -> None:
+    (fault,) = faults(render, options=install)
+    assert fault.startswith(ADVICE)
+    assert "worker.image.pullPolicy to Never" in fault
+
+
+def test_a_render_without_a_cluster_says_it_in_a_comment(release: Release) -> None:
+    assert f"# WARNING: {ADVICE}" in str(release)
+
+
+@pytest.mark.parametrize(
+    "setting",
+    [
+        "worker.image.registry=registry.example.com",
+        "global.imageRegistry=registry.example.com",
+        "worker.image.repository=shop/workers",
+        "worker.image.pullPolicy=Never",
+        "producer.enabled=false,consumer.enabled=false",
+        CUSTOM,
+    ],
+)
+def test_an_image_that_nodes_can_get_needs_no_advice(
+    render: Render, install: RenderOptions, setting: str
+) -> None:
+    release = render(load_values(sets=[setting]), options=install)
+    assert ADVICE not in f"{release}{release.notes}"
+
+
+def test_hooks_do_not_need_the_default_image_if_no_worker_does(render_with: Render) -> None:
+    images = {it["image"] for _, pod in pod_specs(render_with(CUSTOM)) for it in containers(pod)}
+    assert {image for image in images if "/library/rabbitmq:" not in image} == {"shop/orders:v1"}
