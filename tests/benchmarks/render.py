@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import os
+import random
 import sys
 import time
 from collections.abc import Mapping
@@ -67,7 +68,8 @@ def in_process_ms(cases: Mapping[str, tuple[Chart, Mapping[str, Any]]]) -> dict[
     """Return the CPU time of one render of each chart with its values, in ms, after a warm-up."""
     times: dict[str, list[float]] = {name: [] for name in cases}
     for _ in range(RENDERS):
-        for name, (chart, values) in cases.items():
+        # In a fixed order, Go's garbage collector keeps hitting the same chart.
+        for name, (chart, values) in random.sample(list(cases.items()), len(cases)):
             begin = time.process_time()
             render_files(chart, values, RenderOptions())
             times[name].append(time.process_time() - begin)
