@@ -1,3 +1,15 @@
+# For `chartproof up`: build the workers, log message ids, and check that none is lost.
+prove: python3 ../apps/message_proof.py
+up:
+  values:
+    audit: true
+  images:
+    worker.image: ../apps
+  processes: # as in apps/Dockerfile
+    entrypoint: workers
+    env:
+      PYTHONPATH: /app
+
 # Cases that need more than a values file, such as a profile or existing cluster objects.
 cases:
   profile-dev: # the profiles from docs/chart.md, with generated passwords pinned

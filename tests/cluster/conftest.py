@@ -16,12 +16,12 @@ import yaml
 from chartproof.cache import cache_dir, locked
 from chartproof.chart import Chart
 from chartproof.chart.render import render
-from chartproof.cluster.images import build_worker_image
+from chartproof.cluster.images import build_image, image_values
 from chartproof.cluster.node import NodeEngine
 from chartproof.cluster.node.cluster import NodeCluster
 from chartproof.cluster.node.layout import ClusterLayout, cluster_layout
 from chartproof.cluster.progress import Progress
-from chartproof.cluster.up import image_references, worker_values
+from chartproof.cluster.up import image_references
 from tests.cluster.releases import worker_image
 
 REPOSITORY = Path(__file__).parents[2]
@@ -86,11 +86,12 @@ def _bring_up(layout: ClusterLayout) -> None:
     """Start the nodes, and write the values that releases need to fit on them, side by side."""
     engine, progress = NodeEngine(nodes=3), Progress()
     engine.stop()  # what a run left that was killed
-    worker = build_worker_image(REPOSITORY / "apps", progress)
+    worker = build_image("rabbitmq-workers", REPOSITORY / "apps", progress)
     release = render(Chart.load(REPOSITORY / "chart"), {})
     others = engine.images(image_references(release), progress)
     engine.start(progress).load([worker, *others])
-    values = {**worker_values(worker), "broker": {"resources": {"requests": {"cpu": "100m"}}}}
+    values = image_values("worker.image", worker)
+    values["broker"] = {"resources": {"requests": {"cpu": "100m"}}}
     worker_image(NodeCluster(layout)).write_text(yaml.safe_dump(values))
 
 

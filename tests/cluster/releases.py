@@ -17,8 +17,9 @@ from kr8s.objects import Namespace, Pod, Secret
 from chartproof.cluster.engine import Cluster
 from chartproof.cluster.helm import Target
 from chartproof.cluster.install import ensure_namespace
-from chartproof.cluster.proof import Proof
+from chartproof.cluster.proof import recording
 from chartproof.cluster.watch import Watch, connect
+from message_proof import Proof
 from tests.support.tools import GoTool
 
 # Far more than anything takes, also where other tests share the processors.
@@ -78,7 +79,8 @@ def loses_nothing(target: Target) -> Iterator[None]:
     Let it publish few a second: for each line of a log that is followed the kubelet asks how the
     container is, and two cores have no time for more.
     """
-    with Proof.watching(target.cluster, target.namespace, target.release) as proof:
+    with recording(target) as logs:
+        proof = Proof(logs)
         _flows(proof)
         yield
         _flows(proof)

@@ -12,8 +12,9 @@ from kr8s.objects import HorizontalPodAutoscaler, new_class
 
 from chartproof.cluster.helm import Target
 from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.proof import Proof
+from chartproof.cluster.proof import recording
 from chartproof.cluster.watch import Watch
+from message_proof import Proof
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import (
@@ -115,7 +116,8 @@ def test_consumers_come_with_a_backlog_and_go_after_it_also_under_another_passwo
     wait_for_consumers(watch, 0)
     idle = {"Ready": "True", "Active": "False"}
     assert scaled_object(watch).items() >= idle.items()
-    with Proof.watching(target.cluster, target.namespace, target.release) as proof:
+    with recording(target) as logs:
+        proof = Proof(logs)
         change(target, f"producer.enabled=true,broker.auth.scalerPassword={SECOND}")
         login = ("authenticate_user", "scaler")
         wait_for(lambda: "Success" in rabbitmqctl(watch, *login, SECOND))

@@ -18,15 +18,15 @@ import yaml
 from kr8s.objects import ConfigMap
 
 from chartproof.cluster.helm import Target
-from chartproof.cluster.images import build_worker_image
+from chartproof.cluster.images import build_image, image_values
 from chartproof.cluster.node.cluster import NodeCluster
 from chartproof.cluster.node.layout import ClusterLayout
 from chartproof.cluster.node.machine import boot_process
 from chartproof.cluster.progress import Progress
-from chartproof.cluster.up import worker_values
 from chartproof.cluster.watch import Watch
 from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, named, traces
 from tests.cluster.releases import helm, kill, loses_nothing
+from tests.support.inline import write_chart
 from tests.support.make import make
 from tests.support.tools import HELM4
 from tests.support.words import Words
@@ -108,6 +108,24 @@ def test_make_up_upgrades_what_is_there(demo: Target) -> None:
     assert rates(demo) == {"100"}, "make up asks for 100"
 
 
+@pytest.mark.slow
+def test_a_chart_without_notes_proves_itself_and_down_removes_only_its_release(
+    demo: Target, tmp_path: Path
+) -> None:
+    template = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {{ toJson .Values }}"
+    files = {"values.yaml": "worker: a", "templates/a.yaml": template, "text": "from a file"}
+    write_chart(tmp_path, {**files, "chartproof.yaml": "prove: echo $KUBECONFIG; exit 3"})
+    where = ("--release", "shop", "--namespace", "n1")
+    up = chartproof("up", tmp_path, "--trust", f"--set-file=worker={tmp_path}/text", *where)
+    assert up.returncode == 1
+    assert up.stdout.endswith(f"exit code 3\n\n{demo.cluster.kubeconfig}\n"), up.stderr
+    installed = ConfigMap.get("a", namespace="n1", api=Watch(demo).api)
+    assert installed.data == {"worker": "from a file"}
+    output(chartproof("down", *where))
+    assert not installed.exists()
+    assert rates(demo)
+
+
 def rates(target: Target) -> set[str]:
     """Return the rates that the producers are set to."""
     settings = ConfigMap.list(namespace=target.namespace, api=Watch(target).api)
@@ -130,7 +148,8 @@ def test_a_cluster_that_is_named_gets_the_release(
     monkeypatch.setenv("KUBECONFIG", str(config))
     context = yaml.safe_load(config.read_text())["current-context"]
     image = tmp_path / "image.yaml"
-    image.write_text(yaml.safe_dump(worker_values(build_worker_image(APPS, Progress()))))
+    built = build_image("rabbitmq-workers", APPS, Progress())
+    image.write_text(yaml.safe_dump(image_values("worker.image", built)))
     up = output(chartproof("up", "chart", "--context", context, "-f", image, *GENTLE))
     assert "proven: lost 0 of" in up
 

@@ -98,13 +98,8 @@ class Lines(list[Line]):
         return [line.text for line in self]
 
 
-def followed(
-    watch: FakeWatch,
-    lines: Lines,
-    history_s: float = 1e9,
-    cut: Callable[[str], None] = lambda _: None,
-) -> PodFollower:
-    return PodFollower(watch, "", lines.append, history_s, cut)  # type: ignore[arg-type]
+def followed(watch: FakeWatch, lines: Lines, history_s: float = 1e9) -> PodFollower:
+    return PodFollower(watch, "", lines.append, history_s)  # type: ignore[arg-type]
 
 
 def test_lines_are_given_once_though_the_server_gives_them_again() -> None:
@@ -136,6 +131,7 @@ def test_all_lines_of_a_pod_that_comes_later_and_it_is_told_that_they_are_all() 
         watch.containers["new"] = new
         wait_for(lambda: len(lines) == 2)
     assert {line.source: line.whole for line in lines} == {"old/worker": False, "new/worker": True}
+    assert [line.text for line in lines if line.early] == ["from the old"]
 
 
 def test_a_restart_loses_no_line_of_the_run_before() -> None:
@@ -166,37 +162,25 @@ def test_a_connection_that_breaks_is_taken_up_where_it_broke() -> None:
     assert lines.texts() == ["before", "meanwhile"]
 
 
-def test_a_pod_that_is_gone_is_left_alone_after_a_last_look() -> None:
-    pod = Container("a")
-    watch, lines = FakeWatch(pod), Lines()
-    with followed(watch, lines):
-        wait_for(lambda: watch.requests > 0)
-        del watch.containers["a"]
-        wait_for(lambda: not _following())
-    assert lines == []
-
-
 def test_a_pod_that_is_gone_before_its_log_was_seen_to_end_has_a_cut_log() -> None:
-    watch = FakeWatch(Container("a"))
-    cut: list[str] = []
-    with followed(watch, Lines(), cut=cut.append):
+    watch, lines = FakeWatch(Container("a")), Lines()
+    with followed(watch, lines):
         wait_for(lambda: watch.requests > 0)
         watch.broken = True
         wait_for(lambda: watch.refused > 1)
         del watch.containers["a"]
         watch.broken = False
         wait_for(lambda: not _following())
-    assert cut == ["a/worker"]
+    assert lines == [Line("a/worker", "", whole=False, cut=True)]
 
 
 def test_the_log_of_a_pod_that_goes_after_its_last_line_is_whole() -> None:
-    watch = FakeWatch(Container("a"))
-    cut: list[str] = []
-    with followed(watch, Lines(), cut=cut.append):
+    watch, lines = FakeWatch(Container("a")), Lines()
+    with followed(watch, lines):
         wait_for(lambda: watch.requests > 1)
         del watch.containers["a"]
         wait_for(lambda: not _following())
-    assert cut == []
+    assert lines == []
 
 
 def test_an_init_container_that_ended_is_read_once() -> None:

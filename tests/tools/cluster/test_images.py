@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import os
+import shutil
 from pathlib import Path
 
 import pytest
 
-from chartproof.cluster.images import build_arguments, build_worker_image, context_hash
+from chartproof.cluster.images import build_arguments, build_image, context_hash
 from chartproof.cluster.progress import Progress
 from chartproof.errors import InputError
 from tests.tools.cluster.standins import StandIns
@@ -18,6 +19,7 @@ def context(tmp_path: Path) -> Path:
     """Give a build context."""
     folder = tmp_path / "apps"
     (folder / "workers" / "__pycache__").mkdir(parents=True)
+    shutil.copy(Path(__file__).parents[3] / "apps/.dockerignore", folder)
     (folder / "Dockerfile").write_text("FROM scratch\n")
     (folder / "workers" / "cli.py").write_text("print()\n")
     return folder
@@ -28,7 +30,8 @@ def test_the_hash_changes_with_what_a_build_sees(context: Path, tmp_path: Path) 
     context = context.rename(tmp_path / "elsewhere")
     os.utime(context / "Dockerfile", (0, 0))
     (context / "workers/__pycache__/cli.pyc").write_text("bytes")
-    (context / ".cache").write_text("bytes")
+    (context / "examples").mkdir()
+    (context / "examples/pyproject.toml").write_text("not in the image")
     assert context_hash(context, "docker") == first
     seen = {first, context_hash(context, "buildah")}
     (context / "workers/cli.py").chmod(0o755)
@@ -37,7 +40,9 @@ def test_the_hash_changes_with_what_a_build_sees(context: Path, tmp_path: Path) 
     seen.add(context_hash(context, "docker"))
     (context / "workers/cli.py").rename(context / "workers/main.py")
     seen.add(context_hash(context, "docker"))
-    assert len(seen) == 5
+    (context / "Dockerfile").write_text("FROM other")
+    seen.add(context_hash(context, "docker"))
+    assert len(seen) == 6
 
 
 @pytest.fixture
@@ -48,11 +53,11 @@ def docker(stand_ins: StandIns) -> StandIns:
 
 
 @pytest.mark.usefixtures("cache")
-def test_docker_builds_where_an_engine_answers(
+def test_docker_builds_once_where_an_engine_answers(
     context: Path, docker: StandIns, progress: Progress, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("HTTPS_PROXY", "http://proxy:3128")
-    image = build_worker_image(context, progress)
+    image = build_image("shop", context, progress)
     built, saved = docker.calls()[-2:]
     assert built.startswith(f"docker build --tag {image.reference} ")
     assert "--build-arg HTTPS_PROXY " in built
@@ -60,6 +65,8 @@ def test_docker_builds_where_an_engine_answers(
     assert saved.startswith("docker save --output")
     assert saved.endswith(image.reference)
     assert image.archive.exists()
+    assert build_image("shop", context, progress) == image
+    assert docker.calls().count(built) == len(progress.timings) == 1
 
 
 @pytest.mark.usefixtures("docker")
@@ -68,28 +75,16 @@ def test_the_oldest_archives_are_thrown_away(
 ) -> None:
     for change in range(4):
         (context / "workers" / "cli.py").write_text(str(change))
-        newest = build_worker_image(context, progress).archive
+        newest = build_image("shop", context, progress).archive
         os.utime(newest, (change, change))
-    left = sorted((cache / "images").glob("workers-*.tar"))
+    left = sorted((cache / "images").glob("*/*.tar"))
     assert len(left) == 3
     assert newest in left
 
 
-def test_an_image_in_the_cache_is_not_built_again(
-    context: Path, docker: StandIns, cache: Path, progress: Progress
-) -> None:
-    archive = cache / "images" / f"workers-{context_hash(context, 'docker')}.tar"
-    archive.parent.mkdir(parents=True)
-    archive.touch()
-    image = build_worker_image(context, progress)
-    assert image.archive == archive
-    assert not [call for call in docker.calls() if "build" in call]
-    assert progress.timings == []
-
-
 def test_a_folder_without_a_dockerfile_is_refused(tmp_path: Path, progress: Progress) -> None:
     with pytest.raises(InputError, match="no Dockerfile"):
-        build_worker_image(tmp_path, progress)
+        build_image("shop", tmp_path, progress)
 
 
 def test_only_what_a_build_needs_of_the_environment_is_passed_on(

@@ -14,13 +14,17 @@ from pathlib import Path
 
 import pytest
 
+from chartproof.cache import cache_dir
 from chartproof.chart import Chart
 from chartproof.chart.render import render
 from chartproof.cluster.preview import preview
 from chartproof.cluster.processes.engine import ProcessesEngine
 from chartproof.cluster.progress import Progress
-from chartproof.cluster.proof import Proof
+from chartproof.cluster.proof import recording
+from chartproof.cluster.settings import Settings
 from chartproof.errors import ChartproofError
+from message_proof import Proof
+from tests.support.inline import write_chart
 from tests.tools.cluster.conftest import printed
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
@@ -91,7 +95,8 @@ def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_
     assert ProcessesEngine.not_proven in said
     assert {member.component for member in engine.members()} == {"broker", "producer", "more"}
 
-    with Proof.watching_processes(engine) as proof:
+    with recording(engine) as logs:
+        proof = Proof(logs)
         killed = {f"{FULL_NAME}-more-0", f"{FULL_NAME}-broker-0"}
         for process in [*processes_of("more-0"), *processes_of("broker-0")]:
             with suppress(ProcessLookupError):  # it ended with the first of its container
@@ -104,7 +109,10 @@ def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_
     assert result.lost == 0, result.lost_lines()
     assert restarted(engine) == killed
 
-    as_nobody("down", "--engine", "processes")
+    assert (cache_dir() / "processes" / RELEASE).stat().st_mode & 0o777 == 0o700
+    as_nobody("down", "--release", "another")
+    assert engine.running()
+    as_nobody("down", "--engine", "processes", "--release", RELEASE)
     assert not processes_of("broker-0")
     assert (engine.running(), engine.members(), engine.logs("broker")) == (False, [], [])
 
@@ -117,11 +125,9 @@ def restarted(engine: ProcessesEngine) -> set[str]:
 def test_a_container_that_keeps_failing_is_reported_with_its_last_lines(
     engine: ProcessesEngine, progress: Progress, tmp_path: Path
 ) -> None:
-    (tmp_path / "templates").mkdir()
-    (tmp_path / "Chart.yaml").write_text("apiVersion: v2\nname: shop\nversion: 1.0.0\n")
-    (tmp_path / "templates/all.yaml").write_text(FAILING)
+    chart = write_chart(tmp_path, {"templates/all.yaml": FAILING})
     with pytest.raises(ChartproofError) as caught:
-        engine.run(render(Chart.load(tmp_path)), progress)
+        engine.run(render(chart), progress)
     said = str(caught.value).splitlines()
     assert said[0].startswith("shop-0: till ")
     assert said[-1] == "  shop-0.till: no change left"
@@ -136,7 +142,8 @@ def test_messages_flow_while_kubernetes_is_built_and_still_do_when_that_is_broke
         eventually(lambda: bool(re.search(r"[1-9]\d* messages confirmed", printed(progress))))
         raise KeyboardInterrupt
 
-    with pytest.raises(KeyboardInterrupt), preview(engine, release, progress):
+    command = Settings.read(REPOSITORY / "chart").prove
+    with pytest.raises(KeyboardInterrupt), preview(engine, release, command, progress):
         build()
     assert "The release still runs as processes" in printed(progress)
     with subprocess.Popen([CHARTPROOF, "logs", "consumer"], stdout=subprocess.PIPE) as logs:
@@ -150,7 +157,6 @@ def test_messages_flow_while_kubernetes_is_built_and_still_do_when_that_is_broke
 def test_a_release_that_cannot_run_as_processes_holds_nothing_up(
     engine: ProcessesEngine, progress: Progress, tmp_path: Path
 ) -> None:
-    (tmp_path / "Chart.yaml").write_text("apiVersion: v2\nname: shop\nversion: 1.0.0\n")
-    with preview(engine, render(Chart.load(tmp_path)), progress):
+    with preview(engine, render(write_chart(tmp_path, {})), "true", progress):
         assert not engine.running()
     assert "cannot run as processes meanwhile: nothing to run" in printed(progress)

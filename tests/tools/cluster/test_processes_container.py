@@ -17,14 +17,14 @@ import pytest
 from chartproof.cluster.processes import container
 from chartproof.cluster.processes.check import remedy
 from chartproof.cluster.processes.container import NOT_RUN, Container, Mount
-from chartproof.cluster.processes.images import worker_image
+from chartproof.cluster.processes.images import local_image
 
 pytestmark = pytest.mark.needs("broker")
 
 
 def shell(script: str, mounts: Sequence[Mount] = (), user: int = 999) -> Container:
     """Return a container on this machine's own programs that runs a script."""
-    image = worker_image()
+    image = local_image()
     command = ["sh", "-c", script]
     return Container(command, [*image.mounts, *mounts], image.env, user, user, "inside")
 
@@ -94,7 +94,7 @@ def test_a_place_that_cannot_be_mounted_is_named(tmp_path: Path) -> None:
 
 
 def test_a_command_that_is_not_there_is_named() -> None:
-    wanted = Container(["no-such-command"], worker_image().mounts, worker_image().env)
+    wanted = Container(["no-such-command"], local_image().mounts, local_image().env)
     assert outcome(wanted) == (NOT_RUN, "chartproof: no-such-command: No such file or directory\n")
 
 
@@ -111,7 +111,7 @@ def test_the_request_to_end_reaches_the_command() -> None:
 def test_a_kill_takes_all_that_runs_inside() -> None:
     mark = str(uuid4())
     script = f"(exec -a {mark} sleep 600) & setsid sh -c 'sleep 600; : {mark}' & wait"
-    image = worker_image()
+    image = local_image()
     wanted = Container(["bash", "-c", script], image.mounts, image.env)
     with container.start(wanted, subprocess.DEVNULL) as process:
         wait_for(True, mark)
@@ -125,8 +125,8 @@ def test_a_container_ends_with_the_process_that_started_it() -> None:
     starter = (
         "import subprocess, sys, time\n"
         "from chartproof.cluster.processes import container\n"
-        "from chartproof.cluster.processes.images import worker_image\n"
-        "image = worker_image()\n"
+        "from chartproof.cluster.processes.images import local_image\n"
+        "image = local_image()\n"
         "command = ['sh', '-c', 'sleep 600; : ' + sys.argv[1]]\n"
         "kept = container.start(container.Container(command, image.mounts, image.env), 2)\n"
         "time.sleep(600)\n"

@@ -20,7 +20,9 @@ from chartproof.cluster.processes.container import Container, Mount
 from chartproof.cluster.processes.images import StandIn
 from chartproof.cluster.processes.plan import PodPlan, command, expand, plan
 from chartproof.cluster.processes.pods import Pod, hosts, pods
+from chartproof.cluster.settings import Settings
 from chartproof.errors import ChartproofError, InputError
+from tests.support.inline import write_chart
 
 Rendered = Callable[..., Release]
 CHART = Path(__file__).parents[3] / "chart"
@@ -44,7 +46,7 @@ WORKLOAD = """
       replicas: 2
       template:
         metadata: {labels: {app: shop, app.kubernetes.io/component: producer}}
-        spec: {containers: [{name: shop}]}
+        spec: {containers: [{name: shop, command: [sh]}]}
 """
 
 
@@ -53,12 +55,9 @@ def rendered(tmp_path: Path) -> Rendered:
     """Render a chart whose one template is the given text, beside OBJECTS and WORKLOAD."""
 
     def make(more: str = "") -> Release:
-        chart = tmp_path / "chart"
-        (chart / "templates").mkdir(parents=True)
-        (chart / "Chart.yaml").write_text("apiVersion: v2\nname: shop\nversion: 1.0.0\n")
         texts = [dedent(text).strip() for text in (OBJECTS, WORKLOAD, more)]
-        (chart / "templates/all.yaml").write_text("\n---\n".join(texts))
-        return render(Chart.load(chart), options=RenderOptions(namespace="market"))
+        chart = write_chart(tmp_path / "chart", {"templates/all.yaml": "\n---\n".join(texts)})
+        return render(chart, options=RenderOptions(namespace="market"))
 
     return make
 
@@ -117,7 +116,6 @@ def test_variables_are_those_of_whole_objects_with_single_ones_over_them(
     )
     assert dict(container.env) == {
         "PATH": container.env["PATH"],
-        "PYTHONPATH": "/app",
         "HOSTNAME": "shop-0",
         "RATE": "7",
         "QUEUE": "orders",
@@ -313,6 +311,7 @@ def test_workers_are_planned_with_what_waits_for_the_broker(tmp_path: Path) -> N
     assert [task.container.command for task in producer.init] == [["workers", "wait"]]
     (task,) = producer.tasks
     assert task.container.command == ["workers", "produce"]
+    assert "/app" in task.container.env["PYTHONPATH"].split(":")
     assert task.container.hostname == task.container.env["HOSTNAME"] == producer.name
     assert task.ready == f"http://{producer.address}:8080/readyz"
 
@@ -350,7 +349,7 @@ def test_the_image_says_what_the_manifest_leaves_open(
 def test_the_official_image_is_known_by_its_name(
     stored_rabbitmq: StandIn, reference: str, is_broker: bool
 ) -> None:
-    assert (images.stand_in(reference) == stored_rabbitmq) is is_broker
+    assert (images.stand_in(reference, Settings.read(CHART)) == stored_rabbitmq) is is_broker
 
 
 def test_what_is_no_network_of_pods_is_told_by_the_variables_name(
@@ -370,3 +369,10 @@ def test_pods_without_room_in_their_network_are_refused(
     monkeypatch.setenv("CHARTPROOF_PODS", "10.0.0.0/30")
     with pytest.raises(ChartproofError, match=r"^2 pods have no room in 10\.0\.0\.0/30"):
         pods(release)
+
+
+def test_a_missing_entrypoint_is_reported(pod: Pod, tmp_path: Path) -> None:
+    with pytest.raises(ChartproofError, match="shop-0: shop has no command"):
+        planned(pod, tmp_path, command=[])
+    with pytest.raises(InputError, match="/no-such-script: not found; install"):
+        images.local_image("no-such-script")

@@ -16,11 +16,14 @@ from chartproof.chart.render import render
 from chartproof.cli.up import next_commands, show
 from chartproof.cluster import choose
 from chartproof.cluster.engine import Image, Member
-from chartproof.cluster.ledger import Result
+from chartproof.cluster.images import image_values
 from chartproof.cluster.progress import Progress
+from chartproof.cluster.proof import Proof, prove
+from chartproof.cluster.settings import allowed_settings
 from chartproof.cluster.status import Status, table
-from chartproof.cluster.up import Outcome, Request, image_references, up, worker_values
+from chartproof.cluster.up import Outcome, Request, image_references, up
 from chartproof.errors import ChartproofError, InputError
+from tests.support.inline import write_chart
 from tests.tools.cluster.conftest import printed
 
 CHART = Path(__file__).parents[3] / "chart"
@@ -37,22 +40,34 @@ def test_input_is_refused_before_any_engine_is_asked(
     assert printed(progress) == ""
 
 
-def test_the_worker_image_is_never_pulled() -> None:
-    image = Image("localhost/rabbitmq-workers", "1a2b3c", Path("workers.tar"))
-    assert worker_values(image)["worker"]["image"] == {
-        "registry": "localhost",
-        "repository": "rabbitmq-workers",
-        "tag": "1a2b3c",
-        "digest": "",
-        "pullPolicy": "Never",
-    }
+@pytest.mark.parametrize("config", ["prove: touch ran", "up: {images: {image: .}}"])
+def test_a_chart_runs_code_on_this_machine_only_if_trusted(
+    config: str, tmp_path: Path, progress: Progress
+) -> None:
+    write_chart(tmp_path, {"chartproof.yaml": config})
+    with pytest.raises(InputError, match="on your machine; pass --trust"):
+        up(Request(tmp_path, engine="none"), progress)
+    for trust in (True, False):
+        settings = allowed_settings(tmp_path, trust)
+        assert bool(settings.prove or settings.images) is trust
 
 
-def test_the_values_of_the_worker_image_are_values_of_the_chart() -> None:
-    image = worker_values(Image("localhost/rabbitmq-workers", "1a2b3c", Path("workers.tar")))
-    own = Chart.load(CHART).values
-    assert image["worker"]["image"].keys() == own["worker"]["image"].keys()
-    assert "audit" in own
+def test_a_proof_runs_in_the_charts_folder_and_never_sees_the_users_cluster(tmp_path: Path) -> None:
+    release, lines = render(write_chart(tmp_path, {})), list[str]()
+    command = "echo busy >&2; echo * $CHARTPROOF_RELEASE $CHARTPROOF_LOGS $KUBECONFIG"
+    proof = prove(command, release, Path("/logs"), lines.append)
+    assert (proof, lines) == ((True, "Chart.yaml release-name /logs /dev/null"), ["busy"])
+    failed = prove("echo why >&2; exit 3", release, Path("/logs"), lines.append)
+    assert failed == (False, "'echo why >&2; exit 3': exit code 3\n  why")
+
+
+def test_the_chart_runs_the_image_that_up_builds_and_never_pulls_it() -> None:
+    (path,) = allowed_settings(CHART, None).images
+    values = image_values(path, Image("localhost/workers", "1a2b3c", Path("workers.tar")))
+    release = render(Chart.load(CHART), values)
+    assert "localhost/workers:1a2b3c" in image_references(release)
+    assert "imagePullPolicy: Never" in str(release)
+    assert values["worker"]["image"].keys() == release.chart.values["worker"]["image"].keys()
 
 
 def test_the_images_of_a_release_are_those_of_all_its_pods_each_once() -> None:
@@ -63,30 +78,11 @@ def test_the_images_of_a_release_are_those_of_all_its_pods_each_once() -> None:
     ]
 
 
-def shown(outcome: Outcome, progress: Progress) -> list[str]:
-    show(outcome, "chartproof status", progress)
-    return printed(progress).splitlines()
-
-
-def test_the_end_shows_how_to_reach_the_cluster_the_notes_and_the_proof(
-    progress: Progress,
-) -> None:
-    proof = Result(confirmed=120, handled=120, duplicates=1)
-    lines = shown(Outcome("\nRun helm test\n", proof, Path("/cache/kubeconfig")), progress)
-    order = ["export KUBECONFIG=/cache/kubeconfig", "Run helm test"]
-    order += ["proven: lost 0 of 120 confirmed messages"]
-    assert [line for line in lines if line in order] == order
-
-
-def test_the_end_names_the_messages_that_were_lost(progress: Progress) -> None:
-    lines = shown(Outcome("", Result(10, 9, 0, lost_runs=["5f0c-4"])), progress)
-    assert "  lost: 5f0c-4" in lines
-    assert lines[-1] == "1 of 10 confirmed messages were never handled"
-
-
-def test_the_end_says_what_a_run_without_kubernetes_does_not_prove(progress: Progress) -> None:
-    outcome = Outcome("", Result(1, 1, 0), caveat="not proven: probes, volumes")
-    assert "not proven: probes, volumes" in shown(outcome, progress)
+def test_the_end_shows_the_kubeconfig_notes_caveat_and_proof(progress: Progress) -> None:
+    outcome = Outcome("\nNotes\n", Proof(True, "proven"), Path("/my cache/config"), "caveat")
+    show(outcome, "commands", progress)
+    ending = "export KUBECONFIG='/my cache/config'\n\nNotes\n\ncommands\n\ncaveat\n\nproven\n"
+    assert printed(progress).endswith(ending)
 
 
 def test_the_next_commands_need_no_options_for_a_release_where_it_is_expected(
@@ -95,7 +91,7 @@ def test_the_next_commands_need_no_options_for_a_release_where_it_is_expected(
     monkeypatch.setattr("sys.argv", [".venv/bin/chartproof", "up"])
     assert next_commands(Request(CHART)).splitlines()[1:] == [
         "  .venv/bin/chartproof status",
-        "  .venv/bin/chartproof logs consumer",
+        "  .venv/bin/chartproof logs",
         "  .venv/bin/chartproof down",
     ]
 

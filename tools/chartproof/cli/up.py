@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
@@ -15,7 +16,10 @@ if TYPE_CHECKING:
     from chartproof.cluster.progress import Progress
     from chartproof.cluster.up import Outcome, Request
 
-VERBS = ("status", "logs consumer", "down")
+VERBS = ("status", "logs", "down")
+Trust = Annotated[
+    bool | None, typer.Option(help="Allow or skip the builds and the proof in chartproof.yaml.")
+]
 
 
 def up(
@@ -31,8 +35,9 @@ def up(
     ] = 1,
     release: options.Release = DEFAULT_RELEASE,
     namespace: options.Namespace = DEFAULT_NAMESPACE,
+    trust: Trust = None,
 ) -> None:
-    """Install a chart on a cluster, run its tests and check that no message is lost."""
+    """Install a chart on a cluster, then run its tests and its `prove` command."""
     from chartproof.chart.values import assignments
     from chartproof.cluster.helm import apply_as_helm
     from chartproof.cluster.progress import Progress
@@ -50,32 +55,29 @@ def up(
         context=context,
         engine=engine,
         nodes=nodes,
+        trust=trust,
     )
     outcome = bring_up(request, progress)
     show(outcome, next_commands(request), progress)
-    if outcome.proof and not outcome.proof.proven:
+    if outcome.proof and not outcome.proof.passed:
         raise typer.Exit(1)
 
 
 def show(outcome: Outcome, following: str, progress: Progress) -> None:
     """Print what a run of `up` came to: the stages' times, what to do next, the proof."""
     from chartproof.cluster.progress import timing_table
-    from chartproof.cluster.proof import table, verdict
 
     console = progress.console
     console.print()
     console.print(timing_table(progress.timings, progress.seconds))
     console.print()
     if outcome.kubeconfig:
-        progress.note(f"export KUBECONFIG={outcome.kubeconfig}\n")
+        progress.note(f"export KUBECONFIG={shlex.quote(str(outcome.kubeconfig))}\n")
     for text in (outcome.notes, following, outcome.caveat):
         if text:
             progress.note(f"{text.strip()}\n")
     if outcome.proof:
-        console.print(table(outcome.proof))
-        for line in outcome.proof.lost_lines():
-            progress.note(f"  lost: {line}")
-        progress.note(verdict(outcome.proof))
+        progress.note(outcome.proof.report)
 
 
 def next_commands(request: Request) -> str:
@@ -86,6 +88,10 @@ def next_commands(request: Request) -> str:
         "release": (request.release, DEFAULT_RELEASE),
         "namespace": (request.namespace, DEFAULT_NAMESPACE),
     }
-    given = [f" --{name} {value}" for name, (value, usual) in found.items() if value != usual]
-    commands = [f"  {sys.argv[0]} {verb}{''.join(given)}" for verb in VERBS]
-    return "\n".join(["Look at it, follow the messages, take it away:", *commands])
+    given = "".join(
+        f" --{name} {shlex.quote(value)}"
+        for name, (value, usual) in found.items()
+        if value and value != usual
+    )
+    commands = [f"  {shlex.quote(sys.argv[0])} {verb}{given}" for verb in VERBS]
+    return "\n".join(["Check the pods, follow their logs, or clean up:", *commands])

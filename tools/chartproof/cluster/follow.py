@@ -12,23 +12,36 @@ from typing import Any
 
 import kr8s
 
-from chartproof.cluster.watch import FAULTS, Object, Watch, container_statuses, name
+from chartproof.cluster.helm import Target
+from chartproof.cluster.processes.engine import ProcessesEngine
+from chartproof.cluster.watch import COMPONENT, FAULTS, Object, Watch, container_statuses, name
 
 LOOK_S = 1.0
+HISTORY_S = 120.0
 # A stream silent for so long is opened anew: a dead connection looks like a quiet pod.
 SILENCE_S = 15.0
 
 
 @dataclass(frozen=True)
 class Line:
-    """A log line: where it stands, and whether that log is known from its first line."""
+    """A log line. These fields are public: docs/engines.md describes them for `prove` commands."""
 
     source: str
     text: str
     whole: bool
+    early: bool = False
+    cut: bool = False
 
 
 Emit = Callable[[Line], None]
+Place = Target | ProcessesEngine
+
+
+def follower(place: Place, emit: Emit, component: str = "") -> PodFollower | FileFollower:
+    """Return a context manager that follows the logs of a release, or of one component."""
+    if isinstance(place, ProcessesEngine):
+        return FileFollower(lambda: place.logs(component), emit)
+    return PodFollower(Watch(place), component and f"{COMPONENT}={component}", emit, HISTORY_S)
 
 
 class PodFollower:
@@ -40,20 +53,13 @@ class PodFollower:
     end, `cut` is told the source.
     """
 
-    def __init__(
-        self,
-        watch: Watch,
-        selector: str,
-        emit: Emit,
-        history_s: float = 0,
-        cut: Callable[[str], None] = lambda _: None,
-    ) -> None:
+    def __init__(self, watch: Watch, selector: str, emit: Emit, history_s: float) -> None:
         self._watch = watch
         self._selector = selector
         self._emit = emit
-        self._cut = cut
-        since = datetime.now(UTC) - timedelta(seconds=history_s)
-        self._since = since.strftime("%Y-%m-%dT%H:%M:%S.%f000Z")
+        now, layout = datetime.now(UTC), "%Y-%m-%dT%H:%M:%S.%f000Z"
+        self._began = now.strftime(layout)
+        self._since = (now - timedelta(seconds=history_s)).strftime(layout)
         self._stop = threading.Event()
         self._followed: set[tuple[str, str]] = set()
         self._first_look = threading.Event()
@@ -92,14 +98,15 @@ class PodFollower:
             try:
                 now = self._watch.find(pod)
                 for text in stream.read(now or pod):
-                    self._emit(Line(source, text, stream.whole))
+                    early = not stream.whole and stream.last < self._began
+                    self._emit(Line(source, text, stream.whole, early))
                     if self._stop.is_set():
                         return
                 ended = True
             except FAULTS:  # the pod is gone, or the connection: the next look tells
                 ended = ended and now is None
             if now is None and not ended:
-                self._cut(source)
+                self._emit(Line(source, "", stream.whole, cut=True))
             if now is None or _over(now, container):
                 return
             self._stop.wait(LOOK_S)
@@ -115,7 +122,7 @@ class _Stream:
     def __init__(self, watch: Watch, pod: Object, container: str, since: str) -> None:
         self._watch = watch
         self._container = container
-        self._last = since
+        self.last = since
         self.whole = not since
         self._restarts = 0 if self.whole else self._restarts_of(pod)
 
@@ -129,12 +136,12 @@ class _Stream:
         yield from self._new(pod, follow=True, timeout=SILENCE_S)
 
     def _new(self, pod: Object, **options: Any) -> Iterator[str]:
-        if self._last:
-            options["since_time"] = self._last
+        if self.last:
+            options["since_time"] = self.last
         for line in self._watch.log(pod, self._container, timestamps=True, **options):
             stamp, _, text = line.partition(" ")
-            if stamp > self._last:
-                self._last = stamp
+            if stamp > self.last:
+                self.last = stamp
                 yield text
 
     def _restarts_of(self, pod: Object) -> int:

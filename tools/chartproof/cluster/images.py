@@ -5,7 +5,10 @@ from __future__ import annotations
 import hashlib
 import os
 import re
+from collections.abc import Iterator, Sequence
+from fnmatch import fnmatchcase
 from pathlib import Path
+from typing import Any
 
 from chartproof.cache import cache_dir, once, remove
 from chartproof.cluster import docker
@@ -15,8 +18,6 @@ from chartproof.cluster.progress import Progress
 from chartproof.errors import InputError
 from chartproof.shell import run
 
-# A name with a registry part, or Docker would read it as one of its own hub.
-REPOSITORY = "localhost/rabbitmq-workers"
 BASE_ARGUMENT = "PYTHON_IMAGE"
 KEPT_ARCHIVES = 3
 # What a build behind a proxy or a mirror of the package index needs to know.
@@ -24,7 +25,7 @@ PASSED_ON = re.compile(r"(?i:https?_proxy|no_proxy)|PIP_(?:(?:EXTRA_)?INDEX_URL|
 CERTIFICATES = Path("/etc/ssl/certs")
 
 
-def build_worker_image(context: Path, progress: Progress) -> Image:
+def build_image(name: str, context: Path, progress: Progress) -> Image:
     """Return the image of the Dockerfile in `context`, built if its tag is not in the cache.
 
     The tag is the hash of the build context, so that pods change when their code does.
@@ -32,34 +33,59 @@ def build_worker_image(context: Path, progress: Progress) -> Image:
     buildah builds on a Debian root file system with Python. Raises ChartproofError.
     """
     if not (context / "Dockerfile").is_file():
-        raise InputError(f"{context}: no Dockerfile here to build the worker image from")
+        raise InputError(f"{context}: no Dockerfile; check up.images in chartproof.yaml")
     with_docker = docker.fault() is None
     tag = context_hash(context, "docker" if with_docker else "buildah")
-    folder = cache_dir() / "images"
-    image = Image(REPOSITORY, tag, folder / f"workers-{tag}.tar")
+    folder = cache_dir() / "images" / f"{name}-{context.name}"
+    # Without a registry in the name, Docker assumes Docker Hub.
+    image = Image(f"localhost/{name}", tag, folder / f"{tag}.tar")
     if image.archive.exists():
         return image
-    with progress.stage(f"build the worker image {tag}"):
+    with progress.stage(f"build the image {tag}"):
         build = _build_with_docker if with_docker else _build_with_buildah
         once(image.archive, lambda part: build(context, image.reference, part))
     _prune(folder)
     return image
 
 
-def context_hash(context: Path, builder: str) -> str:
-    """Hash a build context: each file's path, whether it may be run, and its bytes.
+def image_values(path: str, image: Image) -> dict[str, Any]:
+    """Return values that set the image at a dotted path to one that only the nodes have."""
+    registry, _, repository = image.repository.partition("/")
+    values: dict[str, Any] = {"registry": registry, "repository": repository, "tag": image.tag}
+    values |= {"digest": "", "pullPolicy": "Never"}
+    for key in reversed(path.split(".")):
+        values = {key: values}
+    return values
 
-    Python's caches and what is hidden are left out: no image has them.
-    """
+
+def context_hash(context: Path, builder: str) -> str:
+    """Hash the path, executable bit and content of every file that a build can see."""
     found = hashlib.sha256(builder.encode())
-    for file in sorted(context.rglob("*")):
-        path = file.relative_to(context)
-        if file.is_file() and not any(name.startswith((".", "__pycache__")) for name in path.parts):
-            content = file.read_bytes()
-            # Where one file ends and the next begins counts, too.
-            found.update(repr((path.as_posix(), os.access(file, os.X_OK), len(content))).encode())
-            found.update(content)
+    for file in (context / "Dockerfile", *_included(context)):
+        path, content = file.relative_to(context).as_posix(), file.read_bytes()
+        found.update(repr((path, os.access(file, os.X_OK), len(content))).encode() + content)
     return found.hexdigest()[:12]
+
+
+def _included(context: Path) -> Iterator[Path]:
+    """Yield the files that .dockerignore lets through. The last matching rule wins."""
+    ignore = context / ".dockerignore"
+    lines = map(str.strip, ignore.read_text().splitlines()) if ignore.is_file() else ()
+    rules = [(Path(line.lstrip("!/")).parts, line.startswith("!")) for line in lines]
+    for file in sorted(filter(Path.is_file, context.rglob("*"))):
+        path = file.relative_to(context).parts
+        kept = [keeps for pattern, keeps in rules if pattern and _matches(pattern, path)]
+        if not kept or kept[-1]:
+            yield file
+
+
+def _matches(pattern: Sequence[str], path: Sequence[str]) -> bool:
+    """Return whether a pattern matches a path or one of its parents."""
+    if not pattern or not path:
+        return not pattern
+    if pattern[0] == "**":
+        return _matches(pattern[1:], path) or _matches(pattern, path[1:])
+    return fnmatchcase(path[0], pattern[0]) and _matches(pattern[1:], path[1:])
 
 
 def build_arguments() -> list[str]:
@@ -91,6 +117,6 @@ def _build_with_buildah(context: Path, reference: str, archive: Path) -> None:
 
 def _prune(folder: Path) -> None:
     """Keep the newest archives only."""
-    archives = sorted(folder.glob("workers-*.tar"), key=lambda file: file.stat().st_mtime)
+    archives = sorted(folder.glob("[0-9a-f]*.tar"), key=lambda file: file.stat().st_mtime)
     for archive in archives[:-KEPT_ARCHIVES]:
         remove(archive)

@@ -9,18 +9,20 @@ from threading import Event, Thread
 from chartproof.chart.release import Release
 from chartproof.cluster.processes.engine import ProcessesEngine
 from chartproof.cluster.progress import Progress
-from chartproof.cluster.proof import Proof
+from chartproof.cluster.proof import prove, recording
 from chartproof.errors import ChartproofError
 
-TOLD_EVERY_S = 10.0
+PAUSE_S = 5.0
 STILL_RUNS = (
-    "The release still runs as processes: `chartproof logs consumer` shows its messages, "
-    "`chartproof down` ends it."
+    "The release still runs as processes: `chartproof logs` shows its output, "
+    "`chartproof down` stops it."
 )
 
 
 @contextmanager
-def preview(engine: ProcessesEngine, release: Release, progress: Progress) -> Iterator[None]:
+def preview(
+    engine: ProcessesEngine, release: Release, command: str, progress: Progress
+) -> Iterator[None]:
     """Run a release as processes, and tell how many messages flow while the block lasts.
 
     The processes are left running: what comes after them ends them. Where the block raises, it is
@@ -34,15 +36,16 @@ def preview(engine: ProcessesEngine, release: Release, progress: Progress) -> It
         yield
         return
     over = Event()
-    with Proof.watching_processes(engine) as proof:
+    with recording(engine) as logs:
 
-        def tell() -> None:
-            with progress.stage("messages flow meanwhile, as processes") as show:
-                while not over.wait(TOLD_EVERY_S):
-                    show(f"{proof.confirmed():,} messages confirmed")
+        def repeat() -> None:
+            with progress.stage("meanwhile, as processes") as show:
+                while not over.is_set():
+                    prove(command, release, logs, show, stop=over)
+                    over.wait(PAUSE_S)
 
-        teller = Thread(target=tell)
-        teller.start()
+        thread = Thread(target=repeat)
+        thread.start()
         try:
             yield
         except BaseException:
@@ -50,4 +53,4 @@ def preview(engine: ProcessesEngine, release: Release, progress: Progress) -> It
             raise
         finally:
             over.set()
-            teller.join()
+            thread.join()

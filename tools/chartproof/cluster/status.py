@@ -14,7 +14,7 @@ from rich.table import Table
 
 from chartproof.cluster.choose import ClusterEngine, at_work
 from chartproof.cluster.engine import Member
-from chartproof.cluster.follow import FileFollower, Line, PodFollower
+from chartproof.cluster.follow import Line, follower
 from chartproof.cluster.helm import Helm, Target
 from chartproof.cluster.processes.engine import ProcessesEngine
 from chartproof.cluster.progress import Progress
@@ -24,7 +24,6 @@ from chartproof.terminal import legible
 
 METRICS_PORT = 15692
 QUEUED = re.compile(r"^rabbitmq_queue_messages (\d+)", re.MULTILINE)
-HISTORY_S = 60
 
 
 @dataclass(frozen=True)
@@ -46,7 +45,7 @@ def status(context: str | None, engine: str | None, namespace: str, release: str
     if at is None:
         return None
     if isinstance(at, ProcessesEngine):
-        return Status(f"{release} as processes", at.members())
+        return Status(f"{at.release()} as processes", at.members())
     target = reach(at, namespace, release)
     watch = Watch(target)
     with Helm(target) as helm:
@@ -97,10 +96,8 @@ def following(
     at = at_work(context, engine)
     if at is None:
         raise ChartproofError("nothing is up; chartproof up brings a chart up")
-    if isinstance(at, ProcessesEngine):
-        return FileFollower(lambda: at.logs(component), write)
-    watch = Watch(reach(at, namespace, release))
-    return PodFollower(watch, f"{COMPONENT}={component}", write, HISTORY_S)
+    place = at if isinstance(at, ProcessesEngine) else reach(at, namespace, release)
+    return follower(place, write, component)
 
 
 def write(line: Line) -> None:

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
 from chartproof.chart import Chart
 from chartproof.chart.options import RenderOptions
@@ -20,19 +18,19 @@ from chartproof.cluster.choose import LONG_S, ClusterEngine, at_work, candidates
 from chartproof.cluster.context import ContextEngine
 from chartproof.cluster.engine import Image
 from chartproof.cluster.helm import Target
-from chartproof.cluster.images import build_worker_image
+from chartproof.cluster.images import build_image, image_values
 from chartproof.cluster.install import install, test, uninstall
-from chartproof.cluster.ledger import Result
 from chartproof.cluster.node import NodeEngine
 from chartproof.cluster.preview import preview
 from chartproof.cluster.processes.engine import ProcessesEngine
 from chartproof.cluster.progress import Progress
-from chartproof.cluster.proof import Proof
+from chartproof.cluster.proof import Proof, prove, recording
+from chartproof.cluster.settings import Settings, allowed_settings
 from chartproof.cluster.status import reach
 from chartproof.errors import InputError
 from chartproof.kubernetes.pods import pods
 
-FLOW_S = 10
+PROVING = "run the chart's proof"
 
 
 @dataclass(frozen=True)
@@ -47,6 +45,7 @@ class Request:
     context: str | None = None
     engine: str | None = None
     nodes: int = 1
+    trust: bool | None = None
 
 
 @dataclass(frozen=True)
@@ -58,7 +57,7 @@ class Outcome:
     """
 
     notes: str = ""
-    proof: Result | None = None
+    proof: Proof | None = None
     kubeconfig: Path | None = None
     caveat: str = ""
 
@@ -70,21 +69,24 @@ def up(request: Request, progress: Progress) -> Outcome:
     InputError for it and where no engine is usable, ChartproofError for all that fails later.
     """
     chart = Chart.load(request.chart)
-    values = load_values(request.files, request.sets)
-    if "audit" in chart.values:
-        values = merge(values, {"audit": True})
+    settings = allowed_settings(request.chart, request.trust)
+    values = merge(load_values(request.files, request.sets), settings.values)
     options = RenderOptions(release=request.release, namespace=request.namespace)
     rendered = render(chart, values, options)
     engines = candidates(request.context, request.engine, request.nodes)
     engine = choose(engines, progress)
     if isinstance(engine, ProcessesEngine):
         engine.run(rendered, progress)
-        with Proof.watching_processes(engine) as proof:
-            return Outcome(proof=_prove(proof, progress), caveat=engine.not_proven)
+        proof = None
+        if settings.prove:
+            with recording(engine) as logs, progress.stage(PROVING) as show:
+                proof = prove(settings.prove, rendered, logs, show)
+        return Outcome(proof=proof, caveat=engine.not_proven)
     processes = next((each for each in engines if isinstance(each, ProcessesEngine)), None)
-    shown = processes if "audit" in chart.values and _is_to_be_built(engine) else None
-    with preview(shown, rendered, progress) if shown else nullcontext():
-        outcome = _up_cluster(engine, rendered, values, progress)
+    can_preview = settings.prove and settings.entrypoint
+    shown = processes if can_preview and _is_to_be_built(engine) else None
+    with preview(shown, rendered, settings.prove, progress) if shown else nullcontext():
+        outcome = _up_cluster(engine, rendered, settings, progress)
     if processes and processes.running():
         processes.stop()
     return outcome
@@ -96,9 +98,9 @@ def _is_to_be_built(engine: ClusterEngine) -> bool:
 
 
 def _up_cluster(
-    engine: ClusterEngine, rendered: Release, values: Mapping[str, Any], progress: Progress
+    engine: ClusterEngine, rendered: Release, settings: Settings, progress: Progress
 ) -> Outcome:
-    chart, options = rendered.chart, rendered.options
+    chart, values, options = rendered.chart, rendered.values, rendered.options
     references = image_references(rendered)
     is_own = not isinstance(engine, ContextEngine)
     if isinstance(engine, ContextEngine):
@@ -106,46 +108,30 @@ def _up_cluster(
     images: list[Image] = []
     with ThreadPoolExecutor() as pool:
         started = pool.submit(engine.start, progress)
-        if is_own and "worker" in chart.values:
-            worker = build_worker_image(chart.path.resolve().parent / "apps", progress)
-            values = merge(values, worker_values(worker))
-            images.append(worker)
+        for path, context in settings.images.items() if is_own else ():
+            images.append(build_image(chart.name, context, progress))
+            values = merge(values, image_values(path, images[-1]))
         if isinstance(engine, NodeEngine):
             images += engine.images(references, progress)
         cluster = started.result()
     with progress.stage("load images"):
         cluster.load(images)
     target = Target(cluster, options.namespace, options.release)
-    # From before the install on: an upgrade is to lose no message either.
-    watching = Proof.watching(cluster, target.namespace, target.release)
-    with watching if values.get("audit") else nullcontext() as proof:
+    proof = None
+    # Start recording first, so that the proof also covers the rollout.
+    with recording(target) if settings.prove else nullcontext() as logs:
         notes = install(target, chart, values, progress)
         test(target, progress)
-        result = _prove(proof, progress) if proof else None
-    return Outcome(notes, result, cluster.kubeconfig if is_own else None)
-
-
-def _prove(proof: Proof, progress: Progress) -> Result:
-    """Watch messages flow for a while, then balance the books."""
-    with progress.stage("prove that no message is lost") as show:
-        end = time.monotonic() + FLOW_S
-        while time.monotonic() < end:
-            time.sleep(1)
-            show(f"{proof.confirmed():,} messages confirmed")
-        return proof.settle()
-
-
-def worker_values(image: Image) -> dict[str, Any]:
-    """Return the chart's values that make it run an image which only the nodes have."""
-    registry, _, repository = image.repository.partition("/")
-    named = {"registry": registry, "repository": repository, "tag": image.tag, "digest": ""}
-    return {"worker": {"image": {**named, "pullPolicy": "Never"}}}
+        if logs:
+            with progress.stage(PROVING) as show:
+                proof = prove(settings.prove, rendered, logs, show, cluster)
+    return Outcome(notes, proof, cluster.kubeconfig if is_own else None)
 
 
 def image_references(release: Release) -> list[str]:
     """Return the images that the pods of a release ask for, each once, hooks among them."""
-    images = (body["image"] for pod in pods(release) for _, body in pod.containers())
-    return list(dict.fromkeys(images))
+    images = (body.get("image") for pod in pods(release) for _, body in pod.containers())
+    return list(dict.fromkeys(filter(None, images)))
 
 
 def down(
@@ -166,8 +152,11 @@ def down(
         raise InputError(check.reason)
     if context or is_named:
         at = at_work(context, engine)
-        if not isinstance(at, ProcessesEngine):  # which runs one release and nothing else
+        if not isinstance(at, ProcessesEngine):
             return at is not None and uninstall(reach(at, namespace, release), progress)
+        if at.release() != f"{release} in {namespace}":
+            return False
+        engine = at.name  # It runs nothing but this release.
     was_there = False
     for found in candidates(context, engine):
         if found.running():

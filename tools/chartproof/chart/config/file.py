@@ -15,7 +15,7 @@ from chartproof.chart.config.node import Node
 from chartproof.chart.config.settings import SETTINGS, apply, masks_of
 from chartproof.errors import InputError, nearest
 
-_SECTIONS = ("cases", "masks", "waivers", "release")
+_SECTIONS = ("cases", "masks", "waivers", "release", "prove", "up")
 _CASE = (*SETTINGS, "matrix")
 _VALUES = {"values", "set"}
 """One of these has a case that has no file of ci/."""

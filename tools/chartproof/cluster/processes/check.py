@@ -10,7 +10,7 @@ from pathlib import Path
 from chartproof.cluster.engine import Check
 from chartproof.cluster.processes import container
 from chartproof.cluster.processes.container import Container
-from chartproof.cluster.processes.images import BROKER_ROOT, WORKERS, worker_image
+from chartproof.cluster.processes.images import BROKER_ROOT, local_image
 
 START_S, DOWNLOAD_S = 15, 60
 # Settings that forbid user namespaces, each with the value that does and one that does not.
@@ -25,8 +25,6 @@ def check() -> Check:
     """Usable on Linux where user namespaces are allowed and apt-get gives RabbitMQ."""
     if sys.platform != "linux":
         return Check(False, f"it needs Linux, this is {sys.platform}", "use Linux")
-    if not WORKERS.exists():
-        return Check(False, f"{WORKERS} is not there", "pip install ./apps")
     if not BROKER_ROOT.target.exists() and not (
         shutil.which("apt-get") and shutil.which("dpkg-deb")
     ):
@@ -39,7 +37,7 @@ def check() -> Check:
 
 def container_fault() -> str | None:
     """Run the smallest container there is; say what went wrong, or None."""
-    image = worker_image()
+    image = local_image()
     trial = Container(["true"], image.mounts, image.env)
     with container.start(trial, subprocess.PIPE) as process:
         assert process.stdout  # noqa: S101 - what PIPE means

@@ -89,6 +89,8 @@ class ProcessesEngine:
                 (self._folder / name).mkdir(exist_ok=True)
             for name, text in {**LOOKUP, "hosts": hosts(release, found)}.items():
                 (self._folder / "etc" / name).write_text(text)
+            options = release.options
+            (self._folder / "release").write_text(f"{options.release} in {options.namespace}")
             plans = [plan(pod, self._folder) for pod in found]
             (self._folder / "plan").write_bytes(pickle.dumps(plans))
             self._supervisor = self._start()
@@ -96,6 +98,11 @@ class ProcessesEngine:
             while not self._is_up(self._supervisor, len(found), time.monotonic() > end):
                 show(standing(self.members()))
                 time.sleep(LOOK_S)
+
+    def release(self) -> str:
+        """Return the release that was started last, as "NAME in NAMESPACE"."""
+        file = self._folder / "release"
+        return file.read_text() if file.exists() else ""
 
     def members(self) -> Sequence[Member]:
         """Return how the pods stand; none when nothing runs."""
@@ -107,7 +114,7 @@ class ProcessesEngine:
         return [
             log
             for member in members
-            if member.component == component
+            if component in ("", member.component)
             for log in self._logs_of(member)
         ]
 

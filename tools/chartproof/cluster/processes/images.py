@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from importlib.metadata import entry_points
 from importlib.util import find_spec
 from pathlib import Path
 
 from chartproof.cluster.debian import Root
 from chartproof.cluster.processes.container import Mount
+from chartproof.cluster.settings import Settings
 from chartproof.cluster.standin import (
     ACCOUNTS,
     ENVIRONMENT,
@@ -19,13 +21,13 @@ from chartproof.cluster.standin import (
     USER,
     is_broker,
 )
+from chartproof.errors import InputError
 
 # What programs of this machine are made of, where it has it; /nix is all there is on NixOS.
 SYSTEM = ("bin", "lib", "lib32", "lib64", "nix", "sbin", "usr")
 SETTINGS = ("alternatives", "ca-certificates", "ld.so.cache", "localtime", "pki", "ssl")
-WORKERS = Path(sys.executable).with_name("workers")
-"""The workers' command, if they are installed."""
-WORKER_USER = 10001  # as in the worker image's Dockerfile
+PROGRAMS = Path(sys.executable).parent
+DEFAULT_USER = 10001  # any id but root's
 # How names are looked up: in /etc/hosts alone, where each line of a name counts.
 LOOKUP = {"host.conf": "multi on\n", "nsswitch.conf": "hosts: files\n"}
 # Those at the top that hold anything; which of them there are depends on the processor.
@@ -54,9 +56,12 @@ class StandIn:
     command: Sequence[str] = ()
 
 
-def stand_in(reference: str) -> StandIn:
-    """Return RabbitMQ for the official image, and the installed workers for any other."""
-    return broker_image() if is_broker(reference) else worker_image()
+def stand_in(reference: str, settings: Settings) -> StandIn:
+    """Return Debian's RabbitMQ for the official image, and this machine's Python for any other."""
+    if is_broker(reference):
+        return broker_image()
+    image = local_image(settings.entrypoint)
+    return replace(image, env={**image.env, **settings.env})
 
 
 def broker_image() -> StandIn:
@@ -66,12 +71,18 @@ def broker_image() -> StandIn:
     return StandIn(mounts, ENVIRONMENT, USER, command=["rabbitmq-server"])
 
 
-def worker_image() -> StandIn:
-    """Return the workers as they are installed beside chartproof, on this machine's own system."""
+def local_image(entrypoint: str = "") -> StandIn:
+    """Return this machine's system and chartproof's Python environment.
+
+    `entrypoint` names a console script. Raises InputError if it is not installed.
+    """
     folders = {Path(sys.prefix), Path(sys.base_prefix)}
-    package = find_spec("workers")
-    if package and package.origin:
-        folders.add(Path(package.origin).parents[1])  # elsewhere where it is installed editable
+    scripts = entry_points(group="console_scripts", name=entrypoint)
+    if entrypoint and not scripts:
+        raise InputError(f"{PROGRAMS / entrypoint}: not found; install its package with pip")
+    for script in scripts:  # An editable install lives outside the environment.
+        if (module := find_spec(script.module.partition(".")[0])) and module.origin:
+            folders.add(Path(module.origin.removesuffix("__init__.py")).parent)
     system = [Path("/", name) for name in SYSTEM] + [Path("/etc", name) for name in SETTINGS]
     shown = [path for path in system if path.exists()]
     for folder in sorted(folders):
@@ -79,7 +90,7 @@ def worker_image() -> StandIn:
             shown.append(folder)
     return StandIn(
         [Mount(str(path), str(path)) for path in shown],
-        {"PATH": f"{WORKERS.parent}:/usr/local/bin:/usr/bin:/bin", "PYTHONPATH": "/app"},
-        WORKER_USER,
-        entrypoint=["workers"],
+        {"PATH": f"{PROGRAMS}:/usr/local/bin:/usr/bin:/bin"},
+        DEFAULT_USER,
+        entrypoint=[entrypoint] if entrypoint else [],
     )

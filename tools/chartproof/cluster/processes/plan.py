@@ -16,6 +16,7 @@ from typing import Any
 from chartproof.cluster.processes.container import Container, Mount, inside
 from chartproof.cluster.processes.images import LOOKUP, StandIn, stand_in
 from chartproof.cluster.processes.pods import Pod
+from chartproof.cluster.settings import Settings
 from chartproof.errors import ChartproofError, meant
 from chartproof.paths import each, fields
 
@@ -46,6 +47,7 @@ class PodPlan:
 
 def plan(pod: Pod, folder: Path) -> PodPlan:
     """Write a pod's volumes below `folder` and say how to run it. Raises ChartproofError."""
+    settings = Settings.read(pod.release.chart.path)
     volumes = {str(body["name"]): body for body in _volumes(pod)}
     places = {name: _fill(pod, body, folder) for name, body in volumes.items()}
     etc = [Mount(str(folder / "etc" / name), f"/etc/{name}") for name in ("hosts", *LOOKUP)]
@@ -61,7 +63,12 @@ def plan(pod: Pod, folder: Path) -> PodPlan:
             yield Mount(str(places[name]), mount["mountPath"], read_only, below)
 
     def task(body: Mapping[str, Any]) -> Task:
-        image = stand_in(str(body.get("image")))
+        image = stand_in(str(body.get("image")), settings)
+        if not command(body, image):
+            raise ChartproofError(
+                f"{pod.name}: {body['name']} has no command, and this engine cannot read its image;"
+                " set up.processes.entrypoint in chartproof.yaml"
+            )
         env = {**image.env, "HOSTNAME": pod.name, **environment(body, pod)}
         security = {**fields(pod.spec, "securityContext"), **fields(body, "securityContext")}
         user = security.get("runAsUser", image.user)

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 
 import pytest
 
-from chartproof.cluster.ledger import Ledger, Result
-from chartproof.cluster.proof import verdict
+from chartproof.cluster.follow import Line
+from message_proof import Ledger, Proof, Result, report, verdict
 
 
 def books(*entries: dict[str, object], whole: bool = True) -> Result:
@@ -84,7 +85,7 @@ def test_what_is_confirmed_after_the_end_is_left_out_and_who_is_gone_counts() ->
         (
             Result(9, 6, 0, cut=["c-0/consumer", "c-1/consumer"]),
             False,
-            "not proven: 3 of 9 confirmed messages may stand in logs that were cut: "
+            "not proven: 3 of 9 confirmed messages may be in incomplete logs: "
             "c-0/consumer, c-1/consumer",
         ),
     ],
@@ -97,3 +98,28 @@ def test_many_lost_messages_do_not_flood_the_screen() -> None:
     result = Result(100, 50, 0, lost_runs=[f"a-{odd}" for odd in range(1, 100, 2)])
     assert len(result.lost_lines()) == 21
     assert result.lost_lines()[-1] == "and 30 more runs"
+
+
+def test_the_proof_reads_what_chartproof_records_and_names_the_lost(tmp_path: Path) -> None:
+    lines = [
+        Line("p/producer", json.dumps(confirmed(1)), whole=False, early=True),
+        Line("c/consumer", json.dumps(handled((11, 12))), whole=False, early=True),
+        Line("p/producer", json.dumps(confirmed(10)), whole=False),
+        Line("p/producer", json.dumps(confirmed(1010)), whole=False),
+        Line("b/broker", "", whole=False, cut=True),
+        Line("c/consumer", json.dumps(handled((13, 1009))), whole=False),
+    ]
+    text = "".join(json.dumps(vars(line)) + "\n" for line in lines)
+    logs = tmp_path / "logs"
+    logs.write_text(text[:-9])  # The last line is half written.
+    proof = Proof(logs)
+    assert proof.confirmed() == 1000
+    logs.write_text(text)
+    assert report(proof.settle(timeout_s=0)).splitlines() == [
+        "confirmed by the producers  1,000",
+        "handled by the consumers      999",
+        "duplicates                      0",
+        "lost                            1",
+        "  lost: 5f0c-1010",
+        "1 of 1,000 confirmed messages were never handled",
+    ]

@@ -1,25 +1,30 @@
-"""The books of a proof: what producers say is confirmed against what consumers say is handled.
+"""Check that every confirmed message was handled or dead-lettered.
 
-Workers in audit mode write one JSON log line at a time:
+`chartproof up` runs this script as the chart's `prove` command (docs/engines.md). It reads the
+release's logs, in which workers with `audit: true` write lines like these:
 
     {"event": "confirmed", "instance": "5f0c...", "through": 120}
     {"event": "handled", "ranges": {"5f0c...": [[1, 117], [120, 120]]}}
     {"event": "dead_lettered", "ranges": {"5f0c...": [[118, 118]]}}
 
-The first says that the broker has confirmed the messages 1 to 120 of that producer process; the
-others, written before the broker is answered, which messages a consumer has handled or given up.
+The first means that the broker confirmed messages 1 to 120 of that producer process. Consumers
+write the others before they acknowledge or reject a message.
 """
 
-from __future__ import annotations
-
 import json
+import os
+import sys
+import time
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import groupby
+from pathlib import Path
 from typing import Any
 
 SHOWN_LOST = 20
+FLOW_S = 10
+POLL_S = 0.1
 
 
 @dataclass(frozen=True)
@@ -71,12 +76,12 @@ class Ledger:
     def __init__(self) -> None:
         self._accounts: defaultdict[str, _Account] = defaultdict(_Account)
 
-    def read(self, line: str, *, whole: bool) -> None:
-        """Enter one log line; lines that are no audit are passed over.
+    def read(self, line: str, *, whole: bool, early: bool = False) -> None:
+        """Count one log line, unless it is not an audit line.
 
-        `whole` tells that the log it stands in is known from its first line. Of a producer known
-        from later on, the messages up to its first audit line are left out of the books: consumers
-        may have handled them before anyone looked.
+        `whole` means that the log is known from its start, and `early` that the line predates the
+        recording. Messages confirmed before the recording don't count: the consumers that handled
+        them may be gone.
         """
         if '"event"' not in line:
             return
@@ -86,6 +91,8 @@ class Ledger:
             return
         match entry:
             case {"event": "confirmed", "instance": str(instance), "through": int(through)}:
+                if early:
+                    return
                 account = self._accounts[instance]
                 if account.base is None:
                     account.base = 0 if whole else through
@@ -129,3 +136,89 @@ def _runs(instance: str, numbers: Sequence[int]) -> Iterator[str]:
     for _, run in groupby(enumerate(numbers), key=lambda placed: placed[1] - placed[0]):
         (_, first), *others = run
         yield f"{instance}-{first} to -{others[-1][1]}" if others else f"{instance}-{first}"
+
+
+class Proof:
+    """A ledger that keeps up with the growing log file that chartproof records."""
+
+    def __init__(self, logs: Path) -> None:
+        self._logs = logs
+        self._offset = 0
+        self._ledger = Ledger()
+        self._cut: set[str] = set()
+
+    def confirmed(self) -> int:
+        """Return the number of messages confirmed so far."""
+        self._read()
+        return self._ledger.confirmed()
+
+    def settle(self, timeout_s: float = 60) -> Result:
+        """Wait up to `timeout_s` seconds for the messages confirmed so far to be handled."""
+        self._read()
+        through = self._ledger.through()
+        deadline = time.monotonic() + timeout_s
+        while (result := self._ledger.result(through)).lost and time.monotonic() < deadline:
+            time.sleep(POLL_S)
+            self._read()
+        return replace(result, cut=sorted(self._cut))
+
+    def _read(self) -> None:
+        with self._logs.open("rb") as file:
+            file.seek(self._offset)
+            for text in file:
+                if not text.endswith(b"\n"):
+                    return  # still being written
+                self._offset += len(text)
+                line = json.loads(text)
+                self._ledger.read(line["text"], whole=line["whole"], early=line["early"])
+                if line["cut"] and not line["source"].endswith(("/broker", "/producer")):
+                    self._cut.add(line["source"])
+
+
+def verdict(result: Result) -> str:
+    """Summarize a result in one line."""
+    if result.confirmed == 0:
+        return "nothing proven: no message was confirmed while watching"
+    messages = f"{result.confirmed:,} confirmed messages"
+    if result.lost and result.cut:
+        logs = ", ".join(result.cut)
+        return f"not proven: {result.lost:,} of {messages} may be in incomplete logs: {logs}"
+    if result.lost:
+        return f"{result.lost:,} of {messages} were never handled"
+    if result.dead_lettered:
+        messages += f", but {result.dead_lettered:,} were dead-lettered"
+    return f"proven: lost 0 of {messages}"
+
+
+def report(result: Result) -> str:
+    """Format the counts, the lost messages and the verdict."""
+    counts = {
+        "confirmed by the producers": result.confirmed,
+        "handled by the consumers": result.handled,
+        "duplicates": result.duplicates,
+    }
+    if result.dead_lettered:
+        counts["dead-lettered by the consumers"] = result.dead_lettered
+    counts["lost"] = result.lost
+    left, right = max(map(len, counts)), len(f"{max(counts.values()):,}")
+    rows = [f"{name:{left}}  {count:{right},}" for name, count in counts.items()]
+    lost = [f"  lost: {line}" for line in result.lost_lines()]
+    return "\n".join([*rows, *lost, verdict(result)])
+
+
+def main() -> int:
+    """Watch messages flow for FLOW_S seconds, print the report and return the exit code."""
+    if "CHARTPROOF_LOGS" not in os.environ:
+        print("CHARTPROOF_LOGS is not set; run: chartproof up chart", file=sys.stderr)
+        return 2
+    proof = Proof(Path(os.environ["CHARTPROOF_LOGS"]))
+    for _ in range(FLOW_S):
+        time.sleep(1)
+        print(f"{proof.confirmed():,} messages confirmed", file=sys.stderr)
+    result = proof.settle()
+    print(report(result))
+    return 0 if result.proven else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
