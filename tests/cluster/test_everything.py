@@ -32,7 +32,7 @@ OTHERWISE = {
     "producer": {"queue": ""},
     "consumer": {"queue": ""},
 }
-# What 0.1.0 takes and cannot do: a handler from the values, an account under another name.
+# The previous chart accepts but mishandles a handler from the values and a renamed account.
 MISTAKEN = {
     "broker": {"serviceAccount": {"name": ""}},
     "consumer": {"handler": "workers.handlers:log_message"},

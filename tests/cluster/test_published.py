@@ -34,7 +34,7 @@ pytestmark = [
 ]
 
 NAME = "rabbitmq-workers"
-VERSIONS = ("0.1.0", "0.1.1")
+VERSIONS = ("1.0.0", "1.0.1")
 
 
 @pytest.fixture(scope="module")
@@ -85,6 +85,6 @@ def test_the_pages_install_and_upgrade_work(
             assert not outcome.missing, told
             if "upgrade" in outcome.command.words:
                 deployed = home("list", "--namespace", namespace, "--output", "json")
-                assert f'"chart":"{NAME}-0.1.1"' in deployed
+                assert f'"chart":"{NAME}-1.0.1"' in deployed
                 assert '"status":"deployed"' in deployed
     assert home("list", "--namespace", namespace, "--short") == ""

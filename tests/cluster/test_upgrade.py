@@ -40,7 +40,7 @@ FLOWING = ("--set", "audit=true,producer.rate=5")
 TLS_BESIDE = ("broker.tls.enabled=true", "broker.tls.betweenBrokers=false")
 BOTH_PORTS = "broker.tls.plainListeners=true"
 TLS_ALONE = "broker.tls.plainListeners=false"
-# 0.1.0 knows nothing of the new values: what it was given is kept, the rest is the new chart's.
+# The previous chart lacks the new values: keep what was set, and take the new defaults.
 UPGRADE = ("--reset-then-reuse-values", "--wait", "--timeout", "15m")
 
 

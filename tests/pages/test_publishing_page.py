@@ -37,9 +37,9 @@ def test_the_page_leads_where_it_says(clone: Path, tmp_path: Path) -> None:
             told = f"$ {outcome.command.words}\n{outcome.printed}"
             assert outcome.code == 0, told
             assert not outcome.missing, told
-    archive = (clone / "site/rabbitmq-workers-0.1.0.tgz").read_bytes()
-    assert (clone / "rabbitmq-workers-0.1.0.tgz").read_bytes() == archive
-    shown = ["git", "cat-file", "blob", "gh-pages:rabbitmq-workers-0.1.0.tgz"]
+    archive = (clone / "site/rabbitmq-workers-1.0.0.tgz").read_bytes()
+    assert (clone / "rabbitmq-workers-1.0.0.tgz").read_bytes() == archive
+    shown = ["git", "cat-file", "blob", "gh-pages:rabbitmq-workers-1.0.0.tgz"]
     pushed = subprocess.check_output(shown, cwd=tmp_path / "origin.git", env=os.environ)
     assert pushed == archive
 

@@ -8,10 +8,11 @@ import subprocess
 from datetime import UTC, datetime
 from itertools import count
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
-from chartproof.publish.release import release
+from chartproof.publish.release import gates, release
 from tests.support.clones import commit, git
 from tests.support.command_line import Run
 from tests.support.keys import Key
@@ -60,7 +61,9 @@ def test_without_apply_it_shows_what_would_be_done_and_every_gate(
 def test_the_release_commit_has_the_new_version_in_its_snapshots(
     root: Path, chartproof: Run
 ) -> None:
-    assert chartproof("release", "chart", "1.1.0", "--apply").code == 0
+    with patch.object(gates, "run", wraps=gates.run) as run:
+        assert chartproof("release", "chart", "1.1.0", "--apply").code == 0
+    assert [call.args[0] for call in run.call_args_list].count("snapshots") == 2  # check, update
     assert git(root, "grep", "-h", "helm.sh/chart", "odd-1.1.0", "--", "tests").split() == [
         "helm.sh/chart:",
         "odd-1.1.0",

@@ -159,13 +159,14 @@ def _make_commit(release: Release, say: Say) -> str | None:
             released[last] if last else "",
             has_tables=readme.is_file() and has_tables(yamlio.text_of(readme)),
         )
-        # Snapshots may contain the version. Those that pass before it changes can follow it.
-        snapshots = commands.get("snapshots", ())
-        is_approved = snapshots and not gates.run("snapshots", snapshots, tree.folder).faults
+        # Snapshots may contain the version: check them before it changes, and update them after.
+        check = commands.get("snapshots", ())
+        snapshots = gates.run("snapshots", check, tree.folder) if check else None
         log = settings.changelog_of(chart, tree.folder)
         if changed := list(map(str, prepare(chart, log, str(version), datetime.now(UTC).date()))):
-            if is_approved:
-                gates.run("snapshots", [*snapshots, "--update"], tree.folder)
+            if snapshots and not snapshots.faults:
+                updated = gates.run("snapshots", [*check, "--update"], tree.folder)
+                snapshots = updated if updated.faults else snapshots
                 tree.git("add", "--", "*.yaml")  # new files, where a name has the version
             tree.git("commit", "--quiet", "--all", "--message", f"Release {release.name} {version}")
             shown = tree.git("show", "--format=", "--unified=0", "--", *changed)
@@ -173,7 +174,8 @@ def _make_commit(release: Release, say: Say) -> str | None:
         outcomes = [gates.follows_the_last(version, last)]
         say(outcomes[0])
         for gate, command in commands.items():  # also behind a closed one: all faults come at once
-            outcomes.append(gates.run(gate, command, tree.folder))
+            done = snapshots if gate == "snapshots" else None
+            outcomes.append(done or gates.run(gate, command, tree.folder))
             say(outcomes[-1])
         is_open = not any(outcome.faults for outcome in outcomes)
         return tree.git("rev-parse", "HEAD").strip() if is_open else None

@@ -6,8 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
-from chartproof.chart.config import FILE
-from chartproof.chart.config.node import Node
+from chartproof.chart.config.file import sections
 from chartproof.errors import InputError
 from chartproof.semver import Version
 
@@ -34,8 +33,7 @@ class Settings:
     @classmethod
     def read(cls, chart: Path) -> Settings:
         """Read `release:` of the chart's chartproof.yaml. Raises InputError with file and line."""
-        file = chart / FILE
-        node = Node.read(file).entries().get("release") if file.is_file() else None
+        node = sections(chart).get("release")
         if node is None:
             return cls()
         fields = node.fields(FIELDS)
