@@ -1,8 +1,8 @@
-# For other repositories: their .pre-commit-config.yaml names this repository and hooks of it.
-# Each takes the folder of the chart as its argument, `chart` if none is given.
+# Hooks for the .pre-commit-config.yaml of other repositories.
+# Each takes the chart's folder as its argument, `chart` by default.
 - id: chartproof-lint
   name: chartproof lint
-  description: Check a Helm chart with the values of all its cases
+  description: Lint every case of a Helm chart
   entry: chartproof lint --strict
   args: [chart]
   language: python
@@ -10,7 +10,7 @@
   pass_filenames: false
 - id: chartproof-test
   name: chartproof test
-  description: Hold what every case of a Helm chart renders against its snapshots
+  description: Compare every case of a Helm chart with its snapshots
   entry: chartproof test
   args: [chart]
   language: python
@@ -18,7 +18,7 @@
   pass_filenames: false
 - id: chartproof-docs
   name: chartproof docs
-  description: Write what values.yaml says of its values into README.md and values.schema.json
+  description: Update README.md and values.schema.json from the comments in values.yaml
   entry: chartproof docs --strict
   args: [chart]
   language: python

@@ -13,6 +13,7 @@ write the others before they acknowledge or reject a message.
 
 import json
 import os
+import signal
 import sys
 import time
 from collections import Counter, defaultdict
@@ -29,11 +30,9 @@ POLL_S = 0.1
 
 @dataclass(frozen=True)
 class Result:
-    """What a proof found, in messages; `lost_runs` names those that were lost.
+    """Message counts, and the ids of lost messages in `lost_runs`.
 
-    `dead_lettered` counts those that consumers gave up for good: a dead-letter queue keeps them,
-    where there is one. `cut` names the logs that were not read to their end: what is lost may stand
-    there.
+    `cut` names the logs that could not be read to the end, which may explain a loss.
     """
 
     confirmed: int
@@ -54,7 +53,7 @@ class Result:
         return self.confirmed > 0 and self.lost == 0
 
     def lost_lines(self) -> list[str]:
-        """Name the lost messages, `instance-sequence`, runs of them as one."""
+        """Return the first SHOWN_LOST ranges of lost ids, and a count of the rest."""
         more = len(self.lost_runs) - SHOWN_LOST
         shown = list(self.lost_runs[:SHOWN_LOST])
         return shown if more <= 0 else [*shown, f"and {more} more runs"]
@@ -62,7 +61,7 @@ class Result:
 
 @dataclass
 class _Account:
-    """One producer process: its messages after `base` up to `through` are in the books."""
+    """One producer process. Its messages after `base` and up to `through` count."""
 
     base: int | None = None
     through: int = 0
@@ -113,7 +112,7 @@ class Ledger:
         return sum(account.through - (account.base or 0) for account in self._accounts.values())
 
     def result(self, through: Mapping[str, int]) -> Result:
-        """Balance the books up to the sequences of `through`, as `through()` gave them before."""
+        """Count the messages up to an earlier result of `through()`."""
         confirmed = handled = duplicates = dead_lettered = 0
         lost_runs: list[str] = []
         for instance, last in through.items():
@@ -131,8 +130,8 @@ class Ledger:
 
 
 def _runs(instance: str, numbers: Sequence[int]) -> Iterator[str]:
-    """Name messages, those that follow on each other as one."""
-    # In a run, each number is as far from its place in the list as the one before.
+    """Yield message ids, merging consecutive ones into ranges."""
+    # Within a range, number minus index is constant.
     for _, run in groupby(enumerate(numbers), key=lambda placed: placed[1] - placed[0]):
         (_, first), *others = run
         yield f"{instance}-{first} to -{others[-1][1]}" if others else f"{instance}-{first}"
@@ -221,4 +220,5 @@ def main() -> int:
 
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # no traceback on Ctrl-C
     sys.exit(main())

@@ -1,4 +1,4 @@
-"""The books of a proof: exact for any order, overlap and gap of what the workers log."""
+"""The message proof counts exactly, whatever the order, overlaps and gaps in the logs."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from message_proof import Ledger, Proof, Result, report, verdict
 
 
 def books(*entries: dict[str, object], whole: bool = True) -> Result:
-    """Balance the books of audit lines as workers write them."""
+    """Count these audit lines."""
     ledger = Ledger()
     for entry in entries:
         ledger.read(json.dumps(entry), whole=whole)
@@ -45,7 +45,7 @@ def test_a_message_that_a_consumer_rejected_is_not_lost() -> None:
     "line",
     [
         *("Hello World 1!", '{"event": "started"}', '"event"', '["event"]', '{"event": '),
-        # A handler may log what it has done in such words, too.
+        # A handler's own log lines may look similar.
         *('{"event": "handled", "order": 7}', '{"event": "confirmed", "by": "mail"}'),
     ],
 )

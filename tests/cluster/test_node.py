@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
+import subprocess
 from collections.abc import Iterator, Sequence
 from typing import Any
 
@@ -171,16 +172,17 @@ def test_a_non_root_pod_writes_to_its_volume_as_its_group(api: kr8s.Api) -> None
 
 
 def test_a_cut_cable_parts_a_node_from_the_others_until_it_is_plugged_in(
-    cluster: NodeCluster, web: Pod, client: Pod
+    web: Pod, client: Pod
 ) -> None:
     address = f"http://{web.status.podIP}:8000"
     wait_for(lambda: python(client, fetch(address)) == "200\n")
 
-    cluster.cut_cable(2)
+    cable = ["ip", "-n", cluster_layout().switch, "link", "set", "port2"]
+    subprocess.check_call([*cable, "down"])
     try:
         assert "timed out" in python(client, fetch(address))
     finally:
-        cluster.plug_cable(2)
+        subprocess.check_call([*cable, "up"])
 
     wait_for(lambda: python(client, fetch(address)) == "200\n")
 

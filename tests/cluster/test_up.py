@@ -170,9 +170,10 @@ def test_up_brings_back_what_was_there_when_the_machine_was_switched_off(
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("brought")
-def test_a_rollout_that_cannot_work_says_which_pod_and_why() -> None:
+def test_a_rollout_that_cannot_work_says_which_pod_and_why_and_the_next_up_mends_it() -> None:
     up = chartproof("up", "chart", *GENTLE, "--set", "consumer.handler=no_such_module:handle")
     assert up.returncode == 1
     assert "no_such_module" in up.stdout + up.stderr
     assert "consumer" in up.stdout + up.stderr
     assert "Traceback" not in up.stdout + up.stderr
+    assert "proven: lost 0 of" in output(chartproof("up", "chart", *GENTLE))

@@ -1,6 +1,4 @@
-"""What the files for CI services would have run, as scripts for a shell."""
-
-from __future__ import annotations
+"""Extracts the shell scripts from CI configuration files."""
 
 import os
 import re
@@ -29,7 +27,7 @@ class Step:
 
 
 def action_steps(file: Path, inputs: Mapping[str, str]) -> list[Step]:
-    """Return the scripts of a composite action, those of its steps whose condition holds."""
+    """Return a composite action's scripts, skipping steps whose condition is false."""
     action = yamlio.load(file.read_text())
     given = {name: str(one["default"]) for name, one in action["inputs"].items()} | dict(inputs)
 
@@ -64,7 +62,7 @@ def workflow_steps(file: Path) -> list[Step]:
 
 
 def gitlab_jobs(file: Path, variables: Mapping[str, str]) -> tuple[Step, dict[str, Step]]:
-    """Return what a GitLab template has run before each of its jobs, and the jobs by name."""
+    """Return a GitLab template's before_script, and its jobs by name."""
     template = yamlio.load(file.read_text())
     shared = {**template["variables"], **variables}
     shell = ("bash", "-eo", "pipefail")
@@ -78,10 +76,7 @@ def gitlab_jobs(file: Path, variables: Mapping[str, str]) -> tuple[Step, dict[st
 
 @dataclass(frozen=True)
 class Machine:
-    """A machine as such a service gives it: a Python of its own, and a clone of this repository.
-
-    What chartproof depends on, and pip, are taken from this environment, and nothing from an index.
-    """
+    """A CI runner with its own Python and a clone. Dependencies come from this environment."""
 
     folder: Path
     clone: Path
@@ -102,7 +97,7 @@ class Machine:
             "PATH": f"{programs}{os.pathsep}{os.environ['PATH']}",
             "PYTHONPATH": os.pathsep.join(dict.fromkeys(packages)),
             "PIP_NO_INDEX": "1",
-            "PIP_NO_BUILD_ISOLATION": "0",  # pip's own way to say it by a variable
+            "PIP_NO_BUILD_ISOLATION": "0",  # For pip, 0 turns isolation off.
             "PIP_DISABLE_PIP_VERSION_CHECK": "1",
             "NO_COLOR": "1",
             "GITHUB_ACTION_PATH": str(self.clone / "tools/ci/github"),

@@ -1,9 +1,4 @@
-"""What other repositories can use in their CI does there what it says, as what pip installs does.
-
-The two that install chartproof take long, and so assert much.
-"""
-
-from __future__ import annotations
+"""The CI templates work in other repositories. Installing is slow, so each test checks a lot."""
 
 import json
 import shlex

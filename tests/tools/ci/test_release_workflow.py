@@ -1,7 +1,5 @@
 """The release workflow edits files with sed, so its scripts run here on the real files."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

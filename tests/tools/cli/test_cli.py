@@ -1,6 +1,4 @@
-"""The command line says what is wrong in words and an exit code, and is quick to say it."""
-
-from __future__ import annotations
+"""The command line starts fast, and reports errors with a message and an exit code."""
 
 import shutil
 import subprocess
@@ -18,7 +16,7 @@ NOTES = CHARTS / "notes"
 
 @pytest.fixture
 def run(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Give a function that runs `chartproof` with the words it is called with."""
+    """Give a function that runs `chartproof`."""
     return runner(monkeypatch, capsys)
 
 

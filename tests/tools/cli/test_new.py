@@ -1,9 +1,6 @@
-"""`chartproof new` begins charts that pass every check, and touches nothing that is there."""
-
-from __future__ import annotations
+"""`chartproof new` creates charts that pass every check, and overwrites nothing."""
 
 import json
-import shutil
 import subprocess
 import sys
 import tarfile
@@ -146,8 +143,8 @@ def test_the_longest_name_fits_everywhere(tmp_path: Path) -> None:
         ("myShop", "did you mean my-shop?"),
         ("1shop", "did you mean shop?"),
         ("shop-", "did you mean shop?"),
-        ("ü", "with a letter first and no '-' last"),
-        ("a" * 54, "has 54 characters, a chart's name may have 53; did you mean aaa"),
+        ("ü", "starting with a letter and not ending in '-'"),
+        ("a" * 54, "has 54 characters, but the limit is 53; did you mean aaa"),
     ],
 )
 def test_a_name_that_no_chart_may_have_is_refused_with_the_nearest(
@@ -164,7 +161,7 @@ def test_what_is_there_is_never_touched(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("mine")
     (tmp_path / "link").symlink_to("nowhere")
     for name in ("shop", "file", "link"):
-        with pytest.raises(InputError, match="there is something already"):
+        with pytest.raises(InputError, match="already exists"):
             create(tmp_path / name)
     assert sorted(path.name for path in tmp_path.rglob("*")) == ["file", "link", "shop"]
 
@@ -189,4 +186,3 @@ def test_the_command_lists_the_files_it_wrote(tmp_path: Path) -> None:
     files = sorted(str(file) for file in folder.rglob("*") if file.is_file())
     assert written == files
     assert f"cd {folder}" in done.stdout
-    shutil.rmtree(folder)

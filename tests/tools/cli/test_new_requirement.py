@@ -1,7 +1,5 @@
 """A new repository installs chartproof from where this one came."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,8 +1,8 @@
 """What the tests of the engines share."""
 
-from __future__ import annotations
-
 import io
+import time
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -39,3 +39,11 @@ def printed(progress: Progress) -> str:
     """Return what that progress has written."""
     assert isinstance(progress.console.file, io.StringIO)
     return progress.console.file.getvalue()
+
+
+def wait_for(condition: Callable[[], object], within_s: float = 10) -> None:
+    """Poll until a condition holds."""
+    deadline = time.monotonic() + within_s
+    while not condition():
+        assert time.monotonic() < deadline, f"not within {within_s} s"
+        time.sleep(within_s / 1000)

@@ -1,7 +1,5 @@
 """Executables that stand in for tools this machine lacks: they record how they are called."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Mapping
@@ -27,10 +25,10 @@ for start, (code, output) in sorted(json.load(open({answers!r})).items(), key=la
 
 @dataclass(frozen=True)
 class StandIns:
-    """A folder of executables, what they answer, and what they were asked.
+    """A folder of fake executables, with their replies and recorded calls.
 
-    An answer belongs to every command line that starts with its key, the longest key first;
-    without one, a call ends well and says nothing. A file to write, `--output /...`, is made.
+    The longest matching prefix picks the reply; the default is silent success. `--output /PATH`
+    creates that file.
     """
 
     folder: Path
@@ -59,7 +57,7 @@ class StandIns:
         return [" ".join(words) for words, _ in self._recorded()]
 
     def stdin_of(self, start: str) -> str:
-        """Return what the first call that starts so was given on standard input."""
+        """Return the standard input of the first call with this prefix."""
         return next(stdin for words, stdin in self._recorded() if " ".join(words).startswith(start))
 
     def _recorded(self) -> list[tuple[list[str], str]]:

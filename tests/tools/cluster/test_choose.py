@@ -1,6 +1,4 @@
-"""Which engine is taken, what is shown of all of them, and what `down` ends."""
-
-from __future__ import annotations
+"""How an engine is chosen, and what `down` stops."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -25,7 +23,7 @@ NO = Check(False, "exit [1]", "install [red] Docker")
 
 @dataclass
 class Recorded:
-    """An engine that says what it is told to say, and counts how often it is stopped."""
+    """A fake engine that counts its stops."""
 
     name: str
     found: Check = YES
@@ -47,7 +45,7 @@ Offer = Callable[..., list[Any]]
 
 @pytest.fixture
 def offer(monkeypatch: pytest.MonkeyPatch) -> Offer:
-    """Put engines of the test's own in place of all there are."""
+    """Give a function that replaces the real engines."""
 
     def put(*engines: Recorded) -> list[Any]:
         makers = {engine.name: lambda _, engine=engine: engine for engine in engines}
@@ -144,7 +142,7 @@ def test_a_context_is_found_in_whichever_file_has_it(
         find("produktion")
     check = ContextEngine("laptop").check()
     assert not check.usable
-    assert "no Kubernetes answers" in check.reason
+    assert "cannot reach Kubernetes" in check.reason
     files[0].write_text("contexts: [")
-    with pytest.raises(InputError, match=f"{files[0]}: no readable kubeconfig"):
+    with pytest.raises(InputError, match=f"{files[0]}: cannot read the kubeconfig"):
         find("any")

@@ -1,7 +1,5 @@
 """Debian packages: file systems made once, tools installed or asked for."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import tarfile
@@ -52,7 +50,7 @@ def test_the_mirror_is_known_only_after_an_update(
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     stand_ins.install("apt-get")
 
-    with pytest.raises(ChartproofError, match="apt knows no Debian archive: add one"):
+    with pytest.raises(ChartproofError, match="apt has no Debian source: add one"):
         mirror()
 
     assert stand_ins.calls() == [INDEX, f"{APT} update", INDEX]

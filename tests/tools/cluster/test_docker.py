@@ -1,10 +1,4 @@
-"""k3d and kind through their commands: an own cluster, an own kubeconfig, images by archive.
-
-No Docker engine runs here, so they are not run themselves: stand-ins hold the contract that their
-documentation gives, the words of each call and the shape of each answer.
-"""
-
-from __future__ import annotations
+"""The k3d and kind engines, against fakes that follow those tools' documentation."""
 
 import json
 from pathlib import Path
@@ -56,7 +50,7 @@ def test_they_are_usable_where_docker_answers_and_they_are_there(docker: StandIn
     assert KindEngine().check().usable
     docker.answer({"docker info": (1, "Cannot connect to the Docker daemon\n")})
     check = K3dEngine().check()
-    assert check.reason == "no Docker engine answers: Cannot connect to the Docker daemon"
+    assert check.reason == "cannot reach Docker: Cannot connect to the Docker daemon"
     assert check.remedy == "install or start Docker"
     for command in ("docker", "k3d", "kind"):
         (docker.folder / command).unlink()

@@ -1,12 +1,10 @@
-"""Following logs: every line once, whatever becomes of pods and connections."""
-
-from __future__ import annotations
+"""Each log line is emitted once, across pod restarts and reconnects."""
 
 import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -17,6 +15,7 @@ import pytest
 
 from chartproof.cluster import follow
 from chartproof.cluster.follow import FileFollower, Line, PodFollower
+from tests.tools.cluster.conftest import wait_for
 
 
 @dataclass
@@ -74,7 +73,7 @@ class FakeWatch:
         if (found := self.containers.get(pod["metadata"]["name"])) is None:
             raise kr8s.ServerError("not found")
         run = found.runs[-2] if options.get("previous") else found.runs[-1]
-        # As the API server does: whole seconds, so that lines of the last second come again.
+        # Like the API server, round to whole seconds, which repeats some lines.
         since = options.get("since_time", "")[:19]
         yield from [line for line in run if line[:19] >= since]
 
@@ -82,13 +81,6 @@ class FakeWatch:
 @pytest.fixture(autouse=True)
 def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(follow, "LOOK_S", 0.01)
-
-
-def wait_for(condition: Callable[[], bool]) -> None:
-    end = time.monotonic() + 5
-    while not condition():
-        assert time.monotonic() < end, "not within 5 s"
-        time.sleep(0.005)
 
 
 class Lines(list[Line]):

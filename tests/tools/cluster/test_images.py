@@ -1,6 +1,4 @@
-"""The worker image: its tag is what the build sees, and it is built once for each tag."""
-
-from __future__ import annotations
+"""An image's tag is the hash of its build context, and each tag is built once."""
 
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Control groups of an embedded node, on trees laid out like a kernel's of either version."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

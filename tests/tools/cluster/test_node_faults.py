@@ -1,6 +1,4 @@
-"""What a person reads when an embedded node cannot run or does not come up."""
-
-from __future__ import annotations
+"""The errors for an embedded node that can't run or doesn't start."""
 
 import os
 import shutil
@@ -49,7 +47,7 @@ def test_a_log_without_errors_shows_its_end(tmp_path: Path) -> None:
 
 @pytest.fixture
 def machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> pytest.MonkeyPatch:
-    """Give a machine that can run the nodes, with an empty cache, for a test to take things of."""
+    """Give a machine that meets every requirement, with an empty cache."""
     monkeypatch.setenv("CHARTPROOF_CACHE", str(tmp_path))
     monkeypatch.setattr(sys, "platform", "linux")
     monkeypatch.setattr(os, "geteuid", lambda: 0)
@@ -108,5 +106,5 @@ def test_neither_go_nor_pip_is_one_clear_line(machine: pytest.MonkeyPatch) -> No
 @pytest.mark.needs("root")
 def test_a_cluster_is_not_ended_while_another_process_starts_it(cache: Path) -> None:
     assert cache.name in str(cluster_layout().lock)
-    with locked(cluster_layout().lock), pytest.raises(ChartproofError, match="end that one first"):
+    with locked(cluster_layout().lock), pytest.raises(ChartproofError, match="stop that one first"):
         NodeEngine().stop()

@@ -1,6 +1,4 @@
-"""What the components of an embedded node are told, and the names that nodes have."""
-
-from __future__ import annotations
+"""The configuration and names of embedded nodes."""
 
 import ipaddress
 import json
@@ -12,12 +10,14 @@ from pathlib import Path
 import pytest
 import yaml
 
+from chartproof.cluster.choose import ENGINES
 from chartproof.cluster.node import NodeEngine
 from chartproof.cluster.node.components import PKI, boot_file, components
 from chartproof.cluster.node.files import CONFIG, config_files
 from chartproof.cluster.node.layout import SERVICES, ClusterLayout, NodeLayout, cluster_layout
 from chartproof.cluster.node.pki import make_pki
 from chartproof.cluster.progress import Progress
+from chartproof.cluster.up import down
 from chartproof.errors import InputError
 
 CLUSTER = ClusterLayout("testing", Path("/cache/clusters/testing/node"))
@@ -31,7 +31,7 @@ def test_every_configuration_file_can_be_parsed(node: NodeLayout) -> None:
     kubelet = yaml.safe_load(files["kubelet.yaml"])
     assert kubelet["authentication"]["anonymous"] == {"enabled": False}
     assert kubelet["authorization"] == {"mode": "Webhook"}
-    # No image is given up for the disk, as there is nowhere to get it again.
+    # Images are never deleted, because they can't be pulled again.
     assert kubelet["imageGCHighThresholdPercent"] == 100, "the mark at which it is off"
     assert [signal for signal in kubelet["evictionHard"] if "fs." in signal] == []
     assert yaml.safe_load(files["proxy.yaml"])["hostnameOverride"] == node.name
@@ -106,13 +106,14 @@ def test_two_clusters_share_no_name_on_the_machine(monkeypatch: pytest.MonkeyPat
     assert not names("one") & names("other")
 
 
-@pytest.mark.parametrize("name", ["", "Upper", "a/b", "-a", "a-", "a" * 41])
+@pytest.mark.parametrize("name", ["", "Upper", "../../x", "-a", "a-", "a" * 41])
 def test_a_name_that_cannot_name_a_namespace_is_refused(
     monkeypatch: pytest.MonkeyPatch, name: str
 ) -> None:
     monkeypatch.setenv("CHARTPROOF_CLUSTER", name)
-    with pytest.raises(InputError, match=f"CHARTPROOF_CLUSTER: found '{name}', expected"):
-        cluster_layout()
+    for engine in ENGINES:
+        with pytest.raises(InputError, match=f"CHARTPROOF_CLUSTER: found '{name}', expected"):
+            down(None, engine, "namespace", "release", Progress())
 
 
 @pytest.mark.parametrize("count", [0, 4])

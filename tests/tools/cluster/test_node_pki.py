@@ -1,12 +1,11 @@
 """Certificates and kubeconfig files of the embedded nodes."""
 
-from __future__ import annotations
-
 import json
 import ssl
 import stat
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from ipaddress import ip_address
 from pathlib import Path
 
 import pytest
@@ -37,23 +36,17 @@ def names(subject: x509.Name, kind: x509.ObjectIdentifier) -> list[str]:
     return [str(attribute.value) for attribute in subject.get_attributes_for_oid(kind)]
 
 
-@pytest.mark.parametrize("host", ["kubernetes.default.svc", "localhost"])
+@pytest.mark.parametrize(
+    "host", ["kubernetes.default.svc", "localhost", "10.96.0.1", "10.89.0.1", "127.0.0.1"]
+)
 def test_the_api_server_is_trusted_under_each_of_its_names(pki: Path, host: str) -> None:
     authority, server = certificate(pki / "ca.crt"), certificate(pki / "apiserver.crt")
     trusting = PolicyBuilder().store(Store([authority]))
 
-    chain = trusting.build_server_verifier(x509.DNSName(host)).verify(server, [])
+    name = x509.IPAddress(ip_address(host)) if host[0].isdigit() else x509.DNSName(host)
+    chain = trusting.build_server_verifier(name).verify(server, [])
 
     assert chain == [server, authority]
-
-
-def test_the_api_server_is_trusted_at_each_of_its_addresses(pki: Path) -> None:
-    extension = certificate(pki / "apiserver.crt").extensions.get_extension_for_class(
-        x509.SubjectAlternativeName
-    )
-    addresses = [str(address) for address in extension.value.get_values_for_type(x509.IPAddress)]
-
-    assert addresses == ["10.96.0.1", "10.89.0.1", "127.0.0.1"]
 
 
 def test_a_kubelet_is_the_user_that_the_node_authorizer_expects(pki: Path) -> None:
@@ -66,7 +59,6 @@ def test_a_kubelet_is_the_user_that_the_node_authorizer_expects(pki: Path) -> No
 
 def test_a_client_certificate_cannot_serve(pki: Path) -> None:
     usage = certificate(pki / "admin.crt").extensions.get_extension_for_class(x509.ExtendedKeyUsage)
-
     assert list(usage.value) == [ExtendedKeyUsageOID.CLIENT_AUTH]
 
 
@@ -86,7 +78,7 @@ def test_only_the_owner_can_read_a_key(pki: Path) -> None:
 
 
 class Handler(BaseHTTPRequestHandler):
-    """An API server that is not well yet, and knows who asks."""
+    """An unready API server that echoes the client's certificate."""
 
     def do_GET(self) -> None:
         assert isinstance(self.connection, ssl.SSLSocket)

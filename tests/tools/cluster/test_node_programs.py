@@ -1,6 +1,4 @@
-"""Which Go builds the programs of an embedded node, and when they are built anew."""
-
-from __future__ import annotations
+"""Which Go builds a node's programs, and when they are rebuilt."""
 
 import os
 import shutil
@@ -73,7 +71,7 @@ def test_neither_go_nor_pip_is_an_error(
 @pytest.mark.slow
 @pytest.mark.needs("cluster")
 def test_the_programs_pass_their_own_tests() -> None:
-    # With the flags of the build, so that what one compiles the other finds in Go's cache.
+    # Use the build's flags, to share Go's cache with it.
     packages = ("./boot", "./policy", "./storage")
     command = [str(programs.go()), "test", "-vet=off", *programs.BUILD_FLAGS, *packages]
     done = subprocess.run(

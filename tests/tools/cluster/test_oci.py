@@ -1,7 +1,5 @@
 """Images written without a container engine."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import tarfile
@@ -10,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from chartproof.chart.archive import unpacked
 from chartproof.cluster.oci import Entry, layer, manifest_digest, write_archive
 
 
@@ -23,13 +22,6 @@ def archive(tmp_path: Path) -> Path:
     return target
 
 
-def blobs(archive: Path) -> dict[str, bytes]:
-    """Return every file in an archive."""
-    with tarfile.open(archive) as tar:
-        files = {member.name: tar.extractfile(member) for member in tar}
-        return {name: file.read() for name, file in files.items() if file}
-
-
 def follow(files: dict[str, bytes], descriptor: dict[str, Any]) -> bytes:
     """Return the content that a descriptor points at, its size and digest checked."""
     algorithm, _, digest = descriptor["digest"].partition(":")
@@ -40,7 +32,7 @@ def follow(files: dict[str, bytes], descriptor: dict[str, Any]) -> bytes:
 
 
 def test_everything_is_found_from_the_index_by_its_digest(archive: Path) -> None:
-    files = blobs(archive)
+    files = dict(unpacked(archive.read_bytes()))
     [named] = json.loads(files["index.json"])["manifests"]
     manifest = json.loads(follow(files, named))
     config = json.loads(follow(files, manifest["config"]))
@@ -48,6 +40,7 @@ def test_everything_is_found_from_the_index_by_its_digest(archive: Path) -> None
     assert json.loads(files["oci-layout"]) == {"imageLayoutVersion": "1.0.0"}
     assert named["annotations"]["io.containerd.image.name"] == "localhost/thing:1"
     assert config["config"] == {"Cmd": ["run"]}
+    assert manifest_digest(archive) == named["digest"]
     assert config["os"] == "linux"
     stored = [follow(files, descriptor) for descriptor in manifest["layers"]]
     assert [f"sha256:{hashlib.sha256(content).hexdigest()}" for content in stored] == config[
@@ -73,12 +66,6 @@ def test_the_same_content_gives_the_same_image(tmp_path: Path) -> None:
         return (tmp_path / name).read_bytes()
 
     assert written("one") == written("other")
-
-
-def test_the_digest_of_an_archive_is_that_of_its_manifest(archive: Path) -> None:
-    [named] = json.loads(blobs(archive)["index.json"])["manifests"]
-
-    assert manifest_digest(archive) == named["digest"]
 
 
 def test_an_archive_of_another_format_has_no_digest(tmp_path: Path) -> None:

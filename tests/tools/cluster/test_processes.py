@@ -1,15 +1,12 @@
 """Releases that really run as processes: messages flow, failures heal, and nothing is left."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal
 import subprocess
-import sys
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -24,13 +21,14 @@ from chartproof.cluster.proof import recording
 from chartproof.cluster.settings import Settings
 from chartproof.errors import ChartproofError
 from message_proof import Proof
+from tests.support.command_line import CHARTPROOF
 from tests.support.inline import write_chart
-from tests.tools.cluster.conftest import printed
+from tests.tools.cluster.conftest import printed, wait_for
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 REPOSITORY = Path(__file__).parents[3]
-CHARTPROOF = Path(sys.executable).with_name("chartproof")
-# Like no other release on this machine: its processes are found by name, and killed.
+eventually = partial(wait_for, within_s=180)
+# Must be unique on this machine, because the test kills processes by this name.
 RELEASE = f"test-{os.getpid()}"
 FULL_NAME = f"{RELEASE}-rabbitmq-workers"
 FAILING = """
@@ -58,7 +56,7 @@ def engine(monkeypatch: pytest.MonkeyPatch) -> Iterator[ProcessesEngine]:
 
 
 def as_nobody(*words: str) -> str:
-    """Run chartproof as a user without any right on this machine; return what it prints."""
+    """Run chartproof as an unprivileged user, and return its output."""
     user = ["unshare", "--user", "--map-user=65534", "--map-group=65534"]
     command = [*user, str(CHARTPROOF), *words]
     done = subprocess.run(command, cwd=REPOSITORY, capture_output=True, text=True, check=False)
@@ -76,18 +74,10 @@ def processes_of(pod: str) -> list[int]:
     return found
 
 
-def eventually(holds: Callable[[], bool], within_s: float = 180) -> None:
-    """Wait until something holds."""
-    end = time.monotonic() + within_s
-    while not holds():
-        assert time.monotonic() < end
-        time.sleep(0.2)
-
-
 def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_nothing(
     engine: ProcessesEngine,
 ) -> None:
-    # All that is handled is handled by a third kind of worker.
+    # The only consumer has a custom name.
     workers = ("producer.rate=200", "consumer.enabled=false", "workers.more.role=consumer")
     sets = [word for each in workers for word in ("--set", each)]
     said = as_nobody("up", "chart", "--engine", "processes", "--release", RELEASE, *sets)

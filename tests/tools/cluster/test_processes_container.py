@@ -1,12 +1,9 @@
 """Containers that are plain processes: what they see, and how they end."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -18,6 +15,7 @@ from chartproof.cluster.processes import container
 from chartproof.cluster.processes.check import remedy
 from chartproof.cluster.processes.container import NOT_RUN, Container, Mount
 from chartproof.cluster.processes.images import local_image
+from tests.tools.cluster.conftest import wait_for
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -44,14 +42,6 @@ def running_with(mark: str) -> bool:
         with suppress(OSError):
             found |= mark.encode() in file.read_bytes()
     return found
-
-
-def wait_for(state: bool, mark: str) -> None:
-    """Wait until a process with the mark runs, or none does."""
-    end = time.monotonic() + 10
-    while running_with(mark) is not state:
-        assert time.monotonic() < end
-        time.sleep(0.05)
 
 
 def test_a_container_is_its_user_on_its_host_with_its_own_processes() -> None:
@@ -83,14 +73,14 @@ def test_no_link_of_a_volume_leads_a_mount_out_of_it(tmp_path: Path) -> None:
         Mount(str(tmp_path / "volume"), "/v/link/made"),
     ):
         code, said = outcome(shell("true", [volume, mount]))
-        assert (code, "leads out of" in said) == (NOT_RUN, True)
+        assert (code, "points outside" in said) == (NOT_RUN, True)
     assert [file.name for file in tmp_path.iterdir()] == ["volume"]
 
 
 def test_a_place_that_cannot_be_mounted_is_named(tmp_path: Path) -> None:
     code, said = outcome(shell("true", [Mount(str(tmp_path), "/usr/no/such/place")]))
     assert code == NOT_RUN
-    assert said == "chartproof: no mount at /usr/no/such/place: Read-only file system\n"
+    assert said == "chartproof: cannot mount /usr/no/such/place: Read-only file system\n"
 
 
 def test_a_command_that_is_not_there_is_named() -> None:
@@ -114,7 +104,7 @@ def test_a_kill_takes_all_that_runs_inside() -> None:
     image = local_image()
     wanted = Container(["bash", "-c", script], image.mounts, image.env)
     with container.start(wanted, subprocess.DEVNULL) as process:
-        wait_for(True, mark)
+        wait_for(lambda: running_with(mark))
         process.send_signal(container.KILL)
     assert process.returncode == container.SIGNALLED + signal.SIGKILL
     assert not running_with(mark)
@@ -132,9 +122,9 @@ def test_a_container_ends_with_the_process_that_started_it() -> None:
         "time.sleep(600)\n"
     )
     with subprocess.Popen([sys.executable, "-c", starter, mark]) as process:
-        wait_for(True, f"sleep 600; : {mark}")
+        wait_for(lambda: running_with(f"sleep 600; : {mark}"))
         os.kill(process.pid, signal.SIGKILL)
-    wait_for(False, mark)
+    wait_for(lambda: not running_with(mark))
 
 
 def test_what_forbids_containers_is_named_with_its_remedy(tmp_path: Path) -> None:
@@ -150,5 +140,5 @@ def test_a_machine_that_forbids_containers_says_how_to_change_that() -> None:
     script = 'echo 0 >/proc/sys/user/max_user_namespaces; exec "$0" -c "$1"'
     command = ["unshare", "--user", "--map-root-user", "sh", "-c", script, sys.executable, ask]
     said = subprocess.run(command, capture_output=True, text=True, check=True).stdout
-    assert said.startswith("Check(usable=False, reason='no containers without root: ")
+    assert said.startswith("Check(usable=False, reason='rootless containers do not work: ")
     assert "remedy='sysctl user.max_user_namespaces=10000 (as root)'" in said

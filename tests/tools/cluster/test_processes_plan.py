@@ -1,7 +1,5 @@
 """From rendered manifests to processes: what each gets, and what is refused."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path
@@ -147,11 +145,11 @@ def test_two_dollars_are_one_that_refers_to_nothing() -> None:
         ),
         (
             {"fieldRef": {"fieldPath": "status.podIp"}},
-            "shop-0: a process has no field status.podIp (did you mean status.podIP",
+            "shop-0: unsupported field status.podIp (did you mean status.podIP",
         ),
         (
             {"resourceFieldRef": {"resource": "limits.cpu"}},
-            "shop-0: IT comes from resourceFieldRef, which processes lack",
+            "shop-0: IT: this engine does not support resourceFieldRef",
         ),
     ],
 )
@@ -201,13 +199,13 @@ def test_nothing_leads_out_of_a_volume(pod: Pod, tmp_path: Path, path: str) -> N
         ({"emptyDir": {}}, {"volumeMounts": mounts}),
         ({"persistentVolumeClaim": {"claimName": "../../x"}}, {}),
     ):
-        with pytest.raises(ChartproofError, match="leads out of its volume"):
+        with pytest.raises(ChartproofError, match="points outside its volume"):
             planned(pod, tmp_path, {"name": "v", **volume}, **body)
     assert [file.name for file in own.iterdir()] == ["link"]
 
 
 def test_a_volume_of_the_machine_is_refused(pod: Pod, tmp_path: Path) -> None:
-    with pytest.raises(ChartproofError, match="shop-0: a volume is hostPath, which processes lack"):
+    with pytest.raises(ChartproofError, match="shop-0: this engine does not support hostPath"):
         planned(pod, tmp_path, {"name": "v", "hostPath": {"path": "/"}})
 
 
@@ -275,7 +273,7 @@ def test_a_service_that_translates_ports_is_refused(rendered: Rendered) -> None:
         metadata: {name: front}
         spec: {selector: {app: shop}, ports: [{port: 80, targetPort: 8080}]}
     """)
-    with pytest.raises(ChartproofError, match="Service/front: port 80 leads to port 8080 of shop"):
+    with pytest.raises(ChartproofError, match="Service/front: port 80 targets port 8080 of shop"):
         pods(release)
 
 
@@ -318,7 +316,7 @@ def test_workers_are_planned_with_what_waits_for_the_broker(tmp_path: Path) -> N
 
 @pytest.mark.usefixtures("stored_rabbitmq")
 def test_a_secret_that_only_the_cluster_has_is_missing(tmp_path: Path) -> None:
-    with pytest.raises(ChartproofError, match="as processes, no other objects exist"):
+    with pytest.raises(ChartproofError, match="this engine has no other objects"):
         own_plans(tmp_path, "existing-secrets")
 
 
@@ -352,7 +350,7 @@ def test_the_official_image_is_known_by_its_name(
     assert (images.stand_in(reference, Settings.read(CHART)) == stored_rabbitmq) is is_broker
 
 
-def test_what_is_no_network_of_pods_is_told_by_the_variables_name(
+def test_what_is_no_network_of_pods_is_reported_by_the_variables_name(
     rendered: Rendered, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("CHARTPROOF_PODS", "10.0.0.1/8")
@@ -367,7 +365,7 @@ def test_pods_without_room_in_their_network_are_refused(
     monkeypatch.setenv("CHARTPROOF_PODS", "10.0.0.0/29")
     assert [str(pod.address) for pod in pods(release)] == ["10.0.0.2", "10.0.0.3"]
     monkeypatch.setenv("CHARTPROOF_PODS", "10.0.0.0/30")
-    with pytest.raises(ChartproofError, match=r"^2 pods have no room in 10\.0\.0\.0/30"):
+    with pytest.raises(ChartproofError, match=r"^2 pods do not fit in 10\.0\.0\.0/30"):
         pods(release)
 
 

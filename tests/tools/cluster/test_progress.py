@@ -1,6 +1,4 @@
-"""Progress: what is shown where nobody watches live, and what is kept for the end."""
-
-from __future__ import annotations
+"""Progress output, with and without a terminal."""
 
 import io
 from concurrent.futures import ThreadPoolExecutor
@@ -10,25 +8,20 @@ from rich.console import Console
 
 from chartproof.cluster import progress as module
 from chartproof.cluster.progress import Progress, timing_table
-
-
-def shown(progress: Progress) -> list[str]:
-    """Return the lines printed so far."""
-    assert isinstance(progress.console.file, io.StringIO)
-    return progress.console.file.getvalue().splitlines()
+from tests.tools.cluster.conftest import printed
 
 
 def test_a_stage_says_when_it_begins_and_how_long_it_took(progress: Progress) -> None:
     with progress.stage("build"):
-        assert shown(progress) == ["  build ..."]
-    assert shown(progress)[1].startswith("✓ build: 0.")
+        assert printed(progress).splitlines() == ["  build ..."]
+    assert printed(progress).splitlines()[1].startswith("✓ build: 0.")
     assert [stage for stage, _ in progress.timings] == ["build"]
 
 
-def test_a_stage_that_fails_is_told_and_keeps_its_error(progress: Progress) -> None:
+def test_a_stage_that_fails_is_reported_and_keeps_its_error(progress: Progress) -> None:
     with pytest.raises(ValueError, match="no disk"), progress.stage("build"):
         raise ValueError("no disk")
-    assert shown(progress)[1].startswith("✗ build: stopped after 0.")
+    assert printed(progress).splitlines()[1].startswith("✗ build: stopped after 0.")
     assert progress.timings == []
 
 
@@ -50,14 +43,14 @@ def test_a_detail_is_printed_once_and_not_too_often(
             show(text)
         monkeypatch.setattr(module, "PLAIN_EVERY_S", 0)
         show("2 of 3")
-    assert shown(progress)[1:3] == ["  install: 0 of 3", "  install: 2 of 3"]
+    assert printed(progress).splitlines()[1:3] == ["  install: 0 of 3", "  install: 2 of 3"]
 
 
 def test_brackets_are_shown_as_they_are(progress: Progress) -> None:
     with progress.stage("build [node]") as show:
         show("[bold]")
     progress.note("[red]")
-    lines = shown(progress)
+    lines = printed(progress).splitlines()
     assert lines[0] == "  build [node] ..."
     assert lines[1] == "  build [node]: [bold]"
     assert lines[2].startswith("✓ build [node]: ")

@@ -1,6 +1,4 @@
-"""`up` and its fellow commands: what is refused before anything starts, and what is shown."""
-
-from __future__ import annotations
+"""Input checks, proofs and output of `up` and `status`."""
 
 import io
 import subprocess

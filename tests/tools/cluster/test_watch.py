@@ -1,6 +1,4 @@
-"""What is made of pods: their state in a word, their standing in a line, and when to give up."""
-
-from __future__ import annotations
+"""How pod states are summarized, and when an install gives up."""
 
 from typing import Any
 
@@ -38,43 +36,24 @@ def container(
 
 RUNNING: dict[str, Any] = {"running": {"startedAt": "2026-01-01T00:00:00Z"}}
 STARTING = container(waiting={"reason": "PodInitializing"})
+DONE = container("init-wait", terminated={"exitCode": 0, "reason": "Completed"})
 
 
-def test_a_pod_at_work_is_running() -> None:
-    assert state(pod(container(ready=True, **RUNNING), ready=True)) == "Running"
-
-
-def test_the_reason_of_a_container_that_waits_is_the_state() -> None:
-    waits = container(waiting={"reason": "ImagePullBackOff"})
-    assert state(pod(waits, phase="Pending")) == "ImagePullBackOff"
-
-
-def test_an_init_container_at_work_is_named() -> None:
-    init = container("init-wait", **RUNNING)
-    assert state(pod(init, STARTING, phase="Pending")) == "init-wait not ready"
-
-
-def test_an_init_container_that_is_done_is_no_news() -> None:
-    done = container("init-wait", terminated={"exitCode": 0, "reason": "Completed"})
-    assert state(pod(done, STARTING, phase="Pending")) == "Pending"
-
-
-def test_a_crash_is_told_by_its_reason() -> None:
-    crashed = container(terminated={"exitCode": 2, "reason": "Error"})
-    assert state(pod(crashed)) == "Error"
-
-
-def test_a_container_that_runs_but_is_not_ready_is_named() -> None:
-    assert state(pod(container(**RUNNING))) == "consumer not ready"
-
-
-def test_a_pod_that_is_being_deleted_says_so_first() -> None:
-    leaving = pod(container(ready=True, **RUNNING), deletionTimestamp="2026-01-01T00:00:00Z")
-    assert state(leaving) == "Terminating"
-
-
-def test_a_pod_that_nothing_is_known_of_yet_is_pending() -> None:
-    assert state({"metadata": {"name": "new"}, "status": {"phase": "Pending"}}) == "Pending"
+@pytest.mark.parametrize(
+    ("found", "expected"),
+    [
+        (pod(container(ready=True, **RUNNING), ready=True), "Running"),
+        (pod(container(waiting={"reason": "ImagePullBackOff"})), "ImagePullBackOff"),
+        (pod(container("init-wait", **RUNNING), STARTING, phase="Pending"), "init-wait not ready"),
+        (pod(DONE, STARTING, phase="Pending"), "Pending"),
+        (pod(container(terminated={"exitCode": 2, "reason": "Error"})), "Error"),
+        (pod(container(**RUNNING)), "consumer not ready"),
+        (pod(container(ready=True, **RUNNING), deletionTimestamp="now"), "Terminating"),
+        ({"metadata": {"name": "new"}, "status": {"phase": "Pending"}}, "Pending"),
+    ],
+)
+def test_a_pods_state_is_its_most_specific_reason(found: dict[str, Any], expected: str) -> None:
+    assert state(found) == expected
 
 
 def test_a_member_sums_up_a_pod() -> None:
@@ -98,31 +77,22 @@ def test_standing_counts_the_ready_pods_of_each_component() -> None:
     assert standing(members) == "broker 1/1, consumer 1/2 (ImagePullBackOff)"
 
 
-def test_an_image_that_is_never_there_is_hopeless() -> None:
-    stuck = Member("c-0", "consumer", ready=False, state="ErrImageNeverPull")
-    reason = hopeless([Member("b-0", "broker", ready=True), stuck], [], seconds=60)
-    assert reason == "c-0 does not start: ErrImageNeverPull"
-
-
-def test_an_image_that_was_missed_while_the_nodes_started_may_be_there_by_now() -> None:
-    stuck = Member("c-0", "consumer", ready=False, state="ErrImageNeverPull")
-    assert hopeless([stuck], [], seconds=20) is None
-
-
-def test_a_name_that_no_image_can_have_is_hopeless_at_once() -> None:
-    stuck = Member("c-0", "consumer", ready=False, state="InvalidImageName")
-    assert hopeless([stuck], [], seconds=0) == "c-0 does not start: InvalidImageName"
-
-
-def test_what_only_takes_long_leaves_hope() -> None:
-    slow = Member("c-0", "consumer", ready=False, state="Pending")
-    assert hopeless([slow], [], seconds=3600) is None
-
-
-@pytest.mark.parametrize(("restarts", "given_up"), [(2, False), (3, True)])
-def test_a_crash_loop_is_given_some_restarts(restarts: int, given_up: bool) -> None:
-    found = Member("c-0", "consumer", ready=False, restarts=restarts, state="CrashLoopBackOff")
-    assert (hopeless([found], [], seconds=1) is not None) is given_up
+@pytest.mark.parametrize(
+    ("at", "restarts", "seconds", "gives_up"),
+    [
+        ("ErrImageNeverPull", 0, 60, True),
+        ("ErrImageNeverPull", 0, 20, False),  # After a reboot, images may still be loading.
+        ("InvalidImageName", 0, 0, True),
+        ("Pending", 0, 3600, False),
+        ("CrashLoopBackOff", 2, 1, False),
+        ("CrashLoopBackOff", 3, 1, True),
+    ],
+)
+def test_up_gives_up_only_if_waiting_cannot_help(
+    at: str, restarts: int, seconds: int, gives_up: bool
+) -> None:
+    members = [Member("b-0", "broker", ready=True), Member("c-0", "consumer", False, restarts, at)]
+    assert hopeless(members, [], seconds) == (f"c-0 does not start: {at}" if gives_up else None)
 
 
 def test_pods_that_the_namespace_forbids_are_hopeless_though_there_are_none() -> None:

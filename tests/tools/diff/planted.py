@@ -1,6 +1,4 @@
-"""Upgrades with one thing planted in each: both charts, the step, and what is said, in one file."""
-
-from __future__ import annotations
+"""Reads the files in upgrades/. Each has two charts, the expected level and the expected report."""
 
 import io
 from collections.abc import Mapping
@@ -23,10 +21,10 @@ CHART_YAML = "apiVersion: v2\nname: shop\nversion: {version}\n"
 
 @dataclass(frozen=True)
 class Planted:
-    """An upgrade of the chart `shop` 1.0.0; the new one has the old one's files but for its own.
+    """An upgrade of the chart `shop` 1.0.0. The new chart inherits the old one's files.
 
-    A file is its text, or the name of one in `objects/`; in the new chart also what is replaced in
-    the old one's. `without` names those that are gone.
+    A file is given as text, as a name in `objects/`, or in the new chart as replacements. `without`
+    lists deleted files.
     """
 
     name: str

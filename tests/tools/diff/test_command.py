@@ -1,6 +1,4 @@
-"""`chartproof diff` ends with the right exit code, and says what it cannot work with."""
-
-from __future__ import annotations
+"""The exit codes and input errors of `chartproof diff`."""
 
 import json
 from collections.abc import Sequence
@@ -21,7 +19,7 @@ def run(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> 
 
 @pytest.fixture
 def charts(tmp_path: Path) -> Sequence[Path]:
-    """Write an upgrade whose version does not tell how large a step it is."""
+    """Write an upgrade whose version bump is too small."""
     upgrade = planted("removed-port")
     return [
         write_chart(tmp_path / side, files).path
@@ -77,11 +75,11 @@ def test_a_chart_without_its_subcharts_cannot_be_judged(run: Run, charts: Sequen
     assert ended.err == f"{charts[1]}/charts: lacks paint: {advice}\n"
 
 
-def test_a_schema_that_is_none_is_told(run: Run, charts: Sequence[Path]) -> None:
+def test_a_schema_that_is_none_is_reported(run: Run, charts: Sequence[Path]) -> None:
     (charts[1] / "values.schema.json").write_text('{"type": 1}')
     ended = run(*charts)
     assert (ended.code, ended.out) == (2, "")
-    told = "values.schema.json of shop: no JSON schema: at $.type: 1 is not valid"
+    told = "values.schema.json of shop: invalid JSON schema at $.type: 1 is not valid"
     assert ended.err.startswith(f"{charts[1]}: {told}")
 
 

@@ -1,6 +1,4 @@
-"""What Kubernetes refuses to change is told by its field, and nothing else is."""
-
-from __future__ import annotations
+"""Changes to immutable fields are reported, and no others."""
 
 from typing import Any
 
@@ -132,7 +130,7 @@ CLAIM = {"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"stor
             spec(scope="Namespaced", names={"kind": "A", "shortNames": ["b"]}),
             ["spec.scope"],
         ),
-        # The same fields of another group are another kind's.
+        # A kind of the same name in another group is unrelated.
         ("example.org/v1 StatefulSet", spec(serviceName="a"), spec(serviceName="b"), []),
         (
             "extensions/v1beta1 Deployment",

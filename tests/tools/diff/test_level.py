@@ -1,7 +1,5 @@
 """How far apart versions are, and which one may follow."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof.diff.change import Level, needed_version, step

@@ -1,6 +1,4 @@
-"""What a schema refuses that another takes is found, whichever keyword it is."""
-
-from __future__ import annotations
+"""A stricter schema is detected, whichever keyword changed."""
 
 import json
 from typing import Any
@@ -45,7 +43,9 @@ def told(wide: Schema, narrow: Schema, old: Any = None, new: Any = None) -> list
         ({"not": {"const": ""}}, {}, []),
     ],
 )
-def test_a_keyword_that_narrows_is_told(wide: Schema, narrow: Schema, expected: list[str]) -> None:
+def test_a_keyword_that_narrows_is_reported(
+    wide: Schema, narrow: Schema, expected: list[str]
+) -> None:
     assert told(wide, narrow) == expected
 
 

@@ -1,6 +1,4 @@
-"""The chart of this repository can be upgraded to from the one before it, in every case of both."""
-
-from __future__ import annotations
+"""This repository's chart upgrades from its previous version in every case."""
 
 from pathlib import Path
 
@@ -27,7 +25,7 @@ def test_no_upgrade_fails_and_nobody_has_to_change_a_value(verdict: Verdict) -> 
     assert not verdict.is_refused
 
 
-def test_the_pods_that_a_real_upgrade_replaces_are_told(verdict: Verdict) -> None:
+def test_the_pods_that_a_real_upgrade_replaces_are_reported(verdict: Verdict) -> None:
     replaced = {change.subject for change in verdict.changes if change.rule == "pods-replaced"}
     names = ("StatefulSet/{}-broker", "Deployment/{}-producer", "Deployment/{}-consumer")
     assert replaced == {name.format("release-name-rabbitmq-workers") for name in names}

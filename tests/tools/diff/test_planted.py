@@ -1,7 +1,5 @@
 """Each planted upgrade gets the right verdict, in the right words."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

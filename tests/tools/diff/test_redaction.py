@@ -1,6 +1,4 @@
-"""What is secret is hidden wherever it stands, and everything else is shown."""
-
-from __future__ import annotations
+"""Secrets are hidden wherever they appear, and everything else is shown."""
 
 from typing import Any
 

@@ -1,6 +1,4 @@
-"""A chart is found wherever its reference says it is, and nothing is left of what was fetched."""
-
-from __future__ import annotations
+"""Every kind of chart reference loads, and downloads are cleaned up."""
 
 import os
 import subprocess
@@ -14,13 +12,14 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import Chart, helm_sdk
+from chartproof.chart import helm_sdk
 from chartproof.diff.reference import Source, both
 from chartproof.errors import InputError
 from tests.support.archives import packed
 from tests.support.certificates import Authority
 from tests.support.clones import commit, git
 from tests.support.command_line import CHARTPROOF, runner
+from tests.support.helm import Helm
 from tests.support.inline import write_chart
 from tests.support.servers import NAME, PASSWORD, registry, web_server, with_password
 from tests.support.tools import HELM3, HELM4
@@ -31,7 +30,7 @@ COLOR = "kind: Color\napiVersion: v1\nmetadata: {name: shop}\ncolor: {{ .Values.
 
 @pytest.fixture
 def repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Give a git repository with two revisions of the chart in charts/shop, and stand in it."""
+    """Change into a git repository with two revisions of the chart in charts/shop."""
     folder = tmp_path / "repository"
     files = {"templates/color.yaml": COLOR, "values.yaml": "color: red\n"}
     write_chart(folder / "charts/shop", {**files, "ci/blue-values.yaml": "color: blue\n"})
@@ -137,9 +136,7 @@ def published(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     for version, key in (("1.0.0", "a"), ("1.1.0", "b")):
         packed(folder, version=version, key=key)
     with web_server(folder) as url:
-        subprocess.run(
-            [HELM4.path(), "repo", "index", folder, "--url", url], check=True, capture_output=True
-        )
+        Helm(HELM4, folder.parent)("repo", "index", folder, "--url", url)
         yield url
 
 
@@ -159,7 +156,7 @@ def test_charts_of_a_classic_repository_go_by_name_and_version(published: str) -
 
 
 @pytest.mark.needs("web", "helm4")
-def test_what_a_repository_does_not_have_is_told_with_its_address(published: str) -> None:
+def test_what_a_repository_does_not_have_is_reported_with_its_address(published: str) -> None:
     with pytest.raises(InputError) as told:
         keys("shop@3.0.0", "shop", Source(repo=published))
     assert str(told.value).startswith(f"shop@3.0.0 in {published}: ")
@@ -179,12 +176,21 @@ def test_subcharts_that_git_does_not_hold_are_fetched(published: str, repository
     assert not (chart / "charts").exists()
     (chart / "Chart.yaml").write_text(f"{asks}    version: 9.0.0\n    repository: {published}\n")
     commit(repository)
-    with pytest.raises(InputError, match=r"HEAD:.*: its subcharts shop cannot be had: .*9"):
+    with pytest.raises(InputError, match=r"HEAD:.*: cannot fetch the subcharts shop: .*9"):
         colors("HEAD:charts/shop", "v1.0.0:charts/shop")
 
 
+@pytest.mark.slow
+@pytest.mark.needs("web")
+def test_a_huge_download_ends_in_one_line(tmp_path: Path) -> None:
+    with (tmp_path / "shop.tgz").open("wb") as sparse:
+        sparse.truncate(1_500_000_000)
+    with web_server(tmp_path) as url, pytest.raises(InputError, match=r"^.* limit of 512 MiB$"):
+        keys(f"{url}/shop.tgz", "chart", Source())
+
+
 class Guarded(SimpleHTTPRequestHandler):
-    """Gives files to who has the password."""
+    """Serves files behind basic authentication."""
 
     def do_GET(self) -> None:
         if self.headers.get("Authorization") != f"Basic {b64encode(b'bob:builder').decode()}":
@@ -218,11 +224,8 @@ def test_charts_of_a_registry_go_by_tag_digest_or_version(tmp_path: Path) -> Non
         digests = []
         for version, key in (("1.0.0", "a"), ("1.1.0+x.2", "b")):
             archive = packed(tmp_path, version=version, key=key)
-            done = subprocess.run(
-                [HELM3.path(), "push", archive, f"oci://{host}/charts", "--plain-http"],
-                check=True,
-                capture_output=True,
-                text=True,
+            done = Helm(HELM3, tmp_path).run(
+                "push", archive, f"oci://{host}/charts", "--plain-http"
             )
             digests += [line.split()[-1] for line in done.stderr.splitlines() if "Digest" in line]
         name, plain = f"oci://{host}/charts/shop", Source(plain_http=True)
@@ -239,14 +242,14 @@ def test_charts_of_a_registry_go_by_tag_digest_or_version(tmp_path: Path) -> Non
     [
         ("charts/shopp", "charts/shopp: no such file or folder; expected a folder, an archive"),
         ("charts", "charts: not a chart, it has no Chart.yaml"),
-        ("v9:charts/shop", "v9: no revision of the repository around"),
-        ("v1.0.0:shop", "v1.0.0:shop: no chart there, it has no Chart.yaml; there are charts/shop"),
-        ("git:v9", "v9: no revision of the repository around"),
-        ("schema.json", "schema.json: no chart archive"),
-        ("--upload-pack=x:charts/shop", "--upload-pack=x: no revision"),
+        ("v9:charts/shop", "v9: no such revision in the repository at"),
+        ("v1.0.0:shop", "v1.0.0:shop: no Chart.yaml there; found charts in charts/shop"),
+        ("git:v9", "v9: no such revision in the repository at"),
+        ("schema.json", "schema.json: not a chart archive"),
+        ("--upload-pack=x:charts/shop", "--upload-pack=x: no such revision"),
     ],
 )
-def test_a_reference_that_leads_nowhere_is_told(old: str, told: str) -> None:
+def test_a_reference_that_leads_nowhere_is_reported(old: str, told: str) -> None:
     Path("schema.json").write_text("{}")
     with pytest.raises(InputError) as error:
         colors(old, "charts/shop")
@@ -257,9 +260,9 @@ def test_a_reference_that_leads_nowhere_is_told(old: str, told: str) -> None:
 def test_a_revision_without_a_path_needs_a_folder_beside_it(tmp_path: Path) -> None:
     with pytest.raises(InputError) as told:
         colors("git:v1.0.0", "git:HEAD")
-    assert "git:REVISION stands for the folder of the other chart" in str(told.value)
+    assert "git:REVISION needs the other chart to be a folder" in str(told.value)
     outside = write_chart(tmp_path / "outside", {}).path
-    with pytest.raises(InputError, match="outside: git:REVISION needs a folder that git knows"):
+    with pytest.raises(InputError, match="outside: git:REVISION needs a folder tracked by git"):
         colors("git:v1.0.0", str(outside))
 
 
@@ -267,7 +270,6 @@ def test_a_revision_without_a_path_needs_a_folder_beside_it(tmp_path: Path) -> N
 def test_a_folder_is_read_where_it_is() -> None:
     with both("charts/shop", "charts/shop", Source()) as (before, _):
         assert before.path == Path("charts/shop")
-        assert isinstance(before, Chart)
 
 
 @pytest.mark.needs("registry", "helm4")

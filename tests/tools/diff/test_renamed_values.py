@@ -1,6 +1,4 @@
-"""A value that is gone is found again under its new name, and no other is taken for it."""
-
-from __future__ import annotations
+"""Renamed values are detected, without false matches."""
 
 from typing import Any
 

@@ -1,6 +1,4 @@
-"""helm-docs and Bitnami's readme-generator, to hold against what chartproof reads."""
-
-from __future__ import annotations
+"""Runs helm-docs and Bitnami's readme-generator, for comparison."""
 
 import json
 import re

@@ -1,9 +1,6 @@
 """`chartproof docs` on a chart's folder."""
 
-from __future__ import annotations
-
 import json
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -19,7 +16,6 @@ VALUES = "# -- Pods\nreplicas: 1\nport: null\n"
 SCHEMA = json.dumps(
     {"properties": {"replicas": {"type": "integer"}, "port": {"type": ["integer", "null"]}}}
 )
-Docs = Callable[..., Result]
 
 
 @pytest.fixture
@@ -49,7 +45,7 @@ def test_it_writes_the_readme_and_the_schema_once(folder: Path) -> None:
         "type": "integer",
     }
     second = docs(folder)
-    assert second.stdout == f"{folder}: 2 values, all told as values.yaml says\n"
+    assert second.stdout == f"{folder}: 2 values, docs up to date\n"
     assert (folder / "README.md").read_text() == readme
 
 
@@ -63,7 +59,7 @@ def test_check_writes_nothing_and_shows_what_would_change(folder: Path) -> None:
     assert f"--- {folder}/README.md\n" in refused.stdout
     assert "+| <a" in refused.stdout
     assert "Number of pods" in refused.stdout
-    assert f"chartproof docs {folder} writes it" in refused.stderr
+    assert f"chartproof docs {folder}\n" in refused.stderr
     assert (folder / "README.md").read_text() == before
 
 
@@ -79,13 +75,13 @@ def test_other_pages_have_tables_too(folder: Path, tmp_path: Path) -> None:
     page.write_text("# Values\n<!-- chartproof:values replicas -->\n<!-- chartproof:end -->\n")
     shown = docs(folder, "--page", page, "--check")
     assert shown.exit_code == 1
-    assert f"chartproof docs {folder} --page {page} writes it" in shown.stderr
+    assert f"chartproof docs {folder} --page {page}\n" in shown.stderr
     assert docs(folder, "--page", page).exit_code == 0
     assert "`replicas` | int |" in page.read_text()
     assert "port" not in page.read_text()
 
 
-def test_what_no_table_of_the_readme_shows_is_told(folder: Path) -> None:
+def test_what_no_table_of_the_readme_shows_is_reported(folder: Path) -> None:
     text = "<!-- chartproof:values replicas -->\n<!-- chartproof:end -->\n"
     (folder / "README.md").write_text(text)
     warnings = document(folder).warnings
@@ -100,7 +96,7 @@ def test_a_chart_without_values_has_an_empty_table(tmp_path: Path) -> None:
     ]
 
 
-def test_what_cannot_be_read_is_told(folder: Path, tmp_path: Path) -> None:
+def test_what_cannot_be_read_is_reported(folder: Path, tmp_path: Path) -> None:
     with pytest.raises(InputError, match="none: no such chart folder"):
         document(tmp_path / "none")
     with pytest.raises(InputError, match=r"none\.md: no such page"):
@@ -137,3 +133,8 @@ def test_nothing_is_written_through_a_link_unless_its_end_is_named(folder: Path)
     assert elsewhere.read_text() == "PATH=/bin"
     assert docs(folder, "--page", elsewhere).exit_code == 0
     assert "`replicas`" in elsewhere.read_text()
+
+
+def test_a_byte_order_mark_hides_no_description(folder: Path) -> None:
+    (folder / "values.yaml").write_text(VALUES, "utf-8-sig")
+    assert document(folder).values[0].description == "Pods"

@@ -1,6 +1,4 @@
-"""Tables hold whatever values and descriptions hold."""
-
-from __future__ import annotations
+"""Tables stay valid for any value or description."""
 
 import re
 

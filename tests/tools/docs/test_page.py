@@ -1,7 +1,5 @@
 """Tables go between their marks, and nothing else of a page changes."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 
@@ -74,8 +72,8 @@ def test_a_table_of_another_tool_is_not_doubled() -> None:
     with pytest.raises(InputError) as refused:
         with_marks("# A\n\n## Parameters\n\n| Name |\n", FILE, "# shop")
     assert str(refused.value) == (
-        "README.md:3: found '## Parameters', but not where the table is to stand;"
-        f" put {BEGIN} above the place and {END} below it"
+        "README.md:3: found '## Parameters', but no table markers;"
+        f" put {BEGIN} above the table and {END} below it"
     )
 
 
@@ -95,7 +93,7 @@ def test_a_table_of_another_tool_is_not_doubled() -> None:
         ),
     ],
 )
-def test_marks_that_make_no_sense_are_told_by_line(page: str, said: str) -> None:
+def test_marks_that_make_no_sense_are_reported_by_line(page: str, said: str) -> None:
     with pytest.raises(InputError) as refused:
         filled(page, FILE, READ)
     assert str(refused.value) == said

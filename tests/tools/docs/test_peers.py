@@ -1,6 +1,4 @@
-"""What the tools say whose comments chartproof reads is what chartproof says."""
-
-from __future__ import annotations
+"""chartproof reads comments as helm-docs and readme-generator do."""
 
 from pathlib import Path
 
@@ -34,7 +32,7 @@ def test_helm_docs_says_the_same_of_its_comments(chart: Path, tmp_path: Path) ->
     assert len(theirs) > 15
     for name, (*rest, description) in theirs.items():
         if not description and " --" in ours[name][-1]:
-            theirs[name] = (*rest, ours[name][-1])  # it takes `# -- a --b` for a's, and loses it
+            theirs[name] = (*rest, ours[name][-1])  # helm-docs misreads `# -- a --b`
     assert ours == theirs
 
 

@@ -1,6 +1,4 @@
-"""Which values are told of, and what the comments say of them."""
-
-from __future__ import annotations
+"""Which values are documented, and with which description."""
 
 from textwrap import dedent
 
@@ -16,12 +14,12 @@ def read(text: str) -> Read:
 
 
 def told(text: str) -> dict[str, str]:
-    """Return what is said of each value."""
+    """Return each value's description."""
     return {value.name: value.description for value in read(text).values}
 
 
 def problems(text: str) -> list[str]:
-    """Return what is amiss."""
+    """Return the warnings."""
     return [f"{one.line}: {one.message}" for one in read(text).problems]
 
 
@@ -48,7 +46,7 @@ def test_lines_go_on_until_the_key_and_an_empty_one_ends_the_comment() -> None:
         """
     assert told(text) == {"replicas": "Pods, as many as you like", "port": ""}
     assert problems(text) == [
-        "5: this description is above no value: Lost",
+        "5: this description is not above a value: Lost",
         "7: port has no description",
     ]
 
@@ -316,7 +314,7 @@ def test_a_section_holds_for_what_is_in_its_map() -> None:
     assert sections == {"image.tag": "Image", "image.pullPolicy": "Rare", "port": ""}
 
 
-def test_what_bitnami_comments_say_of_no_value_is_told_with_the_nearest() -> None:
+def test_what_bitnami_comments_say_of_no_value_is_reported_with_the_nearest() -> None:
     text = """\
         ## @param image.tga Tag
         ## @param image.digest [strnig] Digest
@@ -328,8 +326,8 @@ def test_what_bitnami_comments_say_of_no_value_is_told_with_the_nearest() -> Non
         """
     assert problems(text) == [
         "1: there is no value image.tga; did you mean image.tag?",
-        "2: no modifier 'strnig'; did you mean string?",
-        "3: @param names no value",
+        "2: unknown modifier 'strnig'; did you mean string?",
+        "3: @param needs a value path",
         "6: image.tag has no description",
     ]
     assert told(text)["sidecars"] == "What runs beside it"

@@ -1,6 +1,4 @@
-"""The schema is told what values are for, and nothing else of it changes."""
-
-from __future__ import annotations
+"""The schema gets descriptions and defaults, and nothing else changes."""
 
 import json
 from pathlib import Path
@@ -102,7 +100,7 @@ def test_what_several_values_refer_to_says_it_once_if_they_agree() -> None:
     assert both[1] == other[1] == []
 
 
-def test_what_a_shared_part_cannot_say_for_all_is_told() -> None:
+def test_what_a_shared_part_cannot_say_for_all_is_reported() -> None:
     schema = """{
   "properties": {"a": {"$ref": "#/definitions/x"}, "b": {"$ref": "#/definitions/x"}},
   "definitions": {"x": {"properties": {"tag": {"description": "Old"}}}}
@@ -110,17 +108,17 @@ def test_what_a_shared_part_cannot_say_for_all_is_told() -> None:
     values = "a:\n  # -- Mine\n  tag: 1\nb:\n  # -- Yours\n  tag: 2\n"
     assert fill(schema, values) == (
         schema,
-        ["values.schema.json:3: a.tag, b.tag share this, but differ in description"],
+        ["values.schema.json:3: a.tag, b.tag share this but differ in description"],
     )
 
 
-def test_defaults_may_differ_unless_one_of_them_is_told() -> None:
+def test_defaults_may_differ_unless_one_of_them_is_reported() -> None:
     template = '{"properties": {"a": {"$ref": "#/definitions/x"}, "b": {"$ref": "#/definitions/x"}}, "definitions": {"x": {"properties": {"tag": {%s}}}}}'  # noqa: E501
     values = "a:\n  # -- Tag\n  tag: 1\nb:\n  # -- Tag\n  tag: 2\n"
     silent = fill(template % '"description": "Tag"', values)
     assert silent == (template % '"description": "Tag"', [])
     told = fill(template % '"description": "Tag", "default": 1', values)
-    assert told[1] == ["values.schema.json:1: a.tag, b.tag share this, but differ in default"]
+    assert told[1] == ["values.schema.json:1: a.tag, b.tag share this but differ in default"]
 
 
 def test_references_that_lead_nowhere_or_round_and_round_are_left_alone() -> None:
@@ -129,7 +127,7 @@ def test_references_that_lead_nowhere_or_round_and_round_are_left_alone() -> Non
     assert [made["properties"][key]["description"] for key in "acd"] == ["A", "C", "D"]
 
 
-def test_broken_json_is_told_by_line_and_column() -> None:
+def test_broken_json_is_reported_by_line_and_column() -> None:
     with pytest.raises(InputError, match=r"^values\.schema\.json:2:1: Expecting property name"):
         fill('{"a": 1,\n}', "a: 1\n")
 

@@ -1,6 +1,4 @@
-"""A classic repository as a test looks at it."""
-
-from __future__ import annotations
+"""Helpers that inspect a classic repository."""
 
 import hashlib
 from collections.abc import Mapping
@@ -18,7 +16,7 @@ def index_of(folder: Path) -> dict[str, Any]:
 
 
 def versions(folder: Path) -> list[str]:
-    """Return the versions of `shop` in the order of the index, each archive held to its digest."""
+    """Return the versions of `shop` in index order, checking each archive's digest."""
     entries = index_of(folder)["entries"]["shop"]
     for entry in entries:
         (url,) = entry["urls"]

@@ -1,7 +1,5 @@
 """What the tests of publishing share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -21,7 +19,7 @@ def key() -> Iterator[Key]:
 
 @pytest.fixture
 def signing(key: Key, monkeypatch: pytest.MonkeyPatch) -> Key:
-    """Have GnuPG sign by the key."""
+    """Make the key available to GnuPG."""
     monkeypatch.setenv("GNUPGHOME", str(key.home))
     return key
 

@@ -1,7 +1,5 @@
 """`chartproof publish --to git:BRANCH` commits and pushes; no checkout is touched."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -101,10 +99,10 @@ def test_a_push_builds_on_what_others_have_pushed_meanwhile(
     put(clone, packed(tmp_path, version="1.2.0"), settings=PUSH)
     assert "pages" not in git(clone, "branch"), "a branch here is only made without --push"
     before = git(origin, "rev-parse", "pages")
-    with pytest.raises(ChartproofError, match="published at git:pages with other content"):
+    with pytest.raises(ChartproofError, match="published at git:pages with different content"):
         put(other, packed(tmp_path / "two", version="1.2.0", key="b"), settings=PUSH)
     git(clone, "branch", "pages", "main")
-    with pytest.raises(ChartproofError, match="each commits that the other lacks"):
+    with pytest.raises(ChartproofError, match="have diverged"):
         put(clone, packed(tmp_path, version="1.3.0"), settings=PUSH)
     assert git(origin, "rev-parse", "pages") == before
     assert versions(pages(origin)) == ["1.2.0", "1.1.0", "1.0.0"]
@@ -132,7 +130,7 @@ def test_a_publisher_that_another_one_overtook_builds_on_what_that_one_did(
     assert git(repository, "rev-list", "--count", "pages") == "3\n"
 
 
-def test_what_git_or_its_state_refuses_is_told(
+def test_what_git_or_its_state_refuses_is_reported(
     origin: Path, clone: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     archive = packed(tmp_path)
@@ -143,7 +141,7 @@ def test_what_git_or_its_state_refuses_is_told(
         put(clone, archive, settings=PUSH)
     with pytest.raises(ChartproofError, match="'nowhere' does not appear"):
         put(clone, archive, settings=Settings(push=True, remote="nowhere"))
-    with pytest.raises(InputError, match=r"git:a\.\.b: no name of a branch"):
+    with pytest.raises(InputError, match=r"git:a\.\.b: invalid branch name"):
         publish([archive], "git:a..b", Settings(), around=clone)
     git(clone, "worktree", "add", "--quiet", "-b", "pages", str(tmp_path / "tree"))
     with pytest.raises(InputError, match=f"checked out in {tmp_path}/tree"):

@@ -1,7 +1,5 @@
 """A consumer who never saw the source finds, verifies, reads and renders a published chart."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,6 +1,4 @@
-"""`chartproof publish` to a folder: what is published stays, what is new comes, in a safe order."""
-
-from __future__ import annotations
+"""Publishing to a folder adds files in a safe order, and never overwrites a version."""
 
 import gzip
 import hashlib
@@ -79,7 +77,7 @@ def test_index_yaml_comes_last_and_a_signature_may_come_later_but_once(
     assert put(later, archive) == []
     assert (later / "shop-1.0.0.tgz.prov").read_bytes() == first
     other = packed(tmp_path, key="b")  # the .prov stays beside it
-    with pytest.raises(ChartproofError, match="it is not what was signed"):
+    with pytest.raises(ChartproofError, match="does not match its signature"):
         put(tmp_path / "none", other)
     assert not (tmp_path / "none").exists()
 
@@ -144,7 +142,7 @@ def test_a_published_version_with_other_content_is_refused_with_both_digests(
     before = content(site)
     done = chartproof("publish", other, packed(tmp_path, version="1.1.0"), "--to", site, "--apply")
     assert (done.code, done.out) == (1, "")
-    assert done.err.startswith(f"shop 1.0.0 is published at {site} with other content")
+    assert done.err.startswith(f"shop 1.0.0 is published at {site} with different content")
     for archive in (first, other):
         assert f"sha256:{hashlib.sha256(archive.read_bytes()).hexdigest()}" in done.err
     assert content(site) == before
@@ -155,7 +153,7 @@ def test_an_archive_that_lies_there_unlisted_is_listed_unless_it_has_other_conte
 ) -> None:
     left = packed(site)
     before = left.read_bytes()
-    with pytest.raises(ChartproofError, match=r"shop-1\.0\.0\.tgz: it is there with other content"):
+    with pytest.raises(ChartproofError, match=r"shop-1\.0\.0\.tgz: exists with different content"):
         put(site, packed(tmp_path, key="b"))
     assert left.read_bytes() == before
     assert put(site, packed(tmp_path)) == ["index.html", "index.yaml"]
@@ -170,7 +168,7 @@ def test_an_index_that_names_a_missing_file_is_refused_until_the_file_is_back(
     (entry,) = index_of(site)["entries"]["shop"]
     assert entry["urls"] == ["https://charts.example.com/stable/shop-1.0.0.tgz"]
     (site / first.name).unlink()
-    with pytest.raises(ChartproofError, match=r"files that are not there.*\n  shop-1\.0\.0\.tgz"):
+    with pytest.raises(ChartproofError, match=r"lists missing files.*\n  shop-1\.0\.0\.tgz"):
         put(site, second, settings=settings)
     assert put(site, first, second, settings=settings)[:2] == ["shop-1.0.0.tgz", "shop-1.1.0.tgz"]
 
@@ -233,7 +231,7 @@ def test_publishers_at_once_lose_nothing_and_one_of_two_contents_wins(
         ("apiVersion: v1\nentries: {a: [{}]}\n", r"entries\.a\[0\]: expected a version"),
     ],
 )
-def test_an_index_that_cannot_be_read_is_told_and_left_alone(
+def test_an_index_that_cannot_be_read_is_reported_and_left_alone(
     site: Path, tmp_path: Path, text: str, told: str
 ) -> None:
     site.mkdir()
@@ -243,7 +241,7 @@ def test_an_index_that_cannot_be_read_is_told_and_left_alone(
     assert content(site) == {"index.yaml": text.encode()}
 
 
-def test_what_is_no_archive_or_has_another_name_is_told(site: Path, tmp_path: Path) -> None:
+def test_what_is_no_archive_or_has_another_name_is_reported(site: Path, tmp_path: Path) -> None:
     archive = packed(tmp_path)
     with pytest.raises(InputError, match="no such archive"):
         put(site, tmp_path / "none.tgz")
@@ -252,9 +250,9 @@ def test_what_is_no_archive_or_has_another_name_is_told(site: Path, tmp_path: Pa
     with pytest.raises(InputError, match="expects it to be named shop-1"):
         put(site, archive.rename(tmp_path / "mine.tgz"))
     (tmp_path / "text-1.0.0.tgz").write_text("no archive")
-    with pytest.raises(InputError, match="it is no chart's archive"):
+    with pytest.raises(InputError, match="not a chart archive"):
         put(site, tmp_path / "text-1.0.0.tgz")
-    with pytest.raises(InputError, match="given already"):
+    with pytest.raises(InputError, match="already given"):
         put(site, packed(tmp_path / "one"), packed(tmp_path / "two", key="b"))
     assert not site.exists()
 
@@ -264,16 +262,16 @@ def test_what_is_no_archive_or_has_another_name_is_told(site: Path, tmp_path: Pa
     [
         ("https://charts.example.com", "", "expected a folder, git:BRANCH or oci://"),
         ("oci://registry.example.com", "", "expected oci://HOST/PATH"),
-        ("site", "--plain-http", "--plain-http says nothing of --to site"),
-        ("site", "--push", "--push says nothing of --to site"),
-        ("oci://a.example.com/b", "--url https://x", "--url says nothing of --to oci:"),
+        ("site", "--plain-http", "--plain-http does not apply to --to site"),
+        ("site", "--push", "--push does not apply to --to site"),
+        ("oci://a.example.com/b", "--url https://x", "--url does not apply to --to oci:"),
         ("oci://a.example.com/b", "--registry-config none", "--registry-config none: no such file"),
         ("site", "--url charts.example.com", "expected the repository's http(s)"),
         ("site", "--owner Mia", "--owner Mia: expected NAME <MAIL>"),
-        ("site", "--repository-id mine", "--repository-id mine: expected a UUID"),
+        ("site", "--repository-id mine", "Invalid value for '--repository-id'"),
     ],
 )
-def test_a_target_or_option_that_does_not_fit_is_told(
+def test_a_target_or_option_that_does_not_fit_is_reported(
     tmp_path: Path, chartproof: Run, to: str, words: str, told: str
 ) -> None:
     done = chartproof("publish", packed(tmp_path), "--to", to, *words.split())
@@ -281,7 +279,7 @@ def test_a_target_or_option_that_does_not_fit_is_told(
     assert told in done.err
 
 
-def test_a_folder_that_cannot_be_written_is_told(tmp_path: Path, chartproof: Run) -> None:
+def test_a_folder_that_cannot_be_written_is_reported(tmp_path: Path, chartproof: Run) -> None:
     done = chartproof("publish", packed(tmp_path), "--to", "/proc/site", "--apply")
     assert (done.code, done.err.strip()) == (1, "/proc/site: No such file or directory")
 
@@ -295,5 +293,5 @@ def test_what_helm_had_packed_of_the_same_files_is_published(site: Path, tmp_pat
     changed(site, digest=hashlib.sha256(there).hexdigest())
     assert "shop-1.1.0.tgz" in put(site, archive, packed(tmp_path, version="1.1.0"))
     assert (site / "shop-1.0.0.tgz").read_bytes() == there
-    with pytest.raises(ChartproofError, match="with other content"):
+    with pytest.raises(ChartproofError, match="with different content"):
         put(site, packed(tmp_path / "other", key="b"))

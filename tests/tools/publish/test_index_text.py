@@ -1,7 +1,5 @@
 """Text in index.yaml is read as text by every reader: Python's, Go's, and Helm itself."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 from pathlib import Path

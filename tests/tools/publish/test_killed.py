@@ -1,6 +1,4 @@
-"""A publisher that is killed before any of its steps leaves a repository that is right."""
-
-from __future__ import annotations
+"""A publisher that is killed at any step leaves a valid repository."""
 
 import shutil
 from itertools import count
@@ -32,7 +30,7 @@ def archives(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[Path]:
 
 @pytest.fixture
 def before(tmp_path: Path, archives: list[Path]) -> Path:
-    """Give a repository with a version of before."""
+    """Give a repository with one earlier version."""
     assert archives
     publish([packed(tmp_path, version="1.0.0")], str(tmp_path / "before"), Settings(), apply=True)
     return tmp_path / "before"

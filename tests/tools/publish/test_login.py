@@ -1,7 +1,5 @@
 """Logins are found where Helm and Docker keep them; test_reference.py has Helm's own place."""
 
-from __future__ import annotations
-
 import base64
 import json
 from pathlib import Path
@@ -61,7 +59,7 @@ def test_a_credential_helper_is_asked(
 @pytest.mark.parametrize(
     "logins", ["{", "[1]", '{"auths": [1]}', auth("a", "b").replace("YTpi", "/w==")]
 )
-def test_what_are_no_logins_is_told_by_the_file(helms: Path, logins: str) -> None:
+def test_what_are_no_logins_is_reported_by_the_file(helms: Path, logins: str) -> None:
     helms.write_text(logins)
     with pytest.raises(InputError, match=f"^{helms}: expected logins as JSON"):
         find_login(HOST, helms)

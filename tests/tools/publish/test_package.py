@@ -1,7 +1,5 @@
 """`chartproof package` makes one archive of one commit, wherever and whenever it runs."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import subprocess
@@ -16,6 +14,7 @@ from chartproof.publish.package import package
 from tests.support.clones import commit, git
 from tests.support.command_line import CHARTPROOF
 from tests.support.tools import HELM3, HELM4, GoTool
+from tests.tools.publish.release.conftest import write
 
 
 @pytest.fixture
@@ -42,11 +41,6 @@ def chart(tmp_path: Path) -> Path:
     (folder / "README.md").chmod(0o755)
     commit(folder.parent)
     return folder
-
-
-def write(file: Path, text: str) -> None:
-    file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_text(text)
 
 
 def unpacked(archive: Path) -> dict[str, bytes]:
@@ -104,7 +98,7 @@ def test_what_is_not_committed_is_refused_by_name_and_packed_on_request(
 ) -> None:
     clean = package(chart, tmp_path / "clean")
     write(chart.parent / change, "{}")
-    with pytest.raises(InputError, match="these differ from the last commit") as refused:
+    with pytest.raises(InputError, match="found uncommitted changes") as refused:
         package(chart, tmp_path)
     assert f"\n  {told}" in str(refused.value)
     assert "--allow-dirty" in str(refused.value)
@@ -183,7 +177,7 @@ def test_a_repository_from_elsewhere_runs_nothing(chart: Path, tmp_path: Path) -
         "filter.trap.smudge": trap,
     }.items():
         git(chart.parent, "config", name, str(value))
-    (chart / "values.yaml").touch()  # git has to look whether it is another one
+    (chart / "values.yaml").touch()  # makes git reread the file
     package(chart, tmp_path)
     with both("git:HEAD", str(chart), Source()):
         pass
@@ -237,7 +231,7 @@ def test_an_archive_that_helm_has_fetched_is_packed_though_git_ignores_it(
         ("apiVersion: v2\nname: odd\nversion: one\n", "one"),
     ],
 )
-def test_a_chart_that_helm_cannot_pack_is_told_in_its_words(
+def test_a_chart_that_helm_cannot_pack_is_reported_in_its_words(
     chart: Path, tmp_path: Path, text: str, told: str
 ) -> None:
     write(chart / "Chart.yaml", text)

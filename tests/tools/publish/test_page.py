@@ -1,6 +1,4 @@
-"""index.html tells a person what there is: with a browser's search, and without any script."""
-
-from __future__ import annotations
+"""index.html lists the charts, has a search, and works without JavaScript."""
 
 import html
 import re

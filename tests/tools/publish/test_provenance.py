@@ -1,6 +1,4 @@
-"""An archive says who made it, to chartproof and to both Helms."""
-
-from __future__ import annotations
+"""Signatures verify with chartproof, Helm 3 and Helm 4."""
 
 import subprocess
 from pathlib import Path
@@ -10,6 +8,7 @@ import pytest
 from chartproof.errors import ChartproofError, InputError
 from chartproof.publish.provenance import sign, verify
 from tests.support.archives import packed
+from tests.support.helm import Helm
 from tests.support.keys import OWNER, Key, new_key
 from tests.support.tools import HELM3, HELM4
 
@@ -32,14 +31,9 @@ def test_what_is_signed_is_verified_by_both_helms_and_by_chartproof(
     verified = verify(archive, key.public)
     assert verified.signed_by == [OWNER]
     for helm in (HELM3, HELM4):
-        done = subprocess.run(
-            [helm.path(), "verify", archive, "--keyring", key.public],
-            capture_output=True,
-            text=True,
-            check=True,
-        )
-        assert f"Signed by: {OWNER}" in done.stdout
-        assert f"Chart Hash Verified: sha256:{verified.digest}" in done.stdout
+        said = Helm(helm, archive.parent)("verify", archive, "--keyring", key.public)
+        assert f"Signed by: {OWNER}" in said
+        assert f"Chart Hash Verified: sha256:{verified.digest}" in said
 
 
 def test_a_passphrase_from_a_file_unlocks_the_key(
@@ -58,17 +52,17 @@ def test_a_passphrase_from_a_file_unlocks_the_key(
             assert verify(archive, locked.public).signed_by == [OWNER]
 
 
-def test_what_does_not_hold_is_told(archive: Path, key: Key) -> None:
+def test_what_does_not_hold_is_reported(archive: Path, key: Key) -> None:
     provenance = sign(archive, OWNER)
     signed = verify(archive, key.public).digest
     text, content = provenance.read_bytes(), archive.read_bytes()
     archive.write_bytes(content + b"\0")
-    with pytest.raises(ChartproofError, match="it is not what was signed") as fault:
+    with pytest.raises(ChartproofError, match="does not match its signature") as fault:
         verify(archive, key.public)
     assert f"shop-1.0.0.tgz: sha256:{signed}" in str(fault.value)
     archive.write_bytes(content)
     provenance.write_bytes(text.replace(b"apiVersion: v2", b"apiVersion: v3"))
-    with pytest.raises(ChartproofError, match="its signature does not hold"):
+    with pytest.raises(ChartproofError, match="invalid signature"):
         verify(archive, key.public)
     provenance.write_bytes(text)
     with (
@@ -78,7 +72,7 @@ def test_what_does_not_hold_is_told(archive: Path, key: Key) -> None:
         verify(archive, stranger.public)
 
 
-def test_what_is_missing_is_told_before_anything_is_done(
+def test_what_is_missing_is_reported_before_anything_is_done(
     archive: Path, tmp_path: Path, key: Key
 ) -> None:
     with pytest.raises(InputError, match="it is not signed"):
@@ -87,12 +81,12 @@ def test_what_is_missing_is_told_before_anything_is_done(
         sign(tmp_path / "none.tgz", OWNER)
     with pytest.raises(InputError, match="chartproof package"):
         sign(tmp_path, OWNER)
-    with pytest.raises(InputError, match=r"cannot sign by 'nobody@example\.com'"):
+    with pytest.raises(InputError, match=r"cannot sign with 'nobody@example\.com'"):
         sign(archive, "nobody@example.com")
-    with pytest.raises(InputError, match="could not be signed by 'nobody@example"):
+    with pytest.raises(InputError, match="Helm cannot sign with 'nobody@example"):
         sign(archive, "nobody@example.com", key.secret)
     with pytest.raises(InputError, match=r"--keyring .*none: no such file"):
         sign(archive, OWNER, tmp_path / "none")
     sign(archive, OWNER)
-    with pytest.raises(InputError, match="gpg --export > none"):
-        verify(archive, tmp_path / "none")
+    with pytest.raises(InputError, match=f"gpg --export > '{tmp_path}/my keys'"):
+        verify(archive, tmp_path / "my keys")

@@ -1,7 +1,6 @@
 """`chartproof publish --to oci://` puts charts as `helm push` does, and never twice."""
 
-from __future__ import annotations
-
+import gzip
 import hashlib
 import os
 import re
@@ -125,7 +124,7 @@ def test_a_published_version_is_not_written_again_but_signed(
 ) -> None:
     first, other = packed(tmp_path / "one"), packed(tmp_path / "two", key="b")
     charts.put(first, settings=Settings(plain_http=True))
-    with pytest.raises(ChartproofError, match=r"shop:1\.0\.0 is published with other") as told:
+    with pytest.raises(ChartproofError, match=r"shop:1\.0\.0 is published with different") as told:
         charts.put(packed(tmp_path, version="0.9.0"), other)
     assert digest(first) in str(told.value)
     assert digest(other) in str(told.value)
@@ -136,6 +135,13 @@ def test_a_published_version_is_not_written_again_but_signed(
     assert step.what == "sign"
     assert before[0] in charts.manifest("1.0.0")["layers"]
     assert len(charts.manifest("1.0.0")["layers"]) == 2
+
+
+def test_the_same_files_in_another_archive_are_published(charts: Charts, tmp_path: Path) -> None:
+    archive = packed(tmp_path)
+    charts.put(archive)
+    archive.write_bytes(gzip.compress(gzip.decompress(archive.read_bytes()), mtime=7))
+    assert charts.put(archive).changes is False
 
 
 def test_artifact_hubs_file_is_put_under_its_tag_as_artifact_hub_reads_it(
@@ -175,7 +181,7 @@ def test_the_login_that_helm_has_left_is_used(tmp_path: Path, helm: Helm, by: st
             with_password(folder) if by == "password" else stack.enter_context(with_tokens(folder))
         )
         charts = Charts(stack.enter_context(registry(folder, auth)))
-        login = f"log in by: helm registry login {charts.host} --plain-http"
+        login = f"log in with: helm registry login {charts.host} --plain-http"
         with pytest.raises(ChartproofError, match=login):
             charts.put(archive)
         words: Words = ["-u", NAME, "-p", PASSWORD, "--plain-http", "--registry-config", logins]
@@ -190,7 +196,7 @@ def test_a_registry_of_an_authority_of_ones_own_is_reached_by_ssl_cert_file(
     authority = Authority(tmp_path / "authority")
     archive = packed(tmp_path)
     with registry(tmp_path / "closed", certificate=authority.issue("localhost")) as host:
-        with pytest.raises(ChartproofError, match=r"cannot be asked: \[SSL: CERTIFICATE_VER"):
+        with pytest.raises(ChartproofError, match=r"failed: \[SSL: CERTIFICATE_VER"):
             publish([archive], f"oci://{host}/charts", Settings())
         # In a process of its own, as Helm reads the variable once.
         done = subprocess.run(
@@ -204,9 +210,9 @@ def test_a_registry_of_an_authority_of_ones_own_is_reached_by_ssl_cert_file(
         assert f"oci://{host}/charts/shop@sha256:" in done.stdout
 
 
-def test_what_cannot_be_reached_or_read_is_told(tmp_path: Path) -> None:
+def test_what_cannot_be_reached_or_read_is_reported(tmp_path: Path) -> None:
     archive, nobody = packed(tmp_path), Charts("127.0.0.1:9")
-    with pytest.raises(ChartproofError, match=r"127\.0\.0\.1:9 cannot be asked: .*refused"):
+    with pytest.raises(ChartproofError, match=r"127\.0\.0\.1:9 failed: .*refused"):
         nobody.put(archive)
     (tmp_path / "logins.json").write_text("{")
     with pytest.raises(InputError, match=r"logins\.json: expected logins as JSON"):
@@ -227,7 +233,7 @@ def test_a_publisher_that_another_one_overtook_says_so(charts: Charts, tmp_path:
 
     with (
         relay(charts.host, overtake) as between,
-        pytest.raises(ChartproofError, match="is published with other content"),
+        pytest.raises(ChartproofError, match="is published with different content"),
     ):
         charts.put(first, host=between)
     assert done

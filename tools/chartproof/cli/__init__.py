@@ -1,1 +1,1 @@
-"""The command line, one module a command, and the charts that `chartproof new` begins."""
+"""The command line, with one module per command, and the templates for `chartproof new`."""

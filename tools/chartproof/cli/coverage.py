@@ -1,7 +1,5 @@
 """`chartproof coverage`."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Annotated
 
@@ -12,8 +10,6 @@ from chartproof.terminal import say
 
 
 class Format(StrEnum):
-    """What coverage can write."""
-
     TEXT = "text"
     JSON = "json"
     LCOV = "lcov"
@@ -45,5 +41,5 @@ def coverage(
     measured = measure(loaded, asked)
     say(FORMATS[output](measured), nl=False)
     if measured.percent < fail_under:
-        say(f"less than the {fail_under:g} % of --fail-under", err=True)
+        say(f"coverage is below --fail-under {fail_under:g}", err=True)
         raise typer.Exit(1)

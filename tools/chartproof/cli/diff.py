@@ -1,19 +1,15 @@
 """`chartproof diff`."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Annotated
 
 import typer
 
-from chartproof.cli.options import CaseNames, Files, Sets
+from chartproof.cli.options import CaseNames, Files, PlainHttp, Sets
 from chartproof.terminal import say
 
 
 class Report(StrEnum):
-    """What diff can write."""
-
     TEXT = "text"
     JSON = "json"
     MARKDOWN = "markdown"
@@ -29,7 +25,6 @@ Version = Annotated[
     str | None,
     typer.Option("--version", metavar="VERSION", help="Version of OLD, if its reference has none."),
 ]
-PlainHttp = Annotated[bool, typer.Option("--plain-http", help="Use HTTP for the registry.")]
 Username = Annotated[str | None, typer.Option("--username", help="Repository username.")]
 Password = Annotated[str | None, typer.Option("--password", help="Repository password.")]
 Output = Annotated[Report, typer.Option("--output", "-o", help="Report format.")]

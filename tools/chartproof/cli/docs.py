@@ -1,7 +1,5 @@
 """`chartproof docs`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 
@@ -43,9 +41,9 @@ def docs(
     if check and made.edits:
         options = [word for page in pages or () for word in ("--page", str(page))]
         command = shlex.join(["chartproof", "docs", str(chart), *options])
-        say(f"not as values.yaml says; {command} writes it", err=True)
+        say(f"the docs are out of date; run: {command}", err=True)
         raise typer.Exit(1)
     if not made.edits:
-        say(f"{chart}: {len(made.values)} values, all told as values.yaml says")
+        say(f"{chart}: {len(made.values)} values, docs up to date")
     if strict and made.warnings:
         raise typer.Exit(1)

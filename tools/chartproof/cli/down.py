@@ -1,7 +1,5 @@
 """`chartproof down`."""
 
-from __future__ import annotations
-
 from chartproof.cli import options
 from chartproof.cluster import DEFAULT_NAMESPACE, DEFAULT_RELEASE
 

@@ -1,7 +1,5 @@
 """`chartproof graph`."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Annotated
 
@@ -12,8 +10,6 @@ from chartproof.terminal import say
 
 
 class Drawing(StrEnum):
-    """What graph can write."""
-
     MERMAID = "mermaid"
     DOT = "dot"
     SVG = "svg"

@@ -1,7 +1,5 @@
 """`chartproof lint`."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Annotated
 
@@ -13,8 +11,6 @@ from chartproof.terminal import say
 
 
 class OutputFormat(StrEnum):
-    """What lint can write."""
-
     TEXT = "text"
     JSON = "json"
     SARIF = "sarif"
@@ -23,14 +19,14 @@ class OutputFormat(StrEnum):
 
 
 def explain(rule: str | None) -> None:
-    """Print a rule's documentation and end. Raises InputError for one that there is not."""
+    """Print a rule's documentation and exit. Raises InputError for an unknown rule."""
     if rule is None:
         return
     from chartproof.lint.explanations import EXPLAINED
 
     if rule not in EXPLAINED:
         near = nearest(rule, EXPLAINED)
-        hint = f"did you mean {near}?" if near else f"there are: {', '.join(EXPLAINED)}"
+        hint = f"did you mean {near}?" if near else f"choose from: {', '.join(EXPLAINED)}"
         raise InputError(f"no rule {rule!r}; {hint}")
     say(f"{rule}\n\n{EXPLAINED[rule].documentation}")
     raise typer.Exit

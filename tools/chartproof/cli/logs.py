@@ -1,7 +1,5 @@
 """`chartproof logs`."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

@@ -1,10 +1,7 @@
-"""The command line: every command, and how an error ends it.
+"""Registers the commands and turns errors into exit codes.
 
-A command is a module: it reads options and prints; the work is done by the other rooms. It imports
-them when it runs, so that `--help` answers at once.
+Commands only parse options and print. They import the rest lazily, to keep `--help` fast.
 """
-
-from __future__ import annotations
 
 import sys
 
@@ -61,7 +58,7 @@ for command in COMMANDS:
 
 
 def main() -> None:
-    """Run the command line; an error is its message on stderr and its exit code."""
+    """Run the command line. On an error, print its message to stderr and exit with its code."""
     try:
         app()
     except ChartproofError as error:

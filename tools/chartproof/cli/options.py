@@ -1,7 +1,5 @@
 """The options that several commands share."""
 
-from __future__ import annotations
-
 import csv
 from pathlib import Path
 from typing import Annotated
@@ -10,7 +8,7 @@ import typer
 
 
 def _listed(given: list[Path] | None) -> list[Path]:
-    """Read `--values` as Helm does: several files by comma, and `-` for standard input."""
+    """Parse `--values` like Helm: comma-separated files, and `-` for standard input."""
     names = (name for row in csv.reader(map(str, given or ())) for name in row)
     return [Path("/dev/stdin" if name == "-" else name) for name in names]
 
@@ -42,6 +40,7 @@ SetFiles = Annotated[
     list[str] | None,
     typer.Option("--set-file", metavar="KEY=FILE", help="Set a value from a file."),
 ]
+PlainHttp = Annotated[bool, typer.Option("--plain-http", help="Use HTTP for the registry.")]
 Context = Annotated[
     str | None,
     typer.Option("--context", help="Use this kubeconfig context; others are never touched."),

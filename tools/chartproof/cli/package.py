@@ -1,7 +1,5 @@
 """`chartproof package`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

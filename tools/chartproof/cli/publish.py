@@ -1,7 +1,5 @@
 """`chartproof publish`."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Annotated
@@ -9,6 +7,7 @@ from uuid import UUID
 
 import typer
 
+from chartproof.cli.options import PlainHttp
 from chartproof.errors import InputError
 from chartproof.terminal import say
 
@@ -26,13 +25,12 @@ Url = Annotated[
 ]
 Push = Annotated[bool, typer.Option("--push", help="Push the branch.")]
 Remote = Annotated[str, typer.Option("--remote", metavar="NAME", help="Git remote to push to.")]
-PlainHttp = Annotated[bool, typer.Option("--plain-http", help="Use HTTP for the registry.")]
 RegistryConfig = Annotated[
     Path | None,
     typer.Option("--registry-config", metavar="FILE", help="Path to Helm's registry credentials."),
 ]
 RepositoryId = Annotated[
-    str | None,
+    UUID | None,
     typer.Option("--repository-id", metavar="UUID", help="The repository's ID on Artifact Hub."),
 ]
 Owners = Annotated[
@@ -70,7 +68,7 @@ def publish(
 
     settings = Settings(
         url=url,
-        repository_id=_uuid(repository_id),
+        repository_id=str(repository_id) if repository_id else None,
         owners=[owner(text) for text in owners or ()],
         push=push,
         remote=remote,
@@ -87,11 +85,3 @@ def publish(
         say("nothing was changed; add --apply to do this")
     for line in plan.done:
         say(line)
-
-
-def _uuid(text: str | None) -> str | None:
-    """Hold an ID to its form. Raises InputError for what is no UUID."""
-    try:
-        return None if text is None else str(UUID(text))
-    except ValueError as error:
-        raise InputError(f"--repository-id {text}: expected a UUID") from error

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from chartproof.cli.options import ChartFolder
-from chartproof.cli.publish import PlainHttp, RegistryConfig
+from chartproof.cli.options import ChartFolder, PlainHttp
+from chartproof.cli.publish import RegistryConfig
 from chartproof.cli.sign import Keyring, PassphraseFile
 from chartproof.terminal import say
 
@@ -63,7 +63,7 @@ def release(
 
 
 def tell(outcome: Outcome) -> None:
-    """Print what a step came to, and below it what speaks against it."""
+    """Print a step's result, followed by its failures."""
     first, *rest = outcome.told.splitlines() or [""]
     say(f"{'FAILED' if outcome.faults else 'ok':<8}{outcome.gate:<11} {first}")
     for line in (*rest, *outcome.faults):

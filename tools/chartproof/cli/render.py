@@ -1,7 +1,5 @@
 """`chartproof render`."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

@@ -1,4 +1,4 @@
-"""The options of `helm template`, as `render`, `lint` and `graph` have them."""
+"""The `helm template` options that `render`, `lint` and `graph` share."""
 
 from __future__ import annotations
 
@@ -50,9 +50,9 @@ Namespace = Annotated[
 
 @dataclass(frozen=True)
 class Request:
-    """A chart, and the one case that the options describe; without values it is the defaults.
+    """A chart and the case that the command line describes.
 
-    `given` are the options of the render that were on the command line: they go over a case's own.
+    `given` holds the render options from the command line, which override those of any case.
     """
 
     path: Path
@@ -62,13 +62,13 @@ class Request:
 
     @cached_property
     def chart(self) -> Chart:
-        """The chart, read when it is asked for. Raises InputError."""
+        """The chart, loaded on first use. Raises InputError."""
         from chartproof.chart import Chart
 
         return Chart.load(self.path)
 
     def cases(self) -> list[Case]:
-        """Give the case, and without values every case of the chart too. Raises InputError."""
+        """Return the case, plus the chart's cases if no values were given. Raises InputError."""
         from chartproof.chart.config.file import cases_of
 
         if self.has_values:
@@ -77,7 +77,7 @@ class Request:
 
 
 def with_options(case: Case, given: Mapping[str, Any]) -> Case:
-    """Lay options of a render over those of a case."""
+    """Override a case's render options."""
     return replace(case, options=replace(case.options, **given))
 
 
@@ -93,7 +93,7 @@ def request(
     release: Release = None,
     namespace: Namespace = None,
 ) -> Request:
-    """Turn the options that `helm template` has too into a request."""
+    """Build a request from the command-line options."""
     from chartproof.chart.cases import Case
     from chartproof.chart.chart import check
     from chartproof.chart.config.file import case_of
@@ -116,7 +116,7 @@ def request(
 
 
 def requesting(run: Callable[..., None]) -> Callable[..., None]:
-    """Make a command of `run` that has the options of `request`, and then its own."""
+    """Turn `run` into a command that takes the options of `request` as well as its own."""
     asked = signature(request, eval_str=True)
     own = list(signature(run, eval_str=True).parameters.values())[1:]
 

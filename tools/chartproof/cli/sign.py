@@ -1,7 +1,5 @@
 """`chartproof sign`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """`chartproof status`."""
 
-from __future__ import annotations
-
 import typer
 
 from chartproof.cli import options
@@ -22,7 +20,7 @@ def status(
     console = progress.console()
     found = look(context, engine, namespace, release)
     if found is None:
-        console.print("nothing is up; chartproof up brings a chart up")
+        console.print("nothing is up; run: chartproof up")
         raise typer.Exit(1)
     console.print(found.headline, highlight=False)
     if found.members:

@@ -64,7 +64,7 @@ def up(
 
 
 def show(outcome: Outcome, following: str, progress: Progress) -> None:
-    """Print what a run of `up` came to: the stages' times, what to do next, the proof."""
+    """Print the timings, the next steps and the proof."""
     from chartproof.cluster.progress import timing_table
 
     console = progress.console
@@ -81,7 +81,7 @@ def show(outcome: Outcome, following: str, progress: Progress) -> None:
 
 
 def next_commands(request: Request) -> str:
-    """Return the commands that belong to a release, each with the options that find it."""
+    """Return the follow-up commands, with the options that select this release."""
     found = {
         "context": (request.context, None),
         "engine": (request.engine, None),

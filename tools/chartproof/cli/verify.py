@@ -1,15 +1,13 @@
 """`chartproof verify`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
+from chartproof.cli.sign import Archive
 from chartproof.terminal import say
 
-Archive = Annotated[Path, typer.Argument(help="The chart's archive.", show_default=False)]
 Keyring = Annotated[
     Path | None,
     typer.Option(

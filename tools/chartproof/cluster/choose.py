@@ -1,6 +1,4 @@
-"""Which engine runs a release: the named one, else the one at work, else the first that can."""
-
-from __future__ import annotations
+"""Picks an engine: the named one, else the running one, else the first usable one."""
 
 import io
 from collections.abc import Callable, Mapping, Sequence
@@ -19,7 +17,7 @@ from chartproof.errors import InputError, meant
 
 ClusterEngine = K3dEngine | KindEngine | NodeEngine | ContextEngine
 Engine = ClusterEngine | ProcessesEngine
-# In the order of the automatic choice: what is quickest to start first, what proves least last.
+# In order of preference: fastest first, least realistic last.
 ENGINES: Mapping[str, Callable[[int], Engine]] = {
     "k3d": K3dEngine,
     "kind": KindEngine,
@@ -30,29 +28,31 @@ LONG_S = 60
 
 
 def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[Engine]:
-    """Return the engines that may be used: one where the user named it, else all of our own."""
+    """Return the engine or context that the user named, or else all local engines."""
     if context and engine:
-        raise InputError("--context and --engine: name one of them, not both")
+        raise InputError("--context and --engine: use one or the other, not both")
     if context:
         return [ContextEngine(context)]
     if engine and engine not in ENGINES:
         hint = meant(engine, ENGINES)
-        raise InputError(f"--engine {engine}: no such engine{hint}, one of {', '.join(ENGINES)}")
+        raise InputError(
+            f"--engine {engine}: no such engine{hint}; choose from {', '.join(ENGINES)}"
+        )
     return [make(nodes) for name, make in ENGINES.items() if engine in (None, name)]
 
 
 def at_work(context: str | None, engine: str | None) -> Engine | None:
-    """Return the engine whose cluster or processes are there already."""
+    """Return the engine that is already running, if any."""
     return next((found for found in candidates(context, engine) if found.running()), None)
 
 
 def choose(engines: Sequence[Engine], progress: Progress) -> Engine:
-    """Return the cluster at work already, else the first usable engine, after a table of all.
+    """Return the running engine, or print a table of all and return the first usable one.
 
-    Raises InputError with that table when no engine is usable.
+    Raises InputError with that table if none is usable.
     """
     running = [engine for engine in engines if engine.running()]
-    # Processes may only bridge the time until there is a cluster.
+    # Running processes may just be a preview, so prefer a cluster.
     if running and (running[0].name != ProcessesEngine.name or len(engines) == 1):
         return running[0]
     checks = [(engine, engine.check()) for engine in engines]
@@ -67,16 +67,16 @@ def choose(engines: Sequence[Engine], progress: Progress) -> Engine:
 
 
 def table(checks: Sequence[tuple[Engine, Check]]) -> Table:
-    """Show of each engine whether it is usable, why, and the remedy or how long a start takes."""
+    """Tabulate whether each engine is usable, why, and its start time or remedy."""
     shown = Table(box=None, pad_edge=False, header_style="bold")
-    for column in ("engine", "usable", "why", "start, or what would make it usable"):
+    for column in ("engine", "usable", "why", "start time or remedy"):
         shown.add_column(column, overflow="fold")
     for engine, check in checks:
         verdict = Text("yes", style="green") if check.usable else Text("no", style="red")
         outlook = check.remedy
         if check.usable and check.first_start_s <= LONG_S:
             outlook = f"about {check.first_start_s} s"
-        elif check.usable:  # what it builds is kept
+        elif check.usable:  # The build is cached.
             outlook = f"about {check.first_start_s / 60:.0f} min, the first time"
         shown.add_row(engine.name, verdict, Text(check.reason), Text(outlook))
     return shown

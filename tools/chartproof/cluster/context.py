@@ -1,6 +1,4 @@
-"""A cluster of the user's own, used only when its context is named."""
-
-from __future__ import annotations
+"""The user's own cluster, used only with `--context`."""
 
 import os
 from pathlib import Path
@@ -15,7 +13,7 @@ from chartproof.errors import ChartproofError, InputError, meant
 
 
 class ContextEngine:
-    """The user's cluster: never made, never deleted."""
+    """An existing cluster, which chartproof never creates or deletes."""
 
     name = "context"
 
@@ -28,26 +26,23 @@ class ContextEngine:
             api = connect(find(self.context), self.context)
         except ChartproofError as error:
             return Check(False, str(error), "see kubectl config get-contexts")
-        return Check(True, f"Kubernetes {api.version()['gitVersion']} answers")
+        return Check(True, f"Kubernetes {api.version()['gitVersion']} is reachable")
 
     def running(self) -> bool:
-        """Tell whether it answers."""
+        """Return whether the cluster responds."""
         return self.check().usable
 
     def start(self, progress: Progress) -> Cluster:
-        """Reach the cluster; nothing is started."""
+        """Return the cluster; there is nothing to start."""
         del progress
         return Cluster(find(self.context), self.context)
 
     def stop(self) -> None:
-        """Leave it alone."""
+        """Do nothing."""
 
 
 def find(context: str) -> Path:
-    """Return the kubeconfig file that holds `context`. Raises InputError, naming those there are.
-
-    The files are those of $KUBECONFIG, else ~/.kube/config, as kubectl has it.
-    """
+    """Find `context` in $KUBECONFIG or ~/.kube/config, and return its file. Raises InputError."""
     known: list[str] = []
     listed = os.environ.get("KUBECONFIG") or "~/.kube/config"
     for file in (Path(name).expanduser() for name in listed.split(os.pathsep)):
@@ -57,7 +52,7 @@ def find(context: str) -> Path:
             config = yamlio.load(file.read_text())
             names = [found["name"] for found in config.get("contexts") or []]
         except (OSError, yaml.YAMLError, AttributeError, KeyError, TypeError) as error:
-            raise InputError(f"{file}: no readable kubeconfig: {error}") from error
+            raise InputError(f"{file}: cannot read the kubeconfig: {error}") from error
         if context in names:
             return file
         known += names

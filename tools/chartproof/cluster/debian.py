@@ -1,4 +1,4 @@
-"""Debian packages: root file systems made of them, and tools that this machine lacks."""
+"""Builds root file systems from Debian packages, and installs missing tools."""
 
 import hashlib
 import os
@@ -14,20 +14,19 @@ from chartproof.shell import run
 KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
 # Tools whose package has another name.
 PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "unshare": "util-linux"}
-# A container has no use for them, and a smaller image is imported sooner.
+# Containers don't need these, and smaller images import faster.
 UNUSED = ("usr/share/doc", "usr/share/man", "usr/share/locale")
 
-# A fresh machine often upgrades itself at the same time: 300 s for another apt to end.
+# A fresh machine often runs unattended upgrades, so wait for apt's lock.
 _PATIENT = ("-o", "DPkg::Lock::Timeout=300")
 
 
 @dataclass(frozen=True)
 class Root:
-    """A root file system of Debian packages and all they depend on, unpacked once.
+    """A cached root file system: Debian packages and their dependencies, plus `files`.
 
-    What a package's scripts would have set up (users, alternatives) is missing, and so is what it
-    does not name as a dependency because every Debian has it: name `dash` or `coreutils` where they
-    are needed. `files` are written over it.
+    Maintainer scripts don't run, so users and alternatives are missing. Essential packages such as
+    `dash` and `coreutils` must be listed explicitly.
     """
 
     name: str
@@ -37,16 +36,16 @@ class Root:
 
     @property
     def target(self) -> Path:
-        """Where it is once it is made: another folder for each set of packages."""
+        """The cache folder, keyed by suite, packages and files."""
         key = hashlib.sha256(repr((self.suite, self.packages, self.files)).encode()).hexdigest()
         return cache_dir() / "debian" / f"{self.name}-{key[:12]}"
 
     def folder(self) -> Path:
-        """Return it as a folder; owners are kept where root calls this. Raises ChartproofError."""
+        """Return the folder, building it if needed. Raises ChartproofError."""
         return once(self.target, self._make)
 
     def archive(self) -> Path:
-        """Return it as a tar with its owners and modes, so root has to call this."""
+        """Return it as a tar. Needs root, to preserve file owners."""
         folder = self.folder()
 
         def pack(part: Path) -> None:
@@ -67,7 +66,7 @@ class Root:
             remove(root / unused)
         if (root / "usr/bin/mawk").exists():
             (root / "usr/bin/awk").symlink_to("mawk")
-        if (root / "usr/bin/python3").exists():  # or each process would compile its library anew
+        if (root / "usr/bin/python3").exists():  # or every process would recompile the library
             libraries = [f"/usr/lib/{found.name}" for found in (root / "usr/lib").glob("python3*")]
             compiled = ["-m", "compileall", "-q", "--invalidation-mode", "unchecked-hash"]
             run(["chroot", root, "python3", *compiled, *libraries])
@@ -77,9 +76,9 @@ class Root:
 
 
 def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]:
-    """Download the packages and all they depend on, as if this machine had none yet."""
+    """Download packages and their dependencies, ignoring what is installed here."""
     if not KEYRING.exists():
-        raise ChartproofError(f"{KEYRING}: not there; it comes with debian-archive-keyring")
+        raise ChartproofError(f"{KEYRING}: not found; install debian-archive-keyring")
     for folder in ("state/lists/partial", "cache/archives/partial"):
         (work / folder).mkdir(parents=True)
     (work / "state/status").touch()
@@ -94,7 +93,7 @@ def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]
         "APT::Sandbox::User": "",  # root would download as _apt, who cannot write here
         "APT::Install-Recommends": "false",
         "Acquire::Languages": "none",
-        # A mirror that keeps a day's state serves it for longer; its signature still counts.
+        # Snapshot mirrors serve expired indexes. Signatures are still checked.
         "Acquire::Check-Valid-Until": "false",
     }
     options = [f"--option={name}={value}" for name, value in settings.items()]
@@ -104,7 +103,7 @@ def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]
 
 
 def mirror() -> str:
-    """Return the address of the Debian archive in apt's own configuration."""
+    """Return the URL of the Debian mirror that apt is configured to use."""
     query = ["apt-get", "indextargets", "--format", "$(SITE)"]
     debian = ["Created-By: Packages", "Label: Debian"]
     sites = run([*query, *debian]).stdout.split()
@@ -113,16 +112,13 @@ def mirror() -> str:
         sites = run([*query, *debian]).stdout.split()
     if not sites:
         raise ChartproofError(
-            "apt knows no Debian archive: add one to /etc/apt/sources.list.d and run apt-get update"
+            "apt has no Debian source: add one to /etc/apt/sources.list.d and run apt-get update"
         )
     return sites[0]
 
 
 def install_missing(*tools: str) -> None:
-    """Install the Debian packages of those `tools` that are not on PATH.
-
-    Raises ChartproofError, with what to install, where this process may not do it.
-    """
+    """Install the `tools` that are not on PATH, or raise ChartproofError with instructions."""
     with locked(cache_dir() / ".apt.lock"):
         missing = [tool for tool in tools if shutil.which(tool) is None]
         if not missing:

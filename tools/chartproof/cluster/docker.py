@@ -1,6 +1,4 @@
-"""Clusters whose nodes are containers of a Docker engine, made by k3d or kind."""
-
-from __future__ import annotations
+"""Clusters in Docker containers, created by k3d or kind."""
 
 import json
 import shutil
@@ -17,13 +15,13 @@ from chartproof.shell import run
 
 
 def fault() -> str | None:
-    """Say why no Docker engine answers here, or None where one does."""
+    """Return why Docker is unavailable, or None if it works."""
     if shutil.which("docker") is None:
         return "docker is not installed"
     try:
         run(["docker", "info", "--format", "{{.ServerVersion}}"], timeout=20)
     except ChartproofError as error:
-        return f"no Docker engine answers: {str(error).splitlines()[-1].strip()}"
+        return f"cannot reach Docker: {str(error).splitlines()[-1].strip()}"
     return None
 
 
@@ -35,7 +33,7 @@ class DockerCluster(Cluster):
     import_archive: Callable[[Path], object]
 
     def load(self, images: Sequence[Image]) -> None:
-        """Import those images that some node does not hold yet."""
+        """Import the images that any node lacks."""
         for image in images:
             ask = ["crictl", "inspecti", "--quiet", image.reference]
             asked = (run(["docker", "exec", node, *ask], check=False) for node in self.nodes)
@@ -44,7 +42,7 @@ class DockerCluster(Cluster):
 
 
 class DockerEngine:
-    """One cluster of our own, its kubeconfig kept apart from the user's."""
+    """chartproof's cluster, with a kubeconfig separate from the user's."""
 
     name: str
     site: str
@@ -55,7 +53,7 @@ class DockerEngine:
         self.nodes = nodes
 
     def check(self) -> Check:
-        """Usable where a Docker engine answers and the tool that makes clusters is on PATH."""
+        """Check that Docker responds and that k3d or kind is on PATH."""
         reasons, remedies = [], []
         if missing := fault():
             reasons.append(missing)
@@ -65,7 +63,7 @@ class DockerEngine:
             remedies.append(f"install {self.name}: {self.site}")
         if reasons:
             return Check(False, ", ".join(reasons), " and ".join(remedies))
-        return Check(True, "a Docker engine answers", first_start_s=self.first_start_s)
+        return Check(True, "Docker is running", first_start_s=self.first_start_s)
 
     def _kubeconfig(self) -> Path:
         folder = private(cache_dir() / "clusters" / self.cluster)
@@ -73,18 +71,18 @@ class DockerEngine:
 
 
 class K3dEngine(DockerEngine):
-    """k3s nodes, by k3d."""
+    """Runs k3s with k3d."""
 
     name = "k3d"
     site = "https://k3d.io"
     first_start_s = 60
 
     def running(self) -> bool:
-        """Tell whether our cluster exists, stopped or not."""
+        """Return whether our cluster exists, stopped or not."""
         return self._described() is not None
 
     def start(self, progress: Progress) -> DockerCluster:
-        """Create the cluster, or start it where it was stopped."""
+        """Create the cluster, or start it if it is stopped."""
         if (found := self._described()) is None:
             theirs = ["--kubeconfig-update-default=false", "--kubeconfig-switch-context=false"]
             options = ["--wait", "--agents", str(self.nodes - 1), *theirs]
@@ -119,21 +117,21 @@ class K3dEngine(DockerEngine):
 
 
 class KindEngine(DockerEngine):
-    """Nodes as the Kubernetes project tests with, by kind."""
+    """Runs upstream Kubernetes with kind."""
 
     name = "kind"
     site = "https://kind.sigs.k8s.io"
     first_start_s = 90
 
     def running(self) -> bool:
-        """Tell whether our cluster exists."""
+        """Return whether our cluster exists."""
         if shutil.which("kind") is None:
             return False
         listed = run(["kind", "get", "clusters"], check=False)
         return listed.returncode == 0 and self.cluster in listed.stdout.split()
 
     def start(self, progress: Progress) -> DockerCluster:
-        """Create the cluster where there is none."""
+        """Create the cluster if it doesn't exist."""
         named = ["--name", self.cluster]
         kubeconfig = self._kubeconfig()
         if self.running():

@@ -1,6 +1,4 @@
-"""What engines have in common: the checks, images and members that they speak of."""
-
-from __future__ import annotations
+"""Types that all engines share."""
 
 import os
 import re
@@ -12,10 +10,7 @@ from chartproof.errors import InputError
 
 
 def cluster_name() -> str:
-    """Return the name of this machine's own cluster: $CHARTPROOF_CLUSTER, else chartproof.
-
-    It names folders, containers and network namespaces. Raises InputError for one that cannot.
-    """
+    """Return $CHARTPROOF_CLUSTER or "chartproof". Raises InputError if it is unsafe in a path."""
     name = os.environ.get("CHARTPROOF_CLUSTER", "chartproof")
     if not re.fullmatch(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?", name):
         raise InputError(
@@ -27,11 +22,9 @@ def cluster_name() -> str:
 
 @dataclass(frozen=True)
 class Check:
-    """Whether an engine can run here.
+    """Whether an engine can run here, why, and how to fix it if not.
 
-    `reason` says why, or why not; `remedy` is the command or step that would make it usable
-    and is empty where it is. `first_start_s` estimates the next start in seconds: all that
-    is still to be built or fetched, next to nothing once the caches are filled.
+    `first_start_s` estimates the next start in seconds, including builds and downloads.
     """
 
     usable: bool
@@ -56,7 +49,7 @@ class Image:
 
 @dataclass(frozen=True)
 class Member:
-    """One pod of a release, or the process that stands for it."""
+    """The status of one pod, on any engine."""
 
     name: str
     component: str
@@ -67,14 +60,10 @@ class Member:
 
 @dataclass
 class Cluster:
-    """A Kubernetes that answers: the kubeconfig that reaches it, and the context in that file."""
+    """A running cluster, identified by a kubeconfig and a context in it."""
 
     kubeconfig: Path
     context: str | None
 
     def load(self, images: Sequence[Image]) -> None:
-        """Put images where every node finds them without a registry. Raises ChartproofError.
-
-        One that the nodes already hold costs next to nothing. Nothing is put on a cluster that is
-        not ours.
-        """
+        """Load images into the nodes, unless it is the user's cluster. Raises ChartproofError."""

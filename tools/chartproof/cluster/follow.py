@@ -1,4 +1,4 @@
-"""Follows many logs at once: of pods that come and go, or files that grow."""
+"""Follows the logs of many pods, or many files, at once."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from chartproof.cluster.watch import COMPONENT, FAULTS, Object, Watch, container
 
 LOOK_S = 1.0
 HISTORY_S = 120.0
-# A stream silent for so long is opened anew: a dead connection looks like a quiet pod.
+# Reconnect after this much silence, because a dead connection looks like a quiet pod.
 SILENCE_S = 15.0
 
 
@@ -45,12 +45,10 @@ def follower(place: Place, emit: Emit, component: str = "") -> PodFollower | Fil
 
 
 class PodFollower:
-    """Follows every container of the pods that a selector matches, new pods too.
+    """Follows every container of the pods that match a selector, including future pods.
 
-    Of pods there at the start, the lines of the last `history_s` seconds are given; of later
-    ones all. A line is given once, whatever becomes of the connection. A pod deleted by force is
-    read to the end of what the kubelet still gives; of one that is gone before its log was seen to
-    end, `cut` is told the source.
+    Logs of existing pods start `history_s` seconds back. Each line is emitted once, even across
+    reconnects. If a pod vanishes before the end of its log is read, a `cut` marker is emitted.
     """
 
     def __init__(self, watch: Watch, selector: str, emit: Emit, history_s: float) -> None:
@@ -103,7 +101,7 @@ class PodFollower:
                     if self._stop.is_set():
                         return
                 ended = True
-            except FAULTS:  # the pod is gone, or the connection: the next look tells
+            except FAULTS:  # The next poll shows whether the pod or the connection was lost.
                 ended = ended and now is None
             if now is None and not ended:
                 self._emit(Line(source, "", stream.whole, cut=True))
@@ -113,10 +111,9 @@ class PodFollower:
 
 
 class _Stream:
-    """One container's log across connections and restarts, each line once.
+    """One container's log across reconnects and restarts, deduplicated by timestamp.
 
-    Lines are known by the time stamps of the kubelet, which are all of one length and so sort
-    as text. `since` is one, or empty for the whole log.
+    The kubelet's timestamps have a fixed width, so they sort as text. `since` is one, or empty.
     """
 
     def __init__(self, watch: Watch, pod: Object, container: str, since: str) -> None:
@@ -127,9 +124,9 @@ class _Stream:
         self._restarts = 0 if self.whole else self._restarts_of(pod)
 
     def read(self, pod: Object) -> Iterator[str]:
-        """Give the lines that came since the last call, and those to come until silence."""
+        """Yield new lines until the log ends or goes silent."""
         if self._restarts < (restarts := self._restarts_of(pod)):
-            with suppress(kr8s.ServerError):  # the kubelet keeps one ended run, or none
+            with suppress(kr8s.ServerError):  # The kubelet may have dropped the previous log.
                 yield from self._new(pod, previous=True)
             self._restarts = restarts
             self.whole = True
@@ -153,7 +150,7 @@ class _Stream:
 
 
 def _over(pod: Object, container: str) -> bool:
-    """Tell whether a container will never write again."""
+    """Return whether a container will never write again."""
     status = pod["status"]
     return status["phase"] in ("Succeeded", "Failed") or any(
         init["name"] == container and "terminated" in init["state"]
@@ -162,7 +159,7 @@ def _over(pod: Object, container: str) -> bool:
 
 
 class FileFollower:
-    """Follows the files that `files` names, from their first line; new ones too."""
+    """Follows each file that `files` returns from its first line, including future files."""
 
     def __init__(self, files: Callable[[], Iterable[Path]], emit: Emit) -> None:
         self._files = files
@@ -188,6 +185,6 @@ class FileFollower:
             log.seek(self._read.get(file, 0))
             for line in log:
                 if not line.endswith(b"\n"):
-                    return  # half written: it is read again when it is whole
+                    return  # still being written
                 self._read[file] = self._read.get(file, 0) + len(line)
                 self._emit(Line(file.stem, line.decode(errors="replace").rstrip("\n"), True))

@@ -1,8 +1,7 @@
-"""Helm's work on a cluster, by the SDK in this process.
+"""Helm actions on a cluster, through the SDK.
 
-`chartproof.chart.helm_sdk` is the adapter for charts: its calls are short, and it silences file
-descriptor 2 for the time they last. Installing waits for minutes while others print, and has to
-be cancelled from another thread, so what touches a cluster has this second adapter.
+This is separate from `chart.helm_sdk`, which silences stderr during its short calls. An install
+takes minutes while other threads print, and must be cancellable.
 """
 
 from __future__ import annotations
@@ -11,25 +10,22 @@ import os
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from setproctitle import setproctitle
 
+from chartproof.cluster.engine import Cluster
 from chartproof.errors import ChartproofError
-
-if TYPE_CHECKING:
-    from chartproof.cluster.engine import Cluster
 
 WAIT = "watcher"
 
 
 def apply_as_helm() -> None:
-    """Have what this process installs belong to "helm", as what its command installs does.
+    """Use the field manager "helm", so that the Helm 4 CLI can upgrade what we install.
 
-    Helm 4 applies objects under the last part of its process's name, and refuses those that belong
-    to another. It reads the name once: call this before a chart is loaded.
+    The SDK takes it from the process name, once. Call this before loading a chart.
     """
-    # Helm reads the environment where it lay at the start, which a longer name may take.
+    # Keep setproctitle from overwriting the original environment, which Go reads.
     os.environ["SPT_NOENV"] = "1"
     setproctitle("chartproof/helm")
     del os.environ["SPT_NOENV"]
@@ -53,20 +49,16 @@ class Revision:
 
     @property
     def pending(self) -> bool:
-        """Whether an action on it never ended."""
+        """Whether an action on this revision never finished."""
         return self.status.startswith("pending-") or self.status == "uninstalling"
 
 
 class HelmError(ChartproofError):
-    """Helm's own words about an action on a cluster."""
+    """A failed action, with Helm's message."""
 
 
 class Helm:
-    """Helm's actions on one release; close it by leaving its `with` block.
-
-    `cancel` may be called from any thread: an install or upgrade under way then ends as failed,
-    which the next one can go on from.
-    """
+    """Helm actions on one release. Use it as a context manager."""
 
     def __init__(self, target: Target) -> None:
         import helm_python
@@ -87,11 +79,11 @@ class Helm:
         self._context.close()
 
     def cancel(self) -> None:
-        """End the install or upgrade under way."""
+        """Fail the running install or upgrade. Safe to call from any thread."""
         self._context.cancel()
 
     def history(self) -> list[Revision]:
-        """Return the release's revisions, oldest first; none for a release that is not there."""
+        """Return the revisions, oldest first, or [] if the release doesn't exist."""
         import helm_python
 
         with _explained():
@@ -125,12 +117,12 @@ class Helm:
         return summary.get("notes") or ""
 
     def rollback(self, revision: int) -> None:
-        """Return to a revision without waiting for it."""
+        """Roll back to a revision without waiting."""
         with _explained():
             self._config.rollback(self.target.release, version=revision)
 
     def uninstall(self, timeout_s: int) -> None:
-        """Remove the release and wait until its objects are gone; no error when it is not there."""
+        """Uninstall the release, if it exists, and wait until its objects are gone."""
         with _explained():
             self._config.uninstall(
                 self.target.release, ignore_not_found=True, wait=WAIT, timeout=timeout_s

@@ -1,6 +1,4 @@
-"""The worker image: built only when its sources are new, kept as an archive by their hash."""
-
-from __future__ import annotations
+"""Builds a chart's images, and caches them by the hash of their sources."""
 
 import hashlib
 import os
@@ -20,17 +18,15 @@ from chartproof.shell import run
 
 BASE_ARGUMENT = "PYTHON_IMAGE"
 KEPT_ARCHIVES = 3
-# What a build behind a proxy or a mirror of the package index needs to know.
+# Variables that a build needs behind a proxy or package mirror.
 PASSED_ON = re.compile(r"(?i:https?_proxy|no_proxy)|PIP_(?:(?:EXTRA_)?INDEX_URL|TRUSTED_HOST)")
 CERTIFICATES = Path("/etc/ssl/certs")
 
 
 def build_image(name: str, context: Path, progress: Progress) -> Image:
-    """Return the image of the Dockerfile in `context`, built if its tag is not in the cache.
+    """Return `localhost/NAME:HASH`, building the Dockerfile in `context` unless it is cached.
 
-    The tag is the hash of the build context, so that pods change when their code does.
-    With a Docker engine that answers, it builds on the Dockerfile's own base image; without one,
-    buildah builds on a Debian root file system with Python. Raises ChartproofError.
+    Uses Docker if available, and otherwise buildah on Debian's Python. Raises ChartproofError.
     """
     if not (context / "Dockerfile").is_file():
         raise InputError(f"{context}: no Dockerfile; check up.images in chartproof.yaml")
@@ -89,10 +85,7 @@ def _matches(pattern: Sequence[str], path: Sequence[str]) -> bool:
 
 
 def build_arguments() -> list[str]:
-    """Return the options that pass proxies and package index settings of this shell on.
-
-    By name alone: they may hold passwords, and everybody sees the words of a command.
-    """
+    """Pass proxy and index settings by name only: `ps` would show their passwords."""
     passed = sorted(name for name in os.environ if PASSED_ON.fullmatch(name))
     return [word for name in passed for word in ("--build-arg", name)]
 
@@ -107,7 +100,7 @@ def _build_with_buildah(context: Path, reference: str, archive: Path) -> None:
 
     install_missing("buildah")
     isolation = ["--isolation", "chroot", "--network", "host"]
-    # The build trusts whom this machine trusts: there may be a proxy with its own authority.
+    # Share this machine's CAs, which a proxy may need.
     trust = ["--volume", f"{CERTIFICATES}:{CERTIFICATES}:ro"] if CERTIFICATES.is_dir() else []
     base = ["--build-arg", f"{BASE_ARGUMENT}={python_base()}"]
     options = [*isolation, *trust, *base, *build_arguments()]

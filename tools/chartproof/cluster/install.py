@@ -1,6 +1,4 @@
-"""Installs a release through Helm and shows it come up, or says why it did not."""
-
-from __future__ import annotations
+"""Installs a release with Helm, shows progress and explains failures."""
 
 import math
 from collections import Counter
@@ -26,9 +24,8 @@ UNINSTALL_S = 180
 TEST_S = 180
 LOOK_S = 1.0
 SHOWN_WARNINGS = 8
-# States that no patience mends, after so many seconds; a crash loop gets this many restarts. Where
-# the machine was switched off, pods ask for their images before those are loaded again, and a
-# kubelet needs 10 to 15 seconds to look anew.
+# Seconds after which to give up on a pod in this state. After a reboot, pods ask for images before
+# they are reloaded, and the kubelet takes 10 to 15 seconds to retry.
 HOPELESS_AFTER_S = {"ErrImageNeverPull": 45, "InvalidImageName": 0}
 CRASHES = 3
 FORBIDDEN = "violates PodSecurity"
@@ -36,11 +33,10 @@ RESTRICTED = {"pod-security.kubernetes.io/enforce": "restricted"}
 
 
 def install(target: Target, chart: Chart, values: Mapping[str, Any], progress: Progress) -> str:
-    """Install or upgrade a release, wait until all of it is ready, and return its notes.
+    """Install or upgrade a release, wait until it is ready, and return its notes.
 
-    A missing namespace is made, with PodSecurity "restricted" enforced. A release that an earlier
-    run left half done is brought in order first. Raises ChartproofError with the warnings and the
-    last log lines of the pods that are not ready.
+    Creates the namespace and recovers from an interrupted run first. Raises ChartproofError with
+    the warnings and last log lines of unready pods.
     """
     watch = Watch(target)
     ensure_namespace(watch.api, target.namespace)
@@ -72,7 +68,7 @@ def test(target: Target, progress: Progress) -> None:
 
 
 def uninstall(target: Target, progress: Progress) -> bool:
-    """Remove a release; return whether there was one. Volumes stay, as Helm leaves them."""
+    """Uninstall a release and return whether it existed. Like Helm, keep its volumes."""
     with Helm(target) as helm:
         if not helm.history():
             return False
@@ -82,33 +78,33 @@ def uninstall(target: Target, progress: Progress) -> bool:
 
 
 def ensure_namespace(api: kr8s.Api, namespace: str) -> None:
-    """Make a namespace that is missing, one that takes only pods of PodSecurity "restricted"."""
+    """Create a namespace that enforces PodSecurity "restricted", unless it exists."""
     made = Namespace({"metadata": {"name": namespace, "labels": RESTRICTED}}, api=api)
     if not made.exists():
         made.create()
 
 
 def recover(helm: Helm, progress: Progress) -> bool:
-    """Bring a release in order that an earlier run left half done; tell whether one is deployed."""
+    """Clean up after an interrupted run, and return whether a revision is deployed."""
     history = helm.history()
     if not history:
         return False
     good = last_good(history)
     if good is None:
-        progress.note(f"{helm.target.release}: the last install never ended well, removing it")
+        progress.note(f"{helm.target.release}: the last install did not finish, removing it")
         helm.uninstall(UNINSTALL_S)
         return False
     if history[-1].pending:
         progress.note(
             f"{helm.target.release}: revision {history[-1].number} was left "
-            f"{history[-1].status}, going back to revision {good.number}"
+            f"{history[-1].status}, rolling back to revision {good.number}"
         )
         helm.rollback(good.number)
     return True
 
 
 def last_good(history: Sequence[Revision]) -> Revision | None:
-    """Return the last revision that was deployed once, of a history with the oldest first."""
+    """Return the newest revision that was ever deployed. `history` is oldest first."""
     if history[-1].status == "uninstalling":
         return None
     good = [revision for revision in history if revision.status in ("deployed", "superseded")]
@@ -116,7 +112,7 @@ def last_good(history: Sequence[Revision]) -> Revision | None:
 
 
 def diagnose(watch: Watch, since: str) -> list[str]:
-    """Say what Kubernetes warned of since a time, and what the pods that are not ready logged."""
+    """Return the warnings since an RFC 3339 time, and the last log lines of unready pods."""
     pods = [pod for pod in watch.pods() if not is_hook(pod)]
     well = [f"Pod/{name(pod)}:" for pod in pods if member(pod).ready]
     warnings = [found for found in watch.warnings(since) if not found.startswith(tuple(well))]
@@ -130,7 +126,7 @@ def diagnose(watch: Watch, since: str) -> list[str]:
 
 
 def standing(members: Sequence[Member]) -> str:
-    """Say in one line how many pods of each component are ready, and what the others are at."""
+    """Summarize each component's ready pods, and the state of the others, in one line."""
     total = Counter(found.component for found in members)
     ready = Counter(found.component for found in members if found.ready)
     waiting = {found.component: found.state for found in members if not found.ready}
@@ -142,10 +138,7 @@ def standing(members: Sequence[Member]) -> str:
 
 
 def hopeless(members: Sequence[Member], warnings: Sequence[str], seconds: float) -> str | None:
-    """Say why the release will not come up however long one waits; None while there is hope.
-
-    `seconds` is how long it has been waited for.
-    """
+    """Return a reason to give up after waiting `seconds`, or None to keep waiting."""
     for found in members:
         crashes = found.state == "CrashLoopBackOff" and found.restarts >= CRASHES
         if crashes or seconds >= HOPELESS_AFTER_S.get(found.state, math.inf):
@@ -156,9 +149,9 @@ def hopeless(members: Sequence[Member], warnings: Sequence[str], seconds: float)
 def _shown(
     act: Callable[[], str], helm: Helm, watch: Watch, since: str, show: Callable[[str], None]
 ) -> str:
-    """Run `act` in a thread while showing the pods; cancel it at Ctrl-C or when it is hopeless.
+    """Run `act` while showing the pods. Cancel it on Ctrl-C, or when it can't succeed.
 
-    Helm's call blocks outside of Python, where no signal reaches it, hence the thread.
+    It needs a thread because Helm blocks outside Python, where signals don't reach it.
     """
     with ThreadPoolExecutor(1) as pool:
         action = pool.submit(act)
@@ -177,5 +170,5 @@ def _shown(
             helm.cancel()
             raise
     if reason and action.exception():
-        raise HelmError(f"given up: {reason}")
+        raise HelmError(f"gave up: {reason}")
     return action.result()

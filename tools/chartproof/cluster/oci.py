@@ -19,7 +19,7 @@ MEDIA = "application/vnd.oci.image"
 
 @dataclass(frozen=True)
 class Entry:
-    """A file, a folder or a symbolic link in a layer: exactly one of content, link or neither."""
+    """A layer entry: a file if it has `content`, a symlink if it has `link`, else a folder."""
 
     path: str
     content: bytes | None = None
@@ -28,7 +28,7 @@ class Entry:
     owner: int = 0
 
     def header(self) -> tarfile.TarInfo:
-        """Return what a tar says of it; the time is always 0, so that equal layers are equal."""
+        """Return the tar header. Its time is 0, to keep layers reproducible."""
         header = tarfile.TarInfo(self.path)
         header.mode, header.uid, header.gid = self.mode, self.owner, self.owner
         if self.link is not None:
@@ -51,10 +51,9 @@ def layer(target: Path, entries: Sequence[Entry]) -> Path:
 def write_archive(
     target: Path, reference: str, layers: Sequence[Path], config: Mapping[str, Any]
 ) -> None:
-    """Write an image of tars that lie on one another, the first one lowest.
+    """Write an image from layer tars, lowest first. They stay local, so they aren't compressed.
 
-    `config` is the image's configuration as its format names it: Entrypoint, Env, User ...
-    The layers stay uncompressed: they are imported on this machine and travel nowhere.
+    `config` uses the OCI field names, such as Entrypoint, Env and User.
     """
     architecture = ARCHITECTURES.get(platform.machine(), platform.machine())
     with tarfile.open(target, "w") as tar:

@@ -1,6 +1,4 @@
-"""What there is to see while a first Kubernetes is built: the release as processes."""
-
-from __future__ import annotations
+"""Runs the release as processes while Kubernetes is built for the first time."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -23,10 +21,9 @@ STILL_RUNS = (
 def preview(
     engine: ProcessesEngine, release: Release, command: str, progress: Progress
 ) -> Iterator[None]:
-    """Run a release as processes, and tell how many messages flow while the block lasts.
+    """Run a release as processes, and repeat its `prove` command until the block ends.
 
-    The processes are left running: what comes after them ends them. Where the block raises, it is
-    said that they run. One that cannot run so is no error, as it is only to be seen meanwhile.
+    The caller stops the processes. If they can't start, the block runs without a preview.
     """
     try:
         engine.run(release, progress)

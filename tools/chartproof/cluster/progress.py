@@ -1,7 +1,5 @@
 """Stages and how long they took: live on a terminal, plain lines elsewhere."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
@@ -15,19 +13,19 @@ from rich.table import Table
 
 from chartproof.terminal import legible
 
-# Where nobody watches it live, a stage says at most this often where it stands.
+# The minimum interval between progress lines when the output isn't a terminal.
 PLAIN_EVERY_S = 5.0
-# Lines that a program or a later reader takes in need not fit a terminal.
+# Redirected output doesn't have to fit a terminal.
 PLAIN_WIDTH = 200
 
 
 def console() -> Console:
-    """Return standard output: as wide as the terminal, or wide enough where it is none."""
+    """Return a console for standard output."""
     return Console(width=None if sys.stdout.isatty() else PLAIN_WIDTH)
 
 
 def timing_table(timings: Sequence[tuple[str, float]], total_s: float) -> Table:
-    """Show how long each stage took, and all of them: stages may have run side by side."""
+    """Tabulate the stage times and the total. Stages may overlap."""
     shown = Table(box=None, show_header=False, pad_edge=False)
     shown.add_column()
     shown.add_column(justify="right")
@@ -38,10 +36,7 @@ def timing_table(timings: Sequence[tuple[str, float]], total_s: float) -> Table:
 
 
 class Progress:
-    """What a person sees of the work; safe to use from several threads.
-
-    `timings` keeps the stages that ended well and their seconds, in the order they ended.
-    """
+    """A thread-safe progress display. `timings` lists the successful stages and their seconds."""
 
     def __init__(self, shown_on: Console | None = None) -> None:
         self.console = shown_on or console()
@@ -59,16 +54,12 @@ class Progress:
 
     @property
     def seconds(self) -> float:
-        """The time since it began."""
+        """The elapsed time."""
         return time.monotonic() - self._started
 
     @contextmanager
     def stage(self, name: str) -> Iterator[Callable[[str], None]]:
-        """Time a stage and show it while it lasts; one that raises is shown as failed.
-
-        What it gives shows one line beside the stage; where there is no terminal, it prints new
-        ones at times.
-        """
+        """Time and display a stage. Yields a function that updates its status line."""
         task = self.live.add_task(escape(name), total=None, detail="")
         self.live.start()
         if not self.console.is_terminal:
@@ -97,5 +88,5 @@ class Progress:
                 self.live.stop()
 
     def note(self, text: str) -> None:
-        """Print a line that stays."""
+        """Print a permanent line."""
         self.console.print(legible(text), markup=False, highlight=False, soft_wrap=True)

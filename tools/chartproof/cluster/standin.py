@@ -1,14 +1,10 @@
-"""What the official RabbitMQ image is, for those that stand in for it with Debian's package.
-
-Read off the image's Dockerfile and entry point (docker-library/rabbitmq): its user, its home, and
-the two files that it brings.
-"""
+"""The user, home and files of the official RabbitMQ image (docker-library/rabbitmq)."""
 
 import re
 
-# Debian testing has RabbitMQ 4.3, the chart's.
+# Debian testing has RabbitMQ 4.3.
 SUITE = "forky"
-# What the broker and its start scripts call, and what a package expects of every Debian.
+# The broker, and the essential packages that its scripts call.
 PACKAGES = (
     *("rabbitmq-server", "base-files", "bash", "coreutils", "dash", "findutils", "grep"),
     *("hostname", "iproute2", "libc-bin", "mawk", "procps", "sed", "util-linux"),
@@ -19,7 +15,7 @@ ACCOUNTS = {
     f"rabbitmq:x:{USER}:{USER}::/var/lib/rabbitmq:/bin/sh\n",
     "etc/group": f"root:x:0:\nrabbitmq:x:{USER}:\n",
 }
-# The packaged programs, not Debian's wrappers of them, which refuse any user but their own.
+# Bypass Debian's wrappers, which only accept their own user.
 PATH = "/usr/lib/rabbitmq/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 ENVIRONMENT = {"PATH": PATH, "HOME": "/var/lib/rabbitmq", "LANG": "C.UTF-8"}
 FILES = {
@@ -30,5 +26,5 @@ FILES = {
 
 
 def is_broker(reference: str) -> bool:
-    """Tell whether this is the name of a RabbitMQ image, of whatever registry and tag."""
+    """Return whether a reference names a RabbitMQ image, with any registry or tag."""
     return re.search(r"(^|/)rabbitmq([:@]|$)", reference) is not None

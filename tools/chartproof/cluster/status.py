@@ -1,6 +1,4 @@
-"""What a release is at: its revision, its pods, its queues, and what its pods write."""
-
-from __future__ import annotations
+"""A release's revision, pods, queue lengths and logs."""
 
 import os
 import re
@@ -40,7 +38,7 @@ class Status:
 
 
 def status(context: str | None, engine: str | None, namespace: str, release: str) -> Status | None:
-    """Look at a release; None when no engine runs anything."""
+    """Return a release's status, or None if no engine is running."""
     at = at_work(context, engine)
     if at is None:
         return None
@@ -59,12 +57,12 @@ def status(context: str | None, engine: str | None, namespace: str, release: str
 
 
 def reach(engine: ClusterEngine, namespace: str, release: str) -> Target:
-    """Return the release's place on the cluster of an engine that is at work."""
+    """Return the Helm target for a release on a running engine."""
     return Target(engine.start(Progress(Console(quiet=True))), namespace, release)
 
 
 def messages_queued(watch: Watch) -> int | None:
-    """Return how many messages wait in the brokers' queues; None when no broker says so."""
+    """Return the number of queued messages, or None if no RabbitMQ pod reports it."""
     counts = []
     for pod in watch.pods(f"{COMPONENT}=broker"):
         if not is_hook(pod) and member(pod).ready:
@@ -76,7 +74,7 @@ def messages_queued(watch: Watch) -> int | None:
 
 
 def table(members: Sequence[Member]) -> Table:
-    """Show one pod a line."""
+    """Tabulate the pods."""
     shown = Table(box=None, pad_edge=False, header_style="bold")
     for column in ("component", "name", "ready", "restarts", "state"):
         shown.add_column(column, justify="right" if column == "restarts" else "left")
@@ -89,24 +87,18 @@ def table(members: Sequence[Member]) -> Table:
 def following(
     component: str, context: str | None, engine: str | None, namespace: str, release: str
 ) -> AbstractContextManager[object]:
-    """Print the log lines of a component's pods, the last minute's first, while it is open.
-
-    Raises ChartproofError when nothing is up.
-    """
+    """Return a context manager that prints pod logs. Raises ChartproofError if nothing is up."""
     at = at_work(context, engine)
     if at is None:
-        raise ChartproofError("nothing is up; chartproof up brings a chart up")
+        raise ChartproofError("nothing is up; run: chartproof up")
     place = at if isinstance(at, ProcessesEngine) else reach(at, namespace, release)
     return follower(place, write, component)
 
 
 def write(line: Line) -> None:
-    """Print a line behind the name of its source, in one piece among those of other threads.
-
-    The program ends once nobody reads on, as behind `| head`.
-    """
+    """Print a line with its source in one write. Exit if the pipe is closed, as by `| head`."""
     try:
         sys.stdout.write(legible(f"{line.source} | {line.text}") + "\n")
         sys.stdout.flush()
     except BrokenPipeError:
-        os._exit(0)  # from any thread, and without another word
+        os._exit(0)  # Unlike sys.exit, this works from any thread.

@@ -1,6 +1,4 @@
-"""From a chart to messages flowing, by all that it takes, and back."""
-
-from __future__ import annotations
+"""Brings a chart up on a cluster, and takes it down again."""
 
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -50,10 +48,9 @@ class Request:
 
 @dataclass(frozen=True)
 class Outcome:
-    """What came up: how to reach it, what the chart says about it, and the proof.
+    """The result of `up`.
 
-    `kubeconfig` is that of an own cluster; `proof` is None for a chart without audited workers;
-    `caveat` says what a run without Kubernetes cannot prove.
+    `kubeconfig` is set for local clusters. `caveat` lists what the engine couldn't test.
     """
 
     notes: str = ""
@@ -63,10 +60,9 @@ class Outcome:
 
 
 def up(request: Request, progress: Progress) -> Outcome:
-    """Bring the chart up and prove that it works; a second time is quick.
+    """Start a cluster if needed, install the chart, and run its tests and proof.
 
-    Input that cannot be worked with is refused before anything is built or started. Raises
-    InputError for it and where no engine is usable, ChartproofError for all that fails later.
+    Raises InputError for bad input or if no engine is usable, and ChartproofError for failures.
     """
     chart = Chart.load(request.chart)
     settings = allowed_settings(request.chart, request.trust)
@@ -93,7 +89,7 @@ def up(request: Request, progress: Progress) -> Outcome:
 
 
 def _is_to_be_built(engine: ClusterEngine) -> bool:
-    """Tell whether Kubernetes itself has to be built first, which takes minutes."""
+    """Return whether Kubernetes itself has to be built first, which takes minutes."""
     return isinstance(engine, NodeEngine) and engine.check().first_start_s > LONG_S
 
 
@@ -104,7 +100,7 @@ def _up_cluster(
     references = image_references(rendered)
     is_own = not isinstance(engine, ContextEngine)
     if isinstance(engine, ContextEngine):
-        progress.note(f"pullable for context {engine.context} must be: {', '.join(references)}")
+        progress.note(f"context {engine.context} must be able to pull: {', '.join(references)}")
     images: list[Image] = []
     with ThreadPoolExecutor() as pool:
         started = pool.submit(engine.start, progress)
@@ -129,7 +125,7 @@ def _up_cluster(
 
 
 def image_references(release: Release) -> list[str]:
-    """Return the images that the pods of a release ask for, each once, hooks among them."""
+    """Return the distinct images of a release's pods, including hooks."""
     images = (body.get("image") for pod in pods(release) for _, body in pod.containers())
     return list(dict.fromkeys(filter(None, images)))
 
@@ -143,10 +139,9 @@ def down(
     *,
     is_named: bool = False,
 ) -> bool:
-    """Stop every own engine that runs something, or only the named one.
+    """Stop the named engine, or all local ones, and return whether anything was running.
 
-    With a context, or where a release `is_named`, that is uninstalled and the cluster left alone.
-    Return whether there was anything to take away; that there was nothing is no error.
+    With a context, or if the release `is_named`, remove only that release.
     """
     if context and not (check := ContextEngine(context).check()).usable:
         raise InputError(check.reason)
@@ -164,5 +159,5 @@ def down(
             with progress.stage(f"stop {found.name}"):
                 found.stop()
         elif found.check().usable:
-            found.stop()  # a start or stop that broke off may have left something
+            found.stop()  # An interrupted start or stop may have left something behind.
     return was_there

@@ -1,6 +1,4 @@
-"""What Kubernetes says about a release: its pods, their events and logs."""
-
-from __future__ import annotations
+"""Reads a release's pods, events and logs from Kubernetes."""
 
 import tempfile
 import warnings
@@ -20,14 +18,14 @@ RELEASE = "app.kubernetes.io/instance"
 COMPONENT = "app.kubernetes.io/component"
 HOOK = "helm.sh/hook"
 LAST_LINES = 12
-# What a call to the API server can end in while the server or the pod goes away.
+# Errors to expect while the API server or a pod goes away.
 FAULTS = (kr8s.ServerError, kr8s.APITimeoutError, kr8s.NotFoundError, httpx.HTTPError)
 
 Object = Mapping[str, Any]
 
 
 def connect(kubeconfig: Path, context: str | None) -> kr8s.Api:
-    """Reach an API server. Raises ChartproofError when it does not answer."""
+    """Connect to an API server. Raises ChartproofError if it doesn't respond."""
     try:
         with warnings.catch_warnings():
             # kr8s warns of every Kubernetes newer than the last it was tested with.
@@ -38,7 +36,9 @@ def connect(kubeconfig: Path, context: str | None) -> kr8s.Api:
             )
     except (*FAULTS, ValueError, KeyError, RuntimeError, OSError) as error:
         where = f"context {context} of {kubeconfig}" if context else str(kubeconfig)
-        raise ChartproofError(f"{where}: no Kubernetes answers: {error or repr(error)}") from error
+        raise ChartproofError(
+            f"{where}: cannot reach Kubernetes: {error or repr(error)}"
+        ) from error
     _forget_keys(api)
     return api
 
@@ -52,40 +52,37 @@ def _forget_keys(api: kr8s.Api) -> None:
 
 
 class _PodOverHttp(Service):
-    """A pod, asked over HTTP as kr8s asks services."""
+    """Makes kr8s's HTTP proxy for Services work for pods."""
 
     endpoint = "pods"
 
 
 class Watch:
-    """Looks at one release; safe to use from several threads."""
+    """A thread-safe view of one release."""
 
     def __init__(self, target: Target) -> None:
         self.target = target
         self.api = connect(target.cluster.kubeconfig, target.cluster.context)
 
     def pods(self, selector: str = "") -> list[Object]:
-        """Return the release's pods, oldest first, hooks among them; `selector` narrows them."""
+        """Return the release's pods that match `selector`, oldest first, including hooks."""
         wanted = ",".join(filter(None, [f"{RELEASE}={self.target.release}", selector]))
         pods = self._list(Pod, label_selector=wanted)
         return sorted(pods, key=lambda pod: (pod["metadata"]["creationTimestamp"], name(pod)))
 
     def find(self, pod: Object) -> Object | None:
-        """Return a pod as it is now; None when it is gone, its name taken by another or not."""
+        """Return a pod's current state, or None if it was deleted or replaced."""
         found = self._list(Pod, field_selector=f"metadata.name={name(pod)}")
         uid = pod["metadata"]["uid"]
         return next((again for again in found if again["metadata"]["uid"] == uid), None)
 
     def members(self, since: str = "") -> list[Member]:
-        """Return the state of each pod that is no hook, and was made `since` an RFC 3339 time."""
+        """Return the status of the non-hook pods created since an RFC 3339 time."""
         pods = [pod for pod in self.pods() if pod["metadata"]["creationTimestamp"] >= since]
         return [member(pod) for pod in pods if not is_hook(pod)]
 
     def warnings(self, since: str = "") -> list[str]:
-        """Return the namespace's warnings as lines, of those for one reason the last.
-
-        `since` is an RFC 3339 time; older ones are left out.
-        """
+        """Return the latest warning for each object and reason since an RFC 3339 time."""
         events = [event for event in self._list(Event) if event.get("type") == "Warning"]
         messages: dict[str, str] = {}
         for event in sorted(events, key=_last_seen):
@@ -96,7 +93,7 @@ class Watch:
         return [f"{what}: {message}" for what, message in messages.items()]
 
     def last_lines(self, pod: Object) -> Iterator[str]:
-        """Give the last log lines of each container that is not ready, of its last run if ended."""
+        """Yield the last log lines of each unready container, from its last run if it crashed."""
         for status in container_statuses(pod):
             if _content(status) or not _ever_started(status):
                 continue
@@ -108,13 +105,13 @@ class Watch:
             yield from (f"{status['name']}: {line}" for line in log)
 
     def log(self, pod: Object, container: str, **options: Any) -> Iterator[str]:
-        """Give a container's log lines; `options` are those of kr8s's `Pod.logs`."""
+        """Return a container's log lines. `options` go to kr8s's `Pod.logs`."""
         of = Pod(dict(pod), api=self.api)
         lines: Iterator[str] = of.logs(container=container, **options)
         return lines
 
     def get_from(self, pod: Object, port: int, path: str) -> str:
-        """Return what a pod answers over HTTP, asked through the API server."""
+        """Send a GET request to a pod through the API server, and return the body."""
         return str(_PodOverHttp(dict(pod), api=self.api).proxy_http_get(path, port).text)
 
     def _list(self, kind: type, **narrowed: Any) -> list[Object]:
@@ -129,7 +126,7 @@ def name(pod: Object) -> str:
 
 
 def is_hook(pod: Object) -> bool:
-    """Tell whether Helm runs a pod as a hook, a test for one."""
+    """Return whether a pod is a Helm hook, such as a test."""
     return HOOK in pod["metadata"].get("annotations", {})
 
 
@@ -146,7 +143,7 @@ def member(pod: Object) -> Member:
 
 
 def state(pod: Object) -> str:
-    """Say in a word what a pod is at: a container's own reason where it has one."""
+    """Return a pod's state, preferring a container's reason to the phase."""
     if pod["metadata"].get("deletionTimestamp"):
         return "Terminating"
     for status in container_statuses(pod):
@@ -166,7 +163,7 @@ def container_statuses(pod: Object) -> list[Any]:
 
 
 def _content(status: Any) -> bool:
-    """Tell whether a container is ready, or an init container done."""
+    """Return whether a container is ready, or an init container done."""
     return bool(status["ready"]) or status["state"].get("terminated", {}).get("exitCode") == 0
 
 

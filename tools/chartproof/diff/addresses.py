@@ -1,6 +1,4 @@
-"""Addresses that clients of a running release use, and that an upgrade takes away."""
-
-from __future__ import annotations
+"""Finds addresses that stop working after an upgrade."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -13,11 +11,11 @@ from chartproof.kubernetes.pods import unmatched
 from chartproof.paths import dig, each, fields
 
 _REACH = ("ClusterIP", "NodePort", "LoadBalancer")
-"""Types of a Service, each reached from wherever the one before is reached."""
+"""Service types, from least to most exposed."""
 
 
 def addresses(upgrade: Upgrade) -> Iterator[Change]:
-    """Give ports, types and hosts that are gone, and Services that have no pod for a while."""
+    """Yield removed ports and hosts, changed types, and Services that briefly have no pods."""
     for pair in upgrade.objects.same:
         if pair.old.kind == "Service":
             yield from _ports(pair)
@@ -30,7 +28,7 @@ def addresses(upgrade: Upgrade) -> Iterator[Change]:
 def _ports(pair: Pair) -> Iterator[Change]:
     before, after = ({_port(port) for _, port in each(it.body, "spec", "ports")} for it in pair)
     for port in sorted(before - after):
-        message = f"no longer answers on {port}"
+        message = f"no longer exposes {port}"
         if added := sorted(after - before):
             message += f"; new: {', '.join(added)}"
         yield Change("port-removed", Level.MAJOR, pair.old.label, message, "spec.ports")
@@ -45,15 +43,15 @@ def _type(pair: Pair) -> Iterator[Change]:
     if old == new:
         return
     is_reached = old in _REACH and new in _REACH and _REACH.index(new) > _REACH.index(old)
-    message = f"is {new} in place of {old}"
+    message = f"is {new} instead of {old}"
     if not is_reached:
-        message += ": it is no longer reached as before"
+        message += ": existing clients may lose access"
     level = Level.MINOR if is_reached else Level.MAJOR
     yield Change("service-type-changes", level, pair.old.label, message, "spec.type")
 
 
 def _gap(pair: Pair, upgrade: Upgrade) -> Iterator[Change]:
-    """Tell of a Service that at once asks for labels which its old pods do not carry."""
+    """Report a Service whose new selector doesn't match its running pods."""
     old, new = (fields(side.body, "spec", "selector") for side in pair)
     if not new or old == new:
         return
@@ -65,22 +63,22 @@ def _gap(pair: Pair, upgrade: Upgrade) -> Iterator[Change]:
                 "service-without-pods",
                 Level.MINOR,
                 pair.old.label,
-                f"asks for {told}, which the running pods of {workload.label} do not carry: it"
-                " leads nowhere until new ones are ready",
+                f"selects {told}, which the running pods of {workload.label} lack: it has no"
+                " endpoints until new pods are ready",
                 field="spec.selector",
             )
 
 
 def _hosts(pair: Pair) -> Iterator[Change]:
-    """Give the hosts that are gone, and the paths of those that stay; `*` is any host."""
+    """Yield removed hosts and paths. `*` means any host."""
     before, after = (_routes(side.body) for side in pair)
     for host in sorted(before):
         if host not in after:
-            message = f"no longer answers for {host}"
+            message = f"no longer routes {host}"
             yield Change("host-removed", Level.MAJOR, pair.old.label, message, "spec")
             continue
         for path in sorted(before[host] - after[host]):
-            message = f"no longer answers for {host}{path}"
+            message = f"no longer routes {host}{path}"
             yield Change("path-removed", Level.MAJOR, pair.old.label, message, "spec")
 
 

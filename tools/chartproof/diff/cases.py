@@ -1,7 +1,5 @@
 """The cases that both charts are rendered with."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -15,10 +13,7 @@ DEFAULTS = "defaults"
 
 @dataclass(frozen=True)
 class Wanted:
-    """What to render with: cases by name, or else all; and values of the asker's own.
-
-    With values and without names, nothing else is rendered.
-    """
+    """The cases to compare, and values to override them. Values without names form one case."""
 
     names: Sequence[str] = ()
     files: Sequence[Path] = ()
@@ -26,10 +21,9 @@ class Wanted:
 
 
 def cases_of_both(old: Chart, new: Chart, wanted: Wanted) -> list[Case]:
-    """Return the defaults, and the cases of both charts; those that have to fail are left out.
+    """Return the defaults and both charts' cases, except those expected to fail.
 
-    A case that the charts have with different values comes twice: what was running, and as the new
-    chart has it. Raises InputError for a name that neither has.
+    A case that changed is returned in both forms. Raises InputError for an unknown name.
     """
     ours, theirs = ({case.name: case for case in chart.cases()} for chart in (old, new))
     if wanted.names:
@@ -57,4 +51,4 @@ def _named(name: str, ours: dict[str, Case], theirs: dict[str, Case]) -> Iterato
         yield replace(new, masks=masks)
     is_same = old and new and (old.values, old.options) == (new.values, new.options)
     if old and old.expected_failure is None and not is_same:
-        yield replace(old, name=f"{name} as it was" if new else name)
+        yield replace(old, name=f"{name} (old values)" if new else name)

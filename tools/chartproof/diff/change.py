@@ -1,6 +1,4 @@
-"""One thing that an upgrade does, and how large a step of versions that is (semver.org, 2.0.0)."""
-
-from __future__ import annotations
+"""One effect of an upgrade, and the SemVer bump that it needs."""
 
 import re
 from collections.abc import Iterable
@@ -13,12 +11,12 @@ from chartproof.diff.redaction import redacted
 from chartproof.semver import Version
 
 VALUES, CHART_YAML = "values", "Chart.yaml"
-"""What a change is about that is about no object."""
+"""Subjects of changes that don't concern an object."""
 _DIGEST = re.compile(r"[0-9a-f]{32,}")
 
 
 class Level(IntEnum):
-    """How much of a step something is; each is more than the one before."""
+    """The size of a version bump."""
 
     NONE = 0
     PATCH = 1
@@ -30,10 +28,9 @@ class Level(IntEnum):
 
 
 def step(old: str, new: str) -> Level | None:
-    """Tell how far it is from one version to another, up or down; None where one is no version.
+    """Return the bump between two versions, in either direction, or None if one isn't SemVer.
 
-    Neither is a date or the number of a build: no major version has three digits. What differs only
-    behind the three numbers is a patch.
+    A major of 100 or more is a date or build number. A change in the suffix alone is a patch.
     """
     before, after = Version.read(old), Version.read(new)
     if before is None or after is None or max(before.numbers[0], after.numbers[0]) >= 100:
@@ -47,10 +44,7 @@ def step(old: str, new: str) -> Level | None:
 
 
 def needed_version(old: Version, level: Level) -> Version:
-    """Return the lowest version that may follow `old` with an upgrade of this level.
-
-    Below 1.0.0 the second number takes the place of the first, and the third that of the second.
-    """
+    """Return the lowest version after `old` for a level. Below 1.0.0, bumps shift down by one."""
     major, minor, patch = old.numbers
     if level is Level.NONE:
         return Version(old.numbers)
@@ -63,11 +57,10 @@ def needed_version(old: Version, level: Level) -> Version:
 
 @dataclass(frozen=True)
 class Change:
-    """What changes, how large a step that is, and in which cases.
+    """A change, its level and the cases it affects.
 
-    `subject` is an object as `Kind/name`, `values` or `Chart.yaml`; `field` is the way to what
-    changes in it. `fields` are the differences behind it, `notes` further lines for a reader. An
-    upgrade that `is_refused` fails in the cluster.
+    `subject` is `Kind/name`, `values` or `Chart.yaml`, and `field` is a path in it. `fields` and
+    `notes` give details. `is_refused` means that the upgrade fails.
     """
 
     rule: str
@@ -82,15 +75,12 @@ class Change:
 
 
 def is_digest(value: Any) -> bool:
-    """Tell whether a value is a checksum in hexadecimal."""
+    """Return whether a value is a checksum in hexadecimal."""
     return isinstance(value, str) and _DIGEST.fullmatch(value) is not None
 
 
 def gathered(by_case: Iterable[tuple[str, Iterable[Change]]]) -> list[Change]:
-    """Make one change of those that several cases have alike, with nothing secret in it.
-
-    What belongs to no case comes under the name "". What fails comes first, then the largest steps.
-    """
+    """Redact changes, merge them across cases, and sort by severity. The case "" means none."""
     found: dict[tuple[str, ...], Change] = {}
     for case, changes in by_case:
         for change in changes:
@@ -107,7 +97,7 @@ def gathered(by_case: Iterable[tuple[str, Iterable[Change]]]) -> list[Change]:
 
 
 def _key(change: Change) -> tuple[str, ...]:
-    # A checksum is another one in every case, and tells no more by that.
+    # Checksums differ in every case, which would prevent merging.
     differences = (
         f"{it.name} {it.old!r} {it.new!r}" for it in change.fields if not is_digest(it.new)
     )

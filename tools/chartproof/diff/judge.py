@@ -1,6 +1,4 @@
-"""The verdict on an upgrade: everything that changes, how large a step it is, and the version."""
-
-from __future__ import annotations
+"""Runs every check on an upgrade and returns the verdict."""
 
 import shlex
 from collections.abc import Callable, Iterator, Sequence
@@ -29,11 +27,11 @@ OF_RELEASE: Sequence[Callable[[Upgrade], Iterator[Change]]] = (
     *(refusals, losses, volumes, scale, addresses, images, restarts, hooks, definitions, objects),
     ignored_values,
 )
-"""What is looked for in the two releases of a case."""
+"""The checks that run on each case."""
 
 _TOLD_ONCE = ("value-removed", "value-renamed", "value-retyped", "default-removed")
 TRIALS = 6
-"""How many cases a value that is gone is tried in: each costs up to four renders."""
+"""How many cases to test a removed value in. Each costs up to four renders."""
 
 
 @dataclass(frozen=True)
@@ -46,7 +44,7 @@ class Left:
 
 @dataclass(frozen=True)
 class Verdict:
-    """What an upgrade does. `left` are cases with values that the old chart does not take."""
+    """What an upgrade does. `left` lists the cases that the old chart rejects."""
 
     old: Chart
     new: Chart
@@ -56,20 +54,20 @@ class Verdict:
 
     @property
     def level(self) -> Level:
-        """The largest step of all; another archive is a patch, whatever is in it."""
+        """The highest level of any change. Any changed file is at least a patch."""
         level = max((change.level for change in self.changes), default=Level.NONE)
         is_other = self.old.files != self.new.files
         return max(level, Level.PATCH) if is_other else level
 
     @property
     def needed(self) -> Version | None:
-        """The lowest version that tells the step; None where the old chart has no version."""
+        """The lowest acceptable new version, or None if the old one isn't SemVer."""
         version = Version.read(self.old.version)
         return needed_version(version, self.level) if version else None
 
     @property
     def is_told_by_version(self) -> bool:
-        """Whether the new chart's version is as far from the old one as the step asks for."""
+        """Whether the version bump is large enough."""
         version, needed = Version.read(self.new.version), self.needed
         return bool(version and needed and version.numbers >= needed.numbers)
 
@@ -80,10 +78,7 @@ class Verdict:
 
 
 def judge(old: Chart, new: Chart, wanted: Wanted | None = None) -> Verdict:
-    """Judge the upgrade of a release of `old` to `new`.
-
-    Raises InputError for a case that there is not, and for a chart that lacks subcharts.
-    """
+    """Rate an upgrade. Raises InputError for an unknown case or missing subcharts."""
     for chart in (old, new):
         if missing := chart.missing_dependencies:
             names, path = ", ".join(missing), shlex.quote(str(chart.path))
@@ -112,7 +107,7 @@ def judge(old: Chart, new: Chart, wanted: Wanted | None = None) -> Verdict:
 
 def _of_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list[Change]:
     defaults = list(value_changes(old, new, upgrades[:TRIALS]))
-    # A key that is gone, or is a map now, breaks the schema too: it is told once.
+    # A removed or retyped key also narrows the schema. Report it only once.
     told = {change.field for change in defaults if change.rule in _TOLD_ONCE}
     return [*defaults, *(it for it in schema_changes(old, new) if not _is_told(it, told))]
 
@@ -131,19 +126,19 @@ def _tried(old: Chart, new: Chart, case: Case) -> Upgrade | Change | Left:
     try:
         return upgrade(before, new, case)
     except ChartproofError as error:
-        rule, subject, said = "upgrade-refused", CHART_YAML, "Helm refuses the new chart"
+        rule, subject, said = "upgrade-refused", CHART_YAML, "Helm rejects the new chart"
         if isinstance(error, ValuesError):
             rule, subject = "values-refused", VALUES
-            said = "values that the old chart takes are refused"
+            said = "the new chart rejects values that the old one accepts"
         elif isinstance(error, TemplateError | ManifestError):
             rule, subject = "render-fails", VALUES
-            said = "the new chart fails with values that the old chart takes"
+            said = "the new chart fails with values that the old one accepts"
         first, *notes = _told(error, new).splitlines()
         message = f"{said}: {first}"
         return Change(rule, Level.MAJOR, subject, message, notes=tuple(notes), is_refused=True)
 
 
 def _told(error: ChartproofError, chart: Chart) -> str:
-    """Write an error without the folder that a chart was unpacked to: it is another each time."""
+    """Format an error without the temporary folder, to keep reports reproducible."""
     folder = f"{chart.path}/" if chart.path.is_absolute() else ""
     return str(error).replace(folder, "")

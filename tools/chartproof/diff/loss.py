@@ -1,6 +1,4 @@
-"""What an upgrade takes away: objects with all that goes with them, volumes, and pods."""
-
-from __future__ import annotations
+"""Finds the objects, volumes and pods that an upgrade removes."""
 
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -13,35 +11,35 @@ from chartproof.paths import dig, each
 
 
 class Loss(NamedTuple):
-    """How much of a step it is to delete an object of some kind, and what that does."""
+    """The level and effect of deleting an object."""
 
     level: Level
     effect: str
 
 
 _WORKLOADS = ("Deployment", "DaemonSet", "StatefulSet", "ReplicaSet", "Pod")
-_ROUTE = Loss(Level.MAJOR, "what it leads to is no longer reached by its hosts and paths")
-_RIGHTS = Loss(Level.MINOR, "what it allowed is no longer allowed by it")
-_WATCH = Loss(Level.MINOR, "what it told is no longer told")
+_ROUTE = Loss(Level.MAJOR, "its hosts and paths stop working")
+_RIGHTS = Loss(Level.MINOR, "its permissions are revoked")
+_WATCH = Loss(Level.MINOR, "its metrics or alerts stop")
 LOSSES = {
     "PersistentVolumeClaim": Loss(
         Level.MAJOR, "its data is deleted too, unless the volume's reclaim policy is Retain"
     ),
     "PersistentVolume": Loss(Level.MAJOR, "claims lose the volume"),
     "Namespace": Loss(Level.MAJOR, "everything in it is deleted too"),
-    "CustomResourceDefinition": Loss(Level.MAJOR, "every object of it is deleted too"),
-    "Service": Loss(Level.MAJOR, "who asks for its name finds nothing"),
-    "Secret": Loss(Level.MAJOR, "who reads it finds nothing"),
-    "ConfigMap": Loss(Level.MINOR, "who reads it finds nothing"),
-    "ServiceAccount": Loss(Level.MINOR, "what runs or is bound as it no longer can"),
-    **dict.fromkeys(_WORKLOADS, Loss(Level.MAJOR, "its pods end")),
+    "CustomResourceDefinition": Loss(Level.MAJOR, "all its custom resources are deleted too"),
+    "Service": Loss(Level.MAJOR, "its name stops resolving"),
+    "Secret": Loss(Level.MAJOR, "references to it break"),
+    "ConfigMap": Loss(Level.MINOR, "references to it break"),
+    "ServiceAccount": Loss(Level.MINOR, "pods and bindings that use it break"),
+    **dict.fromkeys(_WORKLOADS, Loss(Level.MAJOR, "its pods stop")),
     "CronJob": Loss(Level.MAJOR, "it no longer runs"),
-    "Job": Loss(Level.PATCH, "it has run"),
+    "Job": Loss(Level.PATCH, "it has already run"),
     **dict.fromkeys(("Ingress", "Gateway"), _ROUTE),
     **dict.fromkeys(("HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"), _ROUTE),
     **dict.fromkeys(("Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"), _RIGHTS),
     **dict.fromkeys(("ServiceMonitor", "PodMonitor", "PrometheusRule", "Probe"), _WATCH),
-    "NetworkPolicy": Loss(Level.MINOR, "what it kept apart or let through, it no longer does"),
+    "NetworkPolicy": Loss(Level.MINOR, "its rules no longer apply"),
     "PodDisruptionBudget": Loss(Level.MINOR, "a drain may stop all its pods at once"),
     "HorizontalPodAutoscaler": Loss(Level.MINOR, "the number of pods no longer follows the load"),
     "ScaledObject": Loss(Level.MINOR, "the number of pods no longer follows the load"),
@@ -49,19 +47,19 @@ LOSSES = {
 
 
 def losses(upgrade: Upgrade) -> Iterator[Change]:
-    """Give the objects that are deleted, that have another name, or that become another kind."""
+    """Yield the objects that are deleted, renamed or replaced by another kind."""
     new_kinds = {it.manifest.name: it.kind for it in upgrade.objects.added if it.kind in _WORKLOADS}
     hooks = {thing.label for thing in upgrade.hooks.added}
     for thing in upgrade.objects.removed:
         becomes = new_kinds.get(thing.manifest.name)
         level, effect = _loss(thing)
         if thing.kind in _WORKLOADS and becomes:
-            message = f"becomes {becomes}/{thing.manifest.name}: {effect}, and others are made"
+            message = f"becomes {becomes}/{thing.manifest.name}: {effect}, and new pods start"
             yield Change("kind-changes", Level.MAJOR, thing.label, message)
         elif thing.label in hooks:
             yield Change("object-becomes-hook", Level.MINOR, thing.label, "becomes a hook")
         elif _is_kept(thing):
-            message = "is no longer the release's, and stays in the cluster: resource-policy keep"
+            message = "leaves the release but stays in the cluster: resource-policy keep"
             yield Change("object-left-behind", Level.MINOR, thing.label, message)
         else:
             message = f"is deleted: {effect}" if effect else "is deleted"
@@ -71,7 +69,7 @@ def losses(upgrade: Upgrade) -> Iterator[Change]:
 
 
 def _is_kept(thing: Thing) -> bool:
-    """Tell whether Helm leaves an object behind that it would delete."""
+    """Return whether Helm keeps an object instead of deleting it."""
     return str(thing.manifest.annotations.get("helm.sh/resource-policy", "")).lower() == "keep"
 
 
@@ -88,40 +86,38 @@ def _renamed(pair: Pair) -> Change:
         level, message = Level.PATCH, f"runs again, as {new.label}"
     elif thing.kind in ("ConfigMap", "Secret") and _follows(thing, new):
         level = Level.PATCH
-        message = f"is {new.label} now, by a name that follows content or version"
+        message = f"is now {new.label}: its name includes a checksum or version"
     fields = tuple(it for it in pair.own_changes if it.path != ("metadata", "name"))
     return Change("object-renamed", level, thing.label, message, fields=fields)
 
 
 def _follows(old: Thing, new: Thing) -> bool:
-    """Tell whether two names differ by a checksum or a version at their ends."""
+    """Return whether two names differ only in a checksum or version suffix."""
     (stem, _, end), (other, _, other_end) = (it.manifest.name.rpartition("-") for it in (old, new))
     return stem == other != "" and all(any(map(str.isdigit, it)) for it in (end, other_end))
 
 
 def _loss(thing: Thing) -> Loss:
-    """Tell how large a loss an object is; with a StatefulSet, what becomes of its claims."""
+    """Rate the deletion of an object, including a StatefulSet's claims."""
     is_custom = "." in thing.key.group and not thing.key.group.endswith(".k8s.io")
-    custom = Loss(Level.MAJOR, "its operator takes away what it stands for")
+    custom = Loss(Level.MAJOR, "its operator removes the resources behind it")
     level, effect = LOSSES.get(thing.kind, custom if is_custom else Loss(Level.MINOR, ""))
     if claims := _claim_names(thing):
         policy = dig(thing.body, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted")
-        then = (
-            "are deleted with their data" if policy == "Delete" else "stay, with nobody to use them"
-        )
+        then = "are deleted with their data" if policy == "Delete" else "are left unused"
         effect = f"{effect}, and its claims {claims} {then}"
     return Loss(level, effect)
 
 
 def _claim_names(workload: Thing) -> str:
-    """Name the claims of a StatefulSet, `*` standing for the number of the pod."""
+    """List a StatefulSet's claims, with `*` for the pod's ordinal."""
     name = workload.manifest.name
     templates = each(workload.body, "spec", "volumeClaimTemplates")
     return ", ".join(f"{dig(claim, 'metadata', 'name')}-{name}-*" for _, claim in templates)
 
 
 def volumes(upgrade: Upgrade) -> Iterator[Change]:
-    """Give the volumes that pods lose without an object being deleted by Helm."""
+    """Yield the claims that pods stop using."""
     for pair in upgrade.objects.same:
         label = pair.old.label
         before, after = (_claims(side) for side in pair)
@@ -133,7 +129,7 @@ def volumes(upgrade: Upgrade) -> Iterator[Change]:
 
 
 def _claims(workload: Thing) -> dict[str, str]:
-    """Return the names of the claims that a workload's pods use, by those of the volumes."""
+    """Return a workload's claim names, by volume name."""
     path = TEMPLATE.get(workload.kind, ())
     if workload.kind == "CronJob":
         path = (*path, "spec", "template")
@@ -145,10 +141,7 @@ def _claims(workload: Thing) -> dict[str, str]:
 
 
 def scale(upgrade: Upgrade) -> Iterator[Change]:
-    """Give the workloads that lose pods unasked, as where an autoscaler comes, or lose volumes.
-
-    What Helm no longer gives it takes away, and the API server writes 1 (apps/v1, `replicas`).
-    """
+    """Yield scale-downs that delete volumes, or that come from `replicas` defaulting to 1."""
     for pair in upgrade.objects.same:
         label, kind = pair.old.label, pair.old.kind
         given = [dig(side.body, "spec", "replicas") for side in pair]
@@ -156,15 +149,12 @@ def scale(upgrade: Upgrade) -> Iterator[Change]:
         if new >= old or kind not in ("Deployment", "StatefulSet", "ReplicaSet"):
             continue
         if given[1] is None:
-            message = (
-                f"its number of pods is no longer given: of {old} pods 1 is left until"
-                " an autoscaler asks for more"
-            )
+            message = f"is no longer set: {old} pods drop to 1 until an autoscaler adds more"
             yield Change("replicas-reset", Level.MINOR, label, message, "spec.replicas")
         policy = dig(pair.new.body, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
         if policy == "Delete" and (claims := _claim_names(pair.new)):
             message = (
-                f"it goes from {old} pods to {new}, and the claims {claims} of the others are"
-                " deleted with their data (whenScaled: Delete)"
+                f"drops from {old} to {new}, which deletes the removed pods' claims {claims}"
+                " and their data (whenScaled: Delete)"
             )
             yield Change("volumes-deleted", Level.MAJOR, label, message, "spec.replicas")

@@ -1,6 +1,4 @@
-"""What changes in Chart.yaml: the Kubernetes that is asked for, the application, the subcharts."""
-
-from __future__ import annotations
+"""Finds changes in Chart.yaml: name, kubeVersion, appVersion and dependencies."""
 
 from collections.abc import Iterator, Mapping
 from itertools import groupby
@@ -10,11 +8,11 @@ from chartproof.chart import Chart, kube_version
 from chartproof.diff.change import CHART_YAML, Change, Level, step
 
 _OLDEST, _NEWEST = 16, 60
-"""Kubernetes 1.x that ranges are held against, far into what there is not yet."""
+"""The Kubernetes minor versions to test ranges against, including future ones."""
 
 
 def metadata_changes(old: Chart, new: Chart) -> Iterator[Change]:
-    """Compare two Chart.yaml."""
+    """Compare the Chart.yaml of two charts."""
     yield from _name(old, new)
     yield from _kubernetes(old, new)
     yield from _application(old, new)
@@ -23,14 +21,14 @@ def metadata_changes(old: Chart, new: Chart) -> Iterator[Change]:
 
 def _name(old: Chart, new: Chart) -> Iterator[Change]:
     if old.name != new.name:
-        message = f"is {new.name} in place of {old.name}: names of objects follow it"
+        message = f"is {new.name} instead of {old.name}: object names change with it"
         yield Change("chart-renamed", Level.MAJOR, CHART_YAML, message, "name")
     if new.metadata.get("deprecated") and not old.metadata.get("deprecated"):
         yield Change("chart-deprecated", Level.MINOR, CHART_YAML, "is set", "deprecated")
 
 
 def _kubernetes(old: Chart, new: Chart) -> Iterator[Change]:
-    """Hold both ranges against every release of Kubernetes."""
+    """Test both kubeVersion ranges against every Kubernetes release."""
     before, after = (str(it.metadata.get("kubeVersion") or kube_version.ANY) for it in (old, new))
     if before == after:
         return
@@ -40,15 +38,15 @@ def _kubernetes(old: Chart, new: Chart) -> Iterator[Change]:
     ]
     lost, won = set(allowed[0]) - set(allowed[1]), set(allowed[1]) - set(allowed[0])
     if lost:
-        message = f"no longer allows Kubernetes {_told(lost)}: {after} in place of {before}"
+        message = f"no longer allows Kubernetes {_told(lost)}: {after} instead of {before}"
         yield Change("kubernetes-dropped", Level.MAJOR, CHART_YAML, message, "kubeVersion")
     if won:
-        message = f"allows Kubernetes {_told(won)} too: {after} in place of {before}"
+        message = f"allows Kubernetes {_told(won)} too: {after} instead of {before}"
         yield Change("kubernetes-added", Level.MINOR, CHART_YAML, message, "kubeVersion")
 
 
 def _allows(constraint: str, minor: int) -> bool:
-    """Tell whether some patch of a release is allowed, the first ones or late ones."""
+    """Return whether a range allows an early or late patch of a minor version."""
     return any(kube_version.allows(constraint, f"1.{minor}.{patch}") for patch in (0, 5, 99))
 
 
@@ -58,13 +56,8 @@ def _told(minors: set[int]) -> str:
     for _, run in groupby(enumerate(sorted(minors)), key=lambda it: it[1] - it[0]):
         members = [minor for _, minor in run]
         first, last = f"1.{members[0]}", f"1.{members[-1]}"
-        runs.append(
-            f"{first} and newer"
-            if members[-1] == _NEWEST - 1
-            else first
-            if first == last
-            else f"{first} to {last}"
-        )
+        span = first if first == last else f"{first} to {last}"
+        runs.append(f"{first} and newer" if members[-1] == _NEWEST - 1 else span)
     return ", ".join(runs)
 
 
@@ -72,7 +65,7 @@ def _application(old: Chart, new: Chart) -> Iterator[Change]:
     before, after = (str(it.metadata.get("appVersion") or "") for it in (old, new))
     if before != after:
         level = max(step(before, after) or Level.PATCH, Level.PATCH)
-        message = f"is {after or 'nothing'} in place of {before or 'nothing'}"
+        message = f"is {after or 'nothing'} instead of {before or 'nothing'}"
         yield Change("application-changes", level, CHART_YAML, message, "appVersion")
 
 
@@ -80,14 +73,14 @@ def _subcharts(old: Chart, new: Chart) -> Iterator[Change]:
     before, after = (_versions(chart) for chart in (old, new))
     for name in sorted(before.keys() | after.keys()):
         if name not in after:
-            message = f"{name} {before[name]} is gone"
+            message = f"{name} {before[name]} is removed"
             yield Change("dependency-removed", Level.MAJOR, CHART_YAML, message, "dependencies")
         elif name not in before:
             message = f"{name} {after[name]} is new"
             yield Change("dependency-added", Level.MINOR, CHART_YAML, message, "dependencies")
         elif before[name] != after[name]:
             level = max(step(before[name], after[name]) or Level.MINOR, Level.PATCH)
-            message = f"{name} is {after[name]} in place of {before[name]}"
+            message = f"{name} is {after[name]} instead of {before[name]}"
             yield Change("dependency-changes", level, CHART_YAML, message, "dependencies")
 
 

@@ -1,10 +1,8 @@
-"""Which object of the old release is which of the new one.
+"""Matches the old release's objects with the new release's.
 
-Helm holds objects to be one by kind, namespace, name and API group (pkg/kube/resource.go,
-`isMatchingInfo`), whatever the version of the API; what only the old release has it deletes.
+Helm identifies an object by group, kind, namespace and name, ignoring the API version
+(`isMatchingInfo` in pkg/kube/resource.go). It deletes objects that have no match.
 """
-
-from __future__ import annotations
 
 import base64
 import re
@@ -24,7 +22,7 @@ from chartproof.kubernetes.scope import api_group, place_of
 from chartproof.testing.masks import covers, masked
 
 ALIKE = 0.75
-"""How much of two objects has to be the same for one to be the other under another name."""
+"""The similarity, from 0 to 1, at which two objects count as a rename."""
 _VERSION_LABELS = {"helm.sh/chart", "app.kubernetes.io/version"}
 """They follow the chart's version (helm.sh/docs/chart_best_practices/labels)."""
 _SUFFIXES = {
@@ -33,12 +31,12 @@ _SUFFIXES = {
     **{letter: Decimal(1000) ** -power for power, letter in enumerate("mun", 1)},
     "": Decimal(1),
 }
-"""Of quantities as Kubernetes writes them: 10Gi, 500m, 1e3 (apimachinery pkg/api/resource)."""
+"""Suffixes of Kubernetes quantities, as in 10Gi or 500m (apimachinery pkg/api/resource)."""
 _QUANTITY = re.compile(r"([+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)([A-Za-z]*)")
 
 
 class Key(NamedTuple):
-    """What makes an object the one it is."""
+    """An object's identity."""
 
     group: str
     kind: str
@@ -48,51 +46,48 @@ class Key(NamedTuple):
 
 @dataclass(frozen=True)
 class Thing:
-    """An object of a release, with what is random in it masked."""
+    """An object of a release, with its random fields masked."""
 
     manifest: Manifest
     masks: tuple[Mask, ...] = ()
 
     @cached_property
     def body(self) -> Any:
-        """The object, a Secret's texts as data. Raises ManifestError."""
+        """The object, with a Secret's stringData merged into data. Raises ManifestError."""
         return with_texts_as_data(masked(self.manifest, self.masks))
 
     @property
     def kind(self) -> str:
-        """The kind."""
         return self.manifest.kind
 
     @property
     def label(self) -> str:
-        """What it is called: `Kind/name`."""
+        """The object as `Kind/name`."""
         return f"{self.manifest.kind}/{self.manifest.name}"
 
     @cached_property
     def key(self) -> Key:
-        """What makes it the one it is."""
         return Key(api_group(self.manifest), self.kind, place_of(self.manifest), self.manifest.name)
 
     @property
     def has_random_name(self) -> bool:
-        """Tell whether another render gives it another name."""
+        """Whether the name changes with every render."""
         return any(not mask.paths and covers(mask, self.manifest) for mask in self.masks)
 
 
 @dataclass(frozen=True)
 class Pair:
-    """One object in both releases; it can be taken apart into the old one and the new one."""
+    """One object in both releases. Unpacks to (old, new)."""
 
     old: Thing
     new: Thing
 
     def __iter__(self) -> Iterator[Thing]:
-        """Give both."""
         yield from (self.old, self.new)
 
     @cached_property
     def changes(self) -> tuple[FieldChange, ...]:
-        """What the API server sees change: another spelling of the same is no change."""
+        """The changes that the API server sees, ignoring defaults and equal quantities."""
         return tuple(
             change
             for change in field_changes(self.old.body, self.new.body)
@@ -101,7 +96,7 @@ class Pair:
 
     @cached_property
     def own_changes(self) -> tuple[FieldChange, ...]:
-        """What changes beside the labels that are other ones at every release."""
+        """The changes, except to version labels."""
         return tuple(
             it
             for it in self.changes
@@ -111,7 +106,7 @@ class Pair:
 
 @dataclass(frozen=True)
 class Pairing:
-    """Objects in both releases, in one alone, and in both under two names."""
+    """The objects of two releases, grouped by what happens to them."""
 
     same: tuple[Pair, ...]
     renamed: tuple[Pair, ...]
@@ -120,7 +115,7 @@ class Pairing:
 
 
 def quantity(text: Any) -> Decimal | None:
-    """Read a quantity, be it a text or a number; None for what is none."""
+    """Parse a Kubernetes quantity from a string or number, or return None."""
     found = _QUANTITY.fullmatch(str(text).strip())
     if found is None or found[2] not in _SUFFIXES:
         return None
@@ -135,7 +130,7 @@ def _is_same_quantity(change: FieldChange) -> bool:
 
 
 def with_texts_as_data(body: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Give a Secret as the API server holds it: `stringData` is only ever written."""
+    """Merge a Secret's `stringData` into `data`, as the API server does."""
     texts = body.get("stringData")
     if body.get("kind") != "Secret" or not isinstance(texts, dict):
         return body
@@ -145,7 +140,7 @@ def with_texts_as_data(body: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 def pair(old: Sequence[Thing], new: Sequence[Thing], *, may_be_renamed: bool) -> Pairing:
-    """Pair objects, on request those under two names too. Raises ManifestError."""
+    """Pair objects, optionally detecting renames. Raises ManifestError."""
     before, after = ({thing.key: thing for thing in side} for side in (old, new))
     same = tuple(Pair(thing, after[key]) for key, thing in before.items() if key in after)
     removed = [it for key, it in before.items() if key not in after and not it.has_random_name]
@@ -161,7 +156,7 @@ def pair(old: Sequence[Thing], new: Sequence[Thing], *, may_be_renamed: bool) ->
 
 
 def _renamed(removed: Sequence[Thing], added: Sequence[Thing]) -> Iterator[Pair]:
-    """Give the pairs of one kind that are alike but for their names, the most alike first."""
+    """Yield likely renames within each kind, most similar first."""
     offers = [
         (ratio, Pair(one, other))
         for one in removed
@@ -177,13 +172,13 @@ def _renamed(removed: Sequence[Thing], added: Sequence[Thing]) -> Iterator[Pair]
 
 
 def _likeness(one: Thing, other: Thing) -> float:
-    """Compare two objects, their names and metadata left out of it, from 0 to 1."""
+    """Return the similarity of two objects from 0 to 1, ignoring names and metadata."""
     ours, theirs = (_without_name(thing).splitlines() for thing in (one, other))
     return SequenceMatcher(None, ours, theirs, autojunk=False).ratio()
 
 
 def _without_name(thing: Thing) -> str:
-    """Write an object; its name is found again in selectors, claims and the like."""
+    """Dump an object without its name, which also appears in selectors and claims."""
     written = masked(thing.manifest, thing.masks)
     body = {key: value for key, value in written.items() if key != "metadata"}
     return yamlio.dump_sorted(body).replace(thing.manifest.name, "NAME")

@@ -1,6 +1,4 @@
-"""What a report may show: nothing of a Secret, and no password that stands elsewhere."""
-
-from __future__ import annotations
+"""Keeps Secret data and passwords out of reports."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -9,15 +7,12 @@ from chartproof.comparison import FieldChange
 from chartproof.kubernetes.exposed_secrets import exposed
 from chartproof.paths import FieldPath, Item
 
-HIDDEN, OTHER = "(hidden)", "(hidden, another one)"
+HIDDEN, OTHER = "(hidden)", "(hidden, changed)"
 _OF_SECRET = ("data", "stringData")
 
 
 def redacted(kind: str, change: FieldChange) -> FieldChange:
-    """Hide what is secret in a difference between two objects of a kind, or between values.
-
-    A new secret is still seen to be another one than the old.
-    """
+    """Hide the secrets in a change to an object or to values, but show that they differ."""
     path = change.path
     if kind == "Secret" and path[:1] and path[0] in _OF_SECRET:
         old, new = (_without_leaves(side) for side in (change.old, change.new))
@@ -29,9 +24,9 @@ def redacted(kind: str, change: FieldChange) -> FieldChange:
 
 
 def _key(path: FieldPath) -> str:
-    """Give the name that tells what a value is: that of the variable for `env[NAME].value`."""
+    """Return the key that describes a value. For `env[NAME].value`, that is NAME."""
     name = str(path[-1]) if path else ""
-    if "checksum" in name:  # checksum/secret is no secret
+    if "checksum" in name:  # such as checksum/secret
         return ""
     if name == "value" and len(path) > 1 and isinstance(path[-2], Item):
         return path[-2]

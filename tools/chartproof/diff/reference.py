@@ -1,24 +1,16 @@
-"""Where a chart comes from: a folder, an archive, a git revision, a repository or a registry.
-
-chart                    a folder or an archive that is there
-v1.2.0:chart             a folder of a git revision, by its path in the repository
-git:v1.2.0               the same folder as the other chart's, at a revision
-oci://HOST/PATH/NAME     a registry; with :VERSION, or with @sha256:DIGEST
-https://HOST/NAME.tgz    an archive on a web server
-NAME@VERSION             a chart of the repository that --repo names
-"""
-
-from __future__ import annotations
+"""Loads a chart from a folder, archive, git revision, repository or registry; see docs/diff.md."""
 
 import os
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
+from functools import partial
 from pathlib import Path, PurePosixPath
 from tempfile import TemporaryDirectory
 
 from chartproof.chart import Chart, helm_sdk
+from chartproof.diff.download import ARCHIVE_MIB, INDEX_MIB, download
 from chartproof.errors import InputError
 from chartproof.git import Git
 from chartproof.publish.login import registry_config
@@ -35,10 +27,7 @@ FORMS = (
 
 @dataclass(frozen=True)
 class Source:
-    """How to fetch what has to be fetched, as `helm pull` has it.
-
-    `version` is for the old chart, where its reference has none.
-    """
+    """Options of `helm pull`. `version` applies to the old chart if its reference has none."""
 
     repo: str | None = None
     version: str | None = None
@@ -49,24 +38,14 @@ class Source:
 
 @contextmanager
 def both(old: str, new: str, source: Source) -> Iterator[tuple[Chart, Chart]]:
-    """Give the charts of two references; what is fetched is gone afterwards.
-
-    Raises InputError for a reference that leads to no chart.
-    """
+    """Yield the charts for two references, then delete any downloads. Raises InputError."""
     with TemporaryDirectory(prefix="chartproof-") as folder:
-        of_new = replace(source, version=None)
-        loaded = [
-            _load(reference, other, Path(folder, side), where)
-            for reference, other, side, where in (
-                (old, new, "old", source),
-                (new, old, "new", of_new),
-            )
-        ]
-        yield loaded[0], loaded[1]
+        before = _load(old, new, Path(folder, "old"), source)
+        yield before, _load(new, old, Path(folder, "new"), replace(source, version=None))
 
 
 def _load(reference: str, other: str, into: Path, source: Source) -> Chart:
-    """Load one chart, by way of the folder `into` where it is not on disk as it is."""
+    """Load a chart, downloading or unpacking it to `into` if needed."""
     path = Path(reference)
     if path.is_dir():
         return Chart.load(path)
@@ -87,11 +66,11 @@ def _load(reference: str, other: str, into: Path, source: Source) -> Chart:
 
 
 def _unpacked(archive: Path, into: Path) -> Chart:
-    """Load an archive, and unpack it for the cases in it."""
+    """Unpack and load an archive. Cases can only be read from a folder."""
     try:
         helm_sdk.expand(archive, into)
     except helm_sdk.SdkError as error:
-        raise InputError(f"{archive}: no chart archive: {error}") from error
+        raise InputError(f"{archive}: not a chart archive: {error}") from error
     (folder,) = into.iterdir()
     return Chart.load(folder)
 
@@ -99,17 +78,10 @@ def _unpacked(archive: Path, into: Path) -> Chart:
 def _pulled(reference: str, into: Path, source: Source) -> Chart:
     """Fetch an archive as `helm pull` does."""
     name, version = _version(reference, source)
+    options = asdict(replace(source, version=version))
+    pull = partial(helm_sdk.pull, name, into, registry_config=registry_config(), **options)
     try:
-        helm_sdk.pull(
-            name,
-            into,
-            registry_config=registry_config(),
-            version=version,
-            repo=source.repo,
-            plain_http=source.plain_http,
-            username=source.username,
-            password=source.password,
-        )
+        download(pull, INDEX_MIB if source.repo else ARCHIVE_MIB)
     except helm_sdk.SdkError as error:
         at = f" in {source.repo}" if source.repo else ""
         raise InputError(f"{reference}{at}: {error}") from error
@@ -128,37 +100,32 @@ def _version(reference: str, source: Source) -> tuple[str, str | None]:
 
 
 def _beside(reference: str) -> str:
-    """Return the path in the repository of the folder that the other chart is read from.
-
-    Raises InputError where that is neither a folder of a repository nor another revision's.
-    """
+    """Return the other chart's path in its git repository. Raises InputError if it has none."""
     folder = Path(reference)
     if folder.is_dir():
         top = Git(folder).top
         if top is None:
-            raise InputError(f"{folder}: git:REVISION needs a folder that git knows")
+            raise InputError(f"{folder}: git:REVISION needs a folder tracked by git")
         return folder.resolve().relative_to(top.resolve()).as_posix()
     _, colon, below = reference.partition(":")
     if colon and not reference.startswith(("git:", "oci:", "http:", "https:")):
         return below
     raise InputError(
-        "git:REVISION stands for the folder of the other chart, and"
-        f" {reference} is none; give a path: REVISION:PATH"
+        f"git:REVISION needs the other chart to be a folder, found {reference}; use REVISION:PATH"
     )
 
 
 def _at_revision(revision: str, path: str, into: Path, around: Path) -> Chart:
-    """Write the whole tree of a revision and load the chart at a path of it.
+    """Load a chart from a revision of the repository that contains `around`. Raises InputError.
 
-    The repository is the one around a folder.
-    It is the tree as a checkout has it, with what links lead to; the work tree and its index stay
-    untouched. Raises InputError.
+    The whole tree is written to `into`, so that symlinks work. The work tree and index don't
+    change.
     """
     here = Git(around)
     top = here.top
     asked = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{tree}}")
     if top is None or here.said(*asked) is None:
-        raise InputError(f"{revision}: no revision of the repository around {around.absolute()}")
+        raise InputError(f"{revision}: no such revision in the repository at {around.absolute()}")
     if path.startswith(("./", "../")) or path == ".":
         prefix = here.git("rev-parse", "--show-prefix").strip()
         path = os.path.normpath(PurePosixPath(prefix, path))
@@ -167,22 +134,20 @@ def _at_revision(revision: str, path: str, into: Path, around: Path) -> Chart:
     Git(top).git("checkout-index", "--all", f"--prefix={tree}/", env=index)
     chart = tree / path
     if not (chart / "Chart.yaml").is_file():
-        raise InputError(
-            f"{revision}:{path}: no chart there, it has no Chart.yaml{_charts_hint(tree)}"
-        )
+        raise InputError(f"{revision}:{path}: no Chart.yaml there{_charts_hint(tree)}")
     _add_subcharts(chart, f"{revision}:{path}")
     return Chart.load(chart)
 
 
 def _charts_hint(tree: Path) -> str:
-    """Name the charts of a revision, those nearest to its root."""
+    """Suggest the charts closest to the root of a revision."""
     found = sorted(tree.rglob("Chart.yaml"), key=lambda file: (len(file.parts), file))
     names = [file.parent.relative_to(tree).as_posix() for file in found[:5]]
-    return f"; there are {', '.join(names)}" if names else ""
+    return f"; found charts in {', '.join(names)}" if names else ""
 
 
 def _add_subcharts(chart: Path, name: str) -> None:
-    """Bring the subcharts that git does not hold: those of the revision are packed."""
+    """Package missing subcharts from the same revision, or download them."""
     missing = Chart.load(chart).missing_dependencies
     if not missing:
         return
@@ -190,7 +155,7 @@ def _add_subcharts(chart: Path, name: str) -> None:
         add_subcharts(chart, chart)
     except InputError:
         try:
-            helm_sdk.build_dependencies(chart)
+            download(partial(helm_sdk.build_dependencies, chart), INDEX_MIB)
         except helm_sdk.SdkError as error:
             names = ", ".join(missing)
-            raise InputError(f"{name}: its subcharts {names} cannot be had: {error}") from error
+            raise InputError(f"{name}: cannot fetch the subcharts {names}: {error}") from error

@@ -1,6 +1,4 @@
-"""A verdict for a terminal, as JSON, and as a comment for a pull request."""
-
-from __future__ import annotations
+"""Formats a verdict as text, JSON or a pull request comment."""
 
 import json
 import re
@@ -22,13 +20,13 @@ from chartproof.testing.snapshots.difference import NEW, OLD, PATH, Line, differ
 
 _STYLES = {Level.MAJOR: "bold red", Level.MINOR: "yellow", Level.PATCH: "cyan", Level.NONE: ""}
 _LISTED = 12
-"""Differences of one change that are listed in a terminal."""
+"""The most differences to print for one change."""
 _LONGEST = 60_000
-"""Characters of a comment; GitHub takes 65,536."""
+"""The longest comment, in characters. GitHub allows 65,536."""
 
 
 def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
-    """Print a line a change, its differences below it; colours are for terminals alone."""
+    """Print one line per change, with its differences below."""
     console = console or Console(soft_wrap=True)
 
     def say(line: str, style: str = "") -> None:
@@ -47,7 +45,7 @@ def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
         for line in (*told[:_LISTED], *more, *change.notes, *([f"in {cases}"] if cases else [])):
             say(f"       {line}", "dim")
     for left in verdict.left:
-        say(f"left   case {left.case}: the old chart does not take it")
+        say(f"skip   case {left.case}: the old chart rejects it")
         first, *others = left.reason.splitlines()
         say(f"       {first}" + (f", and {len(others)} more" if others else ""), "dim")
     for line in _conclusion(verdict):
@@ -55,7 +53,7 @@ def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
 
 
 def json_of(verdict: Verdict) -> str:
-    """Write a verdict as JSON; what one side lacks is missing from a difference."""
+    """Format a verdict as JSON. Added fields have no `old`, and removed ones have no `new`."""
     report = {
         "old": _chart(verdict.old),
         "new": _chart(verdict.new),
@@ -94,11 +92,7 @@ def _difference(field: FieldChange) -> dict[str, Any]:
 
 
 def markdown_of(verdict: Verdict) -> str:
-    """Write a verdict as a comment, the same for the same charts.
-
-    By its first line a later run finds the comment that it replaces. Differences for which there is
-    no room are left out, which is told.
-    """
+    """Format a verdict as a comment, truncated to fit. Its first line lets a bot find it again."""
     told = [change for change in verdict.changes if change.level > Level.PATCH]
     patches = [change for change in verdict.changes if change.level <= Level.PATCH]
     names = _escaped(_names(verdict)).replace(r"-\>", "→")
@@ -114,7 +108,7 @@ def markdown_of(verdict: Verdict) -> str:
         text += _folded(f"{len(patches)} patch", _table(patches, verdict))
     for left in verdict.left:
         reason = _escaped(" ".join(left.reason.split()))
-        text += [f"Left out: {_code(left.case)}, which the old chart does not take: {reason}", ""]
+        text += [f"Skipped {_code(left.case)}, which the old chart rejects: {reason}", ""]
     body = "\n".join(text)
     for change in verdict.changes:
         if not (change.fields or change.notes):
@@ -126,7 +120,7 @@ def markdown_of(verdict: Verdict) -> str:
         title = f"{_place(change)}: {change.message}"
         block = "\n".join(_folded(title, [f"{fence}diff", *shown, fence]))
         if len(body) + len(block) > _LONGEST:
-            return f"{body}\nMore differences than a comment has room for are left out.\n"
+            return f"{body}\nThe remaining differences do not fit in a comment.\n"
         body += f"\n{block}"
     return f"{body}\n"
 
@@ -137,7 +131,7 @@ def _table(changes: Sequence[Change], verdict: Verdict) -> list[str]:
         f" {_escaped(_cases(change, verdict) or 'all')} |"
         for change in changes
     ]
-    return ["| step | what | change | cases |", "|---|---|---|---|", *rows, ""] if rows else []
+    return ["| level | subject | change | cases |", "|---|---|---|---|", *rows, ""] if rows else []
 
 
 def _folded(title: str, inside: Sequence[str]) -> Sequence[str]:
@@ -147,7 +141,7 @@ def _folded(title: str, inside: Sequence[str]) -> Sequence[str]:
 
 
 def _code(text: str) -> str:
-    """Write a text as code in a cell; what would end either is another character."""
+    """Format text as code in a table cell."""
     return f"`{text.replace('`', chr(39)).replace('|', chr(92) + '|')}`"
 
 
@@ -156,22 +150,21 @@ def _escaped(text: str) -> str:
 
 
 def _names(verdict: Verdict) -> str:
-    """Name the charts."""
     old, new = verdict.old, verdict.new
     name = "" if old.name == new.name else f"{new.name} "
     return f"{old.name} {old.version} -> {name}{new.version}"
 
 
 def _conclusion(verdict: Verdict) -> Iterator[str]:
-    """Say how large the step is, whether it fails, and whether the version tells it."""
+    """Yield the level, any failing cases, and whether the version bump is large enough."""
     counts = Counter(change.level for change in verdict.changes)
     steps = (Level.MAJOR, Level.MINOR, Level.PATCH)
     told = ", ".join(f"{counts[level]} {level}" for level in steps if counts[level])
     if not told and verdict.level is Level.PATCH:
-        told = "nothing changes for a running release, and the archive is another one"
+        told = "files change, but a running release does not"
     yield f"verdict: {verdict.level}" + (f" ({told})" if told else "")
     if not verdict.cases:
-        yield "no release was compared: the old chart takes none of the cases, give it --values"
+        yield "no release was compared: the old chart rejects every case; pass --values"
     if refused := [change for change in verdict.changes if change.is_refused]:
         cases = dict.fromkeys(case for change in refused for case in change.cases)
         yield f"the upgrade fails in {', '.join(cases)}"
@@ -179,19 +172,18 @@ def _conclusion(verdict: Verdict) -> Iterator[str]:
     if verdict.level is Level.NONE:
         yield f"version {version}: nothing changes"
     elif verdict.needed is None:
-        yield f"version {verdict.old.version}: not a version, so that nothing follows from it"
+        yield f"version {verdict.old.version}: not SemVer, so the bump cannot be checked"
     else:
-        tells = "tells" if verdict.is_told_by_version else "does not tell"
-        yield f"version {version} {tells} it: it needs {verdict.needed} or newer"
+        size = "high enough" if verdict.is_told_by_version else "too low"
+        yield f"version {version} is {size}: the changes need {verdict.needed} or newer"
 
 
 def _place(change: Change) -> str:
-    """Name what a change is about."""
     return f"{change.subject} {change.field}".strip()
 
 
 def _cases(change: Change, verdict: Verdict) -> str:
-    """Name the cases of a change, where they are not all."""
+    """List a change's cases, or return "" if it affects all."""
     return ", ".join(change.cases) if 0 < len(change.cases) < len(verdict.cases) else ""
 
 
@@ -202,9 +194,7 @@ def _short(field: FieldChange) -> str:
         if isinstance(field.old, list):
             return name + ", ".join(cut(f"{it.mark}{it.text}") for it in lines)
         gone, come = (sum(it.mark == mark for it in lines) for mark in (OLD, NEW))
-        goes = "1 line goes" if gone == 1 else f"{gone} lines go"
-        comes = "1 line comes" if come == 1 else f"{come} lines come"
-        return f"{name}{goes}, {comes}"
+        return f"{name}{gone} line{'' if gone == 1 else 's'} removed, {come} added"
     sides = (
         f'"{it[:8]}..."' if is_digest(it) else cut(_value(it)) for it in (field.old, field.new)
     )
@@ -223,7 +213,7 @@ def _lines(field: FieldChange) -> Iterator[str]:
 
 
 def _compared(field: FieldChange) -> list[Line]:
-    """Compare texts of several lines, and lists item by item; nothing else has lines."""
+    """Diff multi-line strings or lists. Return [] for anything else."""
     old, new = field.old, field.new
     if isinstance(old, str) and isinstance(new, str) and "\n" in old + new:
         return [line for line in difference(old, new) if line.mark != PATH]

@@ -1,6 +1,4 @@
-"""Pods that an upgrade replaces, why, and by which images; and pods with an old configuration."""
-
-from __future__ import annotations
+"""Finds replaced pods, changed images, and pods left with stale configuration."""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -19,7 +17,7 @@ TEMPLATE: Mapping[str, tuple[str, ...]] = {
     ),
     "CronJob": ("spec", "jobTemplate"),
 }
-"""Where kinds that make pods over and over describe them."""
+"""The path of the pod or job template, by kind."""
 
 _CHECKSUM = re.compile(r"checksum|hash|sha", re.IGNORECASE)
 Target = tuple[str, str, str]
@@ -27,16 +25,15 @@ Target = tuple[str, str, str]
 
 
 def template_changes(pair: Pair) -> tuple[FieldChange, ...]:
-    """Give what changes in the pods that a workload makes, by paths from the workload's root."""
+    """Return the changes to a workload's pod template, with paths from the workload's root."""
     path = TEMPLATE.get(pair.old.kind)
     return tuple(it for it in pair.changes if path and it.path[: len(path)] == path)
 
 
 def restarts(upgrade: Upgrade) -> Iterator[Change]:
-    """Give the workloads whose pods are replaced, and those whose pods should have been.
+    """Yield the workloads whose pods are replaced, or keep running with stale configuration.
 
-    Variables are read once, and so is a file that is mounted by `subPath` (kubernetes.io/docs/
-    concepts/configuration/configmap, "Mounted ConfigMaps are updated automatically").
+    Kubernetes updates mounted files, but not environment variables or `subPath` mounts.
     """
     changed = _changed_configuration(upgrade)
     for pair in upgrade.objects.same:
@@ -54,8 +51,8 @@ def restarts(upgrade: Upgrade) -> Iterator[Change]:
             for reference in read:
                 if changed[reference.target] and _is_read_once(reference):
                     message = (
-                        f"{reference.kind}/{reference.name} changes, and its pods, which read it"
-                        " when they start, are not replaced: they go on with the old one"
+                        f"{reference.kind}/{reference.name} changes, but the pods read it only at"
+                        " startup and are not restarted"
                     )
                     yield Change("configuration-goes-stale", Level.PATCH, label, message)
 
@@ -72,16 +69,16 @@ def _changed_configuration(upgrade: Upgrade) -> dict[Target, bool]:
 
 
 def _replaced(workload: Thing) -> tuple[str, str]:
-    """Say what becomes of a workload's pods, the rule first."""
+    """Return the rule and message for how a workload's pods are replaced."""
     kind, later = workload.kind, "pods-follow-later"
     field = "strategy" if kind == "Deployment" else "updateStrategy"
     strategy = dig(workload.body, "spec", field, "type")
     if kind == "CronJob":
-        return later, "its next run is of the new template"
+        return later, "its next run uses the new template"
     if kind in ("ReplicaSet", "ReplicationController"):
-        return later, "its pods stay as they are; only those made later are of the new template"
+        return later, "its pods keep running; only new pods use the new template"
     if strategy == "OnDelete":
-        return later, "its pods stay as they are until someone deletes them (OnDelete)"
+        return later, "its pods keep running until someone deletes them (OnDelete)"
     count = dig(workload.body, "spec", "replicas")
     pods = "its pod is" if count == 1 else f"its {count} pods are"
     if kind == "DaemonSet" or count is None:
@@ -91,38 +88,38 @@ def _replaced(workload: Thing) -> tuple[str, str]:
         how = "stopped before new ones start (Recreate)"
     elif kind == "StatefulSet" and count not in (None, 1):
         partition = dig(workload.body, "spec", "updateStrategy", "rollingUpdate", "partition")
-        below = f", those below {partition} aside" if partition else ""
-        how = f"replaced one after the other, the last one first{below}"
+        below = f", except those below {partition}" if partition else ""
+        how = f"replaced one at a time, highest ordinal first{below}"
     return "pods-replaced", f"{pods} {how}"
 
 
 def _traced(
     changes: Sequence[FieldChange], read: Sequence[Target], changed: Mapping[Target, bool]
 ) -> Iterator[str]:
-    """Name what the checksums among the annotations stand for: what the pods read that changed."""
+    """Trace changed checksum annotations to the ConfigMaps and Secrets that the pods read."""
     touched = list(dict.fromkeys(read))
     causes = [target for target in touched if changed[target]]
-    only = "" if causes else ", where no more than metadata changes"
+    only = "" if causes else ", where only metadata changes"
     for change in changes:
         name = str(change.path[-1])
         is_given = MISSING not in (change.old, change.new)
         if is_given and change.path[-2:-1] == ("annotations",) and _CHECKSUM.search(name):
             meant = f"{_meant(name, causes or touched)}{only}"
-            yield f"{name}: {meant if touched else 'of nothing that its pods read'}"
+            yield f"{name}: {meant if touched else 'covers nothing that its pods read'}"
 
 
 def _meant(checksum: str, causes: Sequence[Target]) -> str:
-    """Say what a checksum is of: what its name speaks of, or else perhaps all that changes."""
+    """Guess a checksum's source from its name, or else list all candidates."""
     word = re.split(r"[/._-]", checksum)[-1].lower()
     by_name = [it for it in causes if word in re.split(r"[._-]", it[2].lower())]
     by_kind = [it for it in causes if it[0].lower().startswith(word)]
     sure = by_name or by_kind
     told = " and ".join(f"{kind}/{name}" for kind, _, name in sure or causes)
-    return f"of {told}" if sure else f"perhaps of {told}"
+    return f"covers {told}" if sure else f"may cover {told}"
 
 
 def _is_read_once(reference: Reference) -> bool:
-    """Tell whether a reference is that of a variable, or of a volume mounted by `subPath`."""
+    """Return whether a reference is an environment variable or a `subPath` mount."""
     path, body = reference.path, reference.manifest.body
     if "env" in path or "envFrom" in path:
         return True
@@ -139,27 +136,24 @@ def _is_read_once(reference: Reference) -> bool:
 
 
 def images(upgrade: Upgrade) -> Iterator[Change]:
-    """Give every container that has another image; the step is that of the tag."""
+    """Yield each changed container image, rated by its tag."""
     for pair in upgrade.objects.same:
         for change in template_changes(pair):
             old, new, path = change.old, change.new, change.path
             is_image = path[-1] == "image" and isinstance(path[-2], Item)
             if is_image and isinstance(old, str) and isinstance(new, str):
                 level, is_step = image_step(old, new)
-                said = f": a {level} step" if is_step else ""
-                message = f"{path[-2]} runs {new} in place of {old}{said}"
+                said = f": a {level} bump" if is_step else ""
+                message = f"{path[-2]} runs {new} instead of {old}{said}"
                 yield Change("image-changes", level, pair.old.label, message)
 
 
 def image_step(old: str, new: str) -> tuple[Level, bool]:
-    """Tell how far apart two images are, and whether their tags say so.
-
-    An image of another name, or with a tag that is no version, is a minor step.
-    """
+    """Rate an image change, and return whether the tags determined that."""
     (old_name, old_tag), (new_name, new_tag) = _parts(old), _parts(new)
     if old_name == new_name and old_tag == new_tag:
         return Level.PATCH, False
-    # What stands behind the version, as in 15.4-alpine, tells another build of it.
+    # Ignore variant suffixes, as in 15.4-alpine.
     level = step(old_tag.partition("-")[0], new_tag.partition("-")[0])
     if old_name != new_name or level is None:
         return Level.MINOR, False
@@ -167,9 +161,9 @@ def image_step(old: str, new: str) -> tuple[Level, bool]:
 
 
 def _parts(image: str) -> tuple[str, str]:
-    """Split an image's reference into its name, without the registry's default, and its tag."""
+    """Split an image reference into name and tag, dropping Docker Hub's default prefixes."""
     name = image.partition("@")[0]
     repository, colon, tag = name.rpartition(":")
-    if not colon or "/" in tag:  # the colon is that of a registry's port
+    if not colon or "/" in tag:  # The colon belongs to a registry port.
         repository, tag = name, ""
     return repository.removeprefix("docker.io/").removeprefix("library/"), tag

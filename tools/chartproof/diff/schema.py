@@ -1,11 +1,4 @@
-"""What new schemas refuse and old ones took, of values and of custom resources.
-
-Definitions of custom resources are in crds/ or among the templates. Helm installs what is in crds/
-once and never touches it again (helm.sh/docs/chart_best_practices/custom_resource_definitions); a
-template's definition it upgrades, and deletes with all objects.
-"""
-
-from __future__ import annotations
+"""Finds changes in values schemas and CRDs. Helm never upgrades or deletes the CRDs in crds/."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -22,26 +15,23 @@ from chartproof.errors import InputError
 from chartproof.paths import dotted, each, fields
 
 _DEFINITION = "CustomResourceDefinition"
-_BY_HAND = "Helm never upgrades what is in crds/: it has to be applied by hand"
+_BY_HAND = "Helm never upgrades crds/, so apply it yourself"
 _RULES = {REFUSED: "value-refused", REQUIRED: "value-required"}
 
 
 def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
-    """Compare the schemas of two charts, and those of the subcharts that both have.
-
-    Raises InputError for what is no schema.
-    """
+    """Compare the schemas of two charts and their subcharts. Raises InputError for a bad schema."""
     shared = subcharts(old).items() & subcharts(new).items()
     for above, name in [((), new.name), *(((key,), name) for key, name in sorted(shared))]:
         before, after = _schema(old, name if above else old.name), _schema(new, name)
         if before == after:
             continue
         if before is None:
-            message = "a schema is new: it may refuse what was taken without one"
+            message = "the new schema may reject existing values"
             yield Change("schema-added", Level.MAJOR, VALUES, message, dotted(above))
             continue
         if after is None:
-            message = "there is no schema any more: everything is taken"
+            message = "the schema is removed, so any value is accepted"
             yield Change("schema-removed", Level.MINOR, VALUES, message, dotted(above))
             continue
         given = fields(old.values, *above), fields(new.values, *above)
@@ -53,42 +43,42 @@ def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
             path = dotted((*above, *found.path))
             yield Change(rule, level, VALUES, f"{found.refusal()}{default}", path)
         for found in narrowings(after, before, given[::-1]):
-            # A key that only the new schema knows is told as a new value.
+            # New keys are already reported as added values.
             if found.keyword != REFUSED and found.is_sure:
                 path = dotted((*above, *found.path))
                 yield Change("value-widened", Level.MINOR, VALUES, found.permission(), path)
 
 
 def _schema(chart: Chart, name: str) -> Mapping[str, Any] | None:
-    """Return the schema of a chart or its subchart. Raises InputError for what is none."""
+    """Return the schema of a chart or subchart. Raises InputError if it is invalid."""
     schema = chart.schema_of(name)
     try:
         if schema is not None:
             validator_for(schema, default=Draft202012Validator).check_schema(schema)
     except SchemaError as error:
-        at = f"{chart.path}: values.schema.json of {name}: no JSON schema: at {error.json_path}"
+        at = f"{chart.path}: values.schema.json of {name}: invalid JSON schema at {error.json_path}"
         raise InputError(f"{at}: {error.message}") from error
     return schema
 
 
 def subcharts(chart: Chart) -> dict[str, str]:
-    """Return the names of the subcharts by the keys of their values."""
+    """Map each subchart's values key to its name."""
     asked = chart.metadata.get("dependencies") or []
     return {str(one.get("alias") or one["name"]): str(one["name"]) for one in asked}
 
 
 def definitions(upgrade: Upgrade) -> Iterator[Change]:
-    """Give what changes in the definitions that both charts have, and what crds/ lacks since."""
+    """Yield changes to CRDs, both in crds/ and in templates."""
     before, after = (_in_folder(side.crds) for side in (upgrade.old, upgrade.new))
     for name in sorted(before.keys() | after.keys()):
         label = f"{_DEFINITION}/{name}"
         if name not in after:
-            message = "is gone from crds/, and stays in the cluster"
+            message = "is removed from crds/ but stays in the cluster"
             yield Change("definition-left-behind", Level.MINOR, label, message)
         elif name not in before:
             yield Change("definition-added", Level.MINOR, label, f"is new in crds/. {_BY_HAND}")
         elif before[name] != after[name]:
-            yield Change("definition-by-hand", Level.MINOR, label, f"is another one. {_BY_HAND}")
+            yield Change("definition-by-hand", Level.MINOR, label, f"changes. {_BY_HAND}")
             yield from _narrowed(label, before[name], after[name])
     for pair in upgrade.objects.same:
         if pair.old.kind == _DEFINITION:
@@ -103,7 +93,7 @@ def _narrowed(label: str, old: Any, new: Any) -> Iterator[Change]:
     before, after = (_versions(body) for body in (old, new))
     for name, version in before.items():
         if name not in after or (version.get("served") and not after[name].get("served")):
-            message = f"no longer serves {name}: objects that ask for it are refused"
+            message = f"no longer serves {name}: objects that use it are rejected"
             yield Change("definition-narrowed", Level.MAJOR, label, message, "spec.versions")
             continue
         wide, narrow = (fields(it, "schema", "openAPIV3Schema") for it in (version, after[name]))

@@ -1,7 +1,6 @@
-"""What one JSON schema accepts and another refuses, keyword by keyword.
+"""Finds what one JSON schema accepts and another rejects, keyword by keyword.
 
-Keywords are those of JSON Schema 2020-12, of which draft 7 has the same that matter here. What
-stands in combinations (anyOf, if, not ...) is not read but tried with values, and so are patterns.
+Supports drafts 7 and 2020-12. Patterns and combinations such as anyOf are tested with samples.
 """
 
 from __future__ import annotations
@@ -38,7 +37,7 @@ _BOUNDS = {
     "minProperties": ("object", 1, 0),
     "maxProperties": ("object", -1, inf),
 }
-"""The type that a bound is about, in which direction it narrows, and what is no bound."""
+"""For each bound: the type it applies to, its stricter direction, and its default."""
 _TRIED = {"pattern": "string", "multipleOf": "number", "uniqueItems": "array"}
 _SAMPLES: tuple[Any, ...] = (
     *(None, True, False, 0, 1, -1, 2, 1.5, 65536, [], ["a"], [1], {}, {"a": "b"}),
@@ -51,10 +50,10 @@ _LONGEST = 60
 
 @dataclass(frozen=True)
 class Narrowing:
-    """A keyword by which a schema refuses what another accepts, in the words of both.
+    """A keyword that is stricter in one schema, with its value in both.
 
-    `path` are the keys of the value, `*` for any and `[]` for an item of a list. `witness` is a
-    value, as JSON, that shows it. One that is not `is_sure` may refuse nothing.
+    In `path`, `*` is any key and `[]` any list item. `witness` is a rejected example, as JSON.
+    Without `is_sure`, the keyword changed but may reject nothing.
     """
 
     path: FieldPath
@@ -65,40 +64,40 @@ class Narrowing:
     witness: str | None = None
 
     def refusal(self) -> str:
-        """Say what is refused that was taken."""
-        between = f"is {self.narrow} in place of {self.wide}"
+        """Describe the change from the wide schema to the narrow one."""
+        between = f"is {self.narrow} instead of {self.wide}"
         if not self.is_sure:
-            how = "is another one" if self.keyword in COMBINED else between
-            return f"{self.keyword} {how}: it may refuse what it took"
+            how = "changes" if self.keyword in COMBINED else between
+            return f"{self.keyword} {how}: it may reject existing values"
         if self.witness is not None:
-            return f"refuses {cut(self.witness)}, which it took ({self.keyword})"
+            return f"now rejects {cut(self.witness)} ({self.keyword})"
         told = {
-            REFUSED: "is refused",
-            REQUIRED: "has to be given",
-            CLOSED: "keys that the schema does not know are refused",
+            REFUSED: "is now rejected",
+            REQUIRED: "is now required",
+            CLOSED: "unknown keys are now rejected",
         }
-        return told.get(self.keyword, f"{self.keyword} {between}: it refuses what it took")
+        return told.get(self.keyword, f"{self.keyword} {between}, which is stricter")
 
     def permission(self) -> str:
-        """Say the same of the schemas the other way about: what is taken that was refused."""
+        """Describe the change from the narrow schema to the wide one."""
         if self.witness is not None:
-            return f"takes {cut(self.witness)}, which it refused ({self.keyword})"
+            return f"now accepts {cut(self.witness)} ({self.keyword})"
         told = {
-            REQUIRED: "need no longer be given",
-            CLOSED: "keys that the schema does not know are taken",
+            REQUIRED: "is now optional",
+            CLOSED: "unknown keys are now accepted",
         }
-        wider = f"{self.keyword} is {self.wide} in place of {self.narrow}: it takes more"
+        wider = f"{self.keyword} is {self.wide} instead of {self.narrow}, which is less strict"
         return told.get(self.keyword, wider)
 
 
 def cut(text: str) -> str:
-    """Shorten a text that is too long for a line."""
+    """Truncate text to fit on a line."""
     return text if len(text) <= _LONGEST else f"{text[:_LONGEST]}..."
 
 
 @dataclass(frozen=True)
 class _Place:
-    """What two schemas say of one value, and what the defaults of both sides give there."""
+    """Both subschemas and both defaults for one value."""
 
     path: FieldPath
     wide: Any
@@ -111,7 +110,7 @@ class _Place:
         return _Place((*self.path, step), wide, narrow, (old, new))
 
     def take_both(self, kind: str) -> bool:
-        """Tell whether both schemas accept values of a type; a number may be an integer alone."""
+        """Return whether both schemas accept a type. Integers count as numbers."""
         kinds = {"number", "integer"} if kind == "number" else {kind}
         return all(kinds & _types(side) for side in (self.wide, self.narrow))
 
@@ -119,16 +118,15 @@ class _Place:
 def narrowings(
     wide: Schema, narrow: Schema, given: tuple[Any, Any] = (None, None)
 ) -> Iterator[Narrowing]:
-    """Give every keyword by which `narrow` refuses what `wide` accepts.
+    """Yield each keyword with which `narrow` rejects something that `wide` accepts.
 
-    `given` are the defaults of both sides: what those of the narrow one give need not be required
-    of a user.
+    `given` holds both sides' defaults. A required key with a default doesn't affect users.
     """
     yield from _Comparison(wide, narrow).narrowings(_Place((), wide, narrow, given), frozenset())
 
 
 class _Comparison:
-    """Two schemas as wholes: what their parts refer to, and values that are tried on them."""
+    """Two root schemas, for resolving references and validating samples."""
 
     def __init__(self, wide: Schema, narrow: Schema) -> None:
         self._wide, self._narrow = wide, narrow
@@ -140,7 +138,7 @@ class _Comparison:
         )
 
     def narrowings(self, at: _Place, above: frozenset[tuple[int, int]]) -> Iterator[Narrowing]:
-        """Compare what is said of a value and of all in it; `above` ends a schema's recursion."""
+        """Compare a value's schemas recursively. `above` detects reference cycles."""
         if at.narrow is False and at.wide is not False:
             yield Narrowing(at.path, REFUSED, "accepted", "refused")
         if not isinstance(at.narrow, Mapping):
@@ -157,7 +155,7 @@ class _Comparison:
             yield from self.narrowings(inner, above | {both})
 
     def _tried(self, at: _Place) -> Iterator[Narrowing]:
-        """Compare keywords that are not read: a value is looked for that tells them apart."""
+        """Compare complex keywords by searching for a value that only one side accepts."""
         for keyword, kind in _TRIED.items():
             before, after = at.wide.get(keyword), at.narrow.get(keyword)
             if after in (None, False, before) or not at.take_both(kind):
@@ -175,10 +173,7 @@ class _Comparison:
                 return
 
     def _refused(self, wide: Schema, narrow: Schema, at: _Place) -> str | None:
-        """Return the shortest value, as JSON, that `wide` accepts and `narrow` refuses.
-
-        A map is laid over the defaults, as Helm does it with what a user gives.
-        """
+        """Return, as JSON, the shortest sample that only `wide` accepts on top of the defaults."""
         accepting = self._accepting.evolve(schema=wide)
         refusing = self._refusing.evolve(schema=narrow)
         before, after = at.given
@@ -192,7 +187,7 @@ class _Comparison:
 
 
 def _read(at: _Place) -> Iterator[Narrowing]:
-    """Compare types, choices, bounds, and which keys there have to be and may be."""
+    """Compare types, enums, bounds, and required and allowed keys."""
     wide, narrow, path = at.wide, at.narrow, at.path
     if _types(wide) - _types(narrow):
         old, new = (_listed(side.get("type")) for side in (wide, narrow))
@@ -218,7 +213,7 @@ def _read(at: _Place) -> Iterator[Narrowing]:
 
 
 def _inside(at: _Place) -> Iterator[_Place]:
-    """Give what both schemas say of items, and of keys: those known by name, then all others."""
+    """Yield the subschemas for list items, named properties and other properties."""
     if "items" in at.narrow and at.take_both("array"):
         yield at.inner("[]", at.wide.get("items"), at.narrow["items"])
     if not at.take_both("object"):
@@ -229,7 +224,7 @@ def _inside(at: _Place) -> Iterator[_Place]:
     patterns_before, patterns = (side.get("patternProperties") or {} for side in sides)
     for key in after:
         inner = at.inner(key, before.get(key, others_before), after[key])
-        # What was neither described nor given is a new key, whatever else was open.
+        # A key that had no schema and no default is new, so nobody sets it yet.
         if key in before or isinstance(others_before, Mapping) or inner.given[0] is not None:
             yield inner
     for key in before:
@@ -250,14 +245,14 @@ def _types(node: Schema) -> set[str]:
 
 
 def _listed(values: Any) -> str:
-    """Write types or choices."""
+    """Format a list of types or enum values."""
     if isinstance(values, str):
         return values
     return "any" if values is None else " or ".join(map(_told, values))
 
 
 def _told(value: Any) -> str:
-    """Write a value of a keyword."""
+    """Format a keyword's value."""
     if value is None:
         return "none"
     return str(value).lower() if isinstance(value, bool) else str(value)
@@ -269,13 +264,13 @@ def _accepts(validator: Any, default: Any, value: Any) -> bool:
         validator.validate(merge(default, value) if is_laid_over else value)
     except ValidationError:
         return False
-    except Exception:  # a reference that leads nowhere decides nothing
+    except Exception:  # An unresolvable reference accepts anything.
         return True
     return True
 
 
 def _named(node: Any) -> Iterator[Any]:
-    """Give the values that a schema speaks of, and those on both sides of its bounds."""
+    """Yield the values that a schema mentions, and those around its bounds."""
     if isinstance(node, list):
         for item in node:
             yield from _named(item)

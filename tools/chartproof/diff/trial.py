@@ -1,6 +1,4 @@
-"""What comes of a value that the new chart has no default for: tried, not read off templates."""
-
-from __future__ import annotations
+"""Renders both charts with a removed value, to see whether it still has an effect."""
 
 from collections.abc import Mapping
 from enum import IntEnum
@@ -17,7 +15,7 @@ _MARK = "chartproof-trial"
 
 
 class Outcome(IntEnum):
-    """What a chart does with a value; of several cases the lowest counts."""
+    """What a chart does with a value. Across cases, the lowest wins."""
 
     REFUSED = 1
     READ = 2
@@ -27,7 +25,7 @@ class Outcome(IntEnum):
 
 
 def outcome(upgrade: Upgrade, path: FieldPath, default: Any) -> Outcome:
-    """Give both charts of a case another value than the default at a path; see what changes."""
+    """Set a non-default value at `path` in both charts, and classify the effect."""
     other = _other(default)
     if refuses(upgrade, path, other) and refuses(upgrade, path, default):
         return Outcome.REFUSED
@@ -38,14 +36,14 @@ def outcome(upgrade: Upgrade, path: FieldPath, default: Any) -> Outcome:
 
 
 def refuses(upgrade: Upgrade, path: FieldPath, value: Any) -> bool:
-    """Tell whether the new chart fails with a value."""
+    """Return whether the new chart fails with a value."""
     return _bodies(upgrade, upgrade.new, path, value) is None
 
 
 def _bodies(
     upgrade: Upgrade, release: Release, path: FieldPath, value: Any
 ) -> list[Mapping[str, Any]] | None:
-    """Render a release with a value, None where that fails."""
+    """Render a release with a value, or return None if that fails."""
     values = with_value(release.values, path, value)
     try:
         changed = render(release.chart, values, release.options)
@@ -55,7 +53,7 @@ def _bodies(
 
 
 def _other(value: Any) -> Any:
-    """Return a value of the same shape with everything in it another."""
+    """Return a different value of the same shape."""
     if isinstance(value, Mapping) and value:
         return {key: _other(inner) for key, inner in value.items()}
     if isinstance(value, bool):

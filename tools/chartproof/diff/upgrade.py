@@ -1,6 +1,4 @@
-"""One case as a running release of the old chart that is upgraded to the new one."""
-
-from __future__ import annotations
+"""Renders one case as an install of the old chart and an upgrade to the new one."""
 
 import json
 from collections.abc import Mapping, Sequence
@@ -22,9 +20,9 @@ from chartproof.testing.nondeterminism import random_values
 
 @dataclass(frozen=True)
 class Upgrade:
-    """Both releases of a case; `masks` cover what is another value in every render.
+    """Both releases of a case, with `masks` for their random fields.
 
-    `repeated` is the old chart as an upgrade to itself: some hooks are made for one event alone.
+    `repeated` is the old chart rendered as an upgrade, because some hooks only appear then.
     """
 
     case: Case
@@ -35,12 +33,12 @@ class Upgrade:
 
     @cached_property
     def objects(self) -> Pairing:
-        """What Helm installs and upgrades, hooks aside."""
+        """The paired objects, without hooks."""
         return self._paired(self.old, are_hooks=False)
 
     @cached_property
     def hooks(self) -> Pairing:
-        """What Helm runs at events."""
+        """The paired hooks."""
         return self._paired(self.repeated, are_hooks=True)
 
     @cached_property
@@ -54,7 +52,7 @@ class Upgrade:
         return self.bodies(self.new)
 
     def bodies(self, release: Release) -> list[Mapping[str, Any]]:
-        """Return the manifests of a release with what is random in them masked."""
+        """Return a release's manifests with their random fields masked."""
         return [masked(manifest, self.masks) for manifest in release.manifests]
 
     def _paired(self, before: Release, *, are_hooks: bool) -> Pairing:
@@ -66,10 +64,9 @@ class Upgrade:
 
 
 def upgrade(before: Release, new: Chart, case: Case) -> Upgrade:
-    """Render a case as an upgrade of a release to the new chart.
+    """Render a case as an upgrade from `before`. Raises the same errors as `render`.
 
-    What the old release has made is there for `lookup` to find. Each is rendered once more to see
-    what is random in it. Raises what `render` raises.
+    `lookup` finds the old release's objects. Both charts render twice, to detect random fields.
     """
     objects = case.options.objects
     if _looks_up(new) or _looks_up(before.chart):
@@ -82,14 +79,14 @@ def upgrade(before: Release, new: Chart, case: Case) -> Upgrade:
     masks += random_values(after, render(new, case.values, options), masks)
     repeated = before
     if any(manifest.is_hook for manifest in before.manifests):
-        with suppress(ChartproofError):  # The old chart's own faults are not the new one's.
+        with suppress(ChartproofError):  # Don't blame the new chart for the old one's errors.
             repeated = render(before.chart, case.values, options)
             repeated.parse()
     return Upgrade(case, before, after, repeated, tuple(masks))
 
 
 def installed(old: Chart, case: Case) -> Release:
-    """Render a case as an install. Raises what `render` raises."""
+    """Render a case as an install. Raises the same errors as `render`."""
     release = render(old, case.values, replace(case.options, is_upgrade=False))
     release.parse()
     return release
@@ -100,12 +97,12 @@ def _looks_up(chart: Chart) -> bool:
 
 
 def _in_cluster(release: Release) -> Sequence[str]:
-    """Give the objects as a cluster holds them, each as JSON."""
+    """Return the release's objects as JSON, for `lookup`."""
     kept = [_as_held(manifest) for manifest in release.manifests if not manifest.is_hook]
     return [json.dumps(body) for body in kept if body.get("apiVersion") and body.get("metadata")]
 
 
 def _as_held(manifest: Manifest) -> dict[str, Any]:
-    """Give an object as the API server answers with it."""
+    """Return an object as the API server would."""
     metadata = {"namespace": manifest.namespace, **manifest.metadata}
     return {**with_texts_as_data(manifest.body), "metadata": metadata}

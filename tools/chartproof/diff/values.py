@@ -1,6 +1,4 @@
-"""Values that are gone, have another name, are new, or have another default."""
-
-from __future__ import annotations
+"""Finds removed, renamed and added values, and changed defaults."""
 
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -20,21 +18,18 @@ from chartproof.lint.probe.subject import paths
 from chartproof.paths import FieldPath, dig, dotted
 
 Given = tuple[FieldPath, Any]
-"""A value, or a map of them, and where it stands."""
+"""A path and its value."""
 
 _KINDS: Mapping[type, str] = {dict: "a map", list: "a list"}
 ALIKE = 0.7
-"""How much of name and content has to be the same for a new name, from 0 to 1."""
+"""The similarity, from 0 to 1, at which two values count as a rename."""
 _TRIVIAL: tuple[Any, ...] = (None, "", 0, 1, True, False, {}, [])
-"""Defaults that many values have, so that they tell nothing."""
+"""Defaults too common to suggest a rename."""
 _COMMON = {"enabled", "create", "name", "type", "annotations", "labels", "tag", "existingSecret"}
 
 
 def value_changes(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> Iterator[Change]:
-    """Compare the defaults of two charts, those of their subcharts among them.
-
-    What is gone from the defaults may still be read: it is tried in the `upgrades`.
-    """
+    """Compare the defaults of two charts and subcharts, testing removed values in `upgrades`."""
     found = list(changes(_own(old), _own(new), maps))
     added = tuple(it for it in found if it.old is MISSING)
     offers = [offer for it in added for offer in _with_all_inside(it.path, it.new)]
@@ -69,11 +64,7 @@ def _with_all_inside(path: FieldPath, value: Any) -> Iterator[Given]:
 def _outcome(
     old: Chart, new: Chart, upgrades: Sequence[Upgrade], path: FieldPath, default: Any
 ) -> Outcome:
-    """Tell what comes of giving a value.
-
-    Where no case shows that anything reads it, the templates are searched for its name: in doubt
-    the old chart read it, and the new one does not.
-    """
+    """Classify a removed value. If it affects no case, search the templates for its name."""
     found = min((outcome(it, path, default) for it in upgrades), default=Outcome.NEVER_READ)
     if found is not Outcome.NEVER_READ:
         return found
@@ -84,7 +75,7 @@ def _outcome(
 
 
 def _is_named(chart: Chart, keys: FieldPath) -> bool:
-    """Tell whether a template names keys, one after the other."""
+    """Return whether any template contains this dotted path."""
     named = re.compile(rf"\.{re.escape('.'.join(map(str, keys)))}\b")
     return any("/templates/" in name and named.search(text) for name, text in chart.files.items())
 
@@ -92,7 +83,7 @@ def _is_named(chart: Chart, keys: FieldPath) -> bool:
 def _gone(
     change: FieldChange, offers: Sequence[Given], becomes: Callable[[FieldPath, Any], Outcome]
 ) -> Iterator[Change]:
-    """Judge a value that is gone from the defaults; a map that is read in parts, part by part."""
+    """Rate a value removed from the defaults. If a map is still read, rate each of its keys."""
     path, default = change.path, change.old
     found = becomes(path, default)
     rule, level = "value-removed", Level.MAJOR
@@ -101,24 +92,24 @@ def _gone(
             for key, inner in default.items():
                 yield from _gone(FieldChange((*path, str(key)), inner, MISSING), offers, becomes)
             return
-        rule, level, message = "default-removed", Level.MINOR, "has no default any more"
+        rule, level, message = "default-removed", Level.MINOR, "no longer has a default"
     elif found is Outcome.NEVER_READ:
-        level, message = Level.PATCH, "is gone; nothing read it"
+        level, message = Level.PATCH, "is removed, and was unused"
     else:
-        message = "is refused now" if found is Outcome.REFUSED else "is ignored now"
+        message = "is now rejected" if found is Outcome.REFUSED else "is now ignored"
         if near := new_name((path, default), offers):
-            rule, message = "value-renamed", f"{message}: it seems to be {dotted(near)}"
+            rule, message = "value-renamed", f"{message}, probably renamed to {dotted(near)}"
     yield Change(rule, level, VALUES, message, dotted(path), (change,))
 
 
 def new_name(gone: Given, offers: Sequence[Given]) -> FieldPath | None:
-    """Return the path of the new value that is most like one that is gone, or None."""
+    """Return the path of the added value most similar to a removed one, or None."""
     near = max(offers, key=partial(_likeness, gone), default=None)
     return near[0] if near and _likeness(gone, near) >= ALIKE else None
 
 
 def _likeness(gone: Given, offer: Given) -> float:
-    """Weigh the last key, the whole path and the default; a default that tells adds to it."""
+    """Score a possible rename by last key, full path and default."""
     (path, default), (other, offered) = gone, offer
     if isinstance(default, Mapping) is not isinstance(offered, Mapping):
         return 0
@@ -129,7 +120,7 @@ def _likeness(gone: Given, offer: Given) -> float:
 
 
 def _telling(path: FieldPath) -> FieldPath:
-    """Return the last key, and with it the one before where it stands in many places."""
+    """Return the last key, plus its parent if the key is a common one."""
     return path[-2:] if path[-1] in _COMMON else path[-1:]
 
 
@@ -140,28 +131,24 @@ def _ratio(one: FieldPath, other: FieldPath) -> float:
 
 def _changed(change: FieldChange, upgrades: Sequence[Upgrade]) -> Change:
     path, sides = change.path, (change.old, change.new)
-    kinds = [_KINDS.get(type(side), "one value") for side in sides]
+    kinds = [_KINDS.get(type(side), "a scalar") for side in sides]
     is_retyped = "a map" in kinds and None not in sides
     if is_retyped and (not upgrades or any(refuses(it, path, change.old) for it in upgrades)):
-        message = f"is {kinds[1]} in place of {kinds[0]}"
+        message = f"is {kinds[1]} instead of {kinds[0]}"
         return Change("value-retyped", Level.MAJOR, VALUES, message, dotted(path), (change,))
-    # What a default does to objects is told of them.
+    # Effects on objects are reported separately.
     level, key = Level.MINOR, str(path[-1])
-    if key.lower().startswith("digest"):  # it says nothing of its own: it belongs to a tag
+    if key.lower().startswith("digest"):  # A digest just follows its tag.
         level = Level.PATCH
     elif key in ("tag", "image"):
         old, new = (f":{side}" if key == "tag" else str(side) for side in sides)
         level = min(level, image_step(old, new)[0])
-    message = "has another default"
+    message = "has a new default"
     return Change("default-changes", level, VALUES, message, dotted(path), (change,))
 
 
 def ignored_values(upgrade: Upgrade) -> Iterator[Change]:
-    """Give the values of a case without defaults that only the old chart reads.
-
-    Those in maps that are free are left out: a map is free where its default is an empty one, or
-    the schema of the new chart leaves it open.
-    """
+    """Yield a case's undeclared values that only the old chart reads, outside free-form maps."""
     old, new = upgrade.old.chart, upgrade.new.chart
     for path, value in paths(upgrade.case.values):
         defaults = [dig(chart.values, *path[:-1]) for chart in (old, new)]
@@ -171,5 +158,5 @@ def ignored_values(upgrade: Upgrade) -> Iterator[Change]:
             continue
         if outcome(upgrade, path, value) is Outcome.IGNORED:
             fields = (FieldChange(path, value, MISSING),)
-            message = "is ignored now"
+            message = "is now ignored"
             yield Change("value-removed", Level.MAJOR, VALUES, message, dotted(path), fields)

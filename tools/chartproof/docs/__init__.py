@@ -1,1 +1,1 @@
-"""What a chart tells its readers: tables of its values, and the wiring of a release as a graph."""
+"""Generated documentation: values tables, and the graph of a release."""

@@ -1,1 +1,1 @@
-"""From a chart's folder to its users: archives, signatures, repositories and releases."""
+"""Packages, signs, publishes and releases charts."""

@@ -1,6 +1,4 @@
-"""The logins that `helm registry login` and `docker login` have left."""
-
-from __future__ import annotations
+"""Reads the credentials from `helm registry login` and `docker login`."""
 
 import base64
 import json
@@ -17,7 +15,7 @@ _DOCKER_HUBS_LOGIN = "https://index.docker.io/v1/"
 
 
 class Login(NamedTuple):
-    """A name and a password; an identity token goes with an empty name."""
+    """A username and password. For an identity token, the name is empty."""
 
     name: str
     password: str
@@ -35,10 +33,7 @@ def registry_config() -> Path:
 
 
 def find_login(host: str, config: Path) -> Login | None:
-    """Return the login for a registry from Helm's file, else from Docker's, as Helm does, or None.
-
-    Raises InputError for a file that is no JSON, or of another shape.
-    """
+    """Return a registry's login from Helm's file, then Docker's, or None. Raises InputError."""
     dockers = Path(os.environ.get("DOCKER_CONFIG") or Path.home() / ".docker", "config.json")
     for file in filter(Path.is_file, (config, dockers)):
         try:

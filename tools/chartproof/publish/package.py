@@ -1,11 +1,8 @@
-"""Chart archives that come out the same, byte for byte, wherever and whenever they are made.
+"""Reproducible chart archives.
 
-What Helm's own `package` writes depends on when each file was last touched, and on what else lies
-in the folder. Here only files that git knows are packed, all with one time, from a copy: nothing
-in the chart's folder is ever changed.
+`helm package` depends on file times and untracked files. This module packages a copy that has only
+tracked files, all with the same time.
 """
-
-from __future__ import annotations
 
 import hashlib
 import os
@@ -22,18 +19,18 @@ from chartproof.git import Git
 
 SOURCE_DATE_EPOCH = "SOURCE_DATE_EPOCH"
 OLDEST = 315_532_800
-"""1980-01-01, the first second that every archive format can name; seconds since 1970."""
+"""1980-01-01 as a Unix time, the earliest that every archive format supports."""
 LOCAL = "file://"
 SHOWN = 10
 
 
 @dataclass(frozen=True)
 class Package:
-    """An archive on disk, and what it is known by."""
+    """An archive on disk."""
 
     path: Path
     digest: str
-    """SHA-256 in hexadecimal, as index.yaml and provenance files have it."""
+    """SHA-256 in hexadecimal."""
 
 
 def package(
@@ -44,17 +41,16 @@ def package(
     app_version: str | None = None,
     allow_dirty: bool = False,
 ) -> Package:
-    """Pack a chart folder into `destination`; the same files give the same bytes.
+    """Package a chart folder into `destination`. The same files give the same bytes.
 
-    Raises InputError where the folder is no chart, has changes that are not committed, or lacks
-    subcharts.
+    Raises InputError for an invalid chart, uncommitted changes or missing subcharts.
     """
     if chart.is_file():
         raise InputError(f"{chart}: expected a chart's folder, this is a file")
     Chart.load(chart)
     when = given_time()
     with TemporaryDirectory() as folder:
-        # The folder of the chart may have any name; the archive goes by the chart's.
+        # The archive is named after the chart, so the folder's name doesn't matter.
         copy = Path(folder, "chart")
         _stage(chart, copy, allow_dirty)
         add_subcharts(chart, copy, allow_dirty=allow_dirty)
@@ -69,7 +65,7 @@ def package(
         content = archive.read_bytes()
     destination.mkdir(parents=True, exist_ok=True)
     target = destination / archive.name
-    # Never half an archive under its name: it may be on its way to a repository.
+    # Write atomically, in case something is uploading this folder.
     part = target.with_suffix(".part")
     part.write_bytes(content)
     part.replace(target)
@@ -77,11 +73,9 @@ def package(
 
 
 def add_subcharts(chart: Path, copy: Path, *, allow_dirty: bool = False) -> None:
-    """Fill charts/ of a chart's copy with what it lacks.
+    """Add missing subcharts to a copy of a chart. Raises InputError if one can't be found.
 
-    A chart beside this one (file://) is packed as this one is. An archive that the chart's own
-    charts/ holds is taken, even if git ignores it: that is where `helm dependency build` puts it.
-    Raises InputError for what is still missing.
+    `file://` dependencies are packaged. Others come from charts/, even if git ignores them.
     """
     loaded = Chart.load(copy)
     asked = {one["name"]: one for one in loaded.metadata.get("dependencies") or []}
@@ -100,24 +94,24 @@ def add_subcharts(chart: Path, copy: Path, *, allow_dirty: bool = False) -> None
     if still := Chart.load(copy).missing_dependencies if asked else []:
         names = ", ".join(f"{name} {asked[name].get('version', '')}".strip() for name in still)
         raise InputError(
-            f"{chart}: charts/ lacks {names}, which Chart.yaml asks for;"
+            f"{chart}: charts/ lacks {names}, which Chart.yaml requires;"
             f" run: helm dependency build {shlex.quote(str(chart))}"
         )
 
 
 def given_time() -> int | None:
-    """Return SOURCE_DATE_EPOCH, if it is set. Raises InputError where it is no number."""
+    """Return SOURCE_DATE_EPOCH if it is set. Raises InputError if it is invalid."""
     given = os.environ.get(SOURCE_DATE_EPOCH)
-    # What archives can hold ends in 2106, four bytes after 1970.
+    # Archives store 32-bit times.
     if given and not (given.isdecimal() and int(given) < 1 << 32):
         raise InputError(f"{SOURCE_DATE_EPOCH}={given}: expected seconds since 1970")
     return int(given) if given else None
 
 
 def hold_committed(folder: Path, *paths: str, otherwise: str = "") -> None:
-    """Raise InputError that lists what differs from the last commit in a folder and in `paths`.
+    """Raise InputError if a folder or `paths` have uncommitted changes.
 
-    What is in submodules is not looked at: git would run what their own settings name.
+    Submodules are skipped, because git would run programs from their settings.
     """
     status = ("status", "--porcelain", "-z", "--ignore-submodules=dirty")
     lines = Git(folder).git(*status, "--", ".", *paths).split("\0")
@@ -126,17 +120,15 @@ def hold_committed(folder: Path, *paths: str, otherwise: str = "") -> None:
         shown = "\n".join(f"  {change}" for change in changes[:SHOWN])
         more = f"\n  and {len(changes) - SHOWN} more" if len(changes) > SHOWN else ""
         raise InputError(
-            f"{folder}: these differ from the last commit, so no other clone could make this"
-            f" archive; commit them{otherwise}:\n{shown}{more}"
+            f"{folder}: found uncommitted changes; commit them{otherwise}:\n{shown}{more}"
         )
 
 
 def _stage(chart: Path, copy: Path, allow_dirty: bool) -> None:
-    """Copy what belongs into the archive, links as what they lead to.
+    """Copy the files to package, resolving symlinks.
 
-    In a clone those are the tracked files, and with `allow_dirty` those that git does not ignore;
-    outside of one it is every file of the chart. Raises InputError where the clone has changes, and
-    for a link to anything else: that would be published.
+    In a clone, these are the tracked files, plus unignored ones with `allow_dirty`. Raises
+    InputError for uncommitted changes, and for links that would publish any other file.
     """
     folder = chart.resolve()
     top = Git(chart).top if shutil.which("git") else None
@@ -152,7 +144,7 @@ def _stage(chart: Path, copy: Path, allow_dirty: bool) -> None:
     if top and not allow_dirty:
         linked = {file.resolve() for file in own if file.is_symlink()}
         inside = sorted(str(path) for path in linked if path.is_relative_to(top))
-        hold_committed(chart, *inside, otherwise=", or give --allow-dirty")
+        hold_committed(chart, *inside, otherwise=", or pass --allow-dirty")
     for file in own:
         _copy(file, copy / file.relative_to(folder), known)
 
@@ -167,7 +159,7 @@ def _all_files(chart: Path) -> Iterator[Path]:
 def _copy(
     source: Path, target: Path, known: Collection[Path], within: tuple[Path, ...] = ()
 ) -> None:
-    """Copy a file, or all known files of the folder that a link leads to."""
+    """Copy a file, or all known files in a linked folder."""
     real = source.resolve()
     if real in known and real.is_file():
         target.parent.mkdir(parents=True, exist_ok=True)
@@ -176,7 +168,7 @@ def _copy(
     below = [file for file in known if file.is_relative_to(real)]
     if source.is_symlink() and (not below or source.is_relative_to(real) or real in within):
         raise InputError(
-            f"{source}: links to {real}; expected a file that git knows, or one of the chart"
+            f"{source}: links to {real}; expected a file that git tracks, or one in the chart"
         )
     for file in below:
         _copy(file, target / file.relative_to(real), known, (*within, real))

@@ -1,13 +1,11 @@
-"""Who made an archive: Helm's provenance files, written and checked.
+"""Writes and verifies Helm provenance files (https://helm.sh/docs/topics/provenance).
 
-`<archive>.prov` is the archive's Chart.yaml and SHA-256, clear-signed with OpenPGP; `helm verify`
-and `helm pull --verify` read it. See https://helm.sh/docs/topics/provenance.
+`<archive>.prov` holds the archive's Chart.yaml and SHA-256, clear-signed with OpenPGP.
 """
-
-from __future__ import annotations
 
 import hashlib
 import re
+import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -19,28 +17,29 @@ from chartproof.errors import ChartproofError, InputError
 from chartproof.shell import run
 
 PUBLIC_KEYS = Path("~/.gnupg/pubring.gpg")
-"""Where Helm looks too. GnuPG 2.1 and newer keep theirs elsewhere and have to export them."""
+"""Helm's default. With GnuPG 2.1 or newer, keys must be exported to it."""
 _SIGNED = re.compile(r"\S+\.tgz: sha256:[0-9a-f]{64}")
 
 
 @dataclass(frozen=True)
 class Verified:
-    """An archive whose signature holds."""
+    """An archive with a valid signature."""
 
     digest: str
     signed_by: Sequence[str]
-    """The names of the key: `Name (comment) <address>`."""
+    """The key's identities, as `Name (comment) <address>`."""
 
 
 def provenance_of(archive: Path) -> Path:
-    """Return where an archive's provenance file is: beside it."""
+    """Return the path of an archive's provenance file."""
     return archive.with_name(f"{archive.name}.prov")
 
 
 def archive_at(path: Path) -> Path:
-    """Return the path of an archive. Raises InputError where there is none."""
+    """Return `path`. Raises InputError unless it is a file."""
     if path.is_dir():
-        raise InputError(f"{path}: expected an archive; make one by: chartproof package {path}")
+        command = f"chartproof package {shlex.quote(str(path))}"
+        raise InputError(f"{path}: expected an archive; run: {command}")
     if not path.is_file():
         raise InputError(f"{path}: no such archive")
     return path
@@ -52,11 +51,10 @@ def sign(
     keyring: Path | None = None,
     passphrase_file: Path | None = None,
 ) -> Path:
-    """Sign an archive and return the path of its provenance file.
+    """Sign an archive and return its provenance file. Raises InputError if the key is unusable.
 
-    `key` is a key's user name, address or fingerprint. With a `keyring`, a file of secret keys as
-    `gpg --export-secret-keys` writes it, Helm signs; without one GnuPG does, with its agent, so
-    that the key may also be on a card. Raises InputError where no key can be used.
+    `key` is a name, email address or fingerprint. `keyring` is the output of `gpg
+    --export-secret-keys`. Without it, the GnuPG agent signs, so smart cards work too.
     """
     target = provenance_of(archive_at(archive))
     if keyring is None:
@@ -67,22 +65,22 @@ def sign(
     try:
         helm_sdk.sign(archive, key, keyring, passphrase_file)
     except helm_sdk.SdkError as error:
-        raise InputError(f"{archive}: it could not be signed by {key!r}: {error}") from error
+        raise InputError(f"{archive}: Helm cannot sign with {key!r}: {error}") from error
     return target
 
 
 def verify(archive: Path, keyring: Path | None = None) -> Verified:
     """Check an archive against its provenance file and the public keys in `keyring`.
 
-    Raises InputError where a file is missing, and ChartproofError that says what does not hold:
-    the archive was changed, the signature was, or the key is not in the keyring.
+    Raises InputError if a file is missing, and ChartproofError if verification fails.
     """
     provenance = provenance_of(archive_at(archive))
     if not provenance.is_file():
         raise InputError(f"{archive}: it is not signed: there is no {provenance.name} beside it")
     keys = (keyring or PUBLIC_KEYS).expanduser()
     if not keys.is_file():
-        raise InputError(f"--keyring {keys}: no such file; make one by: gpg --export > {keys.name}")
+        command = f"gpg --export > {shlex.quote(str(keys))}"
+        raise InputError(f"--keyring {keys}: no such file; run: {command}")
     digest = hold_digest(archive)
     try:
         return Verified(digest, helm_sdk.verify(archive, keys)["signed_by"])
@@ -91,15 +89,14 @@ def verify(archive: Path, keyring: Path | None = None) -> Verified:
         if "unknown entity" in said:
             said = f"it is signed by a key that is not in {keys}"
         elif "signature" in said or "hash tag" in said:
-            said = f"its signature does not hold: {said}"
+            said = f"invalid signature: {said}"
         raise ChartproofError(f"{archive}: {said}") from error
 
 
 def hold_digest(archive: Path) -> str:
-    """Return an archive's digest, if the provenance file beside it is about just these bytes.
+    """Return an archive's digest. Raises ChartproofError unless its provenance file lists it.
 
-    No signature is checked. Raises ChartproofError that says what was signed: Helm says only that
-    two digests differ.
+    This doesn't check the signature.
     """
     digest = hashlib.sha256(archive.read_bytes()).hexdigest()
     there, provenance = f"{archive.name}: sha256:{digest}", provenance_of(archive)
@@ -107,13 +104,14 @@ def hold_digest(archive: Path) -> str:
     if there not in signed:
         what = ", ".join(signed) or "no archive"
         raise ChartproofError(
-            f"{archive}: it is not what was signed:\n  {there}\n  {provenance.name} is for {what}"
+            f"{archive}: does not match its signature:\n"
+            f"  {there}\n  {provenance.name} is for {what}"
         )
     return digest
 
 
 def _by_gnupg(archive: Path, key: str, passphrase_file: Path | None) -> str:
-    """Sign the chart's metadata and the archive's digest, as Helm words them."""
+    """Sign the chart's metadata and the archive's digest in Helm's format."""
     content = archive.read_bytes()
     metadata = yaml.safe_dump(helm_sdk.metadata(content), allow_unicode=True)
     digest = hashlib.sha256(content).hexdigest()
@@ -124,4 +122,4 @@ def _by_gnupg(archive: Path, key: str, passphrase_file: Path | None) -> str:
     try:
         return run([*words, "--clearsign"], input=text).stdout
     except ChartproofError as error:
-        raise InputError(f"GnuPG cannot sign by {key!r}: {error}") from error
+        raise InputError(f"GnuPG cannot sign with {key!r}: {error}") from error

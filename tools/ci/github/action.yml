@@ -1,20 +1,20 @@
 name: chartproof
-description: Prove a Helm chart right - lint, snapshots and documentation
+description: Lint a Helm chart, test its snapshots and check its docs
 inputs:
   chart:
     description: The chart's folder
     default: chart
   lint:
-    description: Check the chart with the values of all its cases ("true" or "false")
+    description: Lint every case ("true" or "false")
     default: "true"
   test:
-    description: Hold what every case renders against its snapshots
+    description: Compare every case with its snapshots
     default: "true"
   docs:
-    description: Check that README.md and values.schema.json are as values.yaml says
+    description: Check that README.md and values.schema.json match values.yaml
     default: "true"
   python-version:
-    description: The Python to run with, 3.11 or newer
+    description: Python version, 3.11 or newer
     default: "3.13"
 runs:
   using: composite
@@ -22,7 +22,7 @@ runs:
     - uses: actions/setup-python@v5
       with:
         python-version: ${{ inputs.python-version }}
-    # The version of chartproof is that of this action: both are in one repository.
+    # Install from this action's own checkout, so that the versions match.
     - name: Install chartproof
       shell: bash
       run: python -m pip install --quiet "$GITHUB_ACTION_PATH/../../.."

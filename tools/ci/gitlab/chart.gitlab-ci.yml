@@ -1,4 +1,4 @@
-# Include this file, and set CHART where the chart's folder has another name.
+# Include this file, and set CHART if the chart is in a different folder.
 # Set CHARTPROOF to the URL of a wheel or a repository: chartproof is not on PyPI.
 variables:
   CHART: chart

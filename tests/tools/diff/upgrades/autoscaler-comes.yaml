@@ -1,4 +1,4 @@
-# Where an autoscaler takes over the number of pods, the chart takes them away first.
+# Handing the replica count to an autoscaler first drops it to one.
 version: 1.1.0
 old:
   values.yaml: |
@@ -20,8 +20,8 @@ level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
   minor  HorizontalPodAutoscaler/web: is new
-  minor  Deployment/web spec.replicas: its number of pods is no longer given: of 2 pods 1 is left until an autoscaler asks for more
+  minor  Deployment/web spec.replicas: is no longer set: 2 pods drop to 1 until an autoscaler adds more
   patch  Deployment/web: changes in place
          spec.replicas: 2 -> nothing
   verdict: minor (2 minor, 1 patch)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

@@ -58,13 +58,13 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  minor  values color: has another default
+  minor  values color: has a new default
          color: "red" -> "blue"
-  patch  Deployment/job: ConfigMap/settings changes, and its pods, which read it when they start, are not replaced: they go on with the old one
+  patch  Deployment/job: ConfigMap/settings changes, but the pods read it only at startup and are not restarted
   patch  ConfigMap/settings: changes in place
          data.color: "red" -> "blue"
   patch  Deployment/web: its 2 pods are replaced in a rolling update
          spec.template.metadata.annotations[checksum/settings]: "3cdff3b1..." -> "f5c8e1e8..."
-         checksum/settings: of ConfigMap/settings
+         checksum/settings: covers ConfigMap/settings
   verdict: minor (1 minor, 3 patch)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

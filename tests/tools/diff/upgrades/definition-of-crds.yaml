@@ -30,8 +30,8 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  CustomResourceDefinition/shops.example.org spec.versions: no longer serves v1alpha1: objects that ask for it are refused
-  major  CustomResourceDefinition/shops.example.org versions[v1].size: minimum is 1 in place of none: it refuses what it took
-  minor  CustomResourceDefinition/shops.example.org: is another one. Helm never upgrades what is in crds/: it has to be applied by hand
+  major  CustomResourceDefinition/shops.example.org spec.versions: no longer serves v1alpha1: objects that use it are rejected
+  major  CustomResourceDefinition/shops.example.org versions[v1].size: minimum is 1 instead of none, which is stricter
+  minor  CustomResourceDefinition/shops.example.org: changes. Helm never upgrades crds/, so apply it yourself
   verdict: major (2 major, 1 minor)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -1,4 +1,4 @@
-# Helm neither adds a definition to a release that runs nor takes one away.
+# Helm neither adds nor removes CRDs in an upgrade.
 version: 1.1.0
 old:
   crds/a.yaml: |
@@ -18,7 +18,7 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  minor  CustomResourceDefinition/news.example.org: is new in crds/. Helm never upgrades what is in crds/: it has to be applied by hand
-  minor  CustomResourceDefinition/olds.example.org: is gone from crds/, and stays in the cluster
+  minor  CustomResourceDefinition/news.example.org: is new in crds/. Helm never upgrades crds/, so apply it yourself
+  minor  CustomResourceDefinition/olds.example.org: is removed from crds/ but stays in the cluster
   verdict: minor (2 minor)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

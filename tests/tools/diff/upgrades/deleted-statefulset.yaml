@@ -40,6 +40,6 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  StatefulSet/db: is deleted: its pods end, and its claims data-db-* are deleted with their data
+  major  StatefulSet/db: is deleted: its pods stop, and its claims data-db-* are deleted with their data
   verdict: major (1 major)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

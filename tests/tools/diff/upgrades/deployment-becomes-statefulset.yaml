@@ -11,7 +11,7 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Deployment/web: becomes StatefulSet/web: its pods end, and others are made
+  major  Deployment/web: becomes StatefulSet/web: its pods stop, and new pods start
   minor  StatefulSet/web: is new
   verdict: major (1 major, 1 minor)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

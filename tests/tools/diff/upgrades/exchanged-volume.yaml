@@ -51,4 +51,4 @@ says: |
   patch  Deployment/web: its 2 pods are replaced in a rolling update
          spec.template.spec.volumes[data].persistentVolumeClaim.claimName: "data" -> "data-2"
   verdict: major (1 major, 1 minor, 1 patch)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -1,4 +1,4 @@
-# A file that is mounted by subPath is read once; a whole volume follows what it is of.
+# A subPath mount is read once, while a whole volume is updated.
 version: 1.1.0
 old:
   values.yaml: |
@@ -58,10 +58,10 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  minor  values color: has another default
+  minor  values color: has a new default
          color: "red" -> "blue"
-  patch  Deployment/web: ConfigMap/settings changes, and its pods, which read it when they start, are not replaced: they go on with the old one
+  patch  Deployment/web: ConfigMap/settings changes, but the pods read it only at startup and are not restarted
   patch  ConfigMap/settings: changes in place
          data.color: "red" -> "blue"
   verdict: minor (1 minor, 2 patch)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

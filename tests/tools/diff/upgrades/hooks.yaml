@@ -37,14 +37,14 @@ level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
   minor  Job/plain: runs at post-install
-  minor  Job/moves: runs at post-install, post-upgrade in place of pre-upgrade
+  minor  Job/moves: runs at post-install, post-upgrade instead of pre-upgrade
   minor  Job/goes: no longer runs at pre-delete
   minor  Job/plain: becomes a hook
-  patch  Job/changes: is another one, at post-upgrade
+  patch  Job/changes: changes, and runs at post-upgrade
          spec.template.spec.containers[migrate].image: "other:1.0.0" -> "other:1.0.1"
-  patch  Job/check: is another one, at test
+  patch  Job/check: changes, and runs at test
          spec.template.spec.containers[migrate].image: "check:1.0.0" -> "check:2.0.0"
-  patch  Job/moves: is another one, at post-install, post-upgrade
+  patch  Job/moves: changes, and runs at post-install, post-upgrade
          metadata.annotations[helm.sh/hook]: "pre-upgrade" -> "post-install,post-upgrade"
   verdict: minor (4 minor, 3 patch)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

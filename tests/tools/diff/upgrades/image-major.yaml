@@ -1,4 +1,4 @@
-# The image alone, by a major step: its users have to read on.
+# Only the image changes, by a major version.
 version: 1.1.0
 old:
   values.yaml: |
@@ -10,10 +10,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  major  Deployment/web: web runs nginx:2.0.0 in place of nginx:1.27.0: a major step
-  minor  values tag: has another default
+  major  Deployment/web: web runs nginx:2.0.0 instead of nginx:1.27.0: a major bump
+  minor  values tag: has a new default
          tag: "1.27.0" -> "2.0.0"
   patch  Deployment/web: its 2 pods are replaced in a rolling update
          spec.template.spec.containers[web].image: "nginx:1.27.0" -> "nginx:2.0.0"
   verdict: major (1 major, 1 minor, 1 patch)
-  version 1.1.0 does not tell it: it needs 2.0.0 or newer
+  version 1.1.0 is too low: the changes need 2.0.0 or newer

@@ -1,4 +1,4 @@
-# A Job that is no hook cannot be another one; one that deletes itself can.
+# A Job's template is immutable, unless the Job deletes itself.
 version: 2.0.0
 old:
   templates/all.yaml: |
@@ -30,10 +30,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Job/migrate spec.template.spec.containers[migrate].image: Kubernetes refuses to change it, so that the upgrade fails
+  major  Job/migrate spec.template.spec.containers[migrate].image: is immutable, so the upgrade fails
          spec.template.spec.containers[migrate].image: "migrate:1.0.0" -> "migrate:1.0.1"
-  patch  Job/fleeting: runs again if it has deleted itself by then; else the upgrade fails
+  patch  Job/fleeting: runs again if it has deleted itself by then; otherwise the upgrade fails
          spec.template.spec.containers[migrate].image: "migrate:1.0.0" -> "migrate:1.0.1"
   verdict: major (1 major, 1 patch)
   the upgrade fails in defaults
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

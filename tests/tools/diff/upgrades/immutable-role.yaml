@@ -1,4 +1,4 @@
-# A binding is to one role for ever.
+# A binding's role is immutable.
 version: 2.0.0
 old:
   templates/all.yaml: |
@@ -15,10 +15,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  RoleBinding/reader roleRef.kind: Kubernetes refuses to change it, so that the upgrade fails
+  major  RoleBinding/reader roleRef.kind: is immutable, so the upgrade fails
          roleRef.kind: "Role" -> "ClusterRole"
-  major  RoleBinding/reader roleRef.name: Kubernetes refuses to change it, so that the upgrade fails
+  major  RoleBinding/reader roleRef.name: is immutable, so the upgrade fails
          roleRef.name: "reader" -> "view"
   verdict: major (2 major)
   the upgrade fails in defaults
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

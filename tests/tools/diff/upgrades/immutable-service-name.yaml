@@ -1,4 +1,4 @@
-# So are its service name and its way of starting pods.
+# A StatefulSet's service name and pod management policy are immutable.
 old:
   templates/all.yaml: statefulset
 new:
@@ -7,10 +7,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  major  StatefulSet/db spec.podManagementPolicy: Kubernetes refuses to change it, so that the upgrade fails
+  major  StatefulSet/db spec.podManagementPolicy: is immutable, so the upgrade fails
          spec.podManagementPolicy: nothing -> "Parallel"
-  major  StatefulSet/db spec.serviceName: Kubernetes refuses to change it, so that the upgrade fails
+  major  StatefulSet/db spec.serviceName: is immutable, so the upgrade fails
          spec.serviceName: "db" -> "db-nodes"
   verdict: major (2 major)
   the upgrade fails in defaults
-  version 1.0.1 does not tell it: it needs 2.0.0 or newer
+  version 1.0.1 is too low: the changes need 2.0.0 or newer

@@ -21,10 +21,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Secret/login type: Kubernetes refuses to change it, so that the upgrade fails
+  major  Secret/login type: is immutable, so the upgrade fails
          type: nothing -> "kubernetes.io/basic-auth"
-  major  StorageClass/fast parameters.type: Kubernetes refuses to change it, so that the upgrade fails
+  major  StorageClass/fast parameters.type: is immutable, so the upgrade fails
          parameters.type: "ssd" -> "nvme"
   verdict: major (2 major)
   the upgrade fails in defaults
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

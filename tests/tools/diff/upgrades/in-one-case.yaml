@@ -1,4 +1,4 @@
-# What changes only with some values is told with the name of their case; what the old chart does not take is left out.
+# A change in only some cases names them. Cases that the old chart rejects are skipped.
 version: 2.0.0
 old:
   values.yaml: |
@@ -45,9 +45,9 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 3 cases: defaults, plain, tls
-  major  Service/web: is deleted: who asks for its name finds nothing
+  major  Service/web: is deleted: its name stops resolving
          in tls
-  left   case color: the old chart does not take it
+  skip   case color: the old chart rejects it
          values at color: unknown key, known here: tag, tls
   verdict: major (1 major)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

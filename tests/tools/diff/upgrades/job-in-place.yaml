@@ -24,4 +24,4 @@ says: |
          spec.backoffLimit: 1 -> 2
          spec.ttlSecondsAfterFinished: 60 -> 90
   verdict: patch (1 patch)
-  version 1.0.1 tells it: it needs 1.0.1 or newer
+  version 1.0.1 is high enough: the changes need 1.0.1 or newer

@@ -1,4 +1,4 @@
-# A Service that only the cluster reaches, and a host that nobody answers for.
+# A Service becomes internal, and a host is removed.
 version: 2.0.0
 old:
   templates/all.yaml: |
@@ -27,11 +27,11 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Ingress/web spec: no longer answers for old.example.org
-  major  Service/web spec.type: is NodePort in place of LoadBalancer: it is no longer reached as before
+  major  Ingress/web spec: no longer routes old.example.org
+  major  Service/web spec.type: is NodePort instead of LoadBalancer: existing clients may lose access
   patch  Ingress/web: changes in place
          spec.rules[1].host: "old.example.org" -> "new.example.org"
   patch  Service/web: changes in place
          spec.type: "LoadBalancer" -> "NodePort"
   verdict: major (2 major, 2 patch)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

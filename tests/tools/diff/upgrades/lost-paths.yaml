@@ -1,4 +1,4 @@
-# A path that is gone is an address that is gone, while its host stays.
+# A path is removed, but its host stays.
 version: 2.0.0
 old:
   templates/all.yaml: |
@@ -29,11 +29,11 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  HTTPRoute/web spec: no longer answers for */api/v1
-  major  Ingress/web spec: no longer answers for shop.example.org/old
+  major  HTTPRoute/web spec: no longer routes */api/v1
+  major  Ingress/web spec: no longer routes shop.example.org/old
   patch  HTTPRoute/web: changes in place
          spec.rules[0].matches: -{"path": {"type": "PathPrefix", "value": "/api/v1"}}
   patch  Ingress/web: changes in place
          spec.rules[0].http.paths[1].path: "/old" -> "/new"
   verdict: major (2 major, 2 patch)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -24,7 +24,7 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Service/web: moves to namespace front: who asks for its name finds nothing
+  major  Service/web: moves to namespace front: its name stops resolving
          metadata.namespace: nothing -> "front"
   verdict: major (1 major)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

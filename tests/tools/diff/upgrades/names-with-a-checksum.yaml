@@ -1,4 +1,4 @@
-# A ConfigMap under the checksum of its content has a new name each time, which nobody outside asks for.
+# A ConfigMap named after its checksum is renamed harmlessly.
 version: 1.1.0
 old:
   values.yaml: |
@@ -25,11 +25,11 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  minor  values color: has another default
+  minor  values color: has a new default
          color: "red" -> "blue"
-  minor  ConfigMap/settings-red: is renamed ConfigMap/settings-blue: who reads it finds nothing
+  minor  ConfigMap/settings-red: is renamed ConfigMap/settings-blue: references to it break
          data.color: "red" -> "blue"
-  patch  ConfigMap/settings-b1f51a51: is ConfigMap/settings-16477688 now, by a name that follows content or version
+  patch  ConfigMap/settings-b1f51a51: is now ConfigMap/settings-16477688: its name includes a checksum or version
          data.color: "red" -> "blue"
   verdict: minor (2 minor, 1 patch)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

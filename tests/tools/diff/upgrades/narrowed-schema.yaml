@@ -1,4 +1,4 @@
-# Every way in which a schema refuses what it took, and two in which it takes more.
+# Every way to make a schema stricter, and two ways to loosen it.
 version: 2.0.0
 old:
   values.yaml: |
@@ -48,20 +48,20 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  values: keys that the schema does not know are refused
-  major  values color: enum is red or blue in place of red or blue or green or 7: it refuses what it took
-  major  values color: type is string in place of string or integer: it refuses what it took
-  major  values count: minimum is 1 in place of 0: it refuses what it took
-  major  values labels.*: type is string in place of string or integer: it refuses what it took
-  major  values mode: refuses "safe", which it took (anyOf)
-  major  values name: pattern is ^[a-z]+$ in place of none: it refuses what it took
-  major  values gone: is refused
-  major  values tls.secret: has to be given, and has no default
-  minor  values host: has another default
+  major  values: unknown keys are now rejected
+  major  values color: enum is red or blue instead of red or blue or green or 7, which is stricter
+  major  values color: type is string instead of string or integer, which is stricter
+  major  values count: minimum is 1 instead of 0, which is stricter
+  major  values labels.*: type is string instead of string or integer, which is stricter
+  major  values mode: now rejects "safe" (anyOf)
+  major  values name: pattern is ^[a-z]+$ instead of none, which is stricter
+  major  values gone: is now rejected
+  major  values tls.secret: is now required, and has no default
+  minor  values host: has a new default
          host: "a" -> "b"
-  minor  values code: pattern is ^[a-e]+$ in place of ^[a-f]+$: it may refuse what it took
-  minor  values mode: takes "quick", which it refused (anyOf)
-  minor  values wide: maximum is 5 in place of 3: it takes more
-  minor  values wide: type is integer or null in place of integer: it takes more
+  minor  values code: pattern is ^[a-e]+$ instead of ^[a-f]+$: it may reject existing values
+  minor  values mode: now accepts "quick" (anyOf)
+  minor  values wide: maximum is 5 instead of 3, which is less strict
+  minor  values wide: type is integer or null instead of integer, which is less strict
   verdict: major (9 major, 5 minor)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

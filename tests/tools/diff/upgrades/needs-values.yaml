@@ -17,10 +17,10 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 0 cases
-  minor  values color: has another default
+  minor  values color: has a new default
          color: "red" -> "blue"
-  left   case defaults: the old chart does not take it
+  skip   case defaults: the old chart rejects it
          templates/all.yaml:7:11: host is needed, and 1 more
   verdict: minor (1 minor)
-  no release was compared: the old chart takes none of the cases, give it --values
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  no release was compared: the old chart rejects every case; pass --values
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

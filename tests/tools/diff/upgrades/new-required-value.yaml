@@ -16,8 +16,8 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  values: values that the old chart takes are refused: templates/all.yaml:7:11: host is needed
+  major  values: the new chart rejects values that the old one accepts: templates/all.yaml:7:11: host is needed
               7 |   host: {{ required "host is needed" .Values.host }}
   verdict: major (1 major)
   the upgrade fails in defaults
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -13,7 +13,7 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Chart.yaml kubeVersion: no longer allows Kubernetes 1.24: >=1.25.0-0 in place of >=1.24.0-0 <1.40.0-0
-  minor  Chart.yaml kubeVersion: allows Kubernetes 1.40 and newer too: >=1.25.0-0 in place of >=1.24.0-0 <1.40.0-0
+  major  Chart.yaml kubeVersion: no longer allows Kubernetes 1.24: >=1.25.0-0 instead of >=1.24.0-0 <1.40.0-0
+  minor  Chart.yaml kubeVersion: allows Kubernetes 1.40 and newer too: >=1.25.0-0 instead of >=1.24.0-0 <1.40.0-0
   verdict: major (1 major, 1 minor)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

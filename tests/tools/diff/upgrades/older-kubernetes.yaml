@@ -13,6 +13,6 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  major  Chart.yaml kubeVersion: no longer allows Kubernetes 1.25 to 1.27: >=1.28.0-0 in place of >=1.25.0-0
+  major  Chart.yaml kubeVersion: no longer allows Kubernetes 1.25 to 1.27: >=1.28.0-0 instead of >=1.25.0-0
   verdict: major (1 major)
-  version 1.1.0 does not tell it: it needs 2.0.0 or newer
+  version 1.1.0 is too low: the changes need 2.0.0 or newer

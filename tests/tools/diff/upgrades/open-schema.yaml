@@ -1,4 +1,4 @@
-# A chart that gives its schema up takes everything.
+# Without a schema, any value is accepted.
 version: 1.1.0
 old:
   values.yaml: |
@@ -11,6 +11,6 @@ without: [values.schema.json]
 level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  minor  values: there is no schema any more: everything is taken
+  minor  values: the schema is removed, so any value is accepted
   verdict: minor (1 minor)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

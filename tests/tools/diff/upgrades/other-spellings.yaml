@@ -56,5 +56,5 @@ new:
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  verdict: patch (nothing changes for a running release, and the archive is another one)
-  version 1.0.1 tells it: it needs 1.0.1 or newer
+  verdict: patch (files change, but a running release does not)
+  version 1.0.1 is high enough: the changes need 1.0.1 or newer

@@ -28,15 +28,15 @@ new:
     count: 3
 level: major
 says: |
-  shop 1.0.0 -> 2.0.0, 3 cases: defaults, large, large as it was
-  major  values size: is ignored now
+  shop 1.0.0 -> 2.0.0, 3 cases: defaults, large, large (old values)
+  major  values size: is now ignored
          size: 3 -> nothing
-         in large as it was
+         in large (old values)
   patch  Deployment/web: changes in place
          spec.replicas: 1 -> 3
          in large
   patch  Deployment/web: changes in place
          spec.replicas: 3 -> 1
-         in large as it was
+         in large (old values)
   verdict: major (1 major, 2 patch)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -36,11 +36,11 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  minor  values password: has another default
-         password: "(hidden)" -> "(hidden, another one)"
+  minor  values password: has a new default
+         password: "(hidden)" -> "(hidden, changed)"
   patch  ConfigMap/settings: changes in place
-         data[login.conf]: 1 line goes, 1 line comes
+         data[login.conf]: 1 line removed, 1 added
   patch  Deployment/web: its 2 pods are replaced in a rolling update
-         spec.template.spec.containers[web].env[DB_PASSWORD].value: "(hidden)" -> "(hidden, another one)"
+         spec.template.spec.containers[web].env[DB_PASSWORD].value: "(hidden)" -> "(hidden, changed)"
   verdict: minor (1 minor, 2 patch)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

@@ -10,8 +10,8 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Chart.yaml: Helm refuses the new chart: Chart.yaml: kubeVersion '<1.30.0-0' does not allow Kubernetes v1.36.0: choose another with --kube-version
-  major  Chart.yaml kubeVersion: no longer allows Kubernetes 1.30 and newer: <1.30.0-0 in place of >=0-0
+  major  Chart.yaml: Helm rejects the new chart: Chart.yaml: kubeVersion '<1.30.0-0' does not allow Kubernetes v1.36.0: choose another with --kube-version
+  major  Chart.yaml kubeVersion: no longer allows Kubernetes 1.30 and newer: <1.30.0-0 instead of >=0-0
   verdict: major (2 major)
   the upgrade fails in defaults
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -1,4 +1,4 @@
-# Clients of a port have to be told.
+# Removing a port breaks its clients.
 version: 1.1.0
 old:
   templates/all.yaml: |
@@ -16,8 +16,8 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  major  Service/web spec.ports: no longer answers on 80/TCP; new: 8080/TCP
+  major  Service/web spec.ports: no longer exposes 80/TCP; new: 8080/TCP
   patch  Service/web: changes in place
          spec.ports[http].port: 80 -> 8080
   verdict: major (1 major, 1 patch)
-  version 1.1.0 does not tell it: it needs 2.0.0 or newer
+  version 1.1.0 is too low: the changes need 2.0.0 or newer

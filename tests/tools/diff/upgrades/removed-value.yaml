@@ -1,4 +1,4 @@
-# A value that is gone is ignored in silence.
+# A removed value is silently ignored.
 version: 1.1.0
 old:
   values.yaml: |
@@ -19,9 +19,9 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  major  values retries: is ignored now
+  major  values retries: is now ignored
          retries: 3 -> nothing
   patch  ConfigMap/settings: changes in place
          data.retries: "3" -> nothing
   verdict: major (1 major, 1 patch)
-  version 1.1.0 does not tell it: it needs 2.0.0 or newer
+  version 1.1.0 is too low: the changes need 2.0.0 or newer

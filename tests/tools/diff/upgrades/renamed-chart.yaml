@@ -1,4 +1,4 @@
-# A chart under another name names its objects anew.
+# Renaming a chart renames its objects.
 old:
   Chart.yaml: |
     apiVersion: v2
@@ -20,8 +20,8 @@ new:
 level: major
 says: |
   shop 1.0.0 -> store 2.0.0, 1 case: defaults
-  major  Chart.yaml name: is store in place of shop: names of objects follow it
+  major  Chart.yaml name: is store instead of shop: object names change with it
   minor  Chart.yaml deprecated: is set
-  minor  ConfigMap/shop-settings: is renamed ConfigMap/store-settings: who reads it finds nothing
+  minor  ConfigMap/shop-settings: is renamed ConfigMap/store-settings: references to it break
   verdict: major (1 major, 2 minor)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -1,4 +1,4 @@
-# A Job by the name of its version runs again at each upgrade, which is what it is for; a kept claim stays under its old name.
+# A Job named after the version reruns. A kept claim stays under its old name.
 version: 2.0.0
 old:
   templates/all.yaml: |
@@ -31,4 +31,4 @@ says: |
   major  PersistentVolumeClaim/data: is renamed PersistentVolumeClaim/files, and the old one stays in the cluster: resource-policy keep
   patch  Job/migrate-1.0.0: runs again, as Job/migrate-2.0.0
   verdict: major (1 major, 1 patch)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

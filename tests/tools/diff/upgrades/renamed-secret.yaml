@@ -1,4 +1,4 @@
-# A Secret is known again under another name, though its texts have the name in them.
+# A renamed Secret is recognized even if its data contains the name.
 version: 2.0.0
 old:
   templates/all.yaml: |
@@ -20,8 +20,8 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Secret/shop-config: is renamed Secret/store-config: who reads it finds nothing
-         data[one.conf]: "(hidden)" -> "(hidden, another one)"
-         data[other.conf]: "(hidden)" -> "(hidden, another one)"
+  major  Secret/shop-config: is renamed Secret/store-config: references to it break
+         data[one.conf]: "(hidden)" -> "(hidden, changed)"
+         data[other.conf]: "(hidden)" -> "(hidden, changed)"
   verdict: major (1 major)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

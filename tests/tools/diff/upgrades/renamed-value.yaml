@@ -20,10 +20,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  values: a schema is new: it may refuse what was taken without one
-  major  values settings.maxConnections: is refused now: it seems to be settings.connections.max
+  major  values: the new schema may reject existing values
+  major  values settings.maxConnections: is now rejected, probably renamed to settings.connections.max
          settings.maxConnections: 250 -> nothing
   minor  values: one is new
          settings.connections: nothing -> {"max": 250}
   verdict: major (2 major, 1 minor)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

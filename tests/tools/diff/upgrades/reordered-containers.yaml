@@ -28,4 +28,4 @@ says: |
   patch  Deployment/web: its pods are replaced in a rolling update
          spec.template.spec.initContainers.order: "migrate, wait" -> "wait, migrate"
   verdict: patch (1 patch)
-  version 1.0.1 tells it: it needs 1.0.1 or newer
+  version 1.0.1 is high enough: the changes need 1.0.1 or newer

@@ -1,4 +1,4 @@
-# Who gave a text where there is a map now fails.
+# A string becomes a map, which breaks existing values.
 version: 2.0.0
 old:
   values.yaml: |
@@ -27,7 +27,7 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  values image: is a map in place of one value
+  major  values image: is a map instead of a scalar
          image: "nginx:1.27.0" -> {"name": "nginx", "tag": "1.27.0"}
   verdict: major (1 major)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

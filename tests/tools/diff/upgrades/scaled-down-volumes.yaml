@@ -36,10 +36,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  StatefulSet/db spec.replicas: it goes from 3 pods to 1, and the claims data-db-* of the others are deleted with their data (whenScaled: Delete)
-  minor  values replicas: has another default
+  major  StatefulSet/db spec.replicas: drops from 3 to 1, which deletes the removed pods' claims data-db-* and their data (whenScaled: Delete)
+  minor  values replicas: has a new default
          replicas: 3 -> 1
   patch  StatefulSet/db: changes in place
          spec.replicas: 3 -> 1
   verdict: major (1 major, 1 minor, 1 patch)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -1,4 +1,4 @@
-# A Secret that calls itself immutable is; none of it is shown, nor is the value.
+# An immutable Secret can't change, and its data stays hidden.
 version: 2.0.0
 old:
   values.yaml: |
@@ -18,10 +18,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Secret/login data.password: Kubernetes refuses to change it, so that the upgrade fails
-         data.password: "(hidden)" -> "(hidden, another one)"
-  minor  values password: has another default
-         password: "(hidden)" -> "(hidden, another one)"
+  major  Secret/login data.password: is immutable, so the upgrade fails
+         data.password: "(hidden)" -> "(hidden, changed)"
+  minor  values password: has a new default
+         password: "(hidden)" -> "(hidden, changed)"
   verdict: major (1 major, 1 minor)
   the upgrade fails in defaults
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -1,4 +1,4 @@
-# An address that is given later cannot be had; one that is no longer given stays.
+# Adding a clusterIP fails, while removing it changes nothing.
 version: 2.0.0
 old:
   templates/all.yaml: |
@@ -27,10 +27,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Service/web spec.clusterIP: Kubernetes refuses to change it, so that the upgrade fails
+  major  Service/web spec.clusterIP: is immutable, so the upgrade fails
          spec.clusterIP: nothing -> "None"
   patch  Service/headless: changes in place
          spec.clusterIP: "None" -> nothing
   verdict: major (1 major, 1 patch)
   the upgrade fails in defaults
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -1,4 +1,4 @@
-# The new selector finds pods that there are not yet.
+# The new selector only matches pods that don't exist yet.
 version: 1.1.0
 old:
   values.yaml: |
@@ -35,10 +35,10 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  minor  Service/web spec.selector: asks for tier=front, which the running pods of Deployment/web do not carry: it leads nowhere until new ones are ready
+  minor  Service/web spec.selector: selects tier=front, which the running pods of Deployment/web lack: it has no endpoints until new pods are ready
   patch  Service/web: changes in place
          spec.selector.tier: nothing -> "front"
   patch  Deployment/web: its 2 pods are replaced in a rolling update
          spec.template.metadata.labels.tier: nothing -> "front"
   verdict: minor (1 minor, 2 patch)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

@@ -60,11 +60,11 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  minor  StatefulSet/db: db runs postgres:17.3 in place of postgres:17.2: a minor step
-  minor  StatefulSet/log: log runs postgres:17.3 in place of postgres:17.2: a minor step
-  patch  StatefulSet/db: its pods stay as they are until someone deletes them (OnDelete)
+  minor  StatefulSet/db: db runs postgres:17.3 instead of postgres:17.2: a minor bump
+  minor  StatefulSet/log: log runs postgres:17.3 instead of postgres:17.2: a minor bump
+  patch  StatefulSet/db: its pods keep running until someone deletes them (OnDelete)
          spec.template.spec.containers[db].image: "postgres:17.2" -> "postgres:17.3"
-  patch  StatefulSet/log: its 3 pods are replaced one after the other, the last one first
+  patch  StatefulSet/log: its 3 pods are replaced one at a time, highest ordinal first
          spec.template.spec.containers[log].image: "postgres:17.2" -> "postgres:17.3"
   verdict: minor (2 minor, 2 patch)
-  version 1.0.1 does not tell it: it needs 1.1.0 or newer
+  version 1.0.1 is too low: the changes need 1.1.0 or newer

@@ -50,15 +50,15 @@ without: [charts/brush/Chart.yaml, charts/brush/values.yaml]
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  Chart.yaml dependencies: paint is 2.0.0 in place of 1.4.0
-  major  Chart.yaml dependencies: brush 1.0.0 is gone
-  major  values paint.shade: enum is dark or light in place of any: it refuses what it took
-  minor  Chart.yaml appVersion: is 2.1.0 in place of 2.0.0
+  major  Chart.yaml dependencies: paint is 2.0.0 instead of 1.4.0
+  major  Chart.yaml dependencies: brush 1.0.0 is removed
+  major  values paint.shade: enum is dark or light instead of any, which is stricter
+  minor  Chart.yaml appVersion: is 2.1.0 instead of 2.0.0
   minor  Chart.yaml dependencies: glue 1.0.0 is new
   minor  values: one is new
          glue: nothing -> {"shade": "dark"}
-  minor  values paint.shade: type is any in place of string: it takes more
-  patch  values brush: is gone; nothing read it
+  minor  values paint.shade: type is any instead of string, which is less strict
+  patch  values brush: is removed, and was unused
          brush: {"shade": "dark"} -> nothing
   verdict: major (3 major, 4 minor, 1 patch)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

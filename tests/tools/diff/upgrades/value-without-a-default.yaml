@@ -11,11 +11,11 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  minor  values color: has no default any more
+  minor  values color: no longer has a default
          color: "red" -> nothing
   patch  ConfigMap/settings: changes in place
          data.color: "red" -> "none"
-  patch  values unread: is gone; nothing read it
+  patch  values unread: is removed, and was unused
          unread: 1 -> nothing
   verdict: minor (1 minor, 2 patch)
-  version 1.1.0 tells it: it needs 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.1.0 or newer

@@ -36,11 +36,11 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  values shade: is ignored now
+  major  values shade: is now ignored
          shade: "dark" -> nothing
-  minor  values tint: has no default any more
+  minor  values tint: no longer has a default
          tint: "light" -> nothing
-  patch  values tone: is gone; nothing read it
+  patch  values tone: is removed, and was unused
          tone: 1 -> nothing
   verdict: major (1 major, 1 minor, 1 patch)
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -1,4 +1,4 @@
-# Labels that follow the version are on every object and tell nothing, but they replace pods.
+# Version labels aren't reported on their own, but they replace pods.
 old:
   values.yaml: |
     tag: 1.27.0
@@ -35,4 +35,4 @@ says: |
   patch  Deployment/web: its 2 pods are replaced in a rolling update
          spec.template.metadata.labels[helm.sh/chart]: "shop-1.0.0" -> "shop-1.0.1"
   verdict: patch (1 patch)
-  version 1.0.1 tells it: it needs 1.0.1 or newer
+  version 1.0.1 is high enough: the changes need 1.0.1 or newer

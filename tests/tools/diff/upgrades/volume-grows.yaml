@@ -17,9 +17,9 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  minor  PersistentVolumeClaim/data spec.resources.requests.storage: the claim grows, if its class has allowVolumeExpansion; else the upgrade fails
+  minor  PersistentVolumeClaim/data spec.resources.requests.storage: the claim grows: the upgrade fails unless its class has allowVolumeExpansion
          spec.resources.requests.storage: "1Gi" -> "2048Mi"
-  minor  values size: has another default
+  minor  values size: has a new default
          size: "1Gi" -> "2048Mi"
   verdict: minor (2 minor)
-  version 1.0.1 does not tell it: it needs 1.1.0 or newer
+  version 1.0.1 is too low: the changes need 1.1.0 or newer

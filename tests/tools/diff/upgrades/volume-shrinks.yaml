@@ -18,10 +18,10 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  PersistentVolumeClaim/data spec.resources.requests.storage: a claim never shrinks, so that the upgrade fails
+  major  PersistentVolumeClaim/data spec.resources.requests.storage: a claim cannot shrink, so the upgrade fails
          spec.resources.requests.storage: "10Gi" -> "8192Mi"
-  minor  values size: has another default
+  minor  values size: has a new default
          size: "10Gi" -> "8192Mi"
   verdict: major (1 major, 1 minor)
   the upgrade fails in defaults
-  version 2.0.0 tells it: it needs 2.0.0 or newer
+  version 2.0.0 is high enough: the changes need 2.0.0 or newer

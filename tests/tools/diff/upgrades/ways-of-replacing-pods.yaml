@@ -84,19 +84,19 @@ new:
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  patch  values tag: has another default
+  patch  values tag: has a new default
          tag: "1.27.0" -> "1.27.1"
-  patch  DaemonSet/agent: agent runs nginx:1.27.1 in place of nginx:1.27.0: a patch step
-  patch  Deployment/one: one runs nginx:1.27.1 in place of nginx:1.27.0: a patch step
-  patch  ReplicaSet/set: set runs nginx:1.27.1 in place of nginx:1.27.0: a patch step
-  patch  StatefulSet/db: db runs nginx:1.27.1 in place of nginx:1.27.0: a patch step
-  patch  DaemonSet/agent: its pods stay as they are until someone deletes them (OnDelete)
+  patch  DaemonSet/agent: agent runs nginx:1.27.1 instead of nginx:1.27.0: a patch bump
+  patch  Deployment/one: one runs nginx:1.27.1 instead of nginx:1.27.0: a patch bump
+  patch  ReplicaSet/set: set runs nginx:1.27.1 instead of nginx:1.27.0: a patch bump
+  patch  StatefulSet/db: db runs nginx:1.27.1 instead of nginx:1.27.0: a patch bump
+  patch  DaemonSet/agent: its pods keep running until someone deletes them (OnDelete)
          spec.template.spec.containers[agent].image: "nginx:1.27.0" -> "nginx:1.27.1"
-  patch  ReplicaSet/set: its pods stay as they are; only those made later are of the new template
+  patch  ReplicaSet/set: its pods keep running; only new pods use the new template
          spec.template.spec.containers[set].image: "nginx:1.27.0" -> "nginx:1.27.1"
   patch  Deployment/one: its 2 pods are stopped before new ones start (Recreate)
          spec.template.spec.containers[one].image: "nginx:1.27.0" -> "nginx:1.27.1"
-  patch  StatefulSet/db: its 3 pods are replaced one after the other, the last one first, those below 2 aside
+  patch  StatefulSet/db: its 3 pods are replaced one at a time, highest ordinal first, except those below 2
          spec.template.spec.containers[db].image: "nginx:1.27.0" -> "nginx:1.27.1"
   verdict: patch (9 patch)
-  version 1.0.1 tells it: it needs 1.0.1 or newer
+  version 1.0.1 is high enough: the changes need 1.0.1 or newer

@@ -1,15 +1,12 @@
 """`chartproof graph` prints a picture, and the pictures in docs/ are what it prints."""
 
-from __future__ import annotations
-
-import sys
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 
-from chartproof.cli.main import main
 from tests.support.charts import CHARTS
+from tests.support.command_line import runner
 from tests.support.graphs import titles
 from tests.support.tools import installed
 
@@ -28,12 +25,9 @@ def graph(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -
     monkeypatch.chdir(ROOT)
 
     def run(*words: object, code: int = 0) -> str:
-        monkeypatch.setattr(sys, "argv", ["chartproof", "graph", *map(str, words)])
-        with pytest.raises(SystemExit) as ended:
-            main()
-        said = capsys.readouterr()
-        assert ended.value.code == code
-        return said.out + said.err
+        ended = runner(monkeypatch, capsys, "graph")(*words)
+        assert ended.code == code
+        return ended.out + ended.err
 
     return run
 
@@ -75,6 +69,10 @@ def test_the_pictures_of_the_documentation_show_what_the_command_draws(
     words = PICTURES[name]
     command = f"chartproof graph {' '.join(words)} > docs/images/{name}"
     picture = (ROOT / "docs" / "images" / name).read_text()
-    is_same = titles(picture) == titles(graph(*words))  # where things stand is Graphviz's matter
+    is_same = titles(picture) == titles(graph(*words))  # The layout depends on Graphviz's version.
     assert is_same, f"the picture is not of this chart any more: run `{command}` and look at it"
     assert f"$ {command}\n" in (ROOT / "docs" / "graph.md").read_text()
+
+
+def test_a_case_is_drawn_if_the_chart_rejects_its_defaults(graph: Run) -> None:
+    assert "subgraph" in graph(CHARTS / "cases-give-what-is-required")

@@ -1,6 +1,4 @@
-"""Graphviz takes what is written for it, and the picture says what is wrong and where."""
-
-from __future__ import annotations
+"""Graphviz accepts the DOT output, and the picture shows the findings."""
 
 from pathlib import Path
 
@@ -28,7 +26,7 @@ def test_a_component_is_a_cluster_and_a_fault_is_red() -> None:
 
 
 @pytest.mark.parametrize("name", BAD)
-def test_every_fault_is_told_where_it_is(name: str) -> None:
+def test_every_fault_is_reported_where_it_is(name: str) -> None:
     drawing = graph(f"rules/{name}/bad")
     written = dot(drawing)
     for fault in drawing.faults:

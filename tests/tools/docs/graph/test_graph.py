@@ -1,7 +1,5 @@
 """The graph holds every object, how it is wired, and what is wrong with that."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

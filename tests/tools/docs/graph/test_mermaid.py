@@ -1,7 +1,5 @@
 """The flowchart is one that Mermaid's own parser takes, whatever the names in it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,6 +1,4 @@
-"""What a changelog says of a version, as Artifact Hub wants to hear it."""
-
-from __future__ import annotations
+"""Changelog entries become Artifact Hub changes."""
 
 from pathlib import Path
 
@@ -48,13 +46,13 @@ def test_entries_are_lines_of_plain_text_under_their_kinds() -> None:
     ("text", "fault"),
     [
         ("# Changelog\n", r"CHANGELOG.md: there is no section ## \[Unreleased\]"),
-        ("## [Unreleased]\n- loose\n", "CHANGELOG.md:2: an entry that is under no ### heading"),
+        ("## [Unreleased]\n- loose\n", "CHANGELOG.md:2: this entry needs a ### heading"),
         (
             "\n## Unreleased\n### Fixes\n- it\n",
             r"CHANGELOG.md:3: ### Fixes: not a kind of change, did you mean Fixed\?",
         ),
     ],
 )
-def test_what_cannot_be_told_is_named_by_its_line(text: str, fault: str) -> None:
+def test_what_cannot_be_reported_is_named_by_its_line(text: str, fault: str) -> None:
     with pytest.raises(InputError, match=f"^{fault}$"):
         Changelog(Path("CHANGELOG.md"), text).changes("Unreleased")

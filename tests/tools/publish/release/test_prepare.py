@@ -1,7 +1,5 @@
 """Chart.yaml takes the version and its changes, and keeps everything else."""
 
-from __future__ import annotations
-
 from datetime import date
 from pathlib import Path
 from textwrap import indent

@@ -1,6 +1,4 @@
-"""`chartproof release` makes a version wholly, or goes on where it was stopped."""
-
-from __future__ import annotations
+"""`chartproof release` completes a release, or resumes an interrupted one."""
 
 import hashlib
 import shutil
@@ -45,7 +43,7 @@ def test_without_apply_it_shows_what_would_be_done_and_every_gate(
     assert state(root) == before
     assert "+version: 1.0.1" in done.out
     for told in (
-        "version     1.0.0 came before",
+        "version     follows 1.0.0",
         "lint        0 errors, 0 warnings",
         "snapshots   1 passed",
         "coverage    100.0 % of 0 branches",
@@ -71,7 +69,7 @@ def test_the_release_commit_has_the_new_version_in_its_snapshots(
 
 
 @pytest.mark.slow
-def test_every_closed_gate_is_told_and_nothing_is_changed(root: Path, chartproof: Run) -> None:
+def test_every_closed_gate_is_reported_and_nothing_is_changed(root: Path, chartproof: Run) -> None:
     git(root, "tag", "odd-1.1.0")
     template = root / "chart/templates/configmap.yaml"
     template.write_text(template.read_text().replace("}}-odd", "}}-even"))
@@ -89,8 +87,8 @@ def test_every_closed_gate_is_told_and_nothing_is_changed(root: Path, chartproof
     failed = [line.split()[1] for line in done.out.splitlines() if line.startswith("FAILED")]
     gates = ["version", "lint", "snapshots", "coverage", "docs", "upgrade", "test"]
     assert failed == gates, done.out
-    assert "1.0.1 does not come after 1.1.0, which is released" in done.out
-    assert "version 1.0.1 does not tell it: it needs" in done.out
+    assert "1.0.1 is not newer than 1.1.0, the last release" in done.out
+    assert "version 1.0.1 is too low: the changes need" in done.out
     assert "test -f README.md: exit code 1" in done.out
     assert "1.0.1 is not released: see what failed above" in done.err
 
@@ -117,7 +115,7 @@ def test_a_release_is_a_commit_a_tag_and_an_archive_of_it(root: Path, chartproof
     # The next one has to come after it.
     write(root / "CHANGELOG.md", CHANGELOG)
     commit(root, "Go on")
-    assert "1.0.1 does not come after 1.1.0" in chartproof("release", "chart", "1.0.1").out
+    assert "1.0.1 is not newer than 1.1.0" in chartproof("release", "chart", "1.0.1").out
 
 
 @pytest.mark.needs("gnupg", "registry")
@@ -156,11 +154,11 @@ def test_a_release_is_signed_and_goes_to_every_target_once(
 @pytest.mark.parametrize(
     ("file", "text", "fault"),
     [
-        ("note.txt", "new", "differ from the last commit"),
+        ("note.txt", "new", "found uncommitted changes"),
         ("CHANGELOG.md", "# Changelog\n\n## [Unreleased]\n", "has no entry; what does 1.1.0"),
         ("CHANGELOG.md", "", "there is no section ## [Unreleased]"),
         ("chart/Chart.yaml", "name: [\n", "Chart.yaml"),
-        ("chart/chartproof.yaml", "release: {tag: v1}", "is the same for each version"),
+        ("chart/chartproof.yaml", "release: {tag: v1}", "the tag must contain {version}"),
         ("chart/chartproof.yaml", "release: {coverage: 101}", "from 0 to 100, found 101"),
         ("chart/chartproof.yaml", "release: {tags: v1}", "unknown key, did you mean tag?"),
     ],
@@ -186,7 +184,7 @@ def test_a_version_a_folder_or_a_tag_that_does_not_fit_is_refused(
         ("chart", "1", "expected MAJOR.MINOR.PATCH"),
         ("even", "1.1.0", "no such chart folder"),
         (".", "1.1.0", "it has no Chart.yaml"),
-        ("chart", "2.0.0", "the tag odd-2.0.0 is there, and its chart has version 1.0.0"),
+        ("chart", "2.0.0", "the tag odd-2.0.0 exists, but its chart has version 1.0.0"),
     ):
         done = chartproof("release", chart, version, "--apply")
         assert done.code == 2

@@ -58,7 +58,7 @@ def test_cases_are_all_there_are_and_the_defaults_or_those_that_are_named(run: R
 
 def test_less_than_is_asked_for_is_a_failure(run: Run) -> None:
     ended = run("shop", "--case", "on", "--fail-under", "50.1")
-    assert (ended.code, ended.err) == (1, "less than the 50.1 % of --fail-under\n")
+    assert (ended.code, ended.err) == (1, "coverage is below --fail-under 50.1\n")
     assert run("shop", "--case", "on", "--fail-under", "50").code == 0
 
 

@@ -1,7 +1,6 @@
-"""A new chart that passes every check from its first minute.
+"""Creates a chart that passes every check.
 
-The folder `templates` has its files: `project` those of any chart, `web` and `workers` what a kind
-of chart has beside them. They are what they become but for three words: `chart-name`,
+`templates/project` is copied first, then `web` or `workers`. The placeholders are `chart-name`,
 `app-version` and `chartproof-requirement`. Tables, descriptions and snapshots are generated.
 """
 

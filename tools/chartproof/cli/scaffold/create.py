@@ -1,13 +1,9 @@
-"""From the templates to a folder with a chart, its tests and its CI."""
-
-from __future__ import annotations
+"""Copies the templates into a new folder with a chart, tests and CI."""
 
 import re
 from collections.abc import Iterator, Mapping
 from enum import StrEnum
-from importlib.resources import files
-from importlib.resources.abc import Traversable
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from chartproof.chart import Chart
@@ -20,35 +16,35 @@ CHART, SNAPSHOTS = "chart", "tests/chart/snapshots"
 
 
 class Kind(StrEnum):
-    """What a chart is begun as, and the folder of its own templates."""
+    """The kind of chart, which is also the name of its template folder."""
 
     WEB = "web"
     WORKERS = "workers"
 
 
 _APP_VERSIONS = {Kind.WEB: "1.29.0", Kind.WORKERS: "1.37.0"}
-"""The tags of nginxinc/nginx-unprivileged and busybox, which stand in for the image to come."""
+"""Tags of the placeholder images, nginxinc/nginx-unprivileged and busybox."""
 _LONGEST = 53
-"""Characters: a release often has its chart's name, and Helm allows a release no more."""
+"""Helm's length limit for release names, which often equal the chart's name."""
 
 _NAME = re.compile(r"[a-z](?:[-a-z0-9]*[a-z0-9])?")
 
 
 def create(folder: Path, kind: Kind = Kind.WEB) -> list[Path]:
-    """Make `folder`, with a chart of its name in it, and return its files in order.
+    """Create `folder` with a chart of the same name, and return its files, sorted.
 
-    Raises InputError for a name that no chart may have, and where there is something already.
+    Raises InputError if the name is invalid or the path exists.
     """
     _check_name(folder.name)
     if folder.exists() or folder.is_symlink():
-        raise InputError(f"{folder}: there is something already, and nothing is overwritten")
+        raise InputError(f"{folder}: already exists; choose another name")
     folder.parent.mkdir(parents=True, exist_ok=True)
     words = {
         "chart-name": folder.name,
         "app-version": _APP_VERSIONS[kind],
         "chartproof-requirement": requirement(),
     }
-    # Nobody sees half a chart: what fails below leaves nothing behind.
+    # Build in a temporary folder, so that a failure leaves nothing behind.
     with TemporaryDirectory(dir=folder.parent, prefix=f".{folder.name}-") as elsewhere:
         made = Path(elsewhere, folder.name)
         for path, text in _templates(kind):
@@ -62,43 +58,30 @@ def create(folder: Path, kind: Kind = Kind.WEB) -> list[Path]:
 
 
 def _check_name(name: str) -> None:
-    """Raise InputError unless `name` is right for a chart, a release of it, and its objects.
-
-    Helm wants lower case letters, digits and dashes (Chart Best Practices, "Chart Names");
-    Kubernetes wants the name of a Service, which a chart's name becomes, to begin with a letter.
-    """
+    """Raise InputError unless Helm accepts `name` for a chart, and Kubernetes for a Service."""
     near = _mended(name)
     hint = f"; did you mean {near}?" if near and near != name else ""
     if not _NAME.fullmatch(name):
         raise InputError(
-            f"{name!r} cannot be a chart's name: expected lower case letters, digits and '-',"
-            f" with a letter first and no '-' last{hint}"
+            f"{name!r} is not a valid chart name: expected lower case letters, digits and '-',"
+            f" starting with a letter and not ending in '-'{hint}"
         )
     if len(name) > _LONGEST:
-        raise InputError(
-            f"{name!r} has {len(name)} characters, a chart's name may have {_LONGEST}{hint}"
-        )
+        raise InputError(f"{name!r} has {len(name)} characters, but the limit is {_LONGEST}{hint}")
 
 
 def _mended(name: str) -> str:
-    """Return the nearest name that is allowed, "" if nothing is left of it."""
+    """Return the nearest valid name, or "" if there is none."""
     words = re.sub(r"[^a-z0-9]+", "-", re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "-", name).lower())
     return re.sub(r"^[^a-z]+", "", words)[:_LONGEST].strip("-")
 
 
-def _templates(kind: Kind) -> Iterator[tuple[PurePosixPath, str]]:
-    root = files("chartproof.cli.scaffold") / "templates"
+def _templates(kind: Kind) -> Iterator[tuple[Path, str]]:
     for part in ("project", kind):
-        yield from _files(root / part, PurePosixPath())
-
-
-def _files(folder: Traversable, path: PurePosixPath) -> Iterator[tuple[PurePosixPath, str]]:
-    for entry in folder.iterdir():
-        if entry.is_dir():
-            if entry.name != "__pycache__":
-                yield from _files(entry, path / entry.name)
-        else:
-            yield path / entry.name, entry.read_text("utf-8")
+        root = Path(__file__).with_name("templates") / part
+        for file in root.rglob("*"):
+            if file.is_file() and file.suffix != ".pyc":
+                yield file.relative_to(root), file.read_text("utf-8")
 
 
 def _with(text: str, words: Mapping[str, str]) -> str:

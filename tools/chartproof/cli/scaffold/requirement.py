@@ -1,7 +1,5 @@
 """Where a new repository installs chartproof from. It is not on PyPI, so a name is not enough."""
 
-from __future__ import annotations
-
 import json
 import re
 from importlib.metadata import distribution

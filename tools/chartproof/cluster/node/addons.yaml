@@ -1,5 +1,5 @@
-# What a new cluster needs beyond its components: what CoreDNS, the provisioner of volumes and the
-# one who has policies obeyed may do, and a default class for claims.
+# Permissions for CoreDNS, the volume provisioner and the network policy controller,
+# and a default storage class for claims.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: "chartproof:dns"}

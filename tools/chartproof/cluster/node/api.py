@@ -1,4 +1,4 @@
-"""The few requests that a cluster needs while it starts, when most of them still fail."""
+"""A minimal API client for cluster startup, when most requests still fail."""
 
 import ssl
 from base64 import b64decode
@@ -21,7 +21,7 @@ COLLECTIONS = {
 
 
 class Api:
-    """The API server that a kubeconfig of `pki.kubeconfig` leads to."""
+    """A client for a kubeconfig that `pki.kubeconfig` wrote."""
 
     def __init__(self, kubeconfig: Path) -> None:
         content = yaml.safe_load(kubeconfig.read_text())
@@ -29,7 +29,7 @@ class Api:
         self._server = httpx.URL(cluster["server"])
         authority = b64decode(cluster["certificate-authority-data"]).decode()
         self._context = ssl.create_default_context(cadata=authority)
-        with NamedTemporaryFile() as pair:  # the ssl module takes them from a file only
+        with NamedTemporaryFile() as pair:  # The ssl module only loads keys from files.
             pair.write(b64decode(user["client-certificate-data"]))
             pair.write(b64decode(user["client-key-data"]))
             pair.flush()
@@ -37,11 +37,11 @@ class Api:
 
     @property
     def port(self) -> int | None:
-        """The port that it answers at."""
+        """The API server's port."""
         return self._server.port
 
     def unready_reason(self) -> str | None:
-        """Say why it cannot be used yet, or None when it can."""
+        """Return why the API server isn't ready, or None if it is."""
         try:
             answer = self._request("GET", "/readyz")
         except httpx.HTTPError as error:
@@ -49,7 +49,7 @@ class Api:
         return None if answer.is_success else answer.text
 
     def apply(self, manifest: dict[str, Any]) -> None:
-        """Make a cluster-wide object be as the manifest says, whether it is there or not."""
+        """Create or update a cluster-scoped object with server-side apply."""
         version, name = manifest["apiVersion"], manifest["metadata"]["name"]
         path = f"/apis/{version}/{COLLECTIONS[manifest['kind']]}/{quote(name)}"
         answer = self._request(
@@ -63,7 +63,7 @@ class Api:
             raise ChartproofError(f"apply {manifest['kind']} {name}: {said}")
 
     def node_unready_reason(self, name: str) -> str | None:
-        """Say why a node is not Ready, or None when it is."""
+        """Return why a node isn't ready, or None if it is."""
         try:
             answer = self._request("GET", f"/api/v1/nodes/{name}")
         except httpx.HTTPError as error:
@@ -73,7 +73,7 @@ class Api:
         conditions = answer.json()["status"].get("conditions", [])
         ready = next((found for found in conditions if found["type"] == "Ready"), None)
         if ready is None:
-            return "it has not said how it is"
+            return "it has not reported its status"
         return None if ready["status"] == "True" else str(ready["message"])
 
     def _request(self, method: str, path: str, **options: Any) -> httpx.Response:

@@ -5,7 +5,6 @@ from concurrent.futures import ThreadPoolExecutor
 
 from chartproof.cluster import oci
 from chartproof.cluster.engine import Cluster, Image
-from chartproof.cluster.node import network
 from chartproof.cluster.node.layout import ClusterLayout, NodeLayout
 from chartproof.cluster.node.machine import boot_process, ctr
 from chartproof.errors import ChartproofError
@@ -13,7 +12,7 @@ from chartproof.shell import run
 
 
 class NodeCluster(Cluster):
-    """A Kubernetes of one to three embedded nodes; its kubeconfig works on this machine only."""
+    """One to three embedded nodes, reachable only from this machine."""
 
     def __init__(self, layout: ClusterLayout) -> None:
         super().__init__(layout.kubeconfig, layout.name)
@@ -25,19 +24,11 @@ class NodeCluster(Cluster):
         return [node.name for node in self._running()]
 
     def load(self, images: Sequence[Image]) -> None:
-        """Import images into every node that does not have just these yet."""
+        """Import images into every node that lacks them or has a different digest."""
         with ThreadPoolExecutor() as pool:
             jobs = [pool.submit(_load, node, images) for node in self._running()]
         for job in jobs:
             job.result()
-
-    def cut_cable(self, number: int) -> None:
-        """Cut node `number`, counted from 1, off from the other nodes."""
-        network.cut_cable(self._layout, self._layout.node(number))
-
-    def plug_cable(self, number: int) -> None:
-        """Undo `cut_cable`."""
-        network.plug_cable(self._layout, self._layout.node(number))
 
     def _running(self) -> list[NodeLayout]:
         return [node for node in self._layout.nodes() if boot_process(node) is not None]
@@ -52,7 +43,7 @@ def _load(node: NodeLayout, images: Sequence[Image]) -> None:
         with image.archive.open("rb") as archive:
             run([*ctr(node), "images", "import", "-"], stdin=archive)
         if image.reference not in _digests(node):
-            raise ChartproofError(f"{image.archive}: it holds no image named {image.reference}")
+            raise ChartproofError(f"{image.archive}: contains no image named {image.reference}")
 
 
 def _digests(node: NodeLayout) -> dict[str, str]:

@@ -22,7 +22,7 @@ class Component:
 
 
 def components(cluster: ClusterLayout, node: NodeLayout) -> list[Component]:
-    """Return the components of a node, those of the control plane included if it has one."""
+    """Return a node's components, including the control plane on the first node."""
     api = cluster.api
     kubelet = [
         *("--kubeconfig", f"{CONFIG}/kubelet.kubeconfig"),
@@ -62,9 +62,9 @@ def components(cluster: ClusterLayout, node: NodeLayout) -> list[Component]:
 def boot_file(
     cluster: ClusterLayout, node: NodeLayout, lower: str, programs: str
 ) -> dict[str, object]:
-    """Return what the node's first process reads: its file systems and its components.
+    """Return the configuration of the node's init process: its mounts and components.
 
-    `lower` is the folder of the shared root file system, `programs` that of the built programs.
+    `lower` is the shared root file system, and `programs` is the folder of built binaries.
     """
     binds = {
         CONFIG: node.config,
@@ -106,7 +106,7 @@ def _apiserver(node: NodeLayout) -> list[str]:
         *("--service-account-issuer", "https://kubernetes.default.svc"),
         *("--service-account-key-file", f"{PKI}/service-account.pub"),
         *("--service-account-signing-key-file", f"{PKI}/service-account.key"),
-        # Logs and exec: the names of the nodes are in no DNS.
+        # For logs and exec: node names don't resolve.
         *("--kubelet-preferred-address-types", "InternalIP"),
         *("--kubelet-certificate-authority", f"{PKI}/ca.crt"),
         *("--kubelet-client-certificate", f"{PKI}/apiserver-kubelet.crt"),
@@ -129,7 +129,7 @@ def _controllers() -> list[str]:
         *("--root-ca-file", f"{PKI}/ca.crt"),
         *("--service-account-private-key-file", f"{PKI}/service-account.key"),
         "--use-service-account-credentials",
-        # Whoever tries an autoscaler out is to see it act: 15 s, where nothing is said.
+        # The default of 15 s makes experiments with autoscalers slow.
         *("--horizontal-pod-autoscaler-sync-period", "5s"),
     ]
 

@@ -1,4 +1,4 @@
-"""The engine "node": a real Kubernetes on this machine, without Docker and without downloads."""
+"""The `node` engine: a real Kubernetes on this machine, without Docker."""
 
 import os
 import socket
@@ -57,11 +57,11 @@ class NodeEngine:
     check = staticmethod(check_machine)
 
     def running(self) -> bool:
-        """Tell whether the control plane is at work."""
+        """Return whether the control plane is running."""
         return boot_process(cluster_layout().node(1)) is not None
 
     def images(self, references: Sequence[str], progress: Progress) -> Sequence[Image]:
-        """Return the images that stand in for RabbitMQ's; the nodes can pull nothing."""
+        """Return stand-ins for RabbitMQ images, because the nodes can't pull."""
         wanted = [reference for reference in references if is_broker(reference)]
         if not wanted:
             return []
@@ -69,7 +69,7 @@ class NodeEngine:
             return [broker_image(reference) for reference in wanted]
 
     def start(self, progress: Progress) -> NodeCluster:
-        """Return the cluster, every node of it Ready; what is running already stays as it is."""
+        """Start any stopped nodes, wait until all are ready, and return the cluster."""
         cluster = cluster_layout()
         private(cluster.folder.parent)
         busy = f"cluster {cluster.name}: waiting for another process to start or stop it"
@@ -95,19 +95,16 @@ class NodeEngine:
             return running
 
     def stop(self) -> None:
-        """End the cluster and remove everything of it; no error when there is nothing.
-
-        Raises ChartproofError while another process starts or stops it, which may take minutes.
-        """
+        """Stop and delete the cluster, if any. Raises ChartproofError if it is locked."""
         cluster = cluster_layout()
         if os.geteuid() != 0:
             if cluster.folder.exists():
-                raise ChartproofError(f"cluster {cluster.name}: only root can end its nodes")
+                raise ChartproofError(f"cluster {cluster.name}: only root can stop its nodes")
             return
 
         def refuse() -> None:
             raise ChartproofError(
-                f"cluster {cluster.name}: another chartproof starts or stops it; end that one first"
+                f"cluster {cluster.name}: another chartproof is using it; stop that one first"
             )
 
         with locked(cluster.lock, refuse):
@@ -117,7 +114,7 @@ class NodeEngine:
             remove(cluster.folder)
 
     def _wanted(self, cluster: ClusterLayout) -> Sequence[NodeLayout]:
-        """Return the nodes that are asked for, and those that the cluster had before it ended."""
+        """Return the requested nodes, plus any that the cluster had before."""
         asked = cluster.nodes(self._nodes)
         return [node for node in cluster.nodes() if node in asked or node.folder.exists()]
 
@@ -130,7 +127,7 @@ def _switch_on(
     for node in nodes:
         if boot_process(node) is not None:
             continue
-        switch_off(node)  # the last process of a killed node holds the API server's port
+        switch_off(node)  # A killed node's leftovers may hold the API server's port.
         if not node.control_plane:
             switch_on(cluster, node, lower, built, None)
             continue
@@ -143,7 +140,7 @@ def _switch_on(
 
 
 def _listener(cluster: ClusterLayout) -> socket.socket:
-    """Return a listening socket for the API server: at the port it had before, if that is free."""
+    """Return a listening socket for the API server, on its previous port if that is free."""
     if cluster.kubeconfig.exists():
         with suppress(OSError):
             return socket.create_server((LOOPBACK, Api(cluster.kubeconfig).port))
@@ -151,11 +148,11 @@ def _listener(cluster: ClusterLayout) -> socket.socket:
 
 
 def _await(unready_reason: Callable[[], str | None], node: NodeLayout, component: str) -> None:
-    """Wait for something on a node; the component is the one to blame when it does not come."""
+    """Wait for a condition on a node. On timeout, report the log of `component`."""
     deadline = time.monotonic() + READY_S
     while reason := unready_reason():
         if boot_process(node) is None:
-            raise fault(node, "boot", "its first process has ended")
+            raise fault(node, "boot", "its init process exited")
         if time.monotonic() > deadline:
             raise fault(node, component, f"not ready after {READY_S} s: {reason}")
         time.sleep(0.1)

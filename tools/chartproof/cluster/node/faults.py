@@ -1,4 +1,4 @@
-"""Why embedded nodes cannot run on a machine, and what a component that failed had to say last."""
+"""Explains why nodes can't run on this machine, or why a component failed."""
 
 import os
 import re
@@ -21,14 +21,14 @@ COLD_BYTES = 6 * GB
 WITH_DOCKER = "use k3d or kind, which need Docker"
 SHOWN_LINES = 6
 WIDTH = 300
-# As Kubernetes, etcd, containerd and a Go program that gives up mark them.
+# Error lines from Kubernetes, etcd, containerd and Go panics.
 ERROR = re.compile(
     r'^[EF]\d{4} |"level":"(error|fatal|panic)"|level=(error|fatal)|^(Error|panic): '
 )
 
 
 def check_machine() -> Check:
-    """Say whether this machine can run the nodes; the first fault is what counts."""
+    """Check whether this machine can run nodes, and report the first problem."""
     for reason, remedy in _faults():
         return Check(False, reason, remedy)
     build_s = 0 if programs_folder().exists() else BUILD_CPU_S // (os.cpu_count() or 1)
@@ -50,14 +50,14 @@ def _faults() -> Iterator[tuple[str, str]]:
     free = shutil.disk_usage(folder).free
     if free < needed:
         reason = f"needs {needed / GB:.0f} GB in {folder}, {free / GB:.1f} GB are free"
-        yield reason, "free some, or set CHARTPROOF_CACHE to a folder on another disk"
+        yield reason, "free some space, or set CHARTPROOF_CACHE to a folder on another disk"
     if run(["stat", "--file-system", "--format=%T", folder]).stdout.strip() == "overlayfs":
-        reason = f"{folder} is on an overlay, which cannot hold the overlays of containers"
+        reason = f"{folder} is on overlayfs, which cannot hold container file systems"
         yield reason, "set CHARTPROOF_CACHE to a folder on a disk or a volume"
 
 
 def fault(node: NodeLayout, component: str, reason: str) -> ChartproofError:
-    """Return the error that says why a node does not work, with the component's last errors."""
+    """Return an error for a failed node, with the last errors in the component's log."""
     log = node.logs / f"{component}.log"
     lines = log.read_text(errors="replace").splitlines() if log.exists() else []
     errors = [line for line in lines if ERROR.search(line)]

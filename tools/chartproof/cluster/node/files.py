@@ -15,7 +15,7 @@ CONTAINERD = "/run/containerd/containerd.sock"
 
 
 def config_files(cluster: ClusterLayout, node: NodeLayout) -> Mapping[str, str]:
-    """Return the text of each file in CONFIG, the kubeconfig files apart."""
+    """Return the text of each file in CONFIG, except the kubeconfigs."""
     files = {
         "kubelet.yaml": yaml.safe_dump(kubelet(cluster, node)),
         "proxy.yaml": yaml.safe_dump(proxy(node)),
@@ -49,22 +49,17 @@ def kubelet(cluster: ClusterLayout, node: NodeLayout) -> dict[str, Any]:
         "cgroupRoot": f"/{node.namespace}",
         "failCgroupV1": False,
         "failSwapOn": False,
-        # No registry is in reach: an image that was collected as garbage could not come back. So
-        # nothing is evicted for the disk either, which begins with the images that no container
-        # has at that moment: one that a pod needs after its first start container, too.
+        # Without a registry, a deleted image can't come back. So turn off image garbage collection,
+        # and disk eviction, which also deletes images.
         "imageGCHighThresholdPercent": 100,
         "evictionHard": {"memory.available": "50Mi"},
-        # How long a changed Secret takes to be seen in a pod: a minute, where nothing is said.
+        # How soon a pod sees a changed Secret. The default is a minute.
         "syncFrequency": "10s",
     }
 
 
 def admission() -> dict[str, Any]:
-    """Return what pods the API server admits: of PodSecurity "restricted", in every namespace.
-
-    A chart may be anybody's, and a node's root is this machine's. A namespace's own label goes over
-    it.
-    """
+    """Enforce PodSecurity "restricted" by default: root on a node is root on this machine."""
     defaults = {"enforce": "restricted", "enforce-version": "latest"}
     pod_security = {
         "apiVersion": "pod-security.admission.config.k8s.io/v1",
@@ -86,16 +81,15 @@ def proxy(node: NodeLayout) -> dict[str, Any]:
         "mode": "iptables",
         "clientConnection": {"kubeconfig": f"{CONFIG}/proxy.kubeconfig"},
         "hostnameOverride": node.name,
-        # The machine's connection-tracking limits are not a node's to change.
+        # Leave the host's connection-tracking limits alone.
         "conntrack": {"maxPerCore": 0, "tcpCloseWaitTimeout": "0s", "tcpEstablishedTimeout": "0s"},
     }
 
 
 def pod_network(node: NodeLayout) -> dict[str, Any]:
-    """Return the CNI configuration: a cable from each pod to its node.
+    """Return the CNI configuration: a veth pair from each pod to its node.
 
-    All that a pod sends passes the node's routing, and so kube-proxy's rules, also on its way to
-    a neighbour; on a bridge that depends on a setting of the whole machine.
+    This routes all traffic through kube-proxy's rules. A bridge would need a host-wide setting.
     """
     addresses = {"type": "host-local", "subnet": node.pods, "routes": [{"dst": "0.0.0.0/0"}]}
     return {

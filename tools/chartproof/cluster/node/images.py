@@ -1,4 +1,4 @@
-"""The images that a node has without a registry, made of Debian packages."""
+"""Images built from Debian packages, for nodes without a registry."""
 
 import hashlib
 import tempfile
@@ -44,11 +44,9 @@ def pause_image() -> Image:
 
 
 def broker_image(reference: str) -> Image:
-    """Return a stand-in for the official RabbitMQ image with the management plugin.
+    """Return a stand-in for the official RabbitMQ management image, named `reference`.
 
-    `reference` is the name that pods will ask for. User, paths, entry point, default
-    configuration and enabled plugins are those of the official image. Raises InputError for a
-    reference with a digest, which nothing can stand in for.
+    It has the same user, paths, entry point, defaults and plugins. Raises InputError for a digest.
     """
     if "@" in reference:
         raise InputError(
@@ -73,11 +71,11 @@ def broker_image(reference: str) -> Image:
 
 
 def python_image() -> Image:
-    """Return an image with Python and pip, to build the worker image on."""
+    """Return a base image with Python and pip."""
     base = Root("python", "trixie", PYTHON_PACKAGES, PYTHON_ACCOUNTS).archive()
     entries = [
         Entry("usr/local/bin/python", link="/usr/bin/python3"),
-        # In a container, pip is the one who manages the packages.
+        # Let pip install system-wide.
         Entry("usr/lib/python3.13/.wh.EXTERNALLY-MANAGED", b"", mode=0o644),
     ]
     config = {"Cmd": ["python3"], "Env": [f"PATH={PATH}", "LANG=C.UTF-8"]}
@@ -85,7 +83,7 @@ def python_image() -> Image:
 
 
 def python_base() -> str:
-    """Return the name under which buildah has `python_image`, imported first if it has not."""
+    """Import `python_image` into buildah if needed, and return its name."""
     archive = python_image().archive
     query = ["buildah", "inspect", "--type", "image", "--format", "{{.FromImageDigest}}"]
     if run([*query, PYTHON_BASE], check=False).stdout.strip() != oci.manifest_digest(archive):
@@ -96,7 +94,7 @@ def python_base() -> str:
 def _image(
     reference: str, base: Path | None, entries: Sequence[Entry], config: Mapping[str, object]
 ) -> Image:
-    """Return an image of a base and a layer on it, written unless the cache has just that one."""
+    """Return a cached image made of a base and one layer."""
     content = repr((reference, base and base.name, entries, config)).encode()
     key = hashlib.sha256(content).hexdigest()[:12]
     repository, _, tag = reference.rpartition(":")

@@ -1,7 +1,6 @@
-"""Where things of a cluster are: its folders, and the names and addresses of its nodes.
+"""A cluster's folders, and the names and addresses of its nodes.
 
-Every address lives in network namespaces of the cluster's own, which nothing leads out of. So two
-clusters differ in the names of their namespaces and cgroups, and need no addresses of their own.
+Each cluster has isolated network namespaces, so all clusters can use the same addresses.
 """
 
 from collections.abc import Sequence
@@ -25,11 +24,11 @@ class NodeLayout:
     cluster: str
     number: int
     folder: Path
-    """All that the node writes is in folders of it."""
+    """Contains everything that the node writes."""
 
     @property
     def name(self) -> str:
-        """The name that Kubernetes knows."""
+        """The name of the Node object."""
         return f"node{self.number}"
 
     @property
@@ -49,7 +48,7 @@ class NodeLayout:
 
     @property
     def control_plane(self) -> bool:
-        """Whether the API server and all that belongs to it run here."""
+        """Whether this node runs the control plane."""
         return self.number == 1
 
     @property
@@ -59,13 +58,13 @@ class NodeLayout:
 
     @property
     def logs(self) -> Path:
-        """The folder that the node sees as LOGS: a file a component."""
+        """The folder that the node sees as LOGS, with one file per component."""
         return self.folder / "logs"
 
 
 @dataclass(frozen=True)
 class ClusterLayout:
-    """A cluster, by its name."""
+    """The paths and addresses of a named cluster."""
 
     name: str
     folder: Path
@@ -77,7 +76,7 @@ class ClusterLayout:
 
     @property
     def kubeconfig(self) -> Path:
-        """The administrator's, for use from outside the namespaces."""
+        """The admin kubeconfig, for use on the host."""
         return self.folder / "admin.kubeconfig"
 
     @property
@@ -92,7 +91,7 @@ class ClusterLayout:
 
     @property
     def switch(self) -> str:
-        """The network namespace with the bridge that every node's cable leads to."""
+        """The network namespace of the bridge that connects the nodes."""
         return f"chartproof-{self.name}-switch"
 
     @property
@@ -110,6 +109,6 @@ class ClusterLayout:
 
 
 def cluster_layout() -> ClusterLayout:
-    """Return the layout of this machine's own cluster. Raises InputError for a name unfit."""
+    """Return the local cluster's layout. Raises InputError if its name is invalid."""
     name = cluster_name()
     return ClusterLayout(name, cache_dir() / "clusters" / name / "node")

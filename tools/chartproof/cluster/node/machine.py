@@ -1,4 +1,4 @@
-"""One node as a machine: switched on, found at work, switched off."""
+"""Starts, finds and stops one node."""
 
 import json
 import os
@@ -20,7 +20,7 @@ from chartproof.cluster.node.pki import kubeconfig, save_secret
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
 
-# What a node that was killed leaves in them would keep the next kubelet busy for a minute.
+# Deleted on stop: a killed node's leftovers would delay the next kubelet by a minute.
 FLEETING = ("upper", "work", "root", "containerd", "kubelet")
 NODE_USERS = ("proxy", "policies")
 USERS = ("controller-manager", "scheduler", *NODE_USERS, "dns", "storage")
@@ -28,7 +28,7 @@ IPTABLES = ("iptables", "iptables-save", "iptables-restore")
 ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin",
     "HOME": "/root",
-    "GOGC": "300",  # The heaps are small, and at Go's default are collected all the time.
+    "GOGC": "300",  # At Go's default, these small heaps are collected constantly.
 }
 ENDING_S = 15
 LAUNCH_S = 5
@@ -41,10 +41,7 @@ def switch_on(
     programs: Path,
     listener: socket.socket | None,
 ) -> None:
-    """Start a node that is switched off; its API server, if any, answers at `listener`.
-
-    `lower` is the root file system that all nodes share.
-    """
+    """Start a node on the shared root file system `lower`. Its API server uses `listener`."""
     for name in (*FLEETING, "etcd"):
         (node.folder / name).mkdir(parents=True, exist_ok=True)
     node.logs.mkdir(exist_ok=True)
@@ -59,14 +56,14 @@ def switch_on(
 
 
 def switch_off(node: NodeLayout) -> None:
-    """End every process of a node and remove all it leaves, its configuration and etcd apart.
+    """Kill a node and delete its state, except its configuration and etcd data.
 
-    Raises ChartproofError when a process outlives being killed for ENDING_S.
+    Raises ChartproofError if a process survives for ENDING_S seconds.
     """
     deadline = time.monotonic() + ENDING_S
     while not _ended(node):
         if time.monotonic() > deadline:
-            raise ChartproofError(f"{node.name}: its processes do not end within {ENDING_S} s")
+            raise ChartproofError(f"{node.name}: its processes did not exit within {ENDING_S} s")
         time.sleep(0.05)
     network.disconnect(node)
     for name in FLEETING:
@@ -74,11 +71,11 @@ def switch_off(node: NodeLayout) -> None:
 
 
 def boot_process(node: NodeLayout) -> int | None:
-    """Return the id, on this machine, of the node's first process, or None if it is off."""
+    """Return the host PID of the node's init process, or None if it is stopped."""
     for process in network.processes(node.namespace):
         try:
             command = Path(f"/proc/{process}/comm").read_text().strip()
-        except OSError:  # it ended meanwhile
+        except OSError:  # already exited
             continue
         if command == "boot":
             return process
@@ -86,7 +83,7 @@ def boot_process(node: NodeLayout) -> int | None:
 
 
 def ctr(node: NodeLayout) -> list[str]:
-    """Return the beginning of a command of a node's containerd, on what Kubernetes sees."""
+    """Return the command prefix that runs `ctr` in a node's Kubernetes namespace."""
     process = boot_process(node)
     if process is None:
         raise ChartproofError(f"{node.name} is not running")
@@ -95,7 +92,7 @@ def ctr(node: NodeLayout) -> list[str]:
 
 
 def containerd_unready_reason(node: NodeLayout) -> str | None:
-    """Say why a node's containerd cannot be used yet, or None when it can."""
+    """Return why a node's containerd isn't ready, or None if it is."""
     asked = run([*ctr(node), "version"], check=False)
     return None if asked.returncode == 0 else asked.stderr.strip()
 
@@ -121,12 +118,12 @@ def _launch(
     deadline = time.monotonic() + LAUNCH_S
     while boot_process(node) is None:
         if time.monotonic() > deadline:
-            raise fault(node, "boot", "it does not start")
+            raise fault(node, "boot", "it did not start")
         time.sleep(0.02)
 
 
 def _write_config(cluster: ClusterLayout, node: NodeLayout) -> None:
-    """Write the node's configuration anew; a worker gets no keys but its own."""
+    """Rewrite the node's configuration. Worker nodes get only their own keys."""
     remove(node.config)
     (node.config / "cni").mkdir(parents=True)
     for name, text in config_files(cluster, node).items():
@@ -144,7 +141,7 @@ def _write_config(cluster: ClusterLayout, node: NodeLayout) -> None:
 
 
 def _furnish(node: NodeLayout) -> None:
-    """Lay what Debian's packages leave to the machine's owner over the shared file system."""
+    """Add the system files that Debian's packages don't provide."""
     etc, programs = node.folder / "upper/etc", node.folder / "upper/usr/local/sbin"
     etc.mkdir()
     programs.mkdir(parents=True)
@@ -161,11 +158,11 @@ def _furnish(node: NodeLayout) -> None:
 
 
 def _ended(node: NodeLayout) -> bool:
-    """Kill what runs in a node and tell whether nothing is left, its pods' processes included."""
+    """Kill a node's processes, and return whether they and its pods are gone."""
     found = network.processes(node.namespace)
     for process in found:
         try:
             os.kill(process, signal.SIGKILL)
-        except ProcessLookupError:  # it ended meanwhile
+        except ProcessLookupError:  # already exited
             continue
     return not found and cgroups.remove_cgroup(node)

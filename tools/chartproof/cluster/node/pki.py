@@ -1,4 +1,4 @@
-"""The keys and certificates of one cluster, and the kubeconfig files made of them."""
+"""A cluster's keys, certificates and kubeconfigs."""
 
 import base64
 from collections.abc import Sequence
@@ -28,7 +28,7 @@ Hosts = Sequence[str | IPv4Address]
 
 
 class Authority:
-    """Signs certificates with a key that is never written anywhere; its own is FILE.crt."""
+    """A certificate authority. It writes FILE.crt, but never its own key."""
 
     def __init__(self, folder: Path, file: str, name: str) -> None:
         self._folder = folder
@@ -38,10 +38,7 @@ class Authority:
         (folder / f"{file}.crt").write_bytes(own.public_bytes(Encoding.PEM))
 
     def issue(self, file: str, user: str, groups: Sequence[str] = (), hosts: Hosts = ()) -> None:
-        """Write FILE.key and FILE.crt, which prove to be a user of these groups.
-
-        With `hosts` they prove to be the server at these host names and IP addresses.
-        """
+        """Write FILE.key and FILE.crt for a client, or for a server if there are `hosts`."""
         key = ec.generate_private_key(ec.SECP256R1())
         certificate = self._certificate(_subject(user, groups), key, hosts=hosts)
         save_secret(self._folder / f"{file}.key", _private_pem(key))
@@ -55,7 +52,7 @@ class Authority:
         is_authority: bool = False,
         hosts: Hosts = (),
     ) -> x509.Certificate:
-        """Sign a certificate with all that RFC 5280 asks for; Python 3.13 refuses less."""
+        """Sign a certificate with the RFC 5280 extensions that Python 3.13 requires."""
         now = datetime.now(UTC)
         ours, theirs = self._key.public_key(), key.public_key()
         usage = x509.KeyUsage(
@@ -98,8 +95,7 @@ class Authority:
 def make_pki(cluster: ClusterLayout, folder: Path) -> None:
     """Write every key and certificate of a cluster into `folder`.
 
-    Users are known by client certificates, so no password or token is in any file. The front
-    proxy has an authority of its own: who holds its certificate may speak for any user.
+    The front proxy has a separate CA, because its certificate can impersonate any user.
     """
     folder.mkdir(parents=True)
     authority = Authority(folder, "ca", f"{cluster.name}-ca")
@@ -133,10 +129,7 @@ def save_secret(file: Path, content: bytes) -> None:
 
 
 def kubeconfig(pki: Path, user: str, server: str, context: str) -> str:
-    """Return a kubeconfig that holds all it needs: the authority, and the user's certificate.
-
-    `user` names the files of the certificate, `server` is HOST:PORT.
-    """
+    """Return a self-contained kubeconfig for USER.crt and USER.key. `server` is HOST:PORT."""
     cluster = {"server": f"https://{server}", "certificate-authority-data": _data(pki / "ca.crt")}
     credentials = {
         "client-certificate-data": _data(pki / f"{user}.crt"),

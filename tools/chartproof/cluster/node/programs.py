@@ -22,21 +22,17 @@ BUILD_FLAGS = ("-trimpath", "-gcflags=all=-dwarf=false -l", "-gcflags=std=-dwarf
 VERSIONED = ("k8s.io/component-base/version", "k8s.io/client-go/pkg/version")
 PACKAGES = 2600
 REPORTED = 200
-# GOGC: the compiler runs for a second or less on each package, so that collecting its garbage is
-# hardly worth the time.
+# GOGC: each compiler run is too short to benefit from garbage collection.
 BUILD_ENV = {"CGO_ENABLED": "0", "GOTOOLCHAIN": "local", "GOGC": "400"}
 
 
 def programs(said: Callable[[str], None] = lambda _: None) -> Path:
-    """Return the folder with kube, boot and pause, built first unless they are there.
-
-    `said` is told now and then how far the build is.
-    """
+    """Return the folder with kube, boot and pause. If a build is needed, `said` gets progress."""
     return once(programs_folder(), partial(_build, said))
 
 
 def programs_folder() -> Path:
-    """Return the folder that `programs` fills: another one for each state of the source."""
+    """Return the cache folder for the programs, keyed by their source."""
     return cache_dir() / "programs" / _digest(source())
 
 
@@ -47,7 +43,7 @@ def source() -> Path:
 
 
 def go() -> Path:
-    """Return the go command: this machine's if it is new enough, else that of a wheel."""
+    """Return the installed go command if it is new enough, or else one from a wheel."""
     if found := _installed_go():
         return found
     if reason := go_fault():
@@ -57,7 +53,7 @@ def go() -> Path:
 
 
 def go_fault() -> str | None:
-    """Say why the programs cannot be built, or None."""
+    """Return why the programs cannot be built, or None."""
     if programs_folder().exists() or _installed_go() or find_spec("pip"):
         return None
     wanted = ".".join(map(str, needed_version()))
@@ -104,7 +100,7 @@ def _build(said: Callable[[str], None], part: Path) -> None:
 
     def count(line: str) -> None:
         nonlocal compiled
-        compiled += not re.search(r"\s", line)  # the path of a package; else it is a message
+        compiled += not re.search(r"\s", line)  # Package paths have no spaces, and messages do.
         if compiled % REPORTED == 0:
             said(f"{compiled} of about {PACKAGES} packages")
 

@@ -1,6 +1,4 @@
-"""Whether this machine lets its users have containers, and what would make it."""
-
-from __future__ import annotations
+"""Checks whether this machine allows rootless containers."""
 
 import shutil
 import subprocess
@@ -13,7 +11,7 @@ from chartproof.cluster.processes.container import Container
 from chartproof.cluster.processes.images import BROKER_ROOT, local_image
 
 START_S, DOWNLOAD_S = 15, 60
-# Settings that forbid user namespaces, each with the value that does and one that does not.
+# Sysctls that can block user namespaces: (blocking value, working value).
 BARRIERS = {
     "user.max_user_namespaces": ("0", "10000"),
     "kernel.unprivileged_userns_clone": ("0", "1"),
@@ -22,21 +20,21 @@ BARRIERS = {
 
 
 def check() -> Check:
-    """Usable on Linux where user namespaces are allowed and apt-get gives RabbitMQ."""
+    """Check for Linux, user namespaces, and apt-get to download RabbitMQ."""
     if sys.platform != "linux":
         return Check(False, f"it needs Linux, this is {sys.platform}", "use Linux")
     if not BROKER_ROOT.target.exists() and not (
         shutil.which("apt-get") and shutil.which("dpkg-deb")
     ):
-        return Check(False, "RabbitMQ comes by apt-get, which is not here", "use a Debian system")
+        return Check(False, "needs apt-get to download RabbitMQ", "use a Debian system")
     if fault := container_fault():
-        return Check(False, f"no containers without root: {fault}", remedy())
+        return Check(False, f"rootless containers do not work: {fault}", remedy())
     seconds = START_S if BROKER_ROOT.target.exists() else START_S + DOWNLOAD_S
     return Check(True, "user namespaces are allowed", first_start_s=seconds)
 
 
 def container_fault() -> str | None:
-    """Run the smallest container there is; say what went wrong, or None."""
+    """Run a trivial container, and return its error or None."""
     image = local_image()
     trial = Container(["true"], image.mounts, image.env)
     with container.start(trial, subprocess.PIPE) as process:
@@ -46,7 +44,7 @@ def container_fault() -> str | None:
 
 
 def remedy(settings: Path = Path("/proc/sys")) -> str:
-    """Say which of the kernel's settings to change."""
+    """Suggest the sysctls to change."""
     changes = [
         f"{name}={allowing}"
         for name, (forbidding, allowing) in BARRIERS.items()

@@ -1,11 +1,8 @@
-"""One container without a container engine: a process with a root, users and processes of its own.
+"""A container without a runtime: a process with its own mount, user and PID namespaces.
 
-`start` runs this module as a process that stands for the container and ends as it ends. SIGTERM
-is passed on, SIGUSR1 kills all that runs inside. The container never outlives who started it: it
-is killed when the pipe closes that brought its description.
+`start` runs this module as a wrapper that exits with the container. It forwards SIGTERM, and kills
+the container on SIGUSR1 or when its stdin closes, so that it never outlives its parent.
 """
-
-from __future__ import annotations
 
 import os
 import pickle
@@ -27,19 +24,16 @@ from chartproof.errors import ChartproofError
 
 PASSED_ON = {signal.SIGTERM: signal.SIGTERM, signal.SIGUSR1: signal.SIGKILL}
 KILL = signal.SIGUSR1
-# As a shell has it: the command could not be run; its signal's number is added to 128.
+# Shell exit codes: "cannot execute", and the base for signal numbers.
 NOT_RUN, SIGNALLED = 126, 128
-# Where a new root is built: a folder that every machine has and no container's files come from.
+# Where to build the new root. It always exists and is never a mount source.
 ROOT = Path("/sys")
 DEVICES = ("null", "zero", "full", "random", "urandom")
 
 
 @dataclass(frozen=True)
 class Mount:
-    """A file or folder of this machine, and where the container finds it.
-
-    With a `sub_path` it is what is there below `source`.
-    """
+    """A bind mount of the host's `source`, or of `sub_path` within it, at `target`."""
 
     source: str
     target: str
@@ -49,7 +43,7 @@ class Mount:
 
 @dataclass(frozen=True)
 class Container:
-    """What runs, and all that it sees: the `mounts`, /dev and /proc; the rest is read-only."""
+    """A command and its environment. It sees only `mounts`, /dev and /proc."""
 
     command: Sequence[str]
     mounts: Sequence[Mount]
@@ -59,10 +53,10 @@ class Container:
     hostname: str = "localhost"
     workdir: str = "/"
     network: str | None = None
-    """A network namespace to join, by its file under /proc."""
+    """The path of a network namespace to join."""
 
     def enter(self) -> None:
-        """Become the container's process. Raises OSError or ChartproofError, else never returns."""
+        """Replace this process with the container. Raises OSError or ChartproofError."""
         socket.sethostname(self.hostname)
         linux.keep_mounts_private()
         linux.mount("tmpfs", ROOT, "mode=755")
@@ -73,7 +67,7 @@ class Container:
                     source = inside(source, mount.sub_path)
                 _place(source, inside(ROOT, mount.target.lstrip("/")), mount.read_only)
             except OSError as error:
-                raise ChartproofError(f"no mount at {mount.target}: {error.strerror}") from error
+                raise ChartproofError(f"cannot mount {mount.target}: {error.strerror}") from error
         _make_devices(ROOT / "dev")
         (ROOT / "proc").mkdir(exist_ok=True)
         linux.mount("proc", ROOT / "proc")
@@ -88,19 +82,16 @@ class Container:
 
 
 def inside(folder: Path, path: str) -> Path:
-    """Return where a path below a folder leads, by links too: a container may have made some.
-
-    Raises ChartproofError where that is not in the folder.
-    """
-    with suppress(OSError, RuntimeError, ValueError):  # too long, a circle of links, a null byte
+    """Resolve a path in a folder, following symlinks. Raises ChartproofError if it escapes."""
+    with suppress(OSError, RuntimeError, ValueError):  # too long, a symlink loop, a null byte
         found = (folder / path).resolve()
         if found.is_relative_to(folder.resolve()):
             return found
-    raise ChartproofError(f"{path!r} leads out of its volume: expected a path below {folder}")
+    raise ChartproofError(f"{path!r} points outside its volume: expected a path below {folder}")
 
 
 def start(container: Container, output: IO[bytes] | int) -> subprocess.Popen[bytes]:
-    """Start a container; both of its outputs go to `output`."""
+    """Start a container, sending its stdout and stderr to `output`."""
     process = subprocess.Popen(
         [sys.executable, "-m", __name__],
         stdin=subprocess.PIPE,
@@ -122,8 +113,7 @@ def isolated(
 ) -> int:
     """Run `inside` as `user` (uid, gid) in new namespaces, and return its exit code.
 
-    SIGTERM and SIGUSR1 are handled as the module says. It is killed when `lifeline` closes.
-    Raises OSError.
+    Forwards the signals in PASSED_ON, and kills it when `lifeline` closes. Raises OSError.
     """
     outside = os.geteuid(), os.getegid()
     linux.unshare(namespaces)
@@ -141,7 +131,7 @@ def isolated(
             os._exit(NOT_RUN)
     for received, sent in PASSED_ON.items():
         signal.signal(received, lambda *_, sent=sent: os.kill(child, sent))
-    # A thread cannot wait for either: whose children have a new process namespace gets no thread.
+    # Use select, because a process can't start threads after unsharing its PID namespace.
     ended = os.pidfd_open(child)
     watched = [ended, *([lifeline.fileno()] if lifeline else [])]
     if ended not in select.select(watched, [], [])[0]:

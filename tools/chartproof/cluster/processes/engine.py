@@ -1,6 +1,4 @@
-"""The engine of the last resort: a release's containers as processes of this machine."""
-
-from __future__ import annotations
+"""The `processes` engine, for machines that can't run Kubernetes."""
 
 import os
 import pickle
@@ -36,10 +34,9 @@ HOPELESS_RESTARTS = 3
 
 
 class ProcessesEngine:
-    """Runs a release's containers in namespaces that any user may make, on a network of its own.
+    """Runs a release's containers in unprivileged namespaces, on a private network.
 
-    Its folder has what containers find in /etc, their volumes and logs, the plan for the supervisor
-    and how the pods stand.
+    Its folder holds their /etc files, volumes and logs, the supervisor's plan and the pod status.
     """
 
     name = "processes"
@@ -56,7 +53,7 @@ class ProcessesEngine:
     check = staticmethod(check)
 
     def running(self) -> bool:
-        """Tell whether a supervisor runs."""
+        """Return whether a supervisor runs."""
         if not self._lock_file.exists():
             return False
         lock = self._lock()
@@ -65,9 +62,9 @@ class ProcessesEngine:
         return lock is None
 
     def run(self, release: Release, progress: Progress) -> None:
-        """Start the StatefulSets and Deployments of the release, and wait until all are ready.
+        """Start the release's StatefulSets and Deployments, and wait until all are ready.
 
-        What ran before is ended first; claimed volumes are kept. Raises ChartproofError.
+        Stops the previous release first, but keeps claimed volumes. Raises ChartproofError.
         """
         found = pods(release)
         if not found:
@@ -105,11 +102,11 @@ class ProcessesEngine:
         return file.read_text() if file.exists() else ""
 
     def members(self) -> Sequence[Member]:
-        """Return how the pods stand; none when nothing runs."""
+        """Return the status of each pod, or [] if nothing is running."""
         return supervisor.read_members(self._folder) if self.running() else []
 
     def logs(self, component: str) -> Sequence[Path]:
-        """Return the log files of a component, `<pod>.<container>.log` each."""
+        """Return the `<pod>.<container>.log` files of a component, or of all pods for ""."""
         members = supervisor.read_members(self._folder)
         return [
             log
@@ -119,7 +116,7 @@ class ProcessesEngine:
         ]
 
     def stop(self) -> None:
-        """End every process and remove every file of the release."""
+        """Stop the release and delete its files."""
         self._end()
         remove(self._folder)
         remove(self._lock_file)
@@ -131,7 +128,7 @@ class ProcessesEngine:
         """Start the supervisor. It holds the lock as long as it lives."""
         lock = self._lock()
         if lock is None:
-            raise ChartproofError(f"{self._folder}: another chartproof is just starting here")
+            raise ChartproofError(f"{self._folder}: another chartproof is starting here")
         with lock, (self._folder / "supervisor.log").open("wb") as log:
             process = subprocess.Popen(
                 [sys.executable, "-m", supervisor.__name__, str(self._folder)],
@@ -145,7 +142,7 @@ class ProcessesEngine:
         return process
 
     def _is_up(self, process: subprocess.Popen[bytes], count: int, is_late: bool) -> bool:
-        """Tell whether `count` pods are ready. Raises ChartproofError when they will not be."""
+        """Return whether `count` pods are ready. Raises ChartproofError when they will not be."""
         if (code := process.poll()) is not None:
             said = (self._folder / "supervisor.log").read_text(errors="replace")
             raise ChartproofError(failure(["supervisor"], code, said))
@@ -163,11 +160,11 @@ class ProcessesEngine:
         raise ChartproofError("\n".join(lines or [f"no pod came up in {READY_S:.0f} s"]))
 
     def _end(self) -> None:
-        """End the supervisor, and all else with it; kill it if it takes too long."""
+        """Stop the supervisor and its containers. Kill it if that takes too long."""
         for number in (signal.SIGTERM, container.KILL):
             if not self.running():
                 break
-            with suppress(FileNotFoundError, ProcessLookupError, ValueError):  # it ends, or begins
+            with suppress(FileNotFoundError, ProcessLookupError, ValueError):  # exiting or starting
                 os.kill(int(self._lock_file.read_text()), number)
             end = time.monotonic() + STOP_S
             while self.running() and time.monotonic() < end:

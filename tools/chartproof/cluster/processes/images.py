@@ -1,6 +1,4 @@
-"""What stands in for a container image: files of this machine, and what the image would set."""
-
-from __future__ import annotations
+"""Replaces container images with local files and settings."""
 
 import sys
 from collections.abc import Mapping, Sequence
@@ -23,14 +21,14 @@ from chartproof.cluster.standin import (
 )
 from chartproof.errors import InputError
 
-# What programs of this machine are made of, where it has it; /nix is all there is on NixOS.
+# System folders to mount if they exist. NixOS keeps everything in /nix.
 SYSTEM = ("bin", "lib", "lib32", "lib64", "nix", "sbin", "usr")
 SETTINGS = ("alternatives", "ca-certificates", "ld.so.cache", "localtime", "pki", "ssl")
 PROGRAMS = Path(sys.executable).parent
 DEFAULT_USER = 10001  # any id but root's
-# How names are looked up: in /etc/hosts alone, where each line of a name counts.
+# Resolve names from /etc/hosts only, and return every matching address.
 LOOKUP = {"host.conf": "multi on\n", "nsswitch.conf": "hosts: files\n"}
-# Those at the top that hold anything; which of them there are depends on the processor.
+# Top-level folders with content. Which ones exist depends on the architecture.
 FOLDERS = ("bin", "etc", "lib", "lib64", "sbin", "usr", "var")
 BROKER_ROOT = Root(
     "rabbitmq-root",
@@ -47,7 +45,7 @@ BROKER_ROOT = Root(
 
 @dataclass(frozen=True)
 class StandIn:
-    """What a container finds in place of its image: files of this machine, and its settings."""
+    """The mounts and settings that replace an image."""
 
     mounts: Sequence[Mount]
     env: Mapping[str, str]

@@ -1,4 +1,4 @@
-"""The system calls behind containers, as far as Python 3.11 lacks them."""
+"""System calls for containers that Python 3.11 doesn't wrap."""
 
 import ctypes
 import enum
@@ -11,7 +11,7 @@ _PR_SET_PDEATHSIG = 1  # linux/prctl.h
 
 
 class Namespace(enum.IntFlag):
-    """What a process can have of its own (linux/sched.h)."""
+    """Namespace flags of unshare(2) (linux/sched.h)."""
 
     MOUNT = 0x00020000
     HOSTNAME = 0x04000000
@@ -31,10 +31,7 @@ class _Mount(enum.IntFlag):
 
 
 def unshare(namespaces: Namespace) -> None:
-    """Give this process namespaces of its own; one of processes counts for its children only.
-
-    Raises OSError.
-    """
+    """Enter new namespaces; a PID namespace applies only to children. Raises OSError."""
     _check(_LIBC.unshare(int(namespaces)), "unshare")
 
 
@@ -45,7 +42,7 @@ def join(namespace: Path) -> None:
 
 
 def map_user(user: int, group: int, outside: tuple[int, int]) -> None:
-    """Be `user` and `group` in the user namespace just made, for `outside` ids beyond it."""
+    """Map the `outside` uid and gid to `user` and `group` in a new user namespace."""
     for file, text in (
         ("uid_map", f"{user} {outside[0]} 1"),
         ("setgroups", "deny"),
@@ -55,31 +52,31 @@ def map_user(user: int, group: int, outside: tuple[int, int]) -> None:
 
 
 def keep_mounts_private() -> None:
-    """Let no mount of this namespace reach another. Raises OSError."""
+    """Stop mounts from propagating to other namespaces. Raises OSError."""
     _mount("none", Path("/"), "", _Mount.RECURSIVE | _Mount.PRIVATE)
 
 
 def mount(kind: str, target: Path, options: str = "") -> None:
-    """Mount a file system of the kernel's own, as tmpfs or proc. Raises OSError."""
+    """Mount a virtual file system such as tmpfs or proc. Raises OSError."""
     _mount(kind, target, kind, _Mount(0), options)
 
 
 def bind(source: Path, target: Path, *, read_only: bool) -> None:
-    """Show `source`, a file or a folder with all below it, at `target` too. Raises OSError."""
+    """Bind-mount a file or folder, recursively. Raises OSError."""
     _mount(str(source), target, "", _Mount.BIND | _Mount.RECURSIVE)
     if read_only:
         make_read_only(target)
 
 
 def make_read_only(target: Path) -> None:
-    """Let nothing be written through the mount at `target`. Raises OSError."""
-    # In a user namespace a mount may not lose these when it is mounted anew.
+    """Remount `target` read-only. Raises OSError."""
+    # In a user namespace, a remount must keep these flags.
     locked = os.statvfs(target).f_flag & (os.ST_NOSUID | os.ST_NODEV | os.ST_NOEXEC)
     _mount("none", target, "", _Mount.REMOUNT | _Mount.BIND | _Mount.READ_ONLY | locked)
 
 
 def die_with_parent() -> None:
-    """Have the kernel kill this process when its parent ends, however. Raises OSError."""
+    """Have the kernel kill this process when its parent exits. Raises OSError."""
     _check(_LIBC.prctl(_PR_SET_PDEATHSIG, int(signal.SIGKILL), 0, 0, 0), "prctl")
 
 

@@ -1,4 +1,4 @@
-"""A network of pods inside a network namespace: a bridge, and for each pod a cable to it."""
+"""The pod network: a bridge, with a veth pair to each pod."""
 
 from pathlib import Path
 
@@ -10,10 +10,9 @@ from chartproof.shell import run
 
 
 class Network:
-    """The network of the namespace that this process is in, laid by the `ip` beside RabbitMQ.
+    """Sets up the current network namespace, using `ip` from RabbitMQ's root file system.
 
-    Mounts are made, so the process needs a mount namespace of its own. Raises ChartproofError
-    where the kernel lacks bridges or virtual cables, OSError where it allows less than it should.
+    Needs a private mount namespace. Raises ChartproofError or OSError if the kernel refuses.
     """
 
     def __init__(self) -> None:
@@ -29,13 +28,13 @@ class Network:
         self._run("ip link set pods up")
 
     def add(self, pod: str, address: str) -> Path:
-        """Make the namespace of a pod with its address, and return its file."""
+        """Create a pod's network namespace, and return its path."""
         self._cables += 1
         cable = f"pod{self._cables}"
         self._run(f"ip netns add {pod}")
         self._run(f"ip link add {cable} type veth peer name eth0 netns {pod}")
         self._run(f"ip link set {cable} master pods up")
-        # Not `ip -n`, which mounts another /sys, as not every user may.
+        # Avoid `ip -n`: it mounts /sys, which needs privileges.
         inside = f"nsenter --net=/run/netns/{pod} ip"
         self._run(f"{inside} link set lo up")
         self._run(f"{inside} address add {address}/{self._prefix} dev eth0")
@@ -43,5 +42,5 @@ class Network:
         return self._root / "run/netns" / pod
 
     def _run(self, command: str) -> None:
-        # Not every user has the folders of administration on PATH.
+        # The user's PATH may lack sbin.
         run(["env", f"PATH={standin.PATH}", "chroot", self._root, *command.split()])

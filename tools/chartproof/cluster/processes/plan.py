@@ -1,9 +1,4 @@
-"""From a pod to what a supervisor runs: its containers, with the files and variables they get.
-
-What Kubernetes could give and processes cannot is refused, by its name in the manifest.
-"""
-
-from __future__ import annotations
+"""Turns a pod into containers, files and variables, and rejects unsupported features."""
 
 import binascii
 import re
@@ -27,7 +22,7 @@ _REFERENCE = re.compile(r"\$\$|\$\(([A-Za-z_.-][A-Za-z0-9_.-]*)\)")
 
 @dataclass(frozen=True)
 class Task:
-    """A container of a pod by its name; `ready` is an address that answers once it is ready."""
+    """A named container. `ready` is the URL of its readiness probe, if any."""
 
     name: str
     container: Container
@@ -36,7 +31,7 @@ class Task:
 
 @dataclass(frozen=True)
 class PodPlan:
-    """A pod: `init` runs to its end, one after another, before all of `tasks` run for good."""
+    """A pod. The `init` containers run in order, then all `tasks` run together."""
 
     name: str
     component: str
@@ -46,7 +41,7 @@ class PodPlan:
 
 
 def plan(pod: Pod, folder: Path) -> PodPlan:
-    """Write a pod's volumes below `folder` and say how to run it. Raises ChartproofError."""
+    """Write a pod's volumes under `folder` and return its plan. Raises ChartproofError."""
     settings = Settings.read(pod.release.chart.path)
     volumes = {str(body["name"]): body for body in _volumes(pod)}
     places = {name: _fill(pod, body, folder) for name, body in volumes.items()}
@@ -56,8 +51,10 @@ def plan(pod: Pod, folder: Path) -> PodPlan:
         for _, mount in each(body, "volumeMounts"):
             name, below = mount["name"], str(mount.get("subPath") or "")
             if name not in volumes:
-                raise ChartproofError(f"{pod.name}: {body['name']} mounts no volume: {name}")
-            inside(places[name], below)  # and once more when it starts: by then there may be links
+                raise ChartproofError(
+                    f"{pod.name}: {body['name']} mounts an unknown volume: {name}"
+                )
+            inside(places[name], below)  # Checked again at start, for new symlinks.
             writable = volumes[name].keys() & {"emptyDir", "persistentVolumeClaim"}
             read_only = mount.get("readOnly", not writable)
             yield Mount(str(places[name]), mount["mountPath"], read_only, below)
@@ -98,7 +95,7 @@ def command(body: Mapping[str, Any], image: StandIn) -> list[str]:
 
 
 def environment(container: Mapping[str, Any], pod: Pod) -> dict[str, str]:
-    """Return the variables of a container: envFrom first, then env over it, in order."""
+    """Return a container's variables. `env` overrides `envFrom`."""
     found: dict[str, str] = {}
     for _, source in each(container, "envFrom"):
         for field, kind in (("configMapRef", "ConfigMap"), ("secretRef", "Secret")):
@@ -114,7 +111,7 @@ def environment(container: Mapping[str, Any], pod: Pod) -> dict[str, str]:
 
 
 def expand(text: str, known: Mapping[str, str]) -> str:
-    """Replace `$(NAME)` by what is known; an unknown name stays as it is, `$$` is one `$`."""
+    """Expand `$(NAME)` and `$$` as Kubernetes does, leaving unknown names unchanged."""
 
     def replacement(match: re.Match[str]) -> str:
         return "$" if match[0] == "$$" else known.get(match[1], match[0])
@@ -132,7 +129,7 @@ def _value(variable: Mapping[str, Any], known: Mapping[str, str], pod: Pod) -> s
             return _field(pod, source["fieldPath"])
         case {**others} if others:
             name, kinds = variable["name"], ", ".join(others)
-            raise ChartproofError(f"{pod.name}: {name} comes from {kinds}, which processes lack")
+            raise ChartproofError(f"{pod.name}: {name}: this engine does not support {kinds}")
         case _:
             return expand(str(variable.get("value", "")), known)
     return None if value is None else value.decode()
@@ -147,12 +144,12 @@ def _field(pod: Pod, path: str) -> str:
         **{f"metadata.labels['{name}']": text for name, text in pod.described.labels.items()},
     }
     if path not in known:
-        raise ChartproofError(f"{pod.name}: a process has no field {path}{meant(path, known)}")
+        raise ChartproofError(f"{pod.name}: unsupported field {path}{meant(path, known)}")
     return known[path]
 
 
 def _volumes(pod: Pod) -> Iterator[dict[str, Any]]:
-    """Give the volumes of a pod, those that its StatefulSet claims for it among them."""
+    """Yield a pod's volumes, including those from volumeClaimTemplates."""
     for _, template in each(pod.workload.body, "spec", "volumeClaimTemplates"):
         name = fields(template, "metadata").get("name")
         yield {"name": name, "persistentVolumeClaim": {"claimName": f"{name}-{pod.name}"}}
@@ -161,7 +158,7 @@ def _volumes(pod: Pod) -> Iterator[dict[str, Any]]:
 
 
 def _fill(pod: Pod, volume: Mapping[str, Any], folder: Path) -> Path:
-    """Return the folder of a volume, with its files in it; a claimed one outlives its pod."""
+    """Create and fill a volume's folder, and return it. Claims outlive their pods."""
     if claim := fields(volume, "persistentVolumeClaim").get("claimName"):
         place = inside(folder / "claims", str(claim))
     else:
@@ -176,7 +173,7 @@ def _fill(pod: Pod, volume: Mapping[str, Any], folder: Path) -> Path:
 
 
 def _files(pod: Pod, volume: Mapping[str, Any], mode: int) -> Iterator[tuple[str, bytes, int]]:
-    """Give path, content and permissions of every file of a volume or a part of a projected one."""
+    """Yield the path, content and mode of each file in a volume or projected source."""
     for kind, source in volume.items():
         if kind in ("name", "emptyDir", "persistentVolumeClaim"):
             continue
@@ -191,11 +188,11 @@ def _files(pod: Pod, volume: Mapping[str, Any], mode: int) -> Iterator[tuple[str
                 if (content := _entry(pod, holder, source, item["key"])) is not None:
                     yield item["path"], content, item.get("mode", mode)
         else:
-            raise ChartproofError(f"{pod.name}: a volume is {kind}, which processes lack")
+            raise ChartproofError(f"{pod.name}: this engine does not support {kind} volumes")
 
 
 def _entries(pod: Pod, kind: str, source: Mapping[str, Any]) -> Mapping[str, bytes]:
-    """Return all that a ConfigMap or Secret holds, by a reference to it."""
+    """Return the decoded data of a referenced ConfigMap or Secret."""
     name = source.get("secretName") or source["name"]
     there = {found.name: found.body for found in pod.release.of_kind(kind)}
     if name not in there:
@@ -203,7 +200,7 @@ def _entries(pod: Pod, kind: str, source: Mapping[str, Any]) -> Mapping[str, byt
             return {}
         raise ChartproofError(
             f"{kind}/{name} is not in the release{meant(name, there)}; "
-            "as processes, no other objects exist"
+            "this engine has no other objects"
         )
     plain, encoded = ("stringData", "data") if kind == "Secret" else ("data", "binaryData")
     held = fields(there[name], encoded)
@@ -215,7 +212,7 @@ def _entries(pod: Pod, kind: str, source: Mapping[str, Any]) -> Mapping[str, byt
 
 
 def _entry(pod: Pod, kind: str, source: Mapping[str, Any], key: str) -> bytes | None:
-    """Return one entry, None for a missing one that is optional."""
+    """Return one entry, or None if it is optional and missing."""
     entries = _entries(pod, kind, source)
     if key not in entries and not source.get("optional"):
         name = source.get("secretName") or source["name"]

@@ -1,6 +1,4 @@
-"""The pods that a release's workloads make, and the names by which they find each other."""
-
-from __future__ import annotations
+"""A release's pods and their host names."""
 
 import os
 from collections.abc import Iterable, Sequence
@@ -23,7 +21,7 @@ COMPONENT = "app.kubernetes.io/component"
 
 @dataclass(frozen=True)
 class Pod:
-    """One pod of a workload, as the workload describes it."""
+    """One replica of a workload."""
 
     name: str
     address: IPv4Address | IPv6Address
@@ -32,25 +30,22 @@ class Pod:
 
     @property
     def workload(self) -> Manifest:
-        """What it belongs to."""
+        """The StatefulSet or Deployment that owns it."""
         return self.described.owner
 
     @property
     def spec(self) -> dict[str, Any]:
-        """Its spec."""
+        """The pod spec from the workload's template."""
         return fields(self.workload.body, *self.described.spec)
 
     @property
     def component(self) -> str:
-        """What it is in the release: its component label, else its workload's short name."""
+        """The component label, or else the workload's short name."""
         return str(self.described.labels.get(COMPONENT) or self.workload.short_name)
 
 
 def pod_network() -> IPv4Network | IPv6Network:
-    """Return the addresses of pods; CHARTPROOF_PODS names others, such as fd00:244::/112.
-
-    Raises InputError for what is no network.
-    """
+    """Return the pod network from $CHARTPROOF_PODS. Raises InputError if it is invalid."""
     given = os.environ.get("CHARTPROOF_PODS", "10.244.0.0/16")
     try:
         return ip_network(given)
@@ -62,10 +57,9 @@ def pod_network() -> IPv4Network | IPv6Network:
 
 
 def pods(release: Release) -> list[Pod]:
-    """Return the pods of every StatefulSet and Deployment; those of a Deployment have numbers too.
+    """Return numbered pods for every StatefulSet and Deployment.
 
-    Raises ChartproofError for a Service that would need more than a name, and for names that
-    Kubernetes refuses: here they would be names of files.
+    Raises ChartproofError if a Service maps ports, or if a name is invalid: names become paths.
     """
     for manifest in release.manifests:
         _refuse(manifest, faults(manifest))
@@ -77,10 +71,10 @@ def pods(release: Release) -> list[Pod]:
     network = pod_network()
     workloads = [it for it in described_pods(release) if it.owner.kind in WORKLOADS]
     replicas = [fields(it.owner.body, "spec").get("replicas", 1) for it in workloads]
-    # The first address is the network's own, the second the bridge's, the last one for all.
+    # The network, bridge and broadcast addresses are reserved.
     if sum(replicas) > network.num_addresses - 3:
         raise ChartproofError(
-            f"{sum(replicas):,} pods have no room in {network}: CHARTPROOF_PODS names a larger one"
+            f"{sum(replicas):,} pods do not fit in {network}; widen CHARTPROOF_PODS"
         )
     names = [
         (f"{it.owner.name}-{number}", it)
@@ -94,7 +88,7 @@ def pods(release: Release) -> list[Pod]:
 
 
 def hosts(release: Release, running: Sequence[Pod]) -> str:
-    """Return an /etc/hosts that has every pod, and every Service as the pods behind it."""
+    """Return an /etc/hosts that lists every pod, and resolves each Service to its pods."""
     lines = ["127.0.0.1 localhost", "::1 localhost"]
     for pod in running:
         # A StatefulSet's pod has a name in its headless Service, too.
@@ -119,13 +113,13 @@ def _refuse(manifest: Manifest, found: Iterable[Fault]) -> None:
 
 
 def _check_ports(service: Manifest, described: Described) -> None:
-    """Refuse a port that is not the container's own: there is nothing here to translate it."""
+    """Reject a Service port that differs from its target, because nothing here maps ports."""
     named = {port.get("name"): port.get("containerPort") for port in described.ports()}
     for _, port in each(service.body, "spec", "ports"):
         target = port.get("targetPort", port.get("port"))
         if named.get(target, target) != port.get("port"):
-            leads = f"port {port.get('port')} leads to port {target} of {described.owner.name}"
+            leads = f"port {port.get('port')} targets port {target} of {described.owner.name}"
             raise ChartproofError(
-                f"Service/{service.name}: {leads}: as processes, a Service's port must be the "
+                f"Service/{service.name}: {leads}: on this engine, the port must be the "
                 "container's own"
             )

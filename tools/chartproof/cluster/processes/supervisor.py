@@ -1,10 +1,4 @@
-"""The process that stands for a release: it runs the pods of a plan until it is told to stop.
-
-Everything lives in namespaces of its own: a network that leads nowhere else, and processes that
-end with their first one, however it ends.
-"""
-
-from __future__ import annotations
+"""Runs a plan's pods in an isolated network. Its PID namespace ensures that none outlives it."""
 
 import json
 import os
@@ -28,12 +22,12 @@ from chartproof.cluster.processes.plan import PodPlan, Task
 LOOK_S = 0.2
 GRACE_S = 5.0
 PROBE_EVERY_S, PROBE_TIMEOUT_S = 1.0, 1.0
-# How long to wait before a container that ended is started again.
+# The delay before restarting a container.
 PAUSE_S = 2.0
 
 
 class Running:
-    """A container that is started again whenever it ends."""
+    """A container that restarts whenever it exits."""
 
     def __init__(self, task: Task, plan: PodPlan, network: Path, logs: Path) -> None:
         self.task = task
@@ -46,7 +40,7 @@ class Running:
         self.code: int | None = None
 
     def look(self) -> None:
-        """Notice an end, start what is due, ask what runs whether it is ready."""
+        """Probe the container, record its exit, or restart it, whichever is due."""
         now = time.monotonic()
         if not self.ended():
             if now >= self._due:
@@ -63,13 +57,13 @@ class Running:
 
     @property
     def state(self) -> str:
-        """What it is at, in words."""
+        """A short description for the status table."""
         if self.process is not None:
             return "running"
-        return f"ended with exit code {self.code}" if self.starts else "waiting"
+        return f"exited with code {self.code}" if self.starts else "waiting"
 
     def ended(self) -> bool:
-        """Tell whether nothing of it runs."""
+        """Return whether the container is stopped."""
         return self.process is None or self.process.poll() is not None
 
 
@@ -83,7 +77,7 @@ class RunningPod:
         self.containers = [*self._init, *self._tasks]
 
     def look(self) -> Member:
-        """Bring every container forward that has its turn, and say how the pod stands."""
+        """Advance the current containers, and return the pod's status."""
         waiting = [running for running in self._init if running.code != 0][:1]
         turn = waiting or self._tasks
         for running in turn:
@@ -99,9 +93,9 @@ class RunningPod:
 
 
 def answers(address: str) -> bool:
-    """Tell whether a probe is answered with success."""
+    """Return whether an HTTP probe succeeds."""
     try:
-        # As the kubelet, which asks a pod by its address, and no certificate is for that.
+        # Like the kubelet, skip verification: certificates don't name pod addresses.
         answer = httpx.get(address, verify=False, timeout=PROBE_TIMEOUT_S, trust_env=False)  # noqa: S501
     except httpx.HTTPError:
         return False
@@ -109,7 +103,7 @@ def answers(address: str) -> bool:
 
 
 def supervise(folder: Path) -> None:
-    """Run the plan of a release until SIGTERM, and keep the file that says how its pods stand."""
+    """Run a release's plan until SIGTERM, and keep members.json up to date."""
     stopping: list[int] = []
     signal.signal(signal.SIGTERM, lambda number, _: stopping.append(number))
     linux.keep_mounts_private()
@@ -123,7 +117,7 @@ def supervise(folder: Path) -> None:
     while not stopping:
         members = [pod.look() for pod in pods]
         if members != shown:
-            part = folder / "members.part"  # so that nobody reads half of it
+            part = folder / "members.part"  # for an atomic write
             part.write_text(json.dumps([asdict(member) for member in members]))
             part.rename(folder / "members.json")
             shown = members
@@ -132,13 +126,13 @@ def supervise(folder: Path) -> None:
 
 
 def read_members(folder: Path) -> list[Member]:
-    """Read how the pods stand; nothing before the first look at them."""
+    """Read the pod status, or return [] if none has been written yet."""
     file = folder / "members.json"
     return [Member(**body) for body in json.loads(file.read_text())] if file.exists() else []
 
 
 def main() -> None:
-    """Supervise the release of the folder that the first argument names."""
+    """Supervise the release in the folder given as the first argument."""
     namespaces = Namespace.USER | Namespace.MOUNT | Namespace.NETWORK | Namespace.PROCESS
 
     def inside() -> None:
@@ -149,7 +143,7 @@ def main() -> None:
 
 
 def _stop(containers: Sequence[Running]) -> None:
-    """Ask all containers to end; what does not in time is killed with this process."""
+    """Terminate all containers. Any left after GRACE_S die with this process."""
     for running in containers:
         if running.process is not None:
             running.process.terminate()

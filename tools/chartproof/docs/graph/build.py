@@ -1,6 +1,4 @@
-"""From a release to its graph."""
-
-from __future__ import annotations
+"""Builds the graph of a release."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -18,14 +16,11 @@ from chartproof.paths import dig, fields
 
 _SCALED = {"Deployment", "StatefulSet", "ReplicaSet", "ReplicationController"}
 _MANY = 4
-"""So many objects and more that are wired the same are shown as one."""
+"""Collapse this many objects or more if they have the same connections."""
 
 
 def graph_of(release: Release) -> Graph:
-    """Return the graph of a release with what the rules find in it.
-
-    Raises ManifestError for a document that is no YAML object.
-    """
+    """Return a release's graph with its lint findings. Raises ManifestError for invalid YAML."""
     found = sorted(
         (finding for rule in RULES.values() for finding in rule.findings(release)), key=sort_key
     )
@@ -40,7 +35,7 @@ def graph_of(release: Release) -> Graph:
 
 
 def _edges(wired: Sequence[Wire], findings: Sequence[Finding]) -> tuple[list[Edge], set[Finding]]:
-    """Join the wires between two objects to one edge; return the findings that are about edges."""
+    """Merge the wires between each two objects into an edge. Also return the edges' findings."""
     bundles: dict[tuple[Key, Key], list[Wire]] = defaultdict(list)
     for wire in wired:
         ends = (wire.source, wire.target)
@@ -64,14 +59,14 @@ def _edges(wired: Sequence[Wire], findings: Sequence[Finding]) -> tuple[list[Edg
 
 
 def _places(wire: Wire) -> Iterator[tuple[str, str]]:
-    """Give what findings about a wire call its place: object and field."""
+    """Yield the (object, field) pairs that findings about a wire would have."""
     manifest = wire.manifest
     for path in wire.paths:
         yield f"{manifest.kind}/{manifest.name}", manifest.field_name(path)
 
 
 def _nodes(release: Release, wired: Sequence[Wire], findings: Sequence[Finding]) -> Iterator[Node]:
-    """Give a node for every object, and for what the wires lead to that is none."""
+    """Yield a node for each object, and for each wire target outside the release."""
     component = components(release, wired)
     by_object = defaultdict(list)
     for finding in findings:
@@ -94,7 +89,7 @@ def _nodes(release: Release, wired: Sequence[Wire], findings: Sequence[Finding])
 
 
 def _note(manifest: Manifest) -> str:
-    """Say what else there is to know of an object: when it runs, how many pods it has."""
+    """Return a short note about an object, such as its hook event or replica count."""
     if manifest.is_hook:
         first, *others = manifest.hook_events
         return f"{first} …" if others else first
@@ -109,7 +104,7 @@ def _note(manifest: Manifest) -> str:
 
 
 def _blamed(nodes: Sequence[Node], edges: Sequence[Edge]) -> list[Node]:
-    """Let what is not there carry the faults of the edges that lead to it."""
+    """Copy each edge's findings to its target, if the target is missing."""
     blame: Mapping[Key, dict[Finding, None]] = defaultdict(dict)
     for edge in edges:
         blame[edge.target].update(dict.fromkeys(edge.findings))
@@ -122,7 +117,7 @@ def _blamed(nodes: Sequence[Node], edges: Sequence[Edge]) -> list[Node]:
 def _collapsed(
     nodes: Sequence[Node], edges: Sequence[Edge]
 ) -> tuple[tuple[Node, ...], tuple[Edge, ...]]:
-    """Join nodes of one kind and component with the same neighbours; faulty ones stay alone."""
+    """Merge nodes with the same kind, component and neighbors, unless they have findings."""
     alike: dict[tuple[object, ...], list[Node]] = defaultdict(list)
     for node in nodes:
         alike[_likeness(node, edges)].append(node)

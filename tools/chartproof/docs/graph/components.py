@@ -1,7 +1,5 @@
 """Which component each object of a release belongs to."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -14,24 +12,23 @@ from chartproof.kubernetes.pods import pods
 from chartproof.paths import fields
 
 _LABELS = ("app.kubernetes.io/component", "component", "app.kubernetes.io/name", "app", "k8s-app")
-"""Labels that tell components apart, the most telling first; the short ones are of older charts."""
+"""Labels that identify a component, best first. Older charts use the short ones."""
 OUTSIDE = "outside the release"
-"""Where that stands which is not rendered and which several components need."""
+"""The component of external objects that several components use."""
 _BEFORE_PODS = {
     *("Service", "Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"),
     *("PodDisruptionBudget", "NetworkPolicy", "HorizontalPodAutoscaler", "ScaledObject"),
     *("VerticalPodAutoscaler", "ServiceMonitor", "PodMonitor"),
 }
-"""Kinds that belong to what they lead to, whoever leads to them."""
+"""Kinds that belong to their target's component, no matter who refers to them."""
 _SUBCHART = re.compile(r"/charts/([^/]+)/")
 
 
 def components(release: Release, wired: Sequence[Wire]) -> dict[Key, str]:
-    """Return the component of every object, and of everything that the wires lead to.
+    """Return the component of every object and wire target.
 
-    It is what the object's labels say, else its pods', within its subchart. What has no label
-    that says more than the chart's name, or is not rendered, belongs where all that it is wired to
-    belongs, else to the chart, or outside.
+    It comes from the labels of the object or its pods. Failing that, it is the component of its
+    neighbors if they agree, or else the chart's name or OUTSIDE.
     """
     workloads = {key_of(pod.owner): pod.labels for pod in pods(release)}
     known: dict[Key, str] = {}
@@ -55,7 +52,7 @@ def _label(labels: Mapping[str, Any]) -> str:
 
 
 def _within(manifest: Manifest, name: str) -> str:
-    """Put the subcharts before a component's name, where it is in one and not called like it."""
+    """Prefix a component's name with its subcharts, without repeating a name."""
     subcharts = _charts(manifest)[1:]
     return " / ".join([*subcharts, *([name] if name and name not in subcharts else [])])
 
@@ -66,7 +63,7 @@ def _charts(manifest: Manifest) -> list[str]:
 
 
 def _spread(known: dict[Key, str], unknown: set[Key], wired: Sequence[Wire]) -> None:
-    """Let what has no component join what it is wired to, as long as that is one."""
+    """Assign each unknown object to its neighbors' component, if they all share one."""
     while unknown:
         around: dict[Key, set[str]] = {}
         for wire in wired:

@@ -1,6 +1,4 @@
-"""A graph in the language of Graphviz, and the picture that its command `dot` makes of it."""
-
-from __future__ import annotations
+"""Writes a graph as DOT, and renders it to SVG with Graphviz."""
 
 import shutil
 from collections import Counter
@@ -19,17 +17,17 @@ _COLOURS = {None: _PLAIN, Severity.WARNING: "#9a6700", Severity.ERROR: "#cf222e"
 
 
 def svg(graph: Graph) -> str:
-    """Draw a graph as SVG. Raises ChartproofError where Graphviz is not installed."""
+    """Render a graph as SVG. Raises ChartproofError if Graphviz is not installed."""
     if shutil.which("dot") is None:
         raise ChartproofError(
-            "a picture needs Graphviz, and there is no command `dot`: install the package graphviz,"
-            " or take --output mermaid"
+            "SVG needs Graphviz, but `dot` is not on PATH: install the package graphviz,"
+            " or use --output mermaid"
         )
     return run(["dot", "-Tsvg"], input=dot(graph)).stdout
 
 
 def dot(graph: Graph) -> str:
-    """Write a digraph, a cluster for each component; what is told of a part is its tooltip."""
+    """Write a digraph with one cluster per component, and findings as tooltips."""
     return "\n".join(_lines(graph)) + "\n"
 
 
@@ -74,7 +72,7 @@ def _edge(edge: Edge) -> str:
 
 
 def _look(part: Node | Edge, title: str) -> str:
-    """Return the colour of a node or edge, and what it says when it is pointed at."""
+    """Return the color and tooltip attributes of a node or edge."""
     colour = _COLOURS[part.severity]
     told = _quoted("\n".join([title, *map(_sentence, part.findings)]))
     return f'color="{colour}", fontcolor="{colour}", tooltip={told}, labeltooltip={told}'
@@ -96,9 +94,6 @@ def _quoted(text: str) -> str:
 
 
 def _text(text: str) -> str:
-    """Escape what XML or Graphviz would take for more than text.
-
-    A backslash begins a variable, and versions of Graphviz differ in how one is escaped.
-    """
+    """Escape text for Graphviz. Backslashes are replaced: versions escape them differently."""
     allowed = NOT_XML.sub("\N{REPLACEMENT CHARACTER}", text)
     return escape(allowed, {'"': "&quot;", "\\": "\N{REVERSE SOLIDUS OPERATOR}"})

@@ -1,6 +1,4 @@
-"""A graph in the language of Mermaid, for Markdown."""
-
-from __future__ import annotations
+"""Writes a graph as Mermaid, for Markdown pages."""
 
 import re
 from collections.abc import Iterator
@@ -9,13 +7,13 @@ from chartproof.docs.graph.model import Graph
 from chartproof.lint.findings import Severity
 
 _COLOURS = {Severity.ERROR: "#d1242f", Severity.WARNING: "#bf8700"}
-"""Seen well on white and on black: Mermaid's own themes give the rest."""
+"""Readable in both light and dark themes."""
 
 _SPECIAL = re.compile(r"[^\w .,/=→()·-]|^[-\d]")
 
 
 def mermaid(graph: Graph) -> str:
-    """Write a flowchart, a subgraph for each component; faults by colour and rule."""
+    """Write a flowchart with one subgraph per component, and findings in color."""
     return "\n".join(_lines(graph)) + "\n"
 
 
@@ -43,5 +41,5 @@ def _lines(graph: Graph) -> Iterator[str]:
 
 
 def _text(text: str) -> str:
-    """Escape what Mermaid, or its Markdown, would take for more than text."""
+    """Escape Mermaid and Markdown syntax."""
     return _SPECIAL.sub(lambda found: f"#{ord(found[0])};", text)

@@ -1,6 +1,4 @@
-"""What a picture of a release shows: objects, how one leads to another, and what is said of it."""
-
-from __future__ import annotations
+"""The nodes and edges of a release's graph."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -10,36 +8,35 @@ from chartproof.kubernetes.scope import place_of
 from chartproof.lint.findings import Finding, Severity
 
 Key = tuple[str, str, str]
-"""Kind, namespace ("" for those of the whole cluster) and name."""
+"""Kind, namespace ("" if cluster-scoped) and name."""
 Escape = Callable[[str], str]
-"""Keeps a text from being taken for markup: that of labels is what Mermaid and Graphviz share."""
+"""Escapes text for an HTML label in Mermaid or Graphviz."""
 LONGEST = 28
 
 
 class _Part:
-    """A node or an edge, in which something may be wrong."""
+    """A node or edge with lint findings."""
 
     findings: tuple[Finding, ...]
 
     @property
     def severity(self) -> Severity | None:
-        """The worst of what was found in it, None where there are only notes."""
+        """The worst severity, or None if there are no errors or warnings."""
         found = {finding.severity for finding in self.findings} - {Severity.NOTE}
         return min(found, key=list(Severity).index, default=None)
 
     @property
     def rules(self) -> list[str]:
-        """The rules that find a fault in it."""
+        """The rules with errors or warnings."""
         found = [it.rule for it in self.findings if it.severity is not Severity.NOTE]
         return list(dict.fromkeys(found))
 
 
 @dataclass(frozen=True)
 class Node(_Part):
-    """An object, or several of a kind that are wired the same; `members` are their names.
+    """An object, or a group of similar objects named in `members`.
 
-    `label` is the name without the release's, `note` what else there is to say. `is_rendered` is
-    False for what is referred to and not in the release.
+    `label` is the name without the release prefix. `is_rendered` is False for external objects.
     """
 
     key: Key
@@ -52,13 +49,12 @@ class Node(_Part):
 
     @property
     def kind(self) -> str:
-        """The kind of the object."""
         return self.key[0]
 
     def text(self, escape: Escape) -> str:
-        """Write its kind with its note, its name, and the rules that find a fault in it."""
+        """Return the HTML label: kind, note, name and failing rules."""
         kind = f"{self.kind} · {self.note}" if self.note else self.kind
-        # The edge that leads to what is not there has told the rule.
+        # For a missing object, the edge already shows the rule.
         rules = self.rules if self.is_rendered else []
         lines = [escape(kind), f"<b>{escape(elided(self.label))}</b>", *map(escape, rules)]
         return "<br/>".join(lines)
@@ -66,10 +62,7 @@ class Node(_Part):
 
 @dataclass(frozen=True)
 class Edge(_Part):
-    """What leads from one object to another; `labels` say how, one a line.
-
-    `is_mutual` tells that the target leads back to the source as well.
-    """
+    """The connections from one object to another, or both ways if `is_mutual`."""
 
     source: Key
     target: Key
@@ -78,7 +71,7 @@ class Edge(_Part):
     findings: tuple[Finding, ...] = ()
 
     def text(self, escape: Escape) -> str:
-        """Write how it leads to its target, and the rules that find a fault in it."""
+        """Return the HTML label: connections and failing rules."""
         return "<br/>".join(escape(elided(label)) for label in (*self.labels, *self.rules))
 
 
@@ -98,13 +91,13 @@ class Graph:
 
 
 def key_of(manifest: Manifest) -> Key:
-    """Return what tells an object from all others."""
+    """Return an object's identity."""
     name = manifest.name or str(manifest.metadata.get("generateName") or "")
     return manifest.kind, place_of(manifest), name
 
 
 def elided(text: str) -> str:
-    """Cut what is too long in its middle: names differ at their ends."""
+    """Shorten long text in the middle, because names tend to differ at the ends."""
     if len(text) <= LONGEST:
         return text
     head = (LONGEST - 1) // 2

@@ -1,6 +1,4 @@
-"""Every wire of a release: each single way in which one object leads to another."""
-
-from __future__ import annotations
+"""Finds a release's wires: the individual connections between its objects."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -23,7 +21,7 @@ from chartproof.kubernetes.services import is_alias
 from chartproof.paths import FieldPath, dig, each, fields
 
 HOST, CLAIM = "Host", "PersistentVolumeClaim"
-"""Kinds of things that no template renders: a machine elsewhere, and the claim of each pod."""
+"""Kinds for targets that no template renders: external hosts and per-pod claims."""
 _TELLING = {
     *("env", "envFrom", "volumes", "imagePullSecrets", "subjects", "tls", "tlsConfig"),
     *("defaultBackend", "triggers", "listeners", "requestMirror"),
@@ -33,7 +31,7 @@ _CALLED = {"serviceAccountName": "runs as", "volumes": "volume", "triggers": "tr
 
 @dataclass(frozen=True)
 class Wire:
-    """One way in which an object leads to `target`; `paths` are the fields that make it so."""
+    """One connection from an object to `target`, defined by the fields in `paths`."""
 
     manifest: Manifest
     target: Key
@@ -42,12 +40,12 @@ class Wire:
 
     @property
     def source(self) -> Key:
-        """The key of the object that leads there."""
+        """The key of the object where the wire starts."""
         return key_of(self.manifest)
 
 
 def wires(release: Release) -> Iterator[Wire]:
-    """Give the wires of a release, by kind of wire; none leads from an object to itself."""
+    """Yield all wires of a release."""
     for find in (_of_routes, _of_services, _of_policies, _of_monitors, _of_claims, _of_addresses):
         yield from (wire for wire in find(release) if wire.source != wire.target)
     yield from (_of_reference(reference) for reference in references(release) if reference.name)
@@ -64,7 +62,7 @@ def _of_reference(reference: Reference) -> Wire:
 
 
 def _field(path: FieldPath) -> str:
-    """Return the name of the field that says best what a reference is for."""
+    """Return the field name that best describes a reference."""
     steps = [step for step in path if isinstance(step, str)]
     telling = next((step for step in steps if step in _TELLING), None)
     last = next((step for step in reversed(steps) if step != "name"), "")
@@ -73,7 +71,7 @@ def _field(path: FieldPath) -> str:
 
 
 def _of_routes(release: Release) -> Iterator[Wire]:
-    """Lead from a Gateway to the routes that hang on it, the way requests go."""
+    """Connect Gateways to their routes, in the direction of requests."""
     gateways = {key_of(gateway): gateway for gateway in release.of_kind("Gateway")}
     for route in release.manifests:
         for at, parent in each(route.body, "spec", "parentRefs"):
@@ -99,7 +97,7 @@ def _of_services(release: Release) -> Iterator[Wire]:
 
 
 def _to_pod(service: Manifest, pod: Pod) -> Iterator[Wire]:
-    """Give a wire for each port of a Service, or one that says that it has none."""
+    """Yield a wire for each Service port, or a single one if it has no ports."""
     target = key_of(pod.owner)
     by_name = {str(port.get("name")): port.get("containerPort") for port in pod.ports()}
     ports = list(each(service.body, "spec", "ports"))
@@ -116,8 +114,8 @@ def _to_pod(service: Manifest, pod: Pod) -> Iterator[Wire]:
 def _to_nothing(
     manifest: Manifest, path: FieldPath, selector: Mapping[str, Any], kind: str = "Pod"
 ) -> Wire:
-    """Lead to what should be there."""
-    # What tells this selector from others comes last in most charts: name, instance, component.
+    """Connect a selector that matches nothing to a placeholder."""
+    # Drop label prefixes to keep the name short.
     wanted = ", ".join(f"{str(key).rpartition('/')[2]}={selector[key]}" for key in selector)
     return Wire(manifest, (kind, manifest.namespace, wanted), "selects none", (path,))
 
@@ -148,7 +146,7 @@ def _of_monitors(release: Release) -> Iterator[Wire]:
 
 
 def _of_claims(release: Release) -> Iterator[Wire]:
-    """Lead from a StatefulSet to the claims that are made for each of its pods."""
+    """Connect a StatefulSet to its per-pod claims."""
     for workload in release.of_kind("StatefulSet"):
         for at, _ in each(workload.body, "spec", "volumeClaimTemplates"):
             name = f"{dig(workload.body, *at, 'metadata', 'name')}-{workload.name}"
@@ -177,7 +175,7 @@ def _of_addresses(release: Release) -> Iterator[Wire]:
 
 
 def _is_elsewhere(address: Address) -> bool:
-    """Tell whether an address leads to a machine that is neither in the release nor this one."""
+    """Return whether an address is an external host."""
     if not address.is_certain or address.host == "localhost" or address.host.isdecimal():
         return False
     try:

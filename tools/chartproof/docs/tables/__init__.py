@@ -1,8 +1,6 @@
-"""What a chart's values are for: told once, in the comments of values.yaml, and shown elsewhere.
+"""Generates Markdown tables and schema descriptions from the comments in values.yaml.
 
-The comments are those of helm-docs (`# -- text`) and of Bitnami's readme-generator
-(`## @param path text`). From them come the tables of README.md and of other pages, and the
-descriptions in values.schema.json.
+Reads helm-docs comments (`# -- text`) and Bitnami's (`## @param path text`).
 """
 
 from chartproof.docs.tables.build import Documentation, Edit, document

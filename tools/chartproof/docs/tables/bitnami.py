@@ -1,13 +1,9 @@
-"""The comments of Bitnami's readme-generator: `## @param path [modifiers] text`.
+"""Parses comments for Bitnami's readme-generator 2.7: `## @param path [modifiers] text`.
 
-They name their value, so they may stand anywhere. A `## @section title` holds until the next one,
-and may have a text between `## @descriptionStart` and `## @descriptionEnd`. `## @skip path` leaves
-a value out with all that is in it, `## @extra path text` describes a map, or what is no value at
-all. Modifiers: `array`, `object` and `string` show an empty one as the default, `default: text`
-shows that, `nullable` shows nothing. Facts: readme-generator-for-helm 2.7, lib/parser.js.
+Tags may appear anywhere. `@section` starts a section, with an optional introduction between
+`@descriptionStart` and `@descriptionEnd`. `@skip` hides a value and its children, and `@extra`
+describes a map or an unset value. The modifiers change the default that the table shows.
 """
-
-from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
@@ -25,12 +21,12 @@ _NULLABLE, _DEFAULT = "nullable", "default:"
 
 @dataclass
 class Tags:
-    """What the tags of a file say."""
+    """The parsed tags of a file."""
 
     notes: dict[str, Note] = field(default_factory=dict)
-    """By the path as it is written: keys are not quoted."""
+    """By unquoted path."""
     intros: dict[str, str] = field(default_factory=dict)
-    """The texts of sections, by their titles."""
+    """Section introductions, by title."""
     problems: list[Problem] = field(default_factory=list)
 
 
@@ -60,7 +56,7 @@ def tags_of(comments: Comments) -> Tags:
 def _add(tags: Tags, tag: str, rest: str, section: str, line: int) -> None:
     about = _ABOUT.match(rest)
     if about is None:
-        tags.problems.append(Problem(line, f"@{tag} names no value"))
+        tags.problems.append(Problem(line, f"@{tag} needs a value path"))
         return
     kind, default = "", ""
     for given in (about["modifiers"] or "").split(","):
@@ -70,11 +66,11 @@ def _add(tags: Tags, tag: str, rest: str, section: str, line: int) -> None:
         elif modifier.startswith(_DEFAULT):
             default = f"`{modifier.removeprefix(_DEFAULT).strip()}`"
         elif modifier == _NULLABLE:
-            default = ""  # the last one counts, and this one shows the value itself
+            default = ""  # Overrides earlier modifiers, and shows the real value.
         elif modifier:
             near = nearest(modifier, [*_SHOWN, _NULLABLE, "default: TEXT"])
             hint = f"; did you mean {near}?" if near else ""
-            tags.problems.append(Problem(line, f"no modifier {modifier!r}{hint}"))
+            tags.problems.append(Problem(line, f"unknown modifier {modifier!r}{hint}"))
     tags.notes[about["path"]] = Note(
         description=about["text"],
         type=kind,

@@ -1,6 +1,4 @@
-"""What documents a chart, held against what its files say."""
-
-from __future__ import annotations
+"""Generates a chart's documentation and compares it with the files on disk."""
 
 import difflib
 import shlex
@@ -25,7 +23,7 @@ _TYPES = {"integer": "int", "number": "float", "boolean": "bool", "array": "list
 
 @dataclass(frozen=True)
 class Edit:
-    """A file as it is and as it has to be; `old` is None for one that there is not."""
+    """A file's current and desired text. `old` is None if it doesn't exist."""
 
     file: Path
     old: str | None
@@ -40,18 +38,18 @@ class Edit:
         return "".join(line if line.endswith("\n") else f"{line}\n" for line in lines)
 
     def write(self) -> None:
-        """Write the file. Raises InputError for a link: that of a chart may lead to anything."""
+        """Write the file. Raises InputError for a symlink, which could point anywhere."""
         if self.file.is_symlink():
             raise InputError(
-                f"{self.file}: expected a file, found a link; if it is right, name what it leads"
-                f" to: --page {shlex.quote(str(self.file.resolve()))}"
+                f"{self.file}: expected a file, found a link; to update its target,"
+                f" pass --page {shlex.quote(str(self.file.resolve()))}"
             )
         self.file.write_bytes(self.new.encode())
 
 
 @dataclass(frozen=True)
 class Documentation:
-    """What has to be written, and what the comments leave to be desired, a line each."""
+    """The documented values, the pending edits, and one-line warnings."""
 
     values: Sequence[Value]
     edits: Sequence[Edit]
@@ -59,9 +57,9 @@ class Documentation:
 
 
 def document(folder: Path, pages: Sequence[Path] = ()) -> Documentation:
-    """Make the documentation of the chart in a folder: its README.md, schema and other pages.
+    """Compute the edits to a chart's README.md, schema and `pages`, without writing them.
 
-    Nothing is written. Raises InputError where a file cannot be read or its marks make no sense.
+    Raises InputError for unreadable files and invalid markers.
     """
     if folder.is_file():
         raise InputError(f"{folder}: expected a chart's folder, this is a file")
@@ -90,12 +88,12 @@ def document(folder: Path, pages: Sequence[Path] = ()) -> Documentation:
 
 def _read(folder: Path) -> Read:
     file = folder / VALUES
-    text = _text(file) or ""
+    text = (_text(file) or "").removeprefix("\N{BYTE ORDER MARK}")
     if fault := yamlio.fault(text):
         raise InputError(fault.told(file, text))
     try:
         return read(text)
-    except yaml.MarkedYAMLError as error:  # a second document, or an alias that leads nowhere
+    except yaml.MarkedYAMLError as error:  # a second document, or an undefined alias
         line = error.problem_mark.line + 1 if error.problem_mark else 0
         problem = f"{error.context or ''} {error.problem}".strip()
         raise InputError(Fault(line, 0, problem).told(file, text)) from error
@@ -117,5 +115,5 @@ def _page(file: Path) -> str:
 
 
 def _text(file: Path) -> str | None:
-    """Return the text of a file with its own line ends, None where there is none."""
+    """Return a file's text with its original line endings, or None if it doesn't exist."""
     return yamlio.exact_text_of(file) if file.is_file() else None

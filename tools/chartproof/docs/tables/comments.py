@@ -1,4 +1,4 @@
-"""The comment lines of a YAML text, the keys that they stand above, and what they can say."""
+"""Finds the comments in a YAML file, and the keys they belong to."""
 
 from __future__ import annotations
 
@@ -13,11 +13,10 @@ _COMMENT = re.compile(r"^(?P<indent>\s*)#")
 
 @dataclass(frozen=True)
 class Note:
-    """The parts of a description; a part that the comment leaves out is empty.
+    """A parsed comment. Missing parts are empty.
 
-    `default` is what tables show in place of the value itself, as Markdown. An `is_extra` note is
-    about a map whose values have notes of their own. What `is_ignored` is in no table, nor is what
-    is in it.
+    `default` is Markdown to show instead of the value. `is_extra` marks a map whose children have
+    their own notes. `is_ignored` hides the value and its children.
     """
 
     description: str = ""
@@ -27,12 +26,12 @@ class Note:
     is_ignored: bool = False
     is_extra: bool = False
     line: int = 0
-    """Where the description stands in values.yaml, from 1."""
+    """The 1-based line in values.yaml."""
 
 
 @dataclass(frozen=True)
 class Problem:
-    """Something that a maintainer has to know, at a line of values.yaml, from 1."""
+    """A warning at a 1-based line of values.yaml."""
 
     line: int
     message: str
@@ -40,24 +39,23 @@ class Problem:
 
 @dataclass
 class Comments:
-    """The lines of a text, of which those inside of a scalar are no comments."""
+    """The lines of a YAML file. All line and column numbers here are 0-based."""
 
     lines: list[str]
     inside_scalars: set[int]
     taken: set[int] = field(default_factory=set)
-    """Lines, from 0, that were found to stand above something."""
+    """Comment lines that have been attached to a value."""
 
     @classmethod
     def of(cls, text: str, root: Node | None) -> Comments:
-        """Take a text and what it was parsed to."""
+        """Build from a file's text and its parsed root."""
         return cls(text.splitlines(), set(_inner_lines(root)) if root else set())
 
     def above(self, line: int, column: int, *, is_item: bool = False) -> list[str]:
-        """Return the comment right above the key or list item at a place, line and column from 0.
+        """Return the comment directly above a key or list item.
 
-        An empty line parts a comment from the place. One that is indented deeper, as far as a key
-        before it, belongs to that. It is about what comes first on the line below it: of a list
-        item that is a map, the item and not its first key.
+        A blank line ends it, and lines indented like a deeper, earlier key belong to that key.
+        Above a list item that is a map, the comment describes the item rather than its first key.
         """
         before = self.lines[line][:column]
         if before.strip("- " if is_item else None):
@@ -73,7 +71,7 @@ class Comments:
         return [text.strip() for text in self.lines[first:line]]
 
     def before(self, line: int, column: int) -> list[str]:
-        """Return the comment that only empty lines part from a line, both from 0."""
+        """Return the nearest comment above a line, skipping blank lines."""
         end = line
         while end > 0 and not self.lines[end - 1].strip():
             end -= 1
@@ -84,11 +82,11 @@ class Comments:
         return [text.strip() for text in self.lines[first:end]]
 
     def is_comment(self, line: int) -> bool:
-        """Tell whether a line, from 0, is a comment and nothing else."""
+        """Return whether a line contains only a comment."""
         return self._indent(line) < _NEVER
 
     def blocks(self) -> Iterator[tuple[int, list[str]]]:
-        """Give each run of comment lines with the line, from 0, that it begins on."""
+        """Yield the first line number and the lines of each comment block."""
         block: list[str] = []
         for line, text in enumerate(self.lines):
             if self.is_comment(line):
@@ -100,7 +98,7 @@ class Comments:
             yield len(self.lines) - len(block), block
 
     def _content_above(self, line: int) -> int:
-        """Return how far the last key or item above a line is indented, -1 where there is none."""
+        """Return the indentation of the last key or item above a line, or -1."""
         for index in range(line - 1, -1, -1):
             words = self.lines[index].strip()
             if words and not self.is_comment(index):
@@ -118,7 +116,7 @@ _NEVER = 1_000_000
 
 
 def _inner_lines(node: Node) -> Iterator[int]:
-    """Give the lines, from 0, on which a scalar goes on that began on an earlier one."""
+    """Yield the continuation lines of multi-line scalars."""
     waiting, seen = [node], set[int]()
     while waiting:
         one = waiting.pop()

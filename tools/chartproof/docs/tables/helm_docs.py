@@ -1,11 +1,8 @@
-"""The comments of helm-docs: `# -- text`, or with the path of the value, `# a.b -- text`.
+"""Parses comments for helm-docs 1.14: `# -- text`, `# -- (type) text` or `# a.b -- text`.
 
-Lines after that go on with the text. `# -- (type) text` names a type, `# @default -- text` what to
-show as the default, `# @section -- title` the table to stand in; `# @raw` keeps the line breaks of
-what follows it, and `# @ignored` leaves the value out. Facts: helm-docs 1.14, pkg/helm/comment.go.
+Following lines continue the text. `# @default -- text` overrides the shown default, `# @section --
+title` picks a table, `# @raw` keeps line breaks, and `# @ignored` hides the value.
 """
-
-from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
@@ -22,14 +19,13 @@ _SCHEMA = re.compile(r"^#\s*@schema\b\s*(?P<rest>.*)$")
 _RAW = re.compile(r"^#\s+@raw\b")
 _IGNORED = re.compile(r"^#\s*@ignored?\b")
 _REST = re.compile(r"^#(?!#\s*@)#* ?(?P<text>.*)$")
-"""What goes on with a text: not a tag of readme-generator."""
+"""A continuation line, as opposed to a readme-generator tag."""
 
 
 def note_of(block: Sequence[str], line: int) -> Note | None:
-    """Read the comment above a value, None where it says nothing; `line` is its first, from 1.
+    """Parse a comment that starts at the 1-based `line`, or return None if it documents nothing.
 
-    Where a comment has several descriptions the last one counts: the others belong to values that
-    are commented out.
+    The last description wins, because earlier ones belong to commented-out values.
     """
     block = _without_schemas(block)
     is_ignored = any(_IGNORED.match(text) for text in block)
@@ -45,12 +41,12 @@ def note_of(block: Sequence[str], line: int) -> Note | None:
 
 
 def has_text(block: Sequence[str]) -> bool:
-    """Tell whether a comment has more than tags."""
+    """Return whether a comment has more than tags."""
     return any(not _ANY_TAG.match(line) for line in _without_schemas(block))
 
 
 def _without_schemas(block: Sequence[str]) -> list[str]:
-    """Leave out what is for helm-schema: lines between two `# @schema`, or one that begins so."""
+    """Drop helm-schema's `# @schema` lines and blocks."""
     kept = list[str]()
     is_inside = False
     for line in block:
@@ -63,7 +59,7 @@ def _without_schemas(block: Sequence[str]) -> list[str]:
 
 
 def named_notes(comments: Comments) -> Iterator[tuple[str, Note]]:
-    """Give the descriptions that name their value, wherever they stand; the paths as written."""
+    """Yield the path and note of each `# a.b -- text` comment."""
     for line, block in comments.blocks():
         starts = [index for index, text in enumerate(block) if _NAMED.match(text)]
         for index, start in enumerate(starts):

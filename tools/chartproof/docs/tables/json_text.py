@@ -1,4 +1,4 @@
-"""JSON with the places of its parts, so that some can be changed and no other byte is."""
+"""Edits JSON text without changing its formatting."""
 
 from __future__ import annotations
 
@@ -6,47 +6,52 @@ import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from json import JSONDecoder
+from functools import cached_property
 from typing import Any
 
 _SPACE = re.compile(r"[ \t\n\r]*")
-_SCALARS = JSONDecoder()
+_DECODER = json.JSONDecoder()
 
 
 @dataclass(frozen=True, eq=False)
 class Node:
-    """A value from `start` to before `end`, in characters; objects and arrays have parts."""
+    """The JSON value at `text[start:end]`."""
 
+    text: str = field(repr=False)
     start: int
+    value: Any
     end: int
-    fields: Mapping[str, Node] = field(default_factory=dict)
-    items: Sequence[Node] = ()
-    scalar: Any = None
-    is_object: bool = False
+
+    @cached_property
+    def fields(self) -> Mapping[str, Node]:
+        """The members of an object; empty for any other value."""
+        found, end = {}, self.start
+        while isinstance(self.value, dict) and self.value and self.text[end] != "}":
+            key = _node(self.text, end + 1)  # after the brace or comma
+            found[key.value] = _node(self.text, _after_space(self.text, key.end) + 1)
+            end = _after_space(self.text, found[key.value].end)
+        return found
 
 
 Change = tuple[int, int, str]
-"""Where text begins and ends, and what takes its place."""
+"""A start offset, an end offset and the replacement text."""
 
 
 def parse(text: str) -> Node:
-    """Read a JSON text. Raises json.JSONDecodeError."""
-    json.loads(text)  # which tells faults best; after it nothing can be amiss
-    return _value(text, _after_space(text, 0))
+    """Parse JSON text. Raises json.JSONDecodeError."""
+    json.loads(text)  # Unlike raw_decode, this rejects trailing text.
+    return _node(text, 0)
 
 
 def with_fields(text: str, node: Node, fields: Mapping[str, Any]) -> Iterator[Change]:
-    """Give the changes that set fields of an object: new ones come first, parted as those there.
-
-    What has the value already stays as it is written.
-    """
+    """Yield the changes that set an object's fields. New ones go first, with matching spacing."""
     new = list[str]()
     for name, value in fields.items():
         word = json.dumps(value, ensure_ascii=False)
         old = node.fields.get(name)
         if old is None:
             new.append(f"{json.dumps(name)}: {word}")
-        elif json.dumps(json.loads(text[old.start : old.end])) != json.dumps(value):
+        elif json.dumps(old.value) != json.dumps(value):
             yield old.start, old.end, word
     inner = _after_space(text, node.start + 1)
     space = text[node.start + 1 : inner] or " "
@@ -57,7 +62,7 @@ def with_fields(text: str, node: Node, fields: Mapping[str, Any]) -> Iterator[Ch
 
 
 def changed(text: str, changes: Sequence[Change]) -> str:
-    """Make changes, which may not overlap."""
+    """Apply non-overlapping changes."""
     for start, end, new in sorted(changes, reverse=True):
         text = text[:start] + new + text[end:]
     return text
@@ -68,35 +73,6 @@ def _after_space(text: str, start: int) -> int:
     return found.end() if found else start
 
 
-def _value(text: str, start: int) -> Node:
-    if text[start] == "{":
-        return _object(text, start)
-    if text[start] == "[":
-        return _array(text, start)
-    scalar, end = _SCALARS.raw_decode(text, start)
-    return Node(start, end, scalar=scalar)
-
-
-def _object(text: str, start: int) -> Node:
-    fields = dict[str, Node]()
-    at = _after_space(text, start + 1)
-    while text[at] != "}":
-        name, at = _SCALARS.raw_decode(text, at)
-        colon = _after_space(text, at)
-        fields[name] = _value(text, _after_space(text, colon + 1))
-        at = _after_comma(text, fields[name].end)
-    return Node(start, at + 1, fields=fields, is_object=True)
-
-
-def _array(text: str, start: int) -> Node:
-    items = list[Node]()
-    at = _after_space(text, start + 1)
-    while text[at] != "]":
-        items.append(_value(text, at))
-        at = _after_comma(text, items[-1].end)
-    return Node(start, at + 1, items=items)
-
-
-def _after_comma(text: str, end: int) -> int:
-    at = _after_space(text, end)
-    return _after_space(text, at + 1) if text[at] == "," else at
+def _node(text: str, start: int) -> Node:
+    start = _after_space(text, start)
+    return Node(text, start, *_DECODER.raw_decode(text, start))

@@ -1,6 +1,4 @@
-"""Tables of values in Markdown, as GitHub and others show it."""
-
-from __future__ import annotations
+"""Formats values as GitHub Flavored Markdown tables."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -8,14 +6,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from chartproof.docs.tables.value import Value, as_json
 
 LONGEST = 80
-"""Characters of a default that a table shows; the rest of it is for values.yaml to tell."""
+"""Defaults are truncated to this many characters."""
 OTHERS = "Other values"
-"""The title of those without a section, where others have one; helm-docs' own word."""
+"""The heading for values without a section, as in helm-docs."""
 
 _HEAD = "| Key | Type | Default | Description |\n|---|---|---|---|"
 _CODE = re.compile(r"(`+)(?:.*?[^`])??\1(?!`)", re.DOTALL)
 _PIPE = re.compile(r"(?<!\\)((?:\\\\)*)\|")
-"""One that no backslash escapes: two of them before it are themselves an escaped one."""
+"""An unescaped pipe: one after an even number of backslashes."""
 _HTML = (
     *("a", "abbr", "b", "br", "code", "del", "details", "em", "i", "img", "ins", "kbd", "li", "ol"),
     *("p", "pre", "s", "small", "span", "strong", "sub", "summary", "sup", "ul"),
@@ -50,7 +48,7 @@ def _rows(values: Iterable[Value]) -> Iterator[str]:
 
 
 def shown_default(value: Value) -> str:
-    """Write what a table shows of a default."""
+    """Format a default for its cell."""
     if value.shown_default is not None:
         return _cell(value.shown_default)
     json = as_json(value.default)
@@ -58,7 +56,7 @@ def shown_default(value: Value) -> str:
 
 
 def code(words: str) -> str:
-    """Write words as code in a cell, whatever is in them."""
+    """Format any text as code in a cell."""
     runs = {len(run) for run in re.findall(r"`+", words)}
     fence = "`" * next(size for size in range(1, len(words) + 2) if size not in runs)
     space = " " if words.startswith("`") or words.endswith("`") else ""
@@ -66,7 +64,7 @@ def code(words: str) -> str:
 
 
 def text(description: str) -> str:
-    """Write a description in a cell: its Markdown stays, what would be lost as HTML is escaped."""
+    """Format a description for a cell. Keep its Markdown, but escape <placeholders>."""
     parts, end = list[str](), 0
     for span in _CODE.finditer(description):
         parts += [_PLACEHOLDER.sub("&lt;", description[end : span.start()]), span[0]]
@@ -76,5 +74,5 @@ def text(description: str) -> str:
 
 
 def _cell(words: str) -> str:
-    """Keep words in their cell."""
+    """Escape pipes and line breaks."""
     return _PIPE.sub(r"\1\\|", words).strip().replace("\n", "<br>")

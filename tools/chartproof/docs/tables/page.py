@@ -1,11 +1,8 @@
-"""A page of Markdown with marks between which tables of values stand.
+"""Updates the tables between `<!-- chartproof:values -->` and `<!-- chartproof:end -->`.
 
-`<!-- chartproof:values -->` begins a table and `<!-- chartproof:end -->` ends it. With paths,
-`<!-- chartproof:values image service.port -->`, it is about what is at and below them; without, it
-is about all that no other table of the page shows.
+A marker may list paths, as in `<!-- chartproof:values image service.port -->`. Without paths, its
+table shows all remaining values.
 """
-
-from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
@@ -29,20 +26,17 @@ _DEEPEST = 6
 
 @dataclass(frozen=True)
 class _Slot:
-    """The lines between two marks, from 0: `begin` is the first mark's, `end` the second's."""
+    """A pair of markers, on the 0-based lines `begin` and `end`."""
 
     begin: int
     end: int
     paths: tuple[str, ...]
     level: int
-    """Of the headings that may stand there."""
+    """The heading level for sections."""
 
 
 def filled(page: str, file: Path, read: Read) -> tuple[str, list[Value]]:
-    """Return the page with its tables made anew, and the values that it shows nowhere.
-
-    Raises InputError for marks that make no sense.
-    """
+    """Return the updated page and the values it omits. Raises InputError for invalid markers."""
     lines = _lines(page)
     slots = list(_slots(lines, file))
     chosen = [_chosen(slot, read.values, file) for slot in slots]
@@ -60,14 +54,14 @@ def filled(page: str, file: Path, read: Read) -> tuple[str, list[Value]]:
 
 
 def has_tables(page: str) -> bool:
-    """Tell whether a page has marks for tables of values."""
+    """Return whether a page has table markers."""
     return any(map(_MARK.match, _lines(page)))
 
 
 def with_marks(page: str, file: Path, head: str) -> str:
-    """Return the page with marks at its end if it has none; an empty one begins with `head`.
+    """Append markers to a page that has none. An empty page starts with `head`.
 
-    Raises InputError where it has a table already that another tool may have made.
+    Raises InputError if the page seems to have a table from another tool.
     """
     lines = _lines(page)
     if any(_slots(lines, file)):
@@ -75,14 +69,14 @@ def with_marks(page: str, file: Path, head: str) -> str:
     for number, line in _outside_of_code(lines):
         if _VALUES_HEADING.match(line):
             raise InputError(
-                f"{file}:{number + 1}: found {line.strip()!r}, but not where the table is to stand;"
-                f" put {BEGIN} above the place and {END} below it"
+                f"{file}:{number + 1}: found {line.strip()!r}, but no table markers;"
+                f" put {BEGIN} above the table and {END} below it"
             )
     return f"{page.rstrip() or head}\n\n## Values\n\n{BEGIN}\n{END}\n"
 
 
 def _lines(page: str) -> list[str]:
-    """Split a page where Markdown does, which is not wherever Python would."""
+    """Split a page into lines. Unlike Markdown, `splitlines` also splits at form feeds."""
     return page.replace("\r\n", "\n").removesuffix("\n").split("\n")
 
 
@@ -112,7 +106,7 @@ def _slots(lines: Sequence[str], file: Path) -> Iterator[_Slot]:
 
 
 def _outside_of_code(lines: Sequence[str]) -> Iterator[tuple[int, str]]:
-    """Give the lines, numbered from 0, that are in no fenced block of code."""
+    """Yield the 0-based number and text of each line outside fenced code."""
     fence = ""
     for number, line in enumerate(lines):
         found = _FENCE.match(line)
@@ -125,7 +119,7 @@ def _outside_of_code(lines: Sequence[str]) -> Iterator[tuple[int, str]]:
 
 
 def _chosen(slot: _Slot, values: Sequence[Value], file: Path) -> list[Value]:
-    """Return the values that a slot names. Raises InputError for a path that there is not."""
+    """Return the values that a slot selects. Raises InputError for an unknown path."""
     if not slot.paths:
         return []
     roots = {name for value in values for name in _names(value)}
@@ -138,7 +132,7 @@ def _chosen(slot: _Slot, values: Sequence[Value], file: Path) -> list[Value]:
 
 
 def _names(value: Value) -> Iterator[str]:
-    """Give the names of a value and of what it is in."""
+    """Yield the names of a value and its parents."""
     for length in range(1, len(value.path) + 1):
         yield written(value.path[:length])
         yield plain(value.path[:length])

@@ -1,6 +1,4 @@
-"""From the text of values.yaml to the values that are told of, with what is said of each."""
-
-from __future__ import annotations
+"""Reads the values in values.yaml together with their descriptions."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -20,7 +18,7 @@ _SHOWN = 60
 
 @dataclass
 class Read:
-    """The values in the order of the file, the texts of sections by title, and what is amiss."""
+    """The values in file order, section introductions by title, and warnings."""
 
     values: list[Value] = field(default_factory=list)
     intros: Mapping[str, str] = field(default_factory=dict)
@@ -29,7 +27,7 @@ class Read:
 
 @dataclass(frozen=True)
 class _Place:
-    """A value in the file; `line` and `column` from 0 are where its comment ends."""
+    """A value in the file, with the 0-based position of its key."""
 
     path: FieldPath
     node: Node
@@ -39,7 +37,7 @@ class _Place:
 
 
 def read(text: str) -> Read:
-    """Read a values.yaml: a mapping, or nothing. Raises yaml.YAMLError."""
+    """Parse a values.yaml that is a mapping or empty. Raises yaml.YAMLError."""
     root, value = yamlio.compose(text)
     reader = _Reader(Comments.of(text, root))
     if root is not None:
@@ -48,7 +46,7 @@ def read(text: str) -> Read:
 
 
 class _Reader:
-    """Walks the values once, and keeps what it finds."""
+    """Collects values and warnings in one pass."""
 
     def __init__(self, comments: Comments) -> None:
         self._comments = comments
@@ -59,7 +57,7 @@ class _Reader:
         self._problems = list(self._tags.problems)
 
     def walk(self, place: _Place, *, is_told: bool, section: str) -> None:
-        """Find the values at and below a place; `is_told` says that one around it is described."""
+        """Collect the values at and below a place. `is_told` means that a parent is described."""
         note = self._note(place) if place.path else Note()
         if note.is_ignored:
             self._known.update(_names_below(place))
@@ -78,10 +76,10 @@ class _Reader:
                 self.walk(one, is_told=is_told_there, section=section)
 
     def result(self) -> Read:
-        """Return what was found, and what the comments say of values that there are not."""
+        """Return the results, including comments about values that don't exist."""
         for path, note in self._tags.notes.items():
             if path not in self._known and (note.is_extra or note.default):
-                # What is no value, or is one only for who sets it.
+                # Documented, but not set by default.
                 told = (note.description, note.type, note.default, note.section)
                 keys = tuple(path.split("."))
                 self._found.append(Value(keys, note.line, None, *told, is_given=False))
@@ -94,7 +92,7 @@ class _Reader:
         return Read(self._found, self._tags.intros, problems)
 
     def _note(self, place: _Place) -> Note:
-        """Return what is said of a value: by the comment above it, or by one that names it."""
+        """Return a value's note, from the comment above it or one that names it."""
         self._known |= {plain(place.path), written(place.path)}
         is_item = isinstance(place.path[-1], int)
         block = self._comments.above(place.line, place.column, is_item=is_item)
@@ -108,7 +106,7 @@ class _Reader:
         return above or named or Note()
 
     def _is_about(self, place: _Place) -> bool:
-        """Tell whether anything is said of a value or of one below it."""
+        """Return whether a value or any of its children is described."""
         return bool(self._note(place).description) or any(map(self._is_about, _below(place)))
 
     def _add(self, place: _Place, note: Note, section: str) -> None:
@@ -120,20 +118,20 @@ class _Reader:
             self._problems.append(Problem(line, f"{written(place.path)} has no description"))
 
     def _strays(self) -> Iterator[Problem]:
-        """Find descriptions that stand above nothing."""
+        """Yield descriptions that aren't attached to a value."""
         for line, block in self._comments.blocks():
             if line + len(block) - 1 in self._comments.taken:
                 continue
             note = helm_docs.note_of(block, line + 1)
             if note and note.description:
                 shown = note.description[:_SHOWN]
-                yield Problem(note.line, f"this description is above no value: {shown}")
+                yield Problem(note.line, f"this description is not above a value: {shown}")
 
 
 def _below(place: _Place) -> Iterator[_Place]:
-    """Give the values inside of a value."""
+    """Yield a value's children."""
     if isinstance(place.node, MappingNode) and isinstance(place.value, Mapping):
-        # A merge key's come first, and what a map says itself replaces them, here as in the value.
+        # Merged keys come first and the map's own override them, as in the parsed value.
         nodes = {(key.tag, key.value): (key, node) for key, node in place.node.value}
         for (key, node), value in zip(nodes.values(), place.value.values(), strict=False):
             mark = key.start_mark

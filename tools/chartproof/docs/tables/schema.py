@@ -1,11 +1,8 @@
-"""Descriptions and defaults in values.schema.json; all else in it stays as it is.
+"""Updates descriptions and defaults in values.schema.json, and nothing else.
 
-A property is looked for by the keys of the value, through `properties` and `$ref`. Where several
-values share one by a `$ref` and are described alike, the shared place says it; where they are not,
-each says it beside its own `$ref`. No property is added, and nothing is said of what is in a list.
+If values share a `$ref` and a description, it goes in the shared definition. Otherwise it goes next
+to each `$ref`. Missing properties aren't added, and list items aren't described.
 """
-
-from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterable, Sequence
@@ -22,7 +19,7 @@ _DESCRIPTION, _DEFAULT = "description", "default"
 
 @dataclass(frozen=True)
 class _Match:
-    """A value, the property it leads to, and what that refers to (the same without a `$ref`)."""
+    """A value, its property, and that property with any `$ref` resolved."""
 
     value: Value
     own: Node
@@ -30,10 +27,7 @@ class _Match:
 
 
 def filled(text: str, file: Path, values: Sequence[Value]) -> tuple[str, list[str]]:
-    """Return the schema with what is said of the values, and what cannot be said for all of them.
-
-    Raises InputError for broken JSON.
-    """
+    """Return the updated schema and any conflict warnings. Raises InputError for invalid JSON."""
     try:
         root = parse(text)
     except json.JSONDecodeError as error:
@@ -44,22 +38,22 @@ def filled(text: str, file: Path, values: Sequence[Value]) -> tuple[str, list[st
         for place, told in _places(matches, name, say).items():
             if _agree(told.values()):
                 said.setdefault(place, {})[name] = next(iter(told.values()))
-            # That values differ in their defaults is no fault, unless one of them is told here.
+            # Different defaults only conflict if the shared definition states one.
             elif name in place.fields or name == _DESCRIPTION:
                 line = text.count("\n", 0, place.start) + 1
                 conflicts.append(
-                    f"{file}:{line}: {', '.join(told)} share this, but differ in {name}"
+                    f"{file}:{line}: {', '.join(told)} share this but differ in {name}"
                 )
     changes = [change for place, one in said.items() for change in with_fields(text, place, one)]
     return changed(text, changes), conflicts
 
 
 def types(text: str, value: Value) -> list[str]:
-    """Return the types that a schema allows a value besides null, [] if it does not say."""
+    """Return the non-null types that the schema declares for a value."""
     match = _match(parse(text), value)
-    named = match.shared.fields.get("type") if match else None
-    found = [named.scalar, *(item.scalar for item in named.items)] if named else []
-    return [name for name in found if name and name != "null"]
+    named = match.shared.value.get("type") if match else None
+    found = named if isinstance(named, list) else [named]
+    return [name for name in found if isinstance(name, str) and name != "null"]
 
 
 def _match(root: Node, value: Value) -> _Match | None:
@@ -67,24 +61,24 @@ def _match(root: Node, value: Value) -> _Match | None:
     for step in value.path:
         properties = node.fields.get("properties")
         found = properties.fields.get(str(step)) if properties else None
-        if found is None or not found.is_object or isinstance(step, int):
+        if found is None or not isinstance(found.value, dict) or isinstance(step, int):
             return None
         own, node = found, _referred(root, found)
     return _Match(value, own, node)
 
 
 def _referred(root: Node, node: Node) -> Node:
-    """Follow a `$ref` inside of the schema."""
+    """Follow local `$ref` pointers."""
     seen = set[int]()
     while (ref := node.fields.get("$ref")) and id(node) not in seen:
         seen.add(id(node))
-        if not str(ref.scalar).startswith("#/"):
+        if not str(ref.value).startswith("#/"):
             break
         target: Node | None = root
-        for part in ref.scalar[2:].split("/"):
+        for part in ref.value[2:].split("/"):
             name = part.replace("~1", "/").replace("~0", "~")
             target = target.fields.get(name) if target else None
-        if target is None or not target.is_object:
+        if target is None or not isinstance(target.value, dict):
             break
         node = target
     return node
@@ -93,7 +87,7 @@ def _referred(root: Node, node: Node) -> Node:
 def _places(
     matches: Sequence[_Match], name: str, say: Callable[[_Match], Any]
 ) -> dict[Node, dict[str, Any]]:
-    """Return each place that has to say something, and what, by the names of the values."""
+    """Map each schema node to what it should contain, by value name."""
     telling = [match for match in matches if say(match) is not None]
     found = dict[Node, dict[str, Any]]()
     for match in telling:
@@ -113,6 +107,6 @@ def _description(match: _Match) -> str | None:
 
 
 def _default(match: _Match) -> Any:
-    """Return the default that a schema can tell: none of a map that it takes apart itself."""
+    """Return the default, or None for a map whose properties have their own."""
     is_apart = "properties" in match.shared.fields
     return None if is_apart else json.loads(as_json(match.value.default))

@@ -1,7 +1,5 @@
 """A value of a chart, as tables show it."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import Any
@@ -20,11 +18,10 @@ _TYPES: dict[type, str] = {
 
 @dataclass(frozen=True)
 class Value:
-    """A value of values.yaml that has a row of its own.
+    """One row of a values table.
 
-    `type` is one of helm-docs' names for types, or what the comment says; `shown_default` is
-    Markdown that stands in place of `default`. A value that `is_given` is in values.yaml, others
-    are only told of there. `line` counts from 1.
+    `type` uses helm-docs' names. `shown_default` is Markdown that replaces `default`. `is_given` is
+    False if the value appears only in a comment. `line` is 1-based.
     """
 
     path: FieldPath
@@ -43,7 +40,7 @@ class Value:
 
     @property
     def anchor(self) -> str:
-        """The id that a link to its row names."""
+        """The row's HTML id."""
         words = ".".join(["values", *map(str, self.path)])
         return "".join(it if it.isalnum() or it in "-_." else "-" for it in words)
 

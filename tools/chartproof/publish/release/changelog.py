@@ -13,7 +13,7 @@ from chartproof.yamlio import text_of
 
 UNRELEASED = "Unreleased"
 KINDS = ("added", "changed", "deprecated", "removed", "fixed", "security")
-"""Those of Keep a Changelog, and the values that Artifact Hub takes for `kind`."""
+"""The kinds of change in Keep a Changelog, which Artifact Hub also uses."""
 _SECTION = re.compile(r"^##\s+\[?(?P<name>[^\]\s]+)\]?.*$", re.M)
 _KIND = re.compile(r"^###\s+(?P<kind>.+?)\s*$")
 _ITEM = re.compile(r"^[-*+]\s+(?P<text>.*)$")
@@ -30,7 +30,7 @@ class Change:
 
 @dataclass(frozen=True)
 class Changelog:
-    """The file, and its text."""
+    """A changelog file and its text."""
 
     file: Path
     text: str
@@ -39,15 +39,15 @@ class Changelog:
     def read(cls, file: Path) -> Changelog:
         """Read the file. Raises InputError."""
         if not file.is_file():
-            raise InputError(f"{file}: no such file; `release: {{changelog: FILE}}` names another")
+            raise InputError(f"{file}: no such file; create it, or set release.changelog")
         return cls(file, text_of(file))
 
     def has(self, name: str) -> bool:
-        """Tell whether there is a section `## [name]`."""
+        """Return whether there is a section `## [name]`."""
         return any(found["name"] == name for found in _SECTION.finditer(self.text))
 
     def changes(self, name: str) -> list[Change]:
-        """Return the entries of a section. Raises InputError for one that is missing or unfit."""
+        """Return a section's entries. Raises InputError if it is missing or malformed."""
         sections = list(_SECTION.finditer(self.text))
         for at, found in enumerate(sections):
             if found["name"] == name:
@@ -57,7 +57,7 @@ class Changelog:
         raise InputError(f"{self.file}: there is no section ## [{name}]")
 
     def dated(self, version: str, day: date) -> str:
-        """Return the text with the unreleased changes as those of a version, and room for new."""
+        """Return the text with the unreleased changes moved under a dated version heading."""
         (found,) = [it for it in _SECTION.finditer(self.text) if it["name"] == UNRELEASED]
         heading = f"{found[0]}\n\n## [{version}] - {day.isoformat()}"
         return self.text[: found.start()] + heading + self.text[found.end() :]
@@ -73,7 +73,7 @@ class Changelog:
                 kind = self._known(heading["kind"], number)
             elif item:
                 if not kind:
-                    raise InputError(f"{self.file}:{number}: an entry that is under no ### heading")
+                    raise InputError(f"{self.file}:{number}: this entry needs a ### heading")
                 words = [item["text"]]
             elif words and line.startswith(" "):
                 words.append(line)
@@ -89,6 +89,6 @@ class Changelog:
 
 
 def _plain(words: list[str]) -> str:
-    """Join the lines of an entry, and take the marks of Markdown out: Artifact Hub shows text."""
+    """Join an entry's lines and strip its Markdown, because Artifact Hub shows plain text."""
     text = " ".join(" ".join(words).split())
     return _LINK.sub(r"\g<text>", text).replace("`", "").replace("**", "")

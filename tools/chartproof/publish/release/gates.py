@@ -1,10 +1,4 @@
-"""What has to hold before a version is made.
-
-Every gate but the first is a command that anyone can repeat: nothing is checked here that could
-not be seen before.
-"""
-
-from __future__ import annotations
+"""The checks before a release. All but the first are commands that users can run themselves."""
 
 import shlex
 import subprocess
@@ -22,7 +16,7 @@ OWN = "chartproof"
 
 @dataclass(frozen=True)
 class Outcome:
-    """What a gate found: the last of it in `told`, and all that speaks against a release."""
+    """A gate's result: a summary in `told`, and any failures."""
 
     gate: str
     told: str
@@ -30,20 +24,17 @@ class Outcome:
 
 
 def follows_the_last(version: Version, last: Version | None) -> Outcome:
-    """Hold a version against the release before it."""
+    """Check that a version is newer than the last release."""
     if last is None:
         return Outcome("version", "the first release")
-    fault = f"{version} does not come after {last}, which is released"
-    return Outcome("version", f"{last} came before", () if version > last else (fault,))
+    fault = f"{version} is not newer than {last}, the last release"
+    return Outcome("version", f"follows {last}", () if version > last else (fault,))
 
 
 def commands(
     chart: str, settings: Settings, last_tag: str, *, has_tables: bool
 ) -> Mapping[str, Sequence[str]]:
-    """Name each gate and its command; `checks` are the owner's own.
-
-    `has_tables` tells whether the chart's README shows its values.
-    """
+    """Return each gate's command by name. `has_tables` means that the README has values tables."""
     gates = {
         "lint": [OWN, "lint", chart],
         "snapshots": [OWN, "test", chart],
@@ -57,7 +48,7 @@ def commands(
 
 
 def run(gate: str, command: Sequence[str], root: Path) -> Outcome:
-    """Run the command of a gate in the topmost folder."""
+    """Run a gate's command in the repository's root."""
     is_own = command[0] == OWN
     done = subprocess.run(
         [sys.executable, "-P", "-m", *command] if is_own else command,
@@ -70,7 +61,7 @@ def run(gate: str, command: Sequence[str], root: Path) -> Outcome:
         check=False,
     )
     lines = [line.rstrip() for line in done.stdout.splitlines() if line.strip()]
-    told = lines[-1].strip("= ") if lines else "nothing to say"
+    told = lines[-1].strip("= ") if lines else "no output"
     if done.returncode == 0:
         return Outcome(gate, told)
     typed = shlex.join(command) if is_own else command[-1]

@@ -1,6 +1,4 @@
-"""The files of a release commit: version and changes in Chart.yaml, a dated CHANGELOG."""
-
-from __future__ import annotations
+"""Updates Chart.yaml and the changelog for a release commit."""
 
 import json
 from datetime import date
@@ -19,10 +17,9 @@ PRERELEASE = "artifacthub.io/prerelease"
 
 
 def prepare(chart: Path, changelog: Path, version: str, day: date) -> list[Path]:
-    """Write the version into the chart's files and return those that changed; twice is as once.
+    """Set the version, date the changelog, and return the changed files. This is idempotent.
 
-    `day` is the date of the section in the changelog. Raises InputError where the changelog has
-    nothing to tell of the version, or where Chart.yaml cannot take it.
+    Raises InputError if the changelog has no entries, or if Chart.yaml can't be edited.
     """
     log = Changelog.read(changelog)
     name = version if log.has(version) else "Unreleased"
@@ -48,7 +45,7 @@ def prepare(chart: Path, changelog: Path, version: str, day: date) -> list[Path]
 
 
 def versioned(text: str, version: str) -> str:
-    """Return Chart.yaml with another version, all else in it as it was."""
+    """Replace the version in the text of Chart.yaml."""
     for key, value in _fields(text):
         if key.value == "version" and isinstance(value, yaml.ScalarNode):
             return text[: value.start_mark.index] + version + text[value.end_mark.index :]
@@ -56,10 +53,9 @@ def versioned(text: str, version: str) -> str:
 
 
 def annotated(text: str, name: str, value: str) -> str:
-    """Return Chart.yaml with an annotation, in the place of the one of before if there is one.
+    """Set an annotation in the text of Chart.yaml, preserving comments and order.
 
-    The value is a word or lines. All else, comments and order too, stays as it was. Raises
-    ValueError where `annotations` is no mapping with a line for each entry.
+    Raises ValueError if `annotations` is not a block mapping.
     """
     lines = text.removesuffix("\n").split("\n")
     notes = next((pair for pair in _fields(text) if pair[0].value == "annotations"), None)
@@ -73,7 +69,7 @@ def annotated(text: str, name: str, value: str) -> str:
         column = notes[1].start_mark.column
         for key, old in notes[1].value:
             if key.value == name:
-                # A block of lines ends where the next line begins.
+                # A block scalar ends at the start of the next line.
                 first, end = key.start_mark.line, old.end_mark.line + bool(old.end_mark.column)
     elif notes[1].tag == "tag:yaml.org,2002:null":
         first = end = notes[0].start_mark.line + 1

@@ -1,4 +1,4 @@
-"""One release, from the first look to the last upload."""
+"""Runs the steps of a release."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ Say = Callable[[Outcome], None]
 
 @dataclass(frozen=True)
 class Signing:
-    """Who signs: what `chartproof sign` is told."""
+    """The options of `chartproof sign`."""
 
     key: str
     keyring: Path | None = None
@@ -40,23 +40,23 @@ class Signing:
 
 @dataclass(frozen=True)
 class Release:
-    """A version of a chart, to be or made already."""
+    """A planned or existing version of a chart."""
 
     clone: Git
-    """The clone's topmost folder."""
+    """The repository's root."""
     chart: Path
-    """The chart's folder, from there."""
+    """The chart's folder, relative to the root."""
     name: str
     version: Version
     settings: Settings
 
     @classmethod
     def of(cls, chart: Path, version: str) -> Release:
-        """Look at a chart's folder and a version to be. Raises InputError."""
+        """Read a chart's name and release settings. Raises InputError."""
         check(chart)
         top = Git(chart).top
         if top is None:
-            raise InputError(f"{chart}: it is in no git repository: a release is a commit")
+            raise InputError(f"{chart}: not in a git repository, which a release needs")
         metadata = Node.read(chart / "Chart.yaml")
         fields = metadata.entries()
         if "name" not in fields:
@@ -72,14 +72,14 @@ class Release:
 
     @property
     def own_folder(self) -> Path:
-        """Where chartproof may keep files: in the repository's own folder, where git ignores it."""
+        """chartproof's working folder inside .git."""
         common = self.clone.git("rev-parse", "--git-common-dir").strip()
         return self.clone.folder / common / "chartproof"
 
     @contextmanager
     def tree(self, commit: str) -> Iterator[Git]:
-        """Give a commit's files, and the subcharts that git ignores but the archive needs."""
-        # Always the same folder, so that what a killed run left is found, and goes too.
+        """Yield a temporary checkout of a commit, plus the subcharts that git ignores."""
+        # A fixed path lets us clean up after a killed run.
         folder = self.own_folder / "tree"
         self._remove(folder)
         self.clone.git("worktree", "add", "--quiet", "--detach", str(folder), commit)
@@ -108,22 +108,20 @@ def release(
     signing: Signing | None = None,
     publishing: Publishing | None = None,
 ) -> bool:
-    """Release a version of the chart in a folder; tell whether every gate was open.
+    """Release a version, or resume its release, and return whether every gate passed.
 
-    A run after one that ended early goes on where that ended. `remote` is where branch and tag are
-    pushed to, before anything is published: nothing is, where somebody else was first. Raises
-    InputError and ChartproofError.
+    Nothing is published if the push to `remote` fails. Raises InputError or ChartproofError.
     """
     it = Release.of(chart, version)
     branch = it.clone.said("symbolic-ref", "--quiet", "--short", "HEAD")
     if branch is None:
-        raise InputError(f"{chart}: no branch is checked out, so none could hold a release")
+        raise InputError(f"{chart}: HEAD is detached; check out the branch to release from")
     if commit := it.clone.commit_of(f"refs/tags/{it.tag}"):
         text = it.clone.git("show", f"{commit}:{it.chart.as_posix()}/Chart.yaml")
         tagged = str(yamlio.load(text).get("version"))
         if tagged != str(it.version):
-            raise InputError(f"the tag {it.tag} is there, and its chart has version {tagged}")
-        say(Outcome("tag", f"{it.tag} is there: {commit[:12]}"))
+            raise InputError(f"the tag {it.tag} exists, but its chart has version {tagged}")
+        say(Outcome("tag", f"{it.tag} exists: {commit[:12]}"))
     else:
         commit = _make_commit(it, say)
         if commit is None:
@@ -144,7 +142,7 @@ def release(
 
 
 def _make_commit(release: Release, say: Say) -> str | None:
-    """Commit the version beside the branch, and return that; None where a gate is closed."""
+    """Return a release commit without moving the branch, or None if a gate fails."""
     settings, version = release.settings, release.version
     hold_committed(release.clone.folder)
     tags = release.clone.git("tag", "--list", settings.tag_of(release.name, "*"), "--merged")
@@ -167,13 +165,13 @@ def _make_commit(release: Release, say: Say) -> str | None:
             if snapshots and not snapshots.faults:
                 updated = gates.run("snapshots", [*check, "--update"], tree.folder)
                 snapshots = updated if updated.faults else snapshots
-                tree.git("add", "--", "*.yaml")  # new files, where a name has the version
+                tree.git("add", "--", "*.yaml")  # File names may contain the version.
             tree.git("commit", "--quiet", "--all", "--message", f"Release {release.name} {version}")
             shown = tree.git("show", "--format=", "--unified=0", "--", *changed)
             say(Outcome("files", shown.strip()))
         outcomes = [gates.follows_the_last(version, last)]
         say(outcomes[0])
-        for gate, command in commands.items():  # also behind a closed one: all faults come at once
+        for gate, command in commands.items():  # Continue after a failure, to report them all.
             done = snapshots if gate == "snapshots" else None
             outcomes.append(done or gates.run(gate, command, tree.folder))
             say(outcomes[-1])
@@ -182,7 +180,7 @@ def _make_commit(release: Release, say: Say) -> str | None:
 
 
 def _make_archive(release: Release, commit: str, signing: Signing | None, say: Say) -> Package:
-    """Pack the commit, and sign that unless it is signed: its bytes are the same each time."""
+    """Package the commit, and sign the archive unless an earlier run did."""
     with release.tree(commit) as tree:
         folder = release.own_folder / release.tag.replace("/", "-")
         packed = package(tree.folder / release.chart, folder)
@@ -203,7 +201,7 @@ def _is_signed(archive: Path) -> bool:
 def _publish(
     packed: Package, to: str, publishing: Publishing, root: Path, say: Say, *, apply: bool
 ) -> None:
-    """Publish an archive, or tell what that would change; what is there already is left alone."""
+    """Publish an archive to one target, or preview the changes."""
     is_registry = to.startswith("oci://")
     own = replace(
         publishing,

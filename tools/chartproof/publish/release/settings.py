@@ -1,4 +1,4 @@
-"""What chartproof.yaml says of releases."""
+"""The `release` section of chartproof.yaml."""
 
 from __future__ import annotations
 
@@ -20,15 +20,15 @@ class Settings:
     """How a chart is released."""
 
     tag: str = f"{NAME}-{VERSION}"
-    """Name of the tag. A repository may hold several charts, so it tells the chart's too."""
+    """Includes the chart's name, because a repository may hold several charts."""
     changelog: str = ""
-    """Path from the chart's folder; empty: its own CHANGELOG.md, or else the repository's."""
+    """Relative to the chart. Defaults to the chart's CHANGELOG.md, or else the repository's."""
     coverage: float = 0.0
-    """How much of the templates' branches the cases have to take, in percent."""
+    """The minimum template branch coverage, in percent."""
     checks: tuple[str, ...] = ()
-    """Commands of a shell that have to end well, run in the topmost folder of the repository."""
+    """Shell commands that must succeed in the repository's root."""
     publish: tuple[str, ...] = ()
-    """Where to: what `chartproof publish --to` takes."""
+    """Targets, as for `chartproof publish --to`."""
 
     @classmethod
     def read(cls, chart: Path) -> Settings:
@@ -38,7 +38,7 @@ class Settings:
             return cls()
         fields = node.fields(FIELDS)
         if "tag" in fields and VERSION not in fields["tag"].word():
-            raise fields["tag"].fault(f"a tag that has no {VERSION} is the same for each version")
+            raise fields["tag"].fault(f"the tag must contain {VERSION}")
         return cls(
             tag=fields["tag"].word() if "tag" in fields else cls.tag,
             changelog=fields["changelog"].word() if "changelog" in fields else "",
@@ -48,18 +48,18 @@ class Settings:
         )
 
     def changelog_of(self, chart: Path, root: Path) -> Path:
-        """Return the file that tells what changed."""
+        """Return the path of the changelog."""
         if self.changelog:
             return chart / self.changelog
         own = chart / CHANGELOG
         return own if own.is_file() else root / CHANGELOG
 
     def tag_of(self, name: str, version: str) -> str:
-        """Return the name of the tag of a version; `*` stands for any."""
+        """Return a version's tag name. Pass `*` to get a pattern."""
         return self.tag.replace(NAME, name).replace(VERSION, version)
 
     def versions(self, name: str, tags: Iterable[str]) -> dict[Version, str]:
-        """Tell the versions of tags, and leave out tags that are about something else."""
+        """Map versions to their tags, skipping unrelated tags."""
         before, _, after = self.tag.replace(NAME, name).partition(VERSION)
         found: dict[Version, str] = {}
         for tag in tags:

@@ -1,12 +1,8 @@
-"""Chart archives put where `helm` finds them: a classic repository, or an OCI registry.
+"""Publishes archives to a folder, a git branch or an OCI registry.
 
-A classic repository is a folder that a web server gives out, or a branch of a git repository.
-What stands here for each of them: a version that is published is never written again, a publisher
-that is stopped half-way leaves a repository that is right, the same command completes it, and
-two publishers at once lose nothing.
+A published version is never overwritten. An interrupted run leaves a valid repository, and a rerun
+completes it. docs/publishing.md describes concurrent publishers.
 """
-
-from __future__ import annotations
 
 from collections.abc import Sequence
 from pathlib import Path
@@ -27,17 +23,16 @@ def publish(
     apply: bool = False,
     around: Path = Path(),
 ) -> Plan:
-    """Tell what publishing these archives changes, and with `apply` do it.
+    """Plan the changes to a folder, git:BRANCH or oci://HOST/PATH, and make them if `apply`.
 
-    `to` is a folder, git:BRANCH or oci://HOST/PATH; `around` is where the folder is looked for, or
-    the branch's clone. Raises InputError for what cannot be published, and ChartproofError where a
-    version is published with other content.
+    Folders and branches are relative to `around`. Raises InputError for bad input, and
+    ChartproofError if a version is already published with different content.
     """
     is_oci, is_git = to.startswith(oci.SCHEME), to.startswith(branch.SCHEME)
     if not to or ("://" in to and not is_oci):
         raise InputError(
-            f"--to {to}: expected a folder, git:BRANCH or oci://HOST/PATH; what a web server gives"
-            " out is published to the folder or branch that it gives out"
+            f"--to {to}: expected a folder, git:BRANCH or oci://HOST/PATH; for a web server,"
+            " publish to the folder or branch that it serves"
         )
     useless = {
         "--url": settings.url is not None and is_oci,
@@ -47,7 +42,7 @@ def publish(
     }
     for option, is_useless in useless.items():
         if is_useless:
-            raise InputError(f"{option} says nothing of --to {to}")
+            raise InputError(f"{option} does not apply to --to {to}")
     config, url = settings.registry_config, settings.url
     if config is not None and not config.is_file():
         raise InputError(f"--registry-config {config}: no such file")

@@ -1,6 +1,4 @@
-"""The archives that are to be published, read whole before anything is done."""
-
-from __future__ import annotations
+"""Reads and validates archives before publishing."""
 
 import hashlib
 import tarfile
@@ -18,7 +16,7 @@ from chartproof.publish.provenance import archive_at, hold_digest, provenance_of
 
 @dataclass(frozen=True)
 class Archive:
-    """A chart's archive and its provenance file, as they were when they were read."""
+    """A chart archive and its provenance file, in memory."""
 
     path: Path
     content: bytes
@@ -38,7 +36,7 @@ class Archive:
 
     @property
     def digest(self) -> str:
-        """SHA-256 in hexadecimal, as index.yaml has it."""
+        """SHA-256 in hexadecimal."""
         return hashlib.sha256(self.content).hexdigest()
 
     @property
@@ -47,17 +45,20 @@ class Archive:
         return f"{self.name}-{self.version}.tgz"
 
     def is_packed_in(self, other: bytes | None) -> bool:
-        """Tell whether another archive has the same files: `helm package` gives each its time."""
+        """Return whether another archive has the same files, ignoring times and compression."""
         try:
-            return other is not None and unpacked(other) == unpacked(self.content)
-        except (tarfile.TarError, OSError, EOFError, zlib.error):
+            # Helm refuses archives that unpack to an excessive size, and tarfile doesn't.
+            return bool(
+                other and helm_sdk.metadata(other) and unpacked(other) == unpacked(self.content)
+            )
+        except (helm_sdk.SdkError, tarfile.TarError, OSError, EOFError, zlib.error):
             return False
 
     def differs(self, what: str, there: str) -> ChartproofError:
-        """Make the error that tells what is published in this archive's place."""
+        """Return the error for a version that is published with different content."""
         return ChartproofError(
-            f"{what} with other content, and a published version is never written again;"
-            f" give the chart another version:\n"
+            f"{what} with different content, and published versions are immutable;"
+            f" bump the chart's version:\n"
             f"  published  {there}\n"
             f"  {self.path}  sha256:{self.digest}"
         )
@@ -67,17 +68,17 @@ class Archive:
 
 
 def read_archives(paths: Iterable[Path]) -> Sequence[Archive]:
-    """Read archives, each with the .prov file beside it if there is one.
+    """Read archives and their optional .prov files.
 
-    Raises InputError for what is no chart's archive, has another name than Helm gives it, or is
-    given twice; ChartproofError for a provenance file of another archive.
+    Raises InputError for invalid, misnamed or conflicting archives, and ChartproofError if a
+    provenance file doesn't match.
     """
     read: dict[str, Archive] = {}
     for path in paths:
         archive = _read(archive_at(path))
         other = read.setdefault(archive.file, archive)
         if other.digest != archive.digest:
-            raise InputError(f"{path}: {archive} is given already, as {other.path}")
+            raise InputError(f"{path}: {archive} was already given as {other.path}")
     return tuple(read.values())
 
 
@@ -86,12 +87,12 @@ def _read(path: Path) -> Archive:
     try:
         metadata = helm_sdk.metadata(content)
     except helm_sdk.SdkError as error:
-        raise InputError(f"{path}: it is no chart's archive: {error}") from error
+        raise InputError(f"{path}: not a chart archive: {error}") from error
     beside = provenance_of(path)
     archive = Archive(path, content, beside.read_bytes() if beside.exists() else None, metadata)
     if path.name != archive.file:
         raise InputError(
-            f"{path}: it holds {archive}, so Helm expects it to be named {archive.file}"
+            f"{path}: contains {archive}, so Helm expects it to be named {archive.file}"
         )
     if archive.provenance is not None:
         hold_digest(path)

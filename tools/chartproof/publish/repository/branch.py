@@ -1,9 +1,4 @@
-"""A classic repository on a branch, as GitHub Pages and others give it out.
-
-The branch is read and written by git's plumbing: no checkout is touched.
-"""
-
-from __future__ import annotations
+"""A classic repository on a branch, as for GitHub Pages. Git plumbing leaves checkouts alone."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -22,7 +17,7 @@ SCHEME = "git:"
 
 
 class Base(NamedTuple):
-    """Where a publisher starts from: the branch here, the remote's, and the newer of the two."""
+    """The commits of the local branch and the remote branch, and the newer of the two."""
 
     local: str | None
     remote: str | None
@@ -31,7 +26,7 @@ class Base(NamedTuple):
 
 @dataclass(frozen=True)
 class Tree:
-    """The files of a commit, or none of none."""
+    """The files of a commit. Empty if `commit` is None."""
 
     clone: Git
     commit: str | None
@@ -45,16 +40,16 @@ class Tree:
         return {path: facts.split()[2] for facts, _, path in rows}
 
     def read(self, path: str) -> bytes | None:
-        """Return a file's content, or None where there is no such file."""
+        """Return a file's content, or None if it doesn't exist."""
         blob = self._blobs.get(path)
         return None if blob is None else self.clone.read("cat-file", "blob", blob)
 
     def has(self, path: str) -> bool:
-        """Tell whether there is such a file."""
+        """Return whether a file exists."""
         return path in self._blobs
 
     def commit_with(self, files: Mapping[str, bytes], message: str) -> str:
-        """Return a commit on top of this one that has these files too; no branch is moved."""
+        """Create a child commit that adds these files, without moving any branch."""
         with TemporaryDirectory() as folder:
             env = {"GIT_INDEX_FILE": str(Path(folder, "index"))}
             if self.commit:
@@ -62,7 +57,7 @@ class Tree:
             for path, content in files.items():
                 blob = Path(folder, "blob")
                 blob.write_bytes(content)
-                # Without filters: git must not touch the ends of lines.
+                # Skip filters, so that git doesn't convert line endings.
                 name = self.clone.git("hash-object", "-w", "--no-filters", str(blob))
                 entry = f"100644,{name.strip()},{path}"
                 self.clone.git("update-index", "--add", "--cacheinfo", entry, env=env)
@@ -74,17 +69,17 @@ class Tree:
 def put(
     to: str, around: Path, archives: Sequence[Archive], settings: Settings, apply: bool
 ) -> Plan:
-    """Publish to a branch of the clone around a folder, and push it if told so."""
+    """Publish to a branch of the clone that contains `around`, and optionally push it."""
     branch, clone = to.removeprefix(SCHEME), Git(around)
     if clone.said("rev-parse", "--git-dir") is None:
         raise InputError(f"{around.resolve()}: expected a folder in a git clone")
     if clone.said("check-ref-format", "--branch", branch) is None:
-        raise InputError(f"--to {to}: no name of a branch")
+        raise InputError(f"--to {to}: invalid branch name")
     where = ("for-each-ref", "--format=%(worktreepath)", f"refs/heads/{branch}")
     if apply and (folder := clone.git(*where).strip()):
         raise InputError(
-            f"--to {to}: the branch is checked out in {folder}, whose files would no longer"
-            f" fit it; publish with --to {folder} and commit, or check out another"
+            f"--to {to}: the branch is checked out in {folder};"
+            f" switch branches there, or publish to that folder and commit"
         )
     while True:
         base = _base(clone, branch, settings)
@@ -99,7 +94,7 @@ def put(
             message = f"Publish {', '.join(map(str, archives))}"
             return replace(plan, done=[_apply(clone, branch, base, plan, settings, message)])
         except ChartproofError:
-            # Where another publisher was faster, this one builds on what that one did.
+            # Retry if another publisher moved the branch.
             if _base(clone, branch, settings) == base:
                 raise
 
@@ -107,7 +102,7 @@ def put(
 def _apply(
     clone: Git, branch: str, base: Base, plan: Plan, settings: Settings, message: str
 ) -> str:
-    """Commit and push, each only if the branch is where it was read; tell where it is then."""
+    """Commit and push, unless the branch has moved. Return a line with its new commit."""
     reference = f"refs/heads/{branch}"
     files = {step.name: step.content for step in plan.steps if step.content is not None}
     commit = base.commit or ""
@@ -116,15 +111,15 @@ def _apply(
     if settings.push:
         lease = f"--force-with-lease={reference}:{base.remote or ''}"
         clone.git("push", lease, settings.remote, f"{commit}:{reference}")
-    # With a push the branch here only follows, and only if there is one.
+    # After a push, update the local branch only if it exists.
     if base.local or not settings.push:
-        # An empty commit of before stands for a branch that is not there.
+        # An empty old value means that the branch must not exist.
         clone.git("update-ref", "-m", "chartproof publish", reference, commit, base.local or "")
     return f"{f'{settings.remote} ' if settings.push else ''}{branch} is at {commit}"
 
 
 def _base(clone: Git, branch: str, settings: Settings) -> Base:
-    """Find what to build on; a push builds on the remote's branch as it is this moment."""
+    """Find the commit to build on. Before a push, fetch the remote branch."""
     local = clone.commit_of(f"refs/heads/{branch}")
     if settings.push:
         listed = clone.git("ls-remote", settings.remote, f"refs/heads/{branch}").split()
@@ -140,6 +135,5 @@ def _base(clone: Git, branch: str, settings: Settings) -> Base:
         if clone.said("merge-base", "--is-ancestor", older, newer) is not None:
             return Base(local, remote, newer)
     raise ChartproofError(
-        f"git:{branch}: the branch here and the one of {settings.remote} have each"
-        f" commits that the other lacks; bring them together first"
+        f"git:{branch}: the local branch and {settings.remote} have diverged; merge them first"
     )

@@ -1,10 +1,4 @@
-"""What changes in a classic repository, told from its files alone.
-
-The order is what keeps it right however a publisher ends: archives first, then what describes
-them, index.yaml last, so that index.yaml never names a file that is not there.
-"""
-
-from __future__ import annotations
+"""Plans changes to a classic repository. index.yaml goes last, so it never lists a missing file."""
 
 import hashlib
 from collections.abc import Sequence
@@ -20,20 +14,19 @@ from chartproof.publish.repository.plan import ARTIFACT_HUB, Plan, Settings, Ste
 
 
 class Files(Protocol):
-    """The files of a repository as they are now."""
+    """Read access to a repository's files."""
 
     def read(self, path: str) -> bytes | None:
-        """Return a file's content, or None where there is no such file."""
+        """Return a file's content, or None if it doesn't exist."""
 
     def has(self, path: str) -> bool:
-        """Tell whether there is such a file."""
+        """Return whether a file exists."""
 
 
 def plan(name: str, files: Files, archives: Sequence[Archive], settings: Settings) -> Plan:
-    """Tell what publishing these archives to the repository `name` changes.
+    """Plan the changes that publish these archives to the repository `name`.
 
-    Raises ChartproofError where a version is published with another digest, or a file that is to
-    be written is there with other content; InputError for an index.yaml that cannot be read.
+    Raises ChartproofError for conflicting content, and InputError for an invalid index.yaml.
     """
     old_text = files.read(index.FILE)
     old = Index.read(old_text, f"{name}/{index.FILE}")
@@ -54,8 +47,7 @@ def plan(name: str, files: Files, archives: Sequence[Archive], settings: Setting
     if missing := sorted(it for it in here - {it.file for it in coming} if not files.has(it)):
         shown = "".join(f"\n  {path}" for path in missing)
         raise ChartproofError(
-            f"{name}/{index.FILE}: it names files that are not there; publish them again"
-            f" with the others, or take them out of it:{shown}"
+            f"{name}/{index.FILE}: lists missing files; publish them too, or remove them:{shown}"
         )
     steps = [step for archive in coming for step in _archive_steps(name, files, archive)]
     if settings.repository_id is not None or settings.owners:
@@ -68,25 +60,25 @@ def plan(name: str, files: Files, archives: Sequence[Archive], settings: Setting
         signed = {it for it in here if f"{it}.prov" in signatures or files.has(f"{it}.prov")}
         steps += written(page.FILE, page.build(merged, settings.url, signed).encode(), html)
     else:
-        kept.append(f"{page.FILE}, which is not of chartproof's making")
+        kept.append(f"{page.FILE}, which chartproof did not write")
     if new:
         steps += written(index.FILE, merged.text().encode(), old_text, by_line=True)
     return Plan(name, steps, kept)
 
 
 def _archive_steps(name: str, files: Files, archive: Archive) -> list[Step]:
-    """Return the steps that put an archive and its provenance file there."""
+    """Return the steps that add an archive and its provenance file."""
     there = files.read(archive.file)
     if there is not None and there != archive.content:
         if archive.is_packed_in(there):
-            return []  # and a signature would be of another archive
+            return []  # Our signature wouldn't match the published archive.
         raise ChartproofError(
-            f"{name}/{archive.file}: it is there with other content, though {index.FILE} does not"
-            f" name it so; remove it if nobody can have got it:\n"
-            f"  there  sha256:{hashlib.sha256(there).hexdigest()}\n"
+            f"{name}/{archive.file}: exists with different content that {index.FILE} does not"
+            f" list; remove it if nobody has downloaded it:\n"
+            f"  existing  sha256:{hashlib.sha256(there).hexdigest()}\n"
             f"  {archive.path}  sha256:{archive.digest}"
         )
     steps = written(archive.file, archive.content, there)
     signature = f"{archive.file}.prov"
-    # Signing twice gives two signatures: the one that is published may be in use, so it stays.
+    # Every signature is different, and the published one may be in use, so keep it.
     return steps if files.has(signature) else steps + written(signature, archive.provenance, None)

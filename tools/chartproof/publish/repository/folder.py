@@ -1,6 +1,4 @@
-"""A classic repository in a folder, which a web server gives out."""
-
-from __future__ import annotations
+"""A classic repository in a folder."""
 
 import fcntl
 import os
@@ -18,31 +16,31 @@ PART = ".part"
 
 @dataclass(frozen=True)
 class Folder:
-    """The folder. Readers see every file whole: it is written beside and then renamed."""
+    """A repository's folder."""
 
     path: Path
 
     def read(self, path: str) -> bytes | None:
-        """Return a file's content, or None where there is no such file."""
+        """Return a file's content, or None if it doesn't exist."""
         return (self.path / path).read_bytes() if self.has(path) else None
 
     def has(self, path: str) -> bool:
-        """Tell whether there is such a file."""
+        """Return whether a file exists."""
         return (self.path / path).is_file()
 
     def write(self, path: str, content: bytes) -> None:
-        """Give a file its content."""
+        """Write a file atomically."""
         part = self.path / f".{path}{PART}"
         with part.open("wb") as file:
             file.write(content)
             file.flush()
-            # Else a crash of the machine may leave the name and lose the content.
+            # Otherwise a power failure could leave an empty file.
             os.fsync(file.fileno())
         part.replace(self.path / path)
 
 
 def put(path: Path, archives: Sequence[Archive], settings: Settings, apply: bool) -> Plan:
-    """Publish to a folder; another publisher waits for its turn, and plans from what is there."""
+    """Publish to a folder, holding a lock against other publishers."""
     if path.exists() and not path.is_dir():
         raise InputError(f"--to {path}: expected a folder, this is a file")
     folder = Folder(path)
@@ -51,9 +49,9 @@ def put(path: Path, archives: Sequence[Archive], settings: Settings, apply: bool
     path.mkdir(parents=True, exist_ok=True)
     lock = os.open(path, os.O_RDONLY)
     try:
-        # The kernel lets go of it however the process ends.
+        # The kernel releases the lock even if the process is killed.
         fcntl.flock(lock, fcntl.LOCK_EX)
-        for left in path.glob(f".*{PART}"):  # by a publisher that was killed
+        for left in path.glob(f".*{PART}"):  # left by a killed publisher
             left.unlink()
         plan = classic.plan(str(path), folder, archives, settings)
         for step in plan.steps:

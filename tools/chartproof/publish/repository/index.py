@@ -1,8 +1,4 @@
-"""index.yaml, the list of what a classic repository holds.
-
-The format is Helm's, see https://helm.sh/docs/topics/chart_repository: for every chart its
-versions, newest first; for every version its Chart.yaml with `created`, `digest` and `urls`.
-"""
+"""A classic repository's index.yaml (https://helm.sh/docs/topics/chart_repository)."""
 
 from __future__ import annotations
 
@@ -24,17 +20,14 @@ Entry = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class Index:
-    """The entries of an index.yaml, and the rest of it, which is kept as it is."""
+    """Each chart's versions, newest first, and the other fields of index.yaml."""
 
     entries: Mapping[str, Sequence[Entry]]
     rest: Mapping[str, Any]
 
     @classmethod
     def read(cls, content: bytes | None, where: str) -> Index:
-        """Read index.yaml, or begin one where there is none.
-
-        Raises InputError that names the line where it is not as Helm writes it.
-        """
+        """Parse index.yaml, or return an empty index for None. Raises InputError with the line."""
         if content is None:
             return cls({}, {"apiVersion": "v1"})
         text = content.decode("utf-8", errors="replace")
@@ -58,12 +51,12 @@ class Index:
         return next((it for it in self.entries.get(name, ()) if it["version"] == version), None)
 
     def all(self) -> Iterator[Entry]:
-        """Give the entries of all charts."""
+        """Yield the entries of all charts."""
         for versions in self.entries.values():
             yield from versions
 
     def with_archives(self, archives: Sequence[Archive], url: str | None, now: datetime) -> Index:
-        """Add archives that it does not have; what it has stays as it is."""
+        """Return the index with new archives added. Existing entries don't change."""
         if not archives:
             return self
         time = now.isoformat(timespec="seconds").replace("+00:00", "Z")
@@ -76,15 +69,12 @@ class Index:
         return Index(entries, {**self.rest, "generated": time})
 
     def text(self) -> str:
-        """Write it, the same for the same entries."""
+        """Return reproducible YAML."""
         return yamlio.dump_sorted({**self.rest, "entries": self.entries})
 
 
 def newest_first(entries: Sequence[Entry]) -> Sequence[Entry]:
-    """Sort a chart's entries as Helm does; what is no version comes last.
-
-    Where precedence is the same, the text decides, so that there is one order.
-    """
+    """Sort entries as Helm does. Invalid versions go last, and the text breaks ties."""
 
     def order(entry: Entry) -> tuple[bool, Version, str]:
         version = Version.read(str(entry["version"]))
@@ -94,12 +84,12 @@ def newest_first(entries: Sequence[Entry]) -> Sequence[Entry]:
 
 
 def address(entry: Entry) -> str:
-    """Return where an entry's archive is got from: Helm takes the first address."""
+    """Return an entry's first URL, which is the one Helm uses."""
     return str((entry.get("urls") or [""])[0])
 
 
 def path(entry: Entry, url: str | None) -> str | None:
-    """Return where an entry's archive is in the repository; None if it is kept elsewhere."""
+    """Return an archive's path in the repository, or None if it is hosted elsewhere."""
     where = address(entry)
     if url:
         where = where.removeprefix(f"{url.rstrip('/')}/")

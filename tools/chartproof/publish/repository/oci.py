@@ -1,8 +1,7 @@
-"""Charts in an OCI registry, as `helm push` puts them there.
+"""Publishes charts to an OCI registry, like `helm push`.
 
-A registry has no lock and no compare-and-swap on tags. What is done about two publishers of one
-version: publishers on one machine take turns, and every one looks after its push at what the tag
-names. It tells where another one's content won.
+Registries have no compare-and-swap for tags. So publishers on one machine take turns, and each
+checks after its push that the tag still points to its content.
 """
 
 from __future__ import annotations
@@ -33,7 +32,7 @@ _ADDRESS = re.compile(r"oci://(?P<host>[^/\s]+)/(?P<path>[a-z0-9]+(?:[._/-]+[a-z
 
 
 def put(to: str, archives: Sequence[Archive], settings: Settings, apply: bool) -> Plan:
-    """Publish under oci://HOST/PATH, and look afterwards at what the tags name."""
+    """Publish under oci://HOST/PATH, and verify the tags."""
     from chartproof.publish.repository.registry import Registry
 
     found = _ADDRESS.fullmatch(to)
@@ -44,7 +43,7 @@ def put(to: str, archives: Sequence[Archive], settings: Settings, apply: bool) -
     path = _Path(f"{SCHEME}{host}/{found['path']}", found["path"], registry)
     if not apply:
         return path.plan(archives, settings)
-    # Two digits of a hash, so that there are never more than 256 files of locks.
+    # Two hex digits limit the lock files to 256.
     lock = hashlib.sha256(path.name.encode()).hexdigest()[:2]
     with locked(cache_dir() / "publish" / lock):
         plan = path.plan(archives, settings)
@@ -76,11 +75,11 @@ class _Path:
     registry: Registry
 
     def reference(self, archive: Archive) -> str:
-        """Name a version as Helm does it: a tag can hold no plus."""
+        """Return an archive's repository and tag. Like Helm, replace `+` with `_`."""
         return f"{self.path}/{archive.name}:{archive.version.replace('+', '_')}"
 
     def plan(self, archives: Sequence[Archive], settings: Settings) -> Plan:
-        """Tell what publishing changes; the registry is only read."""
+        """Plan the changes without writing to the registry."""
         steps, kept = [], []
         for archive in archives:
             reference = self.reference(archive)
@@ -91,9 +90,14 @@ class _Path:
             if there is None:
                 steps.append(Step("add", reference, archive.content, lines))
                 continue
+            digest = there.layers.get(CHART, "")
+            differs = digest not in ("", f"sha256:{archive.digest}")
+            if differs and archive.is_packed_in(self.registry.blob(reference, digest)):
+                kept.append(f"{archive}, published as {digest}")
+                continue
             _hold(there, archive, reference)
             if archive.provenance is not None and PROVENANCE not in there.layers:
-                # The archive stays; the manifest gets a layer and so another digest.
+                # This adds a layer, which changes the manifest's digest but not the archive's.
                 steps.append(Step("sign", reference, archive.content, lines))
             else:
                 kept.append(f"{archive}, published as sha256:{archive.digest}")

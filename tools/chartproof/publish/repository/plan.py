@@ -1,6 +1,4 @@
-"""What a publisher is told, and what publishing would change, in the order in which it is done."""
-
-from __future__ import annotations
+"""Publishing options, and the ordered steps that they lead to."""
 
 import difflib
 from collections.abc import Iterator, Sequence
@@ -12,12 +10,12 @@ from chartproof import yamlio
 from chartproof.errors import InputError
 
 ARTIFACT_HUB = "artifacthub-repo.yml"
-"""By this file Artifact Hub knows whose a repository is; its own repository describes the keys."""
+"""The file that tells Artifact Hub who owns a repository."""
 
 
 @dataclass(frozen=True)
 class Owner:
-    """An owner of the repository, as Artifact Hub knows them."""
+    """A repository owner on Artifact Hub."""
 
     name: str
     email: str
@@ -25,10 +23,10 @@ class Owner:
 
 @dataclass(frozen=True)
 class Settings:
-    """The options of `chartproof publish`; each target looks at those that are for it."""
+    """The options of `chartproof publish`. Each target uses a subset."""
 
     url: str | None = None
-    """Put before the archives' names in index.yaml; without it they are relative."""
+    """The base URL for archives in index.yaml. Without it, URLs are relative."""
     repository_id: str | None = None
     owners: Sequence[Owner] = ()
     push: bool = False
@@ -37,10 +35,7 @@ class Settings:
     registry_config: Path | None = None
 
     def artifact_hub(self, old: bytes | None, where: str) -> bytes | None:
-        """Return the file for Artifact Hub with what is set, other keys staying as they are.
-
-        Raises InputError for an old file that cannot be read.
-        """
+        """Return the Artifact Hub file with the ID and owners updated. Raises InputError."""
         text = (old or b"").decode("utf-8", errors="replace")
         if fault := yamlio.fault(text):
             raise InputError(fault.told(where, text))
@@ -55,7 +50,7 @@ class Settings:
 
 @dataclass(frozen=True)
 class Step:
-    """One thing that changes: `what` is done to `name`; `lines` show it, for a person."""
+    """One change: the verb `what` applied to `name`, with details in `lines`."""
 
     what: str
     name: str
@@ -65,14 +60,14 @@ class Step:
 
 @dataclass(frozen=True)
 class Plan:
-    """All that changes at a target; a target that has everything has no steps."""
+    """The changes to one target. It has no steps if the target is up to date."""
 
     target: str
     steps: Sequence[Step]
     kept: Sequence[str] = ()
-    """What is there already and stays as it is, for a person."""
+    """Lines that describe what stays unchanged."""
     done: Sequence[str] = ()
-    """What a person may want to know once it is done: the commit, the digests."""
+    """Lines to print afterwards, with the commit or digests."""
 
     @property
     def changes(self) -> bool:
@@ -80,7 +75,7 @@ class Plan:
         return bool(self.steps)
 
     def shown(self) -> Iterator[str]:
-        """Give the lines that tell a person what changes."""
+        """Yield the plan as lines of text."""
         yield self.target
         width = max((len(step.name) for step in self.steps), default=0)
         for step in self.steps:
@@ -95,7 +90,7 @@ class Plan:
 def written(
     name: str, content: bytes | None, old: bytes | None, *, by_line: bool = False
 ) -> list[Step]:
-    """Return the step that gives a file its content, or none where it has it."""
+    """Return the step that writes a file, or [] if it is up to date."""
     if content is None or content == old:
         return []
     lines = [f"sha256:{sha256(content).hexdigest()}"]

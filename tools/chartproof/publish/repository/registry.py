@@ -1,9 +1,8 @@
-"""An OCI registry, as far as Helm's SDK does not reach: manifests are read, one file is put.
+"""A minimal client for the OCI distribution API 1.1, with Docker's token authentication.
 
-See the OCI distribution specification 1.1; tokens are asked for as Docker's registry wants it.
+Helm's SDK can't read a manifest's layers or push Artifact Hub's file. oras-py 0.2 can, but it has
+no identity tokens and reads responses of any size.
 """
-
-from __future__ import annotations
 
 import hashlib
 import re
@@ -23,14 +22,14 @@ _READ = (
 _CHALLENGE = re.compile(r'(\w+)="([^"]*)"')
 _REFUSALS = (httpx.codes.UNAUTHORIZED, httpx.codes.FORBIDDEN)
 _NOT_AS_EXPECTED = (AttributeError, LookupError, RecursionError, TypeError, ValueError)
-"""What reading an answer raises that is no JSON, nested without an end, or of another shape."""
+"""Errors from parsing invalid, deeply nested or unexpected JSON."""
 TIMEOUT_S = 60
 MOST_BYTES = 4 << 20
-"""Of an answer: the specification has registries take manifests of 4 MiB."""
+"""The response size limit, which is the specification's limit for manifests."""
 
 
 class Manifest(NamedTuple):
-    """What a tag names: its digest (sha256:...), and what it is made of."""
+    """A manifest's digest (sha256:...) and contents."""
 
     digest: str
     kind: str | None
@@ -40,15 +39,12 @@ class Manifest(NamedTuple):
 
 
 class Registry:
-    """A registry at `host`; every failure is a ChartproofError that names the reference.
-
-    A reference is a path and a tag: charts/shop:1.0.0.
-    """
+    """A registry client. References look like charts/shop:1.0.0. Methods raise ChartproofError."""
 
     def __init__(self, host: str, plain_http: bool = False, login: Login | None = None) -> None:
         self.host = host
         self._login = f"helm registry login {host}{' --plain-http' if plain_http else ''}"
-        # Docker Hub's name is not that of its registry.
+        # Docker Hub serves its API from a different host.
         server = "registry-1.docker.io" if host in DOCKER_HUB else host
         address = httpx.URL(f"{'http' if plain_http else 'https'}://{server}/v2/")
         self._client = httpx.Client(
@@ -61,7 +57,7 @@ class Registry:
         )
 
     def manifest(self, reference: str) -> Manifest | None:
-        """Return what a tag names, or None where there is no such tag or repository."""
+        """Return a tag's manifest, or None if the tag or repository doesn't exist."""
         answer = self._ask("GET", reference, _manifest(reference), headers={"Accept": _READ})
         if answer.status_code == httpx.codes.NOT_FOUND:
             return None
@@ -70,7 +66,7 @@ class Registry:
             kind = (body.get("config") or {}).get("mediaType")
             layers = {it["mediaType"]: it["digest"] for it in body.get("layers") or []}
         except _NOT_AS_EXPECTED as error:
-            raise ChartproofError(f"oci://{self.host}/{reference}: no manifest") from error
+            raise ChartproofError(f"oci://{self.host}/{reference}: invalid manifest") from error
         return Manifest(_digest(answer.content), kind, layers)
 
     def blob(self, reference: str, digest: str) -> bytes:
@@ -81,7 +77,7 @@ class Registry:
     def put(
         self, reference: str, config: str, media_type: str, content: bytes, notes: Mapping[str, str]
     ) -> None:
-        """Put one file under a tag, the tag last; `config` is the type of its empty config."""
+        """Upload one file, then tag it. `config` is the media type of its empty config."""
         manifest = {
             "schemaVersion": 2,
             "mediaType": MANIFEST,
@@ -92,7 +88,7 @@ class Registry:
         self._ask("PUT", reference, _manifest(reference), headers=headers, json=manifest)
 
     def _put_blob(self, reference: str, media_type: str, content: bytes) -> dict[str, Any]:
-        """Put a blob unless it is there, and return how a manifest describes it."""
+        """Upload a blob unless it exists, and return its descriptor."""
         folder, digest = f"{reference.rpartition(':')[0]}/blobs/", _digest(content)
         if not self._ask("HEAD", reference, f"{folder}{digest}").is_success:
             begun = self._ask("POST", reference, f"{folder}uploads/")
@@ -109,9 +105,9 @@ class Registry:
         try:
             answer = self._client.request(method, where, **asked)
         except (httpx.HTTPError, httpx.InvalidURL, ValueError, RecursionError) as error:
-            raise ChartproofError(f"{named}: {self.host} cannot be asked: {error}") from error
+            raise ChartproofError(f"{named}: request to {self.host} failed: {error}") from error
         if answer.status_code in _REFUSALS:
-            raise ChartproofError(f"{named}: {_said(answer)}; log in by: {self._login}")
+            raise ChartproofError(f"{named}: {_said(answer)}; log in with: {self._login}")
         is_missing = answer.status_code == httpx.codes.NOT_FOUND and method in ("GET", "HEAD")
         if not answer.is_success and not is_missing:
             raise ChartproofError(f"{named}: {method} {answer.url.path}: {_said(answer)}")
@@ -119,7 +115,7 @@ class Registry:
 
 
 class _Bounded(httpx.SyncByteStream):
-    """The bytes of an answer, which come from a stranger and may have no end."""
+    """A response stream that fails after MOST_BYTES."""
 
     def __init__(self, stream: httpx.SyncByteStream) -> None:
         self._stream = stream
@@ -129,7 +125,7 @@ class _Bounded(httpx.SyncByteStream):
         for part in self._stream:
             size += len(part)
             if size > MOST_BYTES:
-                raise httpx.ReadError(f"its answer has more than {MOST_BYTES:,} bytes")
+                raise httpx.ReadError(f"the response exceeds {MOST_BYTES:,} bytes")
             yield part
 
     def close(self) -> None:
@@ -137,13 +133,13 @@ class _Bounded(httpx.SyncByteStream):
 
 
 def _bound(answer: httpx.Response) -> None:
-    answer.headers.pop("Content-Encoding", None)  # Not asked for; a few bytes may hide gigabytes.
+    answer.headers.pop("Content-Encoding", None)  # Never decompress: it may be a zip bomb.
     if isinstance(answer.stream, httpx.SyncByteStream):
         answer.stream = _Bounded(answer.stream)
 
 
 class _Authorization(httpx.Auth):
-    """Gives a registry the login, or the token that the server it names gives for that."""
+    """Basic and bearer token authentication."""
 
     requires_response_body = True
 
@@ -152,7 +148,7 @@ class _Authorization(httpx.Auth):
         self._known = ""
 
     def auth_flow(self, request: httpx.Request) -> Generator[httpx.Request, httpx.Response, None]:
-        """Ask, and ask again with what the registry wants; a login is for nobody else."""
+        """Answer the registry's challenge, but no other host's."""
         is_here = request.url.netloc == self._host
         if is_here and self._known:
             request.headers["Authorization"] = self._known
@@ -168,10 +164,10 @@ class _Authorization(httpx.Auth):
             if given.status_code in _REFUSALS:
                 return
             if not given.is_success:
-                raise ValueError(f"its server of tokens says {_said(given)}")
+                raise ValueError(f"the token server returned {_said(given)}")
             token = given.json()
             if not isinstance(token, dict):
-                raise ValueError("its server of tokens gives none")
+                raise ValueError("the token server returned no token")
             self._known = f"Bearer {token.get('token') or token.get('access_token')}"
         if self._known:
             request.headers["Authorization"] = self._known
@@ -204,7 +200,7 @@ def _digest(content: bytes) -> str:
 
 
 def _said(answer: httpx.Response) -> str:
-    """Return what a registry says of a failure, in its own words where it has any."""
+    """Return the registry's error message, or else the HTTP status."""
     try:
         words = ", ".join(it.get("message") or it["code"] for it in answer.json()["errors"])
     except _NOT_AS_EXPECTED:

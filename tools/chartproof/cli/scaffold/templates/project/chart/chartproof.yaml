@@ -1,4 +1,4 @@
-# Cases that need more than a file in ci/, and what lint finds that is right as it is.
+# Cases that need more than a file in ci/, and waivers for accepted lint findings.
 cases:
   a-typo-is-refused:
     values: { replcias: 2 }
@@ -7,7 +7,7 @@ cases:
 waivers:
   - rule: reference-names-an-object
     case: everything-on
-    reason: It names what a cluster may have already, such as a Secret for the registry
+    reason: It refers to objects that already exist in the cluster, such as a pull secret
   - rule: reference-names-an-object
     object: "*/shop*"
     case: existing-names

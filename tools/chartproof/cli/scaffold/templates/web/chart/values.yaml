@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=values.schema.json
 
-# -- The app.kubernetes.io/name label, in place of the chart's name
+# -- Overrides the chart's name in the app.kubernetes.io/name label
 nameOverride: ""
-# -- Prefix of every object's name, in place of one made from the release and the chart
+# -- Overrides the prefix of every object's name
 fullnameOverride: ""
 # -- Labels for every object and pod
 commonLabels: {}
@@ -25,7 +25,7 @@ replicas: 1
 env: {}
 # -- Port that the container listens on
 containerPort: 8080
-# -- Path that probes ask for
+# -- HTTP path for the probes
 healthPath: /
 # -- Requests and limits
 resources:
@@ -44,7 +44,7 @@ service:
   annotations: {}
 
 ingress:
-  # -- Show the Service to the outside by an Ingress
+  # -- Expose the Service with an Ingress
   enabled: false
   # -- Class; empty for the cluster's default
   className: ""
@@ -58,7 +58,7 @@ ingress:
 serviceAccount:
   # -- Create a ServiceAccount. No token is mounted either way
   create: true
-  # -- Its name; made from the release's if empty, `default` if none is created
+  # -- Name; generated if empty, or `default` if none is created
   name: ""
   # -- Its annotations
   annotations: {}
@@ -82,5 +82,5 @@ securityContext:
 nodeSelector: {}
 # -- Taints that the pods tolerate
 tolerations: []
-# -- Where pods are to run, and which apart
+# -- Affinity and anti-affinity rules
 affinity: {}

@@ -1,4 +1,4 @@
-"""What the chart promises beyond its snapshots."""
+"""Checks that snapshots can't express."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def only(release: Release, kind: str) -> Any:
     return found.body
 
 
-def test_the_service_leads_to_the_port_that_the_container_has(render: Render) -> None:
+def test_the_service_targets_the_container_port(render: Render) -> None:
     release = render({"containerPort": 3000})
     (port,) = only(release, "Service")["spec"]["ports"]
     (container,) = only(release, "Deployment")["spec"]["template"]["spec"]["containers"]
@@ -46,7 +46,7 @@ def test_no_container_may_become_root(release: Release) -> None:
         ({"service": {"port": "http"}}, r"service\.port"),
     ],
 )
-def test_what_is_no_value_is_refused_by_its_path(
+def test_an_invalid_value_is_rejected_with_its_path(
     render: Render, values: dict[str, Any], path: str
 ) -> None:
     with pytest.raises(ValuesError, match=path):

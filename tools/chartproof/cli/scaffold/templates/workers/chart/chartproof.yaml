@@ -1,4 +1,4 @@
-# Cases that need more than a file in ci/, and what lint finds that is right as it is.
+# Cases that need more than a file in ci/, and waivers for accepted lint findings.
 cases:
   a-typo-is-refused:
     values: { replcias: 2 }
@@ -7,11 +7,11 @@ cases:
 waivers:
   - rule: reference-names-an-object
     case: everything-on
-    reason: It names what a cluster may have already, such as a Secret for the registry
+    reason: It refers to objects that already exist in the cluster, such as a pull secret
   - rule: reference-names-an-object
     object: "*/shop*"
     case: existing-names
     reason: It names a ServiceAccount that the release does not create
   - rule: value-is-read
     field: workers.default
-    reason: A worker without settings of its own is a worker all the same
+    reason: A worker with no settings uses the defaults

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=values.schema.json
 
-# -- The app.kubernetes.io/name label, in place of the chart's name
+# -- Overrides the chart's name in the app.kubernetes.io/name label
 nameOverride: ""
-# -- Prefix of every object's name, in place of one made from the release and the chart
+# -- Overrides the prefix of every object's name
 fullnameOverride: ""
 # -- Labels for every object and pod
 commonLabels: {}
@@ -19,9 +19,9 @@ image:
 # -- Secrets to pull the image with: a list of `name: SECRET`
 imagePullSecrets: []
 
-# What every worker has that does not say it itself.
+# Defaults for every worker.
 worker:
-  # -- What the container runs. It has to touch /tmp/alive every few seconds, and end on SIGTERM
+  # -- The container's command. It must touch /tmp/alive every few seconds, and exit on SIGTERM
   command:
     - sh
     - -c
@@ -41,37 +41,37 @@ worker:
       memory: 64Mi
   # -- Seconds without a sign of life until a pod restarts
   patienceSeconds: 30
-  # -- Seconds a pod has to finish what it began before it is killed
+  # -- Seconds a pod has to finish its work before it is killed
   terminationGracePeriodSeconds: 30
   autoscaling:
     # -- Let Kubernetes set the number of pods
     enabled: false
-    # -- Fewest pods
+    # -- Minimum number of pods
     minReplicas: 1
-    # -- Most pods
+    # -- Maximum number of pods
     maxReplicas: 10
-    # -- Share of the requested CPU to aim at, in percent
+    # -- Target CPU use, as a percentage of the request
     targetCPU: 80
   podDisruptionBudget:
-    # -- Limit how many pods a drain of nodes may take away at a time
+    # -- Limit how many pods a node drain may evict at once
     enabled: true
-    # -- Pods that may be away, a number or a share
+    # -- Number or percentage of pods that may be unavailable
     maxUnavailable: 1
 
-# -- The workers, by name: each takes what it does not say itself from `worker`
+# -- The workers, by name. Each inherits its defaults from `worker`
 workers:
   default: {}
 
 networkPolicy:
-  # -- Let nothing into the pods, and out of them nothing but DNS and what follows
+  # -- Deny all ingress, and all egress except DNS and the rules below
   enabled: false
-  # -- Where pods may go: a list of rules, as `egress` in a NetworkPolicy
+  # -- Allowed destinations, like `egress` in a NetworkPolicy
   egress: []
 
 serviceAccount:
   # -- Create a ServiceAccount. No token is mounted either way
   create: true
-  # -- Its name; made from the release's if empty, `default` if none is created
+  # -- Name; generated if empty, or `default` if none is created
   name: ""
   # -- Its annotations
   annotations: {}
@@ -95,5 +95,5 @@ securityContext:
 nodeSelector: {}
 # -- Taints that the pods tolerate
 tolerations: []
-# -- Where pods are to run, and which apart
+# -- Affinity and anti-affinity rules
 affinity: {}

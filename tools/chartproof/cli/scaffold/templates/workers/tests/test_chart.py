@@ -1,4 +1,4 @@
-"""What the chart promises beyond its snapshots."""
+"""Checks that snapshots can't express."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ Render = Callable[..., Release]
 
 
 def deployments(release: Release) -> dict[str, Any]:
-    """Return the spec of each Deployment by the worker it is of."""
+    """Return each worker's Deployment spec, by worker name."""
     key = "app.kubernetes.io/component"
     bodies = [found.body for found in release.of_kind("Deployment")]
     return {body["metadata"]["labels"][key]: body["spec"] for body in bodies}
 
 
-def test_a_worker_takes_what_it_does_not_say_from_what_all_have(render: Render) -> None:
+def test_a_worker_inherits_the_shared_defaults(render: Render) -> None:
     workers = {"default": None, "mail": {"replicas": 3}, "reports": {"env": {"SIZE": "big"}}}
     specs = deployments(render({"worker": {"replicas": 2}, "workers": workers}))
     assert {name: spec["replicas"] for name, spec in specs.items()} == {"mail": 3, "reports": 2}
@@ -34,7 +34,7 @@ def test_no_two_workers_select_the_same_pods(render: Render) -> None:
     assert len({frozenset(selector.items()) for selector in selectors}) == 3
 
 
-def test_a_worker_that_is_scaled_says_no_number_of_its_own(render: Render) -> None:
+def test_an_autoscaled_worker_sets_no_replicas(render: Render) -> None:
     release = render({"worker": {"autoscaling": {"enabled": True}}})
     assert "replicas" not in deployments(release)["default"]
     (scaler,) = release.of_kind("HorizontalPodAutoscaler")
@@ -54,10 +54,10 @@ def test_no_container_may_become_root(release: Release) -> None:
         ({"worker": {"replicas": -1}}, r"worker\.replicas"),
         ({"workers": {"mail": {"replcias": 2}}}, r"workers\.mail\.replcias"),
         ({"workers": {"Mail": {}}}, "Mail"),
-        ({"worker": {"autoscaling": {"enabled": True, "minReplicas": 20}}}, "go together"),
+        ({"worker": {"autoscaling": {"enabled": True, "minReplicas": 20}}}, "conflict"),
     ],
 )
-def test_what_is_no_value_is_refused_by_its_path(
+def test_an_invalid_value_is_rejected_with_its_path(
     render: Render, values: dict[str, Any], path: str
 ) -> None:
     with pytest.raises(ValuesError, match=path):

@@ -1,5 +1,5 @@
 {{/*
-What selects pods: immutable, so nothing that a later version may change.
+Selector labels. Selectors are immutable, so never add a label that may change.
 Usage: include "chart-name.selectorLabels" (dict "root" $ ["component" "name"])
 */}}
 {{- define "chart-name.selectorLabels" -}}

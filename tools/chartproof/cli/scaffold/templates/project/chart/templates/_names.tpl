@@ -2,7 +2,7 @@
 {{- .Values.nameOverride | default .Chart.Name | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* The prefix of every object's name. With what is appended to it, a name may have 63 characters. */}}
+{{/* The prefix of every object's name. It leaves room for a suffix within the 63-character limit. */}}
 {{- define "chart-name.fullname" -}}
 {{- $name := include "chart-name.name" . -}}
 {{- $release := contains $name .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $name) -}}

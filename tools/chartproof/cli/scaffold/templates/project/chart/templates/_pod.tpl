@@ -11,7 +11,7 @@ annotations:
 {{- end }}
 {{- end -}}
 
-{{/* The part of a pod's spec that is about the pod and not its containers. */}}
+{{/* The pod spec, without its containers. */}}
 {{- define "chart-name.podSpec" -}}
 serviceAccountName: {{ include "chart-name.serviceAccountName" . }}
 automountServiceAccountToken: false
@@ -36,7 +36,7 @@ affinity:
 {{- end }}
 {{- end -}}
 
-{{/* A map of names to texts as a container's env. */}}
+{{/* Turns a map into a container's env list. */}}
 {{- define "chart-name.env" -}}
 {{- range $name, $value := . }}
 - name: {{ $name }}

@@ -1,4 +1,4 @@
-# Every switch the other way, so that snapshots and lint see all of the chart.
+# Turns on every option, so that snapshots and lint cover the whole chart.
 nameOverride: shop
 commonLabels:
   team: shop

@@ -1,4 +1,4 @@
-# Names that are given rather than made.
+# Explicit names instead of generated ones.
 fullnameOverride: shop
 image:
   tag: "1.2.3"

@@ -1,5 +1,5 @@
 {{/*
-Every worker as JSON, each with what `worker` says laid under it:
+Every worker as JSON, merged with the defaults in `worker`:
   {"workers": [{"component": "default", "values": {...}}]}
 */}}
 {{- define "chart-name.workers" -}}

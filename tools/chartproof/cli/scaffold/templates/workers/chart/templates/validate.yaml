@@ -1,4 +1,4 @@
-{{- /* What the schema cannot see: values that are each right and together make no sense. */ -}}
+{{- /* Checks for conflicting values, which the schema can't express. */ -}}
 {{- $faults := list -}}
 {{- range (include "chart-name.workers" . | fromJson).workers -}}
 {{- with .values.autoscaling -}}
@@ -8,5 +8,5 @@
 {{- end -}}
 {{- end -}}
 {{- if $faults -}}
-{{- fail (printf "these values do not go together:\n- %s" (uniq $faults | join "\n- ")) -}}
+{{- fail (printf "these values conflict:\n- %s" (uniq $faults | join "\n- ")) -}}
 {{- end -}}
