@@ -211,6 +211,12 @@ def test_a_chart_beside_it_is_packed_with_it(chart: Path, tmp_path: Path) -> Non
     assert not (chart / "charts").exists()
 
 
+def test_a_circular_dependency_is_refused(chart: Path, tmp_path: Path) -> None:
+    depending(chart, "file://../chart")
+    with pytest.raises(InputError, match=r"below: file://\.\./chart is a circular dependency"):
+        package(chart, tmp_path, allow_dirty=True)
+
+
 def test_an_archive_that_helm_has_fetched_is_packed_though_git_ignores_it(
     chart: Path, tmp_path: Path
 ) -> None:

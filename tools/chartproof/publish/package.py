@@ -40,9 +40,11 @@ def package(
     version: str | None = None,
     app_version: str | None = None,
     allow_dirty: bool = False,
+    parents: tuple[Path, ...] = (),
 ) -> Package:
     """Package a chart folder into `destination`. The same files give the same bytes.
 
+    `parents` are the folders of the charts that this one is being packaged into.
     Raises InputError for an invalid chart, uncommitted changes or missing subcharts.
     """
     if chart.is_file():
@@ -53,7 +55,7 @@ def package(
         # The archive is named after the chart, so the folder's name doesn't matter.
         copy = Path(folder, "chart")
         _stage(chart, copy, allow_dirty)
-        add_subcharts(chart, copy, allow_dirty=allow_dirty)
+        add_subcharts(chart, copy, allow_dirty=allow_dirty, parents=parents)
         for file in copy.rglob("*"):
             os.utime(file, (OLDEST if when is None else when,) * 2)
         try:
@@ -72,12 +74,14 @@ def package(
     return Package(target, hashlib.sha256(content).hexdigest())
 
 
-def add_subcharts(chart: Path, copy: Path, *, allow_dirty: bool = False) -> None:
+def add_subcharts(
+    chart: Path, copy: Path, *, allow_dirty: bool = False, parents: tuple[Path, ...] = ()
+) -> None:
     """Add missing subcharts to a copy of a chart. Raises InputError if one can't be found.
 
     `file://` dependencies are packaged. Others come from charts/, even if git ignores them.
     """
-    loaded = Chart.load(copy)
+    loaded, parents = Chart.load(copy), (*parents, chart.resolve())
     asked = {one["name"]: one for one in loaded.metadata.get("dependencies") or []}
     for name in loaded.missing_dependencies:
         repository = str(asked[name].get("repository", ""))
@@ -86,7 +90,11 @@ def add_subcharts(chart: Path, copy: Path, *, allow_dirty: bool = False) -> None
             if not (folder / "Chart.yaml").is_file():
                 where = f"no chart at {repository}, that is {folder}"
                 raise InputError(f"{chart}/Chart.yaml: {name}: {where}")
-            package(folder, copy / "charts", allow_dirty=allow_dirty)
+            if folder in parents:
+                raise InputError(
+                    f"{chart}/Chart.yaml: {name}: {repository} is a circular dependency"
+                )
+            package(folder, copy / "charts", allow_dirty=allow_dirty, parents=parents)
         elif chart != copy:
             (copy / "charts").mkdir(exist_ok=True)
             for archive in (chart / "charts").glob(f"{name}-*.tgz"):
