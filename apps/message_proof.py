@@ -25,7 +25,7 @@ from typing import Any
 
 SHOWN_LOST = 20
 FLOW_S = 10
-POLL_S = 0.1
+POLL_S = 0.5
 
 
 @dataclass(frozen=True)
@@ -152,13 +152,20 @@ class Proof:
         return self._ledger.confirmed()
 
     def settle(self, timeout_s: float = 60) -> Result:
-        """Wait up to `timeout_s` seconds for the messages confirmed so far to be handled."""
+        """Wait for the messages confirmed so far, until none is handled for `timeout_s` seconds.
+
+        On a busy machine, consumers and their logs can be minutes behind without losing anything.
+        """
         self._read()
         through = self._ledger.through()
         deadline = time.monotonic() + timeout_s
-        while (result := self._ledger.result(through)).lost and time.monotonic() < deadline:
+        result = self._ledger.result(through)
+        while result.lost and time.monotonic() < deadline:
             time.sleep(POLL_S)
             self._read()
+            missing, result = result.lost, self._ledger.result(through)
+            if result.lost < missing:
+                deadline = time.monotonic() + timeout_s
         return replace(result, cut=sorted(self._cut))
 
     def _read(self) -> None:

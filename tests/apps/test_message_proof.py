@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -123,3 +124,20 @@ def test_the_proof_reads_what_chartproof_records_and_names_the_lost(tmp_path: Pa
         "  lost: 5f0c-1010",
         "1 of 1,000 confirmed messages were never handled",
     ]
+
+
+def test_the_proof_waits_as_long_as_a_slow_consumer_catches_up(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    entries = [confirmed(6), *(handled((number, number)) for number in range(1, 6))]
+    lines = [json.dumps(vars(Line("pod", json.dumps(it), whole=True))) + "\n" for it in entries]
+    logs, polls = tmp_path / "logs", list[float]()
+
+    def sleep(seconds: float) -> None:
+        polls.append(seconds)
+        logs.write_text("".join(lines[: len(polls)]))
+
+    clock = SimpleNamespace(sleep=sleep, monotonic=lambda: 40 * len(polls))
+    monkeypatch.setattr("message_proof.time", clock)
+    sleep(0)
+    assert Proof(logs).settle(timeout_s=60).lost_runs == ["5f0c-6"]
