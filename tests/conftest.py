@@ -11,7 +11,6 @@ from hypothesis import settings
 # Here and not when it is needed: while pytest rewrites a module, Python 3.11 cannot bear that
 # leftovers of kr8s are collected and told of.
 import chartproof.chart.fake_api  # noqa: F401
-from chartproof.lint import remembered
 from tests.support import needs, schedule
 
 if TYPE_CHECKING:
@@ -54,7 +53,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def _nothing_is_cached() -> Iterator[None]:
     """Have each test lint for itself: what it replaces in this process is in no digest."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(remembered, "results", lambda: None)
+        patch.setattr("chartproof.lint.cache.results", lambda: None)
         yield
 
 

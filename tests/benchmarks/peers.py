@@ -1,8 +1,9 @@
-"""The same work, checking every case of a project's chart, as chartproof and as others do it."""
+"""Commands that check every case of a chart, with chartproof and with other tools."""
 
 from __future__ import annotations
 
 import json
+import shutil
 import sys
 from pathlib import Path
 
@@ -18,7 +19,7 @@ from tests.support.words import Words
 PYTEST = (sys.executable, "-m", "pytest")
 WITH_CHARTPROOF = ("-p", "syrupy", "-p", "chartproof.plugin")
 AS_INSTALLED = {"PYTHONDONTWRITEBYTECODE": ""}
-"""Packages have their bytecode with them once pip has installed them, ours and its peers' alike."""
+"""Allow cached bytecode, as after a pip install."""
 NO_OTHER_PLUGINS = {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", **AS_INSTALLED}
 
 
@@ -50,10 +51,21 @@ def helm_unittest() -> Path:
     return once(cache_dir() / "tools" / f"helm-unittest-{HELM_UNITTEST.version}", build)
 
 
+def helm() -> Path:
+    """Return the installed Helm, or build one with the optimizations that the tests' copy lacks."""
+
+    def build(part: Path) -> None:
+        env = {"CGO_ENABLED": "0", "GOBIN": str(part)}
+        run([go(), "install", f"{HELM4.package}@{HELM4.version}"], env=env)
+
+    folder = cache_dir() / "tools" / f"helm-{HELM4.version}-optimized"
+    return Path(shutil.which("helm") or once(folder, build) / "helm")
+
+
 def write_suites(project: Path) -> None:
     """Write a suite for helm-unittest that checks what chartproof checks: all of every case.
 
-    It stands outside of the chart: inside it would be loaded as a part of it.
+    It goes outside the chart, so that Helm doesn't load it as a chart file.
     """
     suite = {
         "suite": "cases",
@@ -67,11 +79,11 @@ def write_suites(project: Path) -> None:
 
 
 def run_suites(project: Path, *options: str) -> Command:
-    """Run it."""
+    """Run that suite."""
     words: Words = [helm_unittest(), *options, "-f", "../cases_test.yaml", "chart"]
     return Command(words, project, "Test Suites: 1 passed, 1 total")
 
 
 def helm_template(project: Path, case: Path) -> Command:
     """Render a case with the Helm CLI; what a test would do with its output is left out."""
-    return Command([HELM4.path(), "template", "chart", "-f", case], project)
+    return Command([helm(), "template", "chart", "-f", case], project)

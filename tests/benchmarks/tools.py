@@ -1,9 +1,7 @@
-"""`make bench-tools`: chartproof's snapshot check beside what others do, as whole processes.
+"""`make bench-tools`: snapshot tests and lint compared with other tools, including startup time.
 
-Charts have as many cases as people have. A ratio says how many times as long the other way takes:
-above 1, chartproof is faster. All ways take turns, every figure is the median of its runs, and the
-spread of the runs stands beside it. No timing fails anything; a run whose checks do not pass does.
-QUICK=1 is one round of two cases, to see that all runs.
+A ratio above 1 means that chartproof is faster. The tools take turns, and each figure is the median
+of ROUNDS runs (default 5). CASES overrides the number of cases.
 """
 
 from __future__ import annotations
@@ -25,18 +23,18 @@ from tests.benchmarks.measure import Cost, cost, in_turns, noise, one_by_one, ty
 
 CASES = {"scaffold": 20, "own": 20, "large": 40}
 CHECK, LINT = "chartproof", "chartproof lint"
-UNITTEST, TEMPLATE = "helm-unittest", "helm template, a process a case"
+UNITTEST, TEMPLATE = "helm-unittest", "helm template, one process per case"
 
 
 def main() -> None:
     """Print a table for each chart, and all figures as JSON in the last line."""
-    console, is_quick = Console(width=100), bool(os.environ.get("QUICK"))
+    console, rounds = Console(width=100), int(os.environ.get("ROUNDS", "5"))
     figures: dict[str, float] = {}
     try:
         for kind, usual in CASES.items():
-            cases = 2 if is_quick else usual
+            cases = int(os.environ.get("CASES", usual))
             with TemporaryDirectory() as folder:
-                runs = in_turns(ways(Path(folder) / kind, kind, cases), 1 if is_quick else 5)
+                runs = in_turns(ways(Path(folder) / kind, kind, cases), rounds)
             console.print(table(f"{cases} cases of the {kind} chart", runs))
             seconds = {way: typical(costs).wall for way, costs in runs.items()}
             figures |= {
@@ -47,12 +45,12 @@ def main() -> None:
     except ChartproofError as error:
         sys.exit(str(error))
     load = round(os.getloadavg()[0], 1)
-    console.print(f"{os.cpu_count()} cores, load average {load}: above 1, much was other work.")
+    console.print(f"{os.cpu_count()} cores, load average {load}")
     print(json.dumps({**figures, "load_average": load}))
 
 
 def ways(project: Path, kind: str, cases: int) -> Mapping[str, Callable[[], Cost]]:
-    """Make a project, approve its snapshots, and give what is to be measured."""
+    """Make a project, approve its snapshots, and return the commands to measure."""
     charts.make_project(project, kind, cases)
     cost(peers.check(project, "--snapshot-update"))
     peers.write_suites(project)
@@ -70,7 +68,7 @@ def table(title: str, runs: Mapping[str, Sequence[Cost]]) -> Table:
     """Lay out what was measured."""
     table = Table(title=title, title_justify="left")
     table.add_column("")
-    for heading in ("seconds", "spread", "processor s", "peak MB"):
+    for heading in ("seconds", "spread", "CPU s", "peak MB"):
         table.add_column(heading, justify="right")
     for way, costs in runs.items():
         median = typical(costs)

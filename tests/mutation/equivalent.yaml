@@ -13,8 +13,6 @@
   it saves time, and no subject of a binding is the target of a reference of another kind
 "chartproof.kubernetes.reference_fields.spread: body is not None -> True":
   it saves time, and below nothing there is no mapping
-"chartproof.lint.rules.yaml_key_is_unique.check: manifest.may_repeat_keys -> True":
-  it saves time, and a text that is read without a key twice has none
 "chartproof.lint.rules.name_fits_its_limits._with_long_name: not suspects -> False":
   it saves a render, and of no suspects none is left
 "chartproof.lint.rules.pod_reaches_its_security_level._noted: obstacle.level == wanted -> True":
@@ -25,9 +23,9 @@
   it saves time, and the next condition passes over a reference without a key
 "chartproof.lint.rules.selector_matches_its_pods.check: not pod.path -> False":
   it saves time, and a pod by itself has no selector
-"chartproof.lint.rules.text_is_filled_in.check: manifest.kind != 'Secret' and (not _LEFTOVER.search(manifest.text)) -> False":
+"chartproof.lint.rules.text_is_filled_in.check: manifest.kind != 'Secret' and (not _SUSPECT.search(manifest.text)) -> False":
   it saves time, and what is not in the text of an object is in none of its fields
-"chartproof.lint.rules.value_is_read._judged: flags and _shows_with(flags, output, path) -> _shows_with(flags, output, path)":
+"chartproof.lint.rules.value_is_read._judged: flags and _shows_with(flags, probe, path) -> _shows_with(flags, probe, path)":
   it saves renders, and with no flag to switch on the output is the one that showed nothing
 "chartproof.lint.rules.name_fits_its_limits._suspects: Finding.at(it, ('metadata', 'name'), f'another {it.kind} ... -> a warning":
   whoever calls it makes a warning of it in any case
@@ -41,17 +39,9 @@
   a guard, as the line was found in these very lines
 "chartproof.testing.snapshots.writer._write_leaf: isinstance(item, str) and '\\n' in item and _has_lines(item) -> isinstance(item, str) and _has_lines(item)":
   it saves time, and a text without a line break has no lines
-"chartproof.lint.probe.failures.failures: case.name not in study.files and _report(case, case.values, *whole) -> _report(case, case.values, *whole)":
-  it saves a render of what is known to render
 "chartproof.testing.coverage.probes._written: name == first -> True":
   it keeps the change small, as a definition that comes again is the same one
 "chartproof.kubernetes.keyed_lists._key: not fields or not isinstance(item, dict) -> not isinstance(item, dict)":
   it saves time, and of no fields an empty key is written
-"chartproof.kubernetes.schemas.Schemas.faults: self._surely_fits(definition, given) -> False":
-  it saves time, and of what fits jsonschema finds no faults
-"chartproof.kubernetes.schemas.Schemas._surely_fits: bool(check.is_valid(given)) -> False":
-  it saves time, and of what fits jsonschema finds no faults
-"chartproof.lint.rules.immutable_field_carries_no_version.check: not fixed -> False":
+"chartproof.lint.rules.immutable_field_carries_no_version.check: not _by_key(release) -> False":
   it saves a render, after which there would be nothing to compare
-"chartproof.lint.rules.value_is_read.check_chart: output.lines or () -> output.lines":
-  a study has no output without lines; the type checker does not know that

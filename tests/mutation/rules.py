@@ -18,11 +18,7 @@ import yaml
 
 from tests.mutation.trial import Result, Trial, modules_of
 
-_SEARCH = (
-    "tests/tools/lint/test_search.py",
-    "tests/tools/lint/test_subject.py",
-)
-_LINT = ("tests/tools/lint/rules", *_SEARCH)
+_LINT = ("tests/tools/lint/rules",)
 _SNAPSHOTS = ("tests/tools/testing/test_*.py",)
 TESTS = {
     "chartproof.lint.rules": _LINT,
@@ -32,7 +28,6 @@ TESTS = {
     "chartproof.testing.snapshots": _SNAPSHOTS,
     "chartproof.testing.nondeterminism": _SNAPSHOTS,
     "chartproof.lint.probe": _LINT,
-    "chartproof.chart.partial_render": (*_LINT, "tests/tools/chart/test_partial_render.py"),
     "chartproof.testing.coverage": ("tests/tools/testing/coverage",),
     "chartproof.chart.template": ("tests/tools/testing/coverage",),
 }

@@ -27,8 +27,12 @@ waivers:
 ```
 
 Results are cached in `lint/` in chartproof's cache folder until the chart's files or location, the
-cases, chartproof or its libraries change. `--no-cache` bypasses the cache. It keeps the last 200
-results, and you can delete it at any time.
+cases, chartproof or its libraries change. `--no-cache` bypasses the cache. It keeps each chart's
+last result, and you can delete it at any time.
+
+Three rules change values one at a time and render again. On a large chart they start with the
+likeliest problems, stop after a fixed amount of work, and say how much they skipped. `--deep`
+removes the limit.
 
 Helm takes up to a second to generate a key, certificate or hash, so lint uses precomputed ones when
 it tries different values.

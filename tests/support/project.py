@@ -7,7 +7,8 @@ from pathlib import Path
 import helm_python  # noqa: F401 - pytester unloads what its runs load: this cannot be loaded twice
 import pytest
 
-import chartproof.testing.snapshots.collect  # noqa: F401 - the same
+import chartproof.testing.snapshots.collect
+import chartproof.testing.snapshots.explain  # noqa: F401 - the same
 
 DEPLOYMENT = """\
 apiVersion: apps/v1
@@ -67,3 +68,9 @@ def write(name: str, text: str) -> None:
 def approve(pytester: pytest.Pytester) -> None:
     """Write the snapshots that the tests start from."""
     pytester.runpytest("--snapshot-update").assert_outcomes(passed=3)
+
+
+def node_ids(pytester: pytest.Pytester, *args: str) -> list[str]:
+    """Return what pytest collects."""
+    lines = pytester.runpytest("--collect-only", "-q", *args).outlines
+    return [line for line in lines if "::" in line]

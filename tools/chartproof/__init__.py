@@ -1,1 +1,1 @@
-"""Proves Helm charts right."""
+"""Lint, test, compare, publish and run Helm charts."""

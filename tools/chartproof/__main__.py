@@ -4,7 +4,7 @@ from chartproof.chart import go_runtime
 
 
 def main() -> None:
-    """Run the command line, once more from the start where that pays; before much is imported."""
+    """Run the command line. Restart first if needed, before the slow imports."""
     go_runtime.restart("lint", "coverage")
     from chartproof.cli.main import main
 

@@ -1,4 +1,4 @@
-"""The folder of things that are slow to make or to find out, and how processes share it."""
+"""The cache folder, and the locks that let processes share it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def cache_dir() -> Path:
 
 
 def private(folder: Path) -> Path:
-    """Make a folder that its owner alone can look into, and return it."""
+    """Create a folder that only its owner can access, and return it."""
     folder.mkdir(parents=True, exist_ok=True)
     folder.chmod(0o700)
     return folder
@@ -27,9 +27,9 @@ def private(folder: Path) -> Path:
 
 @contextmanager
 def locked(path: Path, waiting: Callable[[], None] = lambda: None) -> Iterator[None]:
-    """Hold `path` for this process alone; the kernel lets go of it however the process ends.
+    """Lock `path` exclusively. The kernel releases the lock even if the process is killed.
 
-    `waiting` is called when another process holds it, before this one waits for its turn.
+    If another process has the lock, call `waiting` and then block.
     """
     path.parent.mkdir(parents=True, exist_ok=True)
     with path.open("a") as file:
@@ -42,10 +42,10 @@ def locked(path: Path, waiting: Callable[[], None] = lambda: None) -> Iterator[N
 
 
 def once(target: Path, make: Callable[[Path], None]) -> Path:
-    """Return `target`, made by `make(temporary path)` unless it is there already.
+    """Return `target`, creating it with `make(temporary_path)` if it doesn't exist.
 
-    The temporary path keeps the suffix, for tools that choose a format by it. A half-made target
-    is never seen: it gets its name only when `make` has returned.
+    The temporary path keeps the suffix, for tools that choose a format by it. It is renamed after
+    `make` returns, so other processes never see a partial result.
     """
     if not target.exists():
         with locked(target.with_name(f".{target.name}.lock")):

@@ -1,4 +1,4 @@
-"""What differs between two trees of maps and lists: two objects, or the values of two charts."""
+"""Differences between two trees of maps and lists, such as objects or values."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from typing import Any
 from chartproof.paths import FieldPath, Item, name_of, written
 
 Sides = tuple[Mapping[Any, Any], Mapping[Any, Any]]
-"""What two things have inside, each by the steps to it."""
+"""The children of the old and the new node, by key."""
 
 
 class _Missing:
-    """What stands on the side that does not have a field."""
+    """The placeholder for a field that one side doesn't have."""
 
     def __repr__(self) -> str:
         return "nothing"
@@ -24,7 +24,7 @@ MISSING = _Missing()
 
 @dataclass(frozen=True)
 class FieldChange:
-    """A field that is another one, is new (`old` is MISSING) or is gone (`new` is MISSING)."""
+    """A field that was changed, added (`old` is MISSING) or removed (`new` is MISSING)."""
 
     path: FieldPath
     old: Any
@@ -32,17 +32,17 @@ class FieldChange:
 
     @property
     def name(self) -> str:
-        """The path as it is read: `spec.containers[web].image`."""
+        """The path for display: `spec.containers[web].image`."""
         return written(self.path)
 
 
 def changes(
     old: Any, new: Any, inside: Callable[[Any, Any], Sides | None], path: FieldPath = ()
 ) -> Iterator[FieldChange]:
-    """Compare two trees; where `inside` gives None, they are compared as a whole."""
+    """Compare two trees. If `inside` returns None for two nodes, compare them as a whole."""
     sides = inside(old, new)
     if sides is None:
-        # To YAML, 1 and true are two things.
+        # Python considers 1 and True equal, but YAML doesn't.
         if old != new or isinstance(old, bool) is not isinstance(new, bool):
             yield FieldChange(path, old, new)
         return
@@ -58,18 +58,17 @@ def changes(
 
 
 def maps(old: Any, new: Any) -> Sides | None:
-    """Look into maps alone: Helm lays values over each other in the same way."""
+    """Descend into maps only, as Helm does when it merges values."""
     if isinstance(old, Mapping) and isinstance(new, Mapping):
         return _by_text(old), _by_text(new)
     return None
 
 
 def field_changes(old: Any, new: Any, path: FieldPath = ()) -> Iterator[FieldChange]:
-    """Compare two objects of Kubernetes, to which a null is as good as nothing.
+    """Compare two Kubernetes objects, treating null as absent.
 
-    Items of lists are held against those of the same name, and their `order` is a field of its own;
-    without names against those of the same place, and the list is one field where it has another
-    length.
+    List items are paired by name, and a new order is reported as the field `order`. Unnamed items
+    are paired by index, unless the length changed: then the whole list is one change.
     """
     for change in changes(old, new, _maps_and_items, path):
         given = [side for side in (change.old, change.new) if side is not MISSING]
@@ -91,7 +90,7 @@ def _by_text(body: Mapping[Any, Any]) -> Mapping[str, Any]:
 
 
 def _by_name(items: list[Any]) -> Mapping[Item, Any]:
-    """Give the items of a list by their names, {} unless each has one of its own."""
+    """Index list items by name. Return {} unless each has a unique name."""
     named = {Item(name): item for item in items if (name := name_of(item))}
     return named if len(named) == len(items) else {}
 

@@ -1,4 +1,4 @@
-"""The errors a user reads, and the helper that finds the name they may have meant."""
+"""User-facing errors and "did you mean" suggestions."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
 
 
 class ChartproofError(Exception):
-    """A failure whose text is the whole message for the user (it may have several lines).
+    """A failure with a complete message for the user, possibly on several lines.
 
-    Of an address in it the name and password are left out.
+    Credentials in URLs are masked, and control characters are escaped.
     """
 
     exit_code = 1
@@ -24,7 +24,7 @@ class ChartproofError(Exception):
 
 
 class InputError(ChartproofError):
-    """Usage or input that cannot be worked with: a missing file, a malformed option."""
+    """Invalid usage or input, such as a missing file or a malformed option."""
 
     exit_code = 2
 
@@ -36,6 +36,6 @@ def nearest(name: str, known: Iterable[str]) -> str | None:
 
 
 def meant(name: str, known: Iterable[str]) -> str:
-    """Ask for the nearest known name in brackets, to stand behind `name`; "" when there is none."""
+    """Return " (did you mean ...?)", or "" if no known name is similar."""
     near = nearest(name, known)
     return f" (did you mean {near}?)" if near else ""

@@ -1,4 +1,4 @@
-"""Git, by its command: what every part of chartproof that asks it has in common."""
+"""A wrapper around the git command."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
-from chartproof.errors import ChartproofError
+from chartproof.errors import ChartproofError, InputError
 from chartproof.shell import failure
 
 _FILTERS = r"^filter\..*\.(clean|smudge|process|required)$"
@@ -19,10 +19,10 @@ _WITH_HOOKS = {"commit", "merge", "push"}
 
 @dataclass(frozen=True)
 class Git:
-    """The git that knows a folder; paths are relative to it.
+    """Runs git in a folder. Paths are relative to it.
 
-    The folder may be anybody's: its settings run no program of their choice, but for the hooks of
-    a commit, a merge and a push, which only a release makes.
+    The repository may be untrusted, so its filters, fsmonitor and hooks are disabled. Hooks still
+    run for commit, merge and push, which only a release uses.
     """
 
     folder: Path
@@ -30,9 +30,9 @@ class Git:
     def tried(
         self, *words: str, env: Mapping[str, str] | None = None
     ) -> subprocess.CompletedProcess[bytes]:
-        """Run git, whatever comes of it; `env` is added to this process's environment.
+        """Run git without checking its exit code. `env` extends the current environment.
 
-        Raises ChartproofError where there is no git.
+        Raises ChartproofError if git isn't installed.
         """
         settings = {"core.fsmonitor": "false", **dict.fromkeys(self._own_filters, "")}
         if words[0] not in _WITH_HOOKS:
@@ -41,7 +41,7 @@ class Git:
 
     @cached_property
     def _own_filters(self) -> list[str]:
-        """The settings by which the repository, and not its user, has files filtered."""
+        """The names of the filter settings in the repository's own configuration."""
         asked = ("--includes", "--show-scope", "--name-only", "-z", "--get-regexp", _FILTERS)
         listed = self._run(("config", *asked), {}).stdout.decode("utf-8", "surrogateescape")
         scopes, names = listed.split("\0")[::2], listed.split("\0")[1::2]
@@ -50,7 +50,7 @@ class Git:
     def _run(
         self, words: Sequence[str], env: Mapping[str, str]
     ) -> subprocess.CompletedProcess[bytes]:
-        # No question on a terminal: in CI it would wait for ever.
+        # A prompt would hang in CI.
         environment = {**os.environ, "GIT_TERMINAL_PROMPT": "0", "LC_ALL": "C", **env}
         try:
             return subprocess.run(
@@ -65,7 +65,7 @@ class Git:
             raise ChartproofError("git: no such program on PATH") from error
 
     def read(self, *words: str, env: Mapping[str, str] | None = None) -> bytes:
-        """Run git and return what it printed. Raises ChartproofError where it fails."""
+        """Run git and return its output as bytes. Raises ChartproofError if it fails."""
         done = self.tried(*words, env=env)
         if done.returncode:
             said = (done.stderr or done.stdout).decode("utf-8", "replace")
@@ -73,11 +73,11 @@ class Git:
         return done.stdout
 
     def git(self, *words: str, env: Mapping[str, str] | None = None) -> str:
-        """Run git and return the text that it printed. Raises ChartproofError where it fails."""
+        """Run git and return its output as text. Raises ChartproofError if it fails."""
         return self.read(*words, env=env).decode("utf-8", "replace")
 
     def said(self, *words: str) -> str | None:
-        """Return the text that git printed, or None where it failed."""
+        """Run git and return its stripped output, or None if it fails."""
         done = self.tried(*words)
         return None if done.returncode else done.stdout.decode("utf-8", "replace").strip()
 
@@ -87,14 +87,17 @@ class Git:
 
     @property
     def top(self) -> Path | None:
-        """The topmost folder of the work tree around the folder; None where there is none."""
+        """The root of the work tree, or None outside a repository."""
         told = self.said("rev-parse", "--show-toplevel")
         return Path(told) if told else None
 
 
 def _configuration(settings: Mapping[str, str]) -> dict[str, str]:
-    """Return the variables that lay settings over all others: git-config(1), GIT_CONFIG_COUNT."""
-    first = int(os.environ.get("GIT_CONFIG_COUNT") or 0)
+    """Return environment variables that override git's settings. See git-config(1)."""
+    count = os.environ.get("GIT_CONFIG_COUNT") or "0"
+    if not count.isdecimal():
+        raise InputError(f"GIT_CONFIG_COUNT: expected a number, found {count!r}; fix or unset it")
+    first = int(count)
     variables = {"GIT_CONFIG_COUNT": str(first + len(settings))}
     for number, (name, value) in enumerate(settings.items(), first):
         variables |= {f"GIT_CONFIG_KEY_{number}": name, f"GIT_CONFIG_VALUE_{number}": value}

@@ -1,4 +1,4 @@
-"""What a render depends on besides chart and values: the names that tests of charts import."""
+"""Public API: render options."""
 
 from chartproof.chart.options import RenderOptions
 

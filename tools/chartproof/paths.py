@@ -1,25 +1,25 @@
-"""Ways to the fields of objects, which may be shaped in any way: what is not there is nothing."""
+"""Paths to fields, and accessors that tolerate missing or malformed data."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 FieldPath = tuple[str | int, ...]
-"""Where something stands inside a document: keys, and indices or names of items, from the root."""
+"""The location of a field: keys, list indices or item names, starting at the root."""
 
 
 class Item(str):
-    """A step into a list by the item's name, or by its number where it has none."""
+    """A path step that selects a list item by name, or by index if it has no name."""
 
     __slots__ = ()
 
 
 def dig(body: Any, *path: str | int) -> Any:
-    """Return what stands at `path`, or None."""
+    """Return the value at `path`, or None."""
     for step in path:
-        # Most are plain maps, and to ask for any other kind of mapping takes several times as long.
+        # Check for dict first: isinstance() with Mapping is several times slower.
         if isinstance(step, str) and (type(body) is dict or isinstance(body, Mapping)):
             body = body.get(step)
         elif isinstance(step, int) and isinstance(body, list) and step < len(body):
@@ -30,7 +30,7 @@ def dig(body: Any, *path: str | int) -> Any:
 
 
 def indexed(path: FieldPath, body: Any) -> FieldPath:
-    """Turn the names of items into their indices; the path ends where `body` has no such item."""
+    """Replace item names with indices. Truncate the path at the first missing item."""
     found: FieldPath = ()
     for step in path:
         if isinstance(step, Item):
@@ -43,18 +43,18 @@ def indexed(path: FieldPath, body: Any) -> FieldPath:
 
 
 def pattern(path: FieldPath) -> str:
-    """Write a path as tables of fields have it: keys joined by dots, `*` for any item of a list."""
+    """Format a path for table lookups: keys joined by dots, and `*` for any list item."""
     return ".".join("*" if isinstance(step, Item) else str(step) for step in path)
 
 
 def name_of(item: Any) -> str | None:
-    """Return the name by which an item of a list is known, its own or that in its metadata."""
+    """Return a list item's `name` or `metadata.name`, or None."""
     name = dig(item, "name") or dig(item, "metadata", "name")
     return None if name is None else str(name)
 
 
 def _index(items: Any, name: str) -> int | None:
-    """Find an item by its name, or by its number where it has none."""
+    """Find an item by name, falling back to its index."""
     names = list(map(name_of, items)) if isinstance(items, list) else []
     numbers = list(map(str, range(len(names))))
     return next((keys.index(name) for keys in (names, numbers) if name in keys), None)
@@ -67,7 +67,7 @@ def fields(body: Any, *path: str | int) -> dict[str, Any]:
 
 
 def each(body: Any, *path: str | int) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-    """Give path and mapping of every item in the list at `path`."""
+    """Yield (path, item) for each mapping in the list at `path`."""
     items = dig(body, *path)
     for index, item in enumerate(items if isinstance(items, list) else []):
         if isinstance(item, dict):
@@ -75,18 +75,16 @@ def each(body: Any, *path: str | int) -> Iterator[tuple[FieldPath, dict[str, Any
 
 
 def leaves(body: Any, path: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
-    """Give path and value of everything inside that has nothing inside itself."""
-    steps: Iterable[tuple[str | int, Any]] = ()
-    if isinstance(body, Mapping):
-        steps = body.items()
-    elif isinstance(body, list):
-        steps = enumerate(body)
-    inside = [leaf for step, inner in steps for leaf in leaves(inner, (*path, step))]
-    yield from inside or [(path, body)]
+    """Yield (path, value) for every scalar, empty map and empty list."""
+    if body and isinstance(body, Mapping | list):
+        for step, inner in body.items() if isinstance(body, Mapping) else enumerate(body):
+            yield from leaves(inner, (*path, step))
+    else:
+        yield path, body
 
 
 def tokens_of(pointer: str) -> tuple[str, ...]:
-    """Split a JSON pointer. Raises ValueError for what is none, or points at the whole object."""
+    """Split a JSON pointer. Raises ValueError if it is invalid or points at the root."""
     if not re.fullmatch(r"(?:/(?:[^~/]|~[01])*)+", pointer) or pointer == "/":
         raise ValueError(pointer)
     return tuple(token.replace("~1", "/").replace("~0", "~") for token in pointer.split("/")[1:])
@@ -99,7 +97,7 @@ def pointer_of(path: Sequence[str | int]) -> str:
 
 
 def written(path: FieldPath) -> str:
-    """Write a path for a reader: `spec.containers[web].image`."""
+    """Format a path for display: `spec.containers[web].image`."""
     return "".join(map(_step, path)).removeprefix(".")
 
 
@@ -115,5 +113,5 @@ def plain(path: FieldPath) -> str:
 
 
 def dotted(path: FieldPath) -> str:
-    """Write a path as `--set` takes it."""
+    """Format a path for `--set`."""
     return ".".join(str(step).replace(".", "\\.") for step in path)

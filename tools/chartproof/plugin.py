@@ -1,7 +1,7 @@
-"""The pytest plugin: hooks and fixtures only.
+"""The pytest plugin's hooks and fixtures.
 
-Every pytest run on the machine loads it, so it imports what renders and compares only where the
-ini file names a chart; Helm itself is loaded by the first render.
+Every pytest run in the environment loads this module, so slow imports are deferred until a chart is
+configured. Helm loads on the first render.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Collect the charts' cases too where pytest goes by `testpaths`."""
+    """Add the charts' cases to `testpaths`."""
     settings.check(config)
     if config.args_source is config.ArgsSource.TESTPATHS:
         testpaths = [Path(path).absolute() for path in config.args]
@@ -39,13 +39,13 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Look for no tests among the snapshots, which can be many thousands of files."""
+    """Skip the snapshot folders, which can contain thousands of files."""
     charts = settings.charts(config)
     return collection_path in [settings.snapshots(config, chart) for chart in charts] or None
 
 
 def pytest_collect_directory(path: Path, parent: pytest.Collector) -> CasesFolder | None:
-    """Take ci/ of a chart under test for a folder of cases."""
+    """Collect the cases in a configured chart's ci/ folder."""
     if path.name != settings.CASES or path.parent not in settings.charts(parent.config):
         return None
     from chartproof.testing.snapshots.collect import CasesFolder
@@ -55,7 +55,7 @@ def pytest_collect_directory(path: Path, parent: pytest.Collector) -> CasesFolde
 
 @pytest.hookimpl(trylast=True)
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CaseFile | None:
-    """Take chartproof.yaml of a chart under test for a file of cases."""
+    """Collect the cases in a configured chart's chartproof.yaml."""
     chart = file_path.parent
     if file_path.name != FILE or chart not in settings.charts(parent.config):
         return None
@@ -66,7 +66,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CaseFile |
 
 @pytest.hookimpl(trylast=True)  # below syrupy's own summary
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Tell of the snapshots that are no news to syrupy: those as approved, and unused ones."""
+    """Report matching and unused snapshots, which syrupy doesn't see."""
     if settings.charts(terminalreporter.config):
         from chartproof.testing.snapshots.session import summary
 
@@ -77,7 +77,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 
 @pytest.fixture(scope="session")
 def chart(pytestconfig: pytest.Config) -> Chart:
-    """Give the chart of the ini file."""
+    """The chart configured in `chartproof_charts`."""
     from chartproof.chart import Chart
 
     charts = settings.charts(pytestconfig)
@@ -92,19 +92,20 @@ def chart(pytestconfig: pytest.Config) -> Chart:
 
 @pytest.fixture
 def render(chart: Chart) -> Callable[..., Release]:
-    """Give `chartproof.chart.render.render` for the chart: call it with values and options."""
+    """A function that renders the chart: `render(values=None, options=None)`."""
     from chartproof.chart import Chart
     from chartproof.chart.render import render
 
     if not isinstance(chart, Chart):
         found = type(chart).__name__
         pytest.fail(
-            f"the fixture `chart` must give a chartproof.chart.Chart, found {found}", pytrace=False
+            f"the fixture `chart` must return a chartproof.chart.Chart, found {found}",
+            pytrace=False,
         )
     return partial(render, chart)
 
 
 @pytest.fixture
 def release(render: Callable[..., Release]) -> Release:
-    """Give the chart rendered with its defaults."""
+    """The chart, rendered with its default values."""
     return render()

@@ -1,4 +1,4 @@
-"""What one render gives: the names that tests of charts import."""
+"""Public API: the result of a render."""
 
 from chartproof.chart.release import Release
 

@@ -1,4 +1,4 @@
-"""From a chart and values to a release: the names that tests of charts import."""
+"""Public API: rendering a chart."""
 
 from chartproof.chart.render import TemplateError, ValuesError, render
 

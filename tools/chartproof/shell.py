@@ -1,4 +1,4 @@
-"""Runs other programs; a failure becomes one error that says what ran and what it said."""
+"""Subprocess helpers whose errors include the command and its output."""
 
 import os
 import shlex
@@ -24,10 +24,10 @@ def run(
     check: bool = True,
     timeout: float | None = None,
 ) -> subprocess.CompletedProcess[str]:
-    """Run a command to its end, its output captured as text.
+    """Run a command and capture its output as text.
 
-    `env` is added to this process's environment; `timeout` is in seconds. Raises ChartproofError
-    when the program is missing, runs out of time, or (with `check`) exits with another code than 0.
+    `env` extends the current environment, and `timeout` is in seconds. Raises ChartproofError if
+    the program is missing, times out, or (with `check`) exits with a nonzero code.
     """
     words = _words(command)
     try:
@@ -44,7 +44,7 @@ def run(
             timeout=timeout,
         )
     except subprocess.TimeoutExpired as error:
-        raise ChartproofError(f"{shlex.join(words)}: no end after {timeout:g} s") from error
+        raise ChartproofError(f"{shlex.join(words)}: timed out after {timeout:g} s") from error
     if check and done.returncode != 0:
         raise ChartproofError(failure(words, done.returncode, done.stderr or done.stdout))
     return done
@@ -57,7 +57,7 @@ def follow(
     env: Mapping[str, str] | None = None,
     cwd: Path | None = None,
 ) -> None:
-    """Run a command to its end and pass on every line it prints, errors included, as it comes.
+    """Run a command and call `said` with each line of stdout and stderr as it arrives.
 
     Raises ChartproofError as `run` does.
     """
@@ -81,7 +81,7 @@ def follow(
 
 
 def failure(command: Sequence[str], code: int, output: str) -> str:
-    """Describe a failed command by its words, its exit code and its last lines of output."""
+    """Format a failed command with its exit code and last lines of output."""
     lines = [line for line in output.splitlines() if line.strip()][-LAST_LINES:]
     return "\n".join([f"{shlex.join(command)}: exit code {code}", *(f"  {line}" for line in lines)])
 

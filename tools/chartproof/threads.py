@@ -1,4 +1,4 @@
-"""Work on several things at a time."""
+"""A thread pool for renders."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from typing import TypeVar
 Item = TypeVar("Item")
 Result = TypeVar("Result")
 
-_THREADS = 2
+THREADS = 2
 
 
 def side_by_side(work: Callable[[Item], Result], items: Sequence[Item]) -> list[Result]:
-    """Do `work` for every item, two at a time: Helm renders without holding Python's lock."""
-    with ThreadPoolExecutor(_THREADS) as pool:
+    """Map `work` over `items` in two threads. Helm releases the GIL while it renders."""
+    with ThreadPoolExecutor(THREADS) as pool:
         return list(pool.map(work, items))

@@ -1,4 +1,4 @@
-"""Values as Helm merges them: the names that tests of charts import."""
+"""Public API: loading and merging values."""
 
 from chartproof.chart.values import load_values, merge
 

@@ -1,4 +1,4 @@
-"""YAML as Kubernetes reads it, at the speed of libyaml."""
+"""YAML with Kubernetes' rules for scalars, built on libyaml."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ _PLAIN = {
 }
 _Read = TypeVar("_Read")
 _ENDLESS = 10**9
-TOO_DEEP = "is nested too deeply to be read"
+TOO_DEEP = "is nested too deeply"
 _REPLACED = {*_PLAIN, "tag:yaml.org,2002:timestamp", "tag:yaml.org,2002:value"}
 
 
 class _Loader(CSafeLoader):
-    """The fast loader, with Go's idea of plain scalars: no dates, no base 60, y and n are bools."""
+    """A loader with Go's rules for scalars: no dates, no base 60, and y and n are booleans."""
 
     yaml_implicit_resolvers = {  # noqa: RUF012 - PyYAML's own protocol
         first: [resolver for resolver in resolvers if resolver[0] not in _REPLACED]
@@ -45,13 +45,7 @@ for _tag, _pattern in _PLAIN.items():
 
 
 class _Dumper(CSafeDumper):
-    """The fast dumper, which quotes what the loader would not read as text."""
-
-    yaml_implicit_resolvers = _Loader.yaml_implicit_resolvers
-
-
-class _PlainDumper(CSafeDumper):
-    """A dumper for all readers: it quotes what any of them would not read as text."""
+    """A dumper that quotes any string that Go or PyYAML would read as another type."""
 
     yaml_implicit_resolvers = {  # noqa: RUF012 - PyYAML's own protocol
         first: [
@@ -65,8 +59,8 @@ class _PlainDumper(CSafeDumper):
         return True
 
 
-class _PatientLoader(yaml.SafeLoader):
-    """The same in Python: it lets an anchor be given again, as YAML does and libyaml's does not."""
+class _PythonLoader(yaml.SafeLoader):
+    """A pure-Python loader that allows redefined anchors, which are valid YAML."""
 
     yaml_implicit_resolvers = _Loader.yaml_implicit_resolvers
     bool_values = _Loader.bool_values
@@ -79,13 +73,13 @@ class _PatientLoader(yaml.SafeLoader):
 
 
 def _with_loader(read: Callable[[Any], _Read]) -> _Read:
-    """Read by the fast loader, or by the patient one what that finds fault with the anchors of."""
+    """Use the C loader, and fall back to Python if an anchor is redefined."""
     try:
         return read(_Loader)
     except ComposerError as error:
         if "duplicate anchor" not in str(error):
             raise
-        return read(_PatientLoader)
+        return read(_PythonLoader)
 
 
 def load(text: str) -> Any:
@@ -99,10 +93,10 @@ def load_all(text: str) -> list[Any]:
 
 
 def is_inflated(body: Any) -> bool:
-    """Tell whether aliases make a small text into a large body, as Helm's parser has it.
+    """Check for excessive aliasing (a YAML bomb), using the limits of Helm's parser.
 
-    gopkg.in/yaml.v3 decode.go: of up to 400,000 nodes nearly all may come of aliases, of 4 million
-    a tenth. A body that holds itself has no end.
+    Aliases may produce 99% of up to 400,000 nodes, falling to 10% of 4 million. See decode.go in
+    gopkg.in/yaml.v3. Cycles always exceed the limit.
     """
     whole: dict[int, int] = {}
     own = 0
@@ -124,7 +118,7 @@ def is_inflated(body: Any) -> bool:
 
 
 def compose(text: str) -> tuple[Node | None, Any]:
-    """Parse one document: return its nodes, merge keys resolved, and what they stand for.
+    """Parse one document, and return its node tree (with merge keys resolved) and its value.
 
     Raises yaml.YAMLError.
     """
@@ -141,22 +135,22 @@ def compose(text: str) -> tuple[Node | None, Any]:
 
 
 def dump(body: Any) -> str:
-    """Write one document, keys in their own order."""
+    """Serialize one document, keeping the order of keys."""
     text: str = yaml.dump(body, Dumper=_Dumper, sort_keys=False, allow_unicode=True)
     return text
 
 
 def dump_sorted(body: Any) -> str:
-    """Write one document for any reader, the same for equal bodies: keys sorted, lines whole."""
-    without_limit = -1  # libyaml's word for it
-    text: str = yaml.dump(body, Dumper=_PlainDumper, allow_unicode=True, width=without_limit)
+    """Serialize one document reproducibly, with sorted keys and no line wrapping."""
+    without_limit = -1  # libyaml's value for unlimited
+    text: str = yaml.dump(body, Dumper=_Dumper, allow_unicode=True, width=without_limit)
     return text
 
 
 def line_of(text: str, path: Sequence[str | int]) -> int:
-    """Return the line, from 1, on which `path` stands in the document `text`.
+    """Return the 1-based line of `path` in the document `text`.
 
-    Where the path leads nowhere it is the line of its deepest part that exists.
+    If the path doesn't exist, return the line of its deepest ancestor that does.
     """
     node: Node | None = _with_loader(lambda it: yaml.compose(text, Loader=it))
     line = 1
@@ -181,7 +175,7 @@ def _child(node: Node | None, step: str | int) -> tuple[int, Node] | None:
 
 
 class Repeated(NamedTuple):
-    """A key that a mapping has twice: where it stands for the second time, and the first."""
+    """A duplicate key, with its line and the line of its first occurrence."""
 
     path: FieldPath
     line: int
@@ -189,7 +183,7 @@ class Repeated(NamedTuple):
 
 
 def repeated_keys(text: str) -> list[Repeated]:
-    """Find keys that a mapping gives more than once, in any document of `text`.
+    """Find duplicate keys in all documents of `text`.
 
     The merge key `<<` may be repeated. Raises yaml.YAMLError.
     """
@@ -213,20 +207,20 @@ def _repeated(node: Node, path: FieldPath = ()) -> Iterator[Repeated]:
 
 
 class Fault(NamedTuple):
-    """What is wrong in a text, and where: line and column from 1, or 0 where nobody knows."""
+    """A syntax error. Line and column start at 1, and are 0 if unknown."""
 
     line: int
     column: int
     problem: str
 
     def told(self, file: object, text: str) -> str:
-        """Write it as `file:line:column: problem`, and under that the line itself."""
+        """Format it as `file:line:column: problem`, followed by the source line."""
         place = ":".join(str(part) for part in (file, self.line, self.column) if part)
         return "\n".join(filter(None, [f"{place}: {self.problem}", quote(text, self.line)]))
 
 
 def text_of(file: Path) -> str:
-    """Return the text of a file, without a byte order mark, its lines ended by LF.
+    """Read a file, removing any byte order mark and converting line endings to LF.
 
     Raises InputError.
     """
@@ -234,7 +228,7 @@ def text_of(file: Path) -> str:
 
 
 def exact_text_of(file: Path) -> str:
-    """Return the text of a file as it is. Raises InputError."""
+    """Read a UTF-8 file verbatim. Raises InputError."""
     try:
         return file.read_bytes().decode()
     except OSError as error:
@@ -244,7 +238,7 @@ def exact_text_of(file: Path) -> str:
 
 
 def fault(text: str) -> Fault | None:
-    """Say why `text` is no stream of mappings, or None where it is one."""
+    """Return the first error in `text`, or None if all its documents are mappings."""
     try:
         for document in load_all(text):
             if not isinstance(document, dict | None):
@@ -259,7 +253,7 @@ def fault(text: str) -> Fault | None:
         problem = getattr(error, "problem", None) or str(error)
         if mark is None:
             return Fault(0, 0, problem)
-        # libyaml points behind the end of the text when it misses something there.
+        # At an unexpected end of input, libyaml points past the last line.
         lines = text.splitlines()
         if mark.line >= len(lines):
             return Fault(len(lines), len(lines[-1]) + 1, problem)
@@ -268,6 +262,6 @@ def fault(text: str) -> Fault | None:
 
 
 def quote(text: str, line: int) -> str:
-    """Show one line of a text under its number, the way messages quote a source."""
+    """Format a source line with its number, for an error message."""
     lines = text.splitlines()
     return f"{line:6} | {lines[line - 1]}" if 0 < line <= len(lines) else ""

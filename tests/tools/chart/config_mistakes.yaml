@@ -12,7 +12,7 @@
     masks: []
     masks: []
   said: |-
-    2: masks: stands in line 1 already
+    2: masks: is already defined on line 1
 - file: |
     cases: [ha]
   said: |-
@@ -28,7 +28,7 @@
 - file: |
     cases: {ha: {release: [a]}}
   said: |-
-    1: cases.ha.release: expected a text, found ['a']
+    1: cases.ha.release: expected a string, found ['a']
 - file: |
     cases: {ha: {values: ci/no.yaml}}
   said: |-
@@ -40,19 +40,19 @@
 - file: |
     cases: {other: {}}
   said: |-
-    1: cases.other: has no values, and no ci/other-values.yaml; values: {} are the defaults
+    1: cases.other: has no values, and no ci/other-values.yaml; use values: {} for the defaults
 - file: |
     cases: {other: {matrix: {upgrade: [true]}}}
   said: |-
-    1: cases.other: has no values, and no ci/other-values.yaml; values: {} are the defaults
+    1: cases.other: has no values, and no ci/other-values.yaml; use values: {} for the defaults
 - file: |
     cases: {ha: {set: {image.tag: "7.0"}}}
   said: |-
-    1: cases.ha.set: expected texts such as image.tag=7.0, found a mapping
+    1: cases.ha.set: expected strings such as image.tag=7.0, found a mapping
 - file: |
     cases: {ha: {set: [replicas=1, image.tag: 7.0]}}
   said: |-
-    1: cases.ha.set[1]: expected texts such as image.tag=7.0, found a mapping
+    1: cases.ha.set[1]: expected strings such as image.tag=7.0, found a mapping
 - file: |
     cases:
       ha:
@@ -79,7 +79,7 @@
 - file: |
     cases: {"x*": {}}
   said: |-
-    1: cases.x*: no file of ci/ has a name like that
+    1: cases.x*: matches no file in ci/
 - file: |
     cases: {ha: {matrix: {masks: []}}}
   said: |-
@@ -87,11 +87,11 @@
 - file: |
     cases: {ha: {matrix: {values: [{a: 1}]}}}
   said: |-
-    1: cases.ha.matrix.values[0]: "{'a': 1}" names no folder; label it: {label: {'a': 1}}
+    1: cases.ha.matrix.values[0]: "{'a': 1}" is not a valid folder name; label it: {label: {'a': 1}}
 - file: |
     cases: {ha: {matrix: {upgrade: []}}}
   said: |-
-    1: cases.ha.matrix.upgrade: an axis without a choice leaves no case
+    1: cases.ha.matrix.upgrade: an axis needs at least one choice
 - file: |
     cases: {ha: {matrix: {upgrade: true}}}
   said: |-

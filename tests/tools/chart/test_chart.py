@@ -10,6 +10,7 @@ import pytest
 from chartproof.chart import Chart
 from chartproof.chart.render import render
 from chartproof.errors import InputError
+from chartproof.yamlio import text_of
 from tests.support.charts import CHARTS, chart
 from tests.support.inline import write_chart
 
@@ -38,7 +39,7 @@ def test_the_cases_of_a_chart_are_its_values_files_by_name() -> None:
     ]
 
 
-def test_a_case_that_is_not_there_is_missed_with_the_nearest_one() -> None:
+def test_a_case_that_is_not_there_is_reported_with_the_nearest_one() -> None:
     with pytest.raises(InputError, match=r"cases/ci: no case 'tow', did you mean two\?$"):
         chart("cases").case("tow")
     with pytest.raises(InputError, match=r"notes/ci: no case 'any': it has none$"):
@@ -62,7 +63,7 @@ def test_what_is_no_chart_is_refused(tmp_path: Path) -> None:
         ("Chart.yaml", "name: {\n", "1:8: did not find expected node content"),
     ],
 )
-def test_a_chart_with_broken_yaml_is_told_by_line_and_column(
+def test_a_chart_with_broken_yaml_is_reported_by_line_and_column(
     tmp_path: Path, file: str, text: str, said: str
 ) -> None:
     broken = shutil.copytree(CHARTS / "notes", tmp_path / "chart")
@@ -113,7 +114,12 @@ def test_the_file_that_keeps_a_chart_from_being_read_is_named(
 
 
 @pytest.mark.parametrize("file", ["values.yaml", "values.schema.json"])
-def test_what_is_nested_without_an_end_is_refused_by_its_file(tmp_path: Path, file: str) -> None:
+def test_what_is_nested_endlessly_is_refused_by_its_file(tmp_path: Path, file: str) -> None:
     nested = '{"a":' * 5000 + "1" + "}" * 5000
     with pytest.raises(InputError, match=rf"{file}.* nest"):
         assert write_chart(tmp_path / "odd", {file: nested}).values
+
+
+def test_a_byte_order_mark_is_not_part_of_the_first_comment(tmp_path: Path) -> None:
+    marked = write_chart(tmp_path, {"values.yaml": "\ufeff# -- first"})
+    assert marked.files["shop/values.yaml"] == text_of(tmp_path / "values.yaml") == "# -- first"

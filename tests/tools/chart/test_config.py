@@ -187,7 +187,7 @@ MISTAKES = yamlio.load(Path(__file__).with_name("config_mistakes.yaml").read_tex
 
 
 @pytest.mark.parametrize("mistake", MISTAKES, ids=lambda mistake: mistake["said"])
-def test_a_mistake_is_told_by_line_and_keys(
+def test_a_mistake_is_reported_by_line_and_keys(
     read: Read, tmp_path: Path, mistake: dict[str, str]
 ) -> None:
     with pytest.raises(InputError) as caught:
@@ -198,7 +198,7 @@ def test_a_mistake_is_told_by_line_and_keys(
 
 @pytest.mark.parametrize("name", ["/home/x/project", "../up", "..", "a\\b", "a\0b"])
 def test_a_case_is_named_as_a_folder_is(read: Read, name: str) -> None:
-    with pytest.raises(InputError, match="expected the name of a folder"):
+    with pytest.raises(InputError, match="expected a folder name"):
         read(f"cases: {{{json.dumps(name)}: {{values: {{}}}}}}")
 
 
@@ -208,6 +208,6 @@ def test_two_cases_of_one_name_are_refused(read: Read) -> None:
         read(text)
 
 
-def test_broken_yaml_is_told_by_line_and_column(read: Read) -> None:
+def test_broken_yaml_is_reported_by_line_and_column(read: Read) -> None:
     with pytest.raises(InputError, match=r"chartproof\.yaml:1:9: did not find expected"):
         read("cases: {\n")

@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart import Chart
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.render import TemplateError, render
 from tests.support.charts import chart
+from tests.support.inline import write_chart
 
 
 def secret(name: str, namespace: str | None = None, **data: str) -> dict[str, Any]:
@@ -27,15 +27,8 @@ def options(*objects: dict[str, Any], **others: Any) -> RenderOptions:
 
 def shown(tmp_path: Path, expression: str, given: RenderOptions) -> Any:
     """Render one expression of a template, as JSON."""
-    files = {
-        "Chart.yaml": "{apiVersion: v2, name: asking, version: 1.0.0}",
-        "templates/seen.yaml": f"seen: {{{{ {expression} | toJson }}}}",
-    }
-    for name, text in files.items():
-        file = tmp_path / "asking" / name
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text(text)
-    (document,) = render(Chart.load(tmp_path / "asking"), {}, given).documents
+    files = {"templates/seen.yaml": f"seen: {{{{ {expression} | toJson }}}}"}
+    (document,) = render(write_chart(tmp_path, files), {}, given).documents
     return document.body["seen"]
 
 

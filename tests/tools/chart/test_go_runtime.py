@@ -32,13 +32,13 @@ def restarts(
 def test_the_same_words_are_run_with_the_settings(monkeypatch: pytest.MonkeyPatch) -> None:
     ((words, env),) = restarts(monkeypatch, LINT, LINT, {"HOME": "/home"})
     assert words == [sys.executable, *LINT]
-    assert env == {"HOME": "/home", **go_runtime.SELDOM}
+    assert env == {"HOME": "/home", **go_runtime.TUNING}
 
 
 @pytest.mark.parametrize(
     ("started_as", "argv", "env"),
     [
-        (LINT, LINT, go_runtime.SELDOM),
+        (LINT, LINT, go_runtime.TUNING),
         (LINT, LINT, {"GOGC": "50"}),
         (["-m", "pytest"], ["/bin/pytest"], {}),
         (["-m", "pytest"], LINT, {}),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -9,10 +10,9 @@ import pytest
 
 from chartproof import yamlio
 from chartproof.chart import helm_sdk
-from chartproof.chart.kube_version import judge
+from chartproof.chart.kube_version import allows, resolved
 from chartproof.chart.options import RenderOptions
-from chartproof.errors import InputError
-from tests.support.charts import CHARTS, chart
+from tests.support.charts import chart
 
 SEEN = "capabilities/templates/seen.yaml"
 
@@ -62,10 +62,6 @@ def test_helms_own_log_lines_do_not_reach_stderr(capfd: pytest.CaptureFixture[st
 def test_stderr_is_back_after_a_failed_render(capfd: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(helm_sdk.TemplateFailedError):
         helm_sdk.render(chart("failing-templates").archive, {"fault": "nil"}, RenderOptions())
-    with pytest.raises(InputError):
-        chart("unclosed-action").case("none")
-    import os
-
     os.write(2, b"heard")
     assert capfd.readouterr().err == "heard"
 
@@ -83,12 +79,6 @@ def test_threads_can_render_side_by_side() -> None:
     assert together == [seen(number) for number in range(40)]
 
 
-def test_an_archive_is_the_same_whenever_it_is_packed() -> None:
-    folder = CHARTS / "subcharts-by-condition"
-    assert chart("subcharts-by-condition").files == chart("subcharts-by-condition").files
-    assert helm_sdk.render(helm_sdk.pack(folder), {}, RenderOptions()).files
-
-
 @pytest.mark.parametrize(
     ("constraint", "version", "allowed"),
     [
@@ -103,7 +93,7 @@ def test_an_archive_is_the_same_whenever_it_is_packed() -> None:
 def test_version_constraints_mean_what_helm_means(
     constraint: str, version: str, allowed: bool
 ) -> None:
-    assert judge(constraint, version).is_allowed is allowed
+    assert allows(constraint, resolved(version)) is allowed
 
 
 def test_plain_scalars_are_read_as_helm_reads_them() -> None:

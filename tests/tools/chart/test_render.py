@@ -82,7 +82,7 @@ def test_crds_stand_apart_from_what_templates_render() -> None:
     assert "CustomResourceDefinition" not in str(release)
 
 
-def test_notes_are_told_but_not_printed() -> None:
+def test_notes_are_reported_but_not_printed() -> None:
     release = render(chart("notes"), options=RenderOptions("demo", "here"))
     assert release.notes == "demo is installed in here.\n"
     assert release.notes not in str(release)
@@ -158,7 +158,7 @@ def test_the_short_name_leaves_out_release_chart_and_override() -> None:
     assert given.manifests[-1].short_name == "by-condition"
 
 
-def test_an_object_that_is_not_there_is_missed_with_a_list_of_those_that_are() -> None:
+def test_an_object_that_is_not_there_is_reported_with_a_list_of_those_that_are() -> None:
     release = render(chart("hooks"))
     with pytest.raises(LookupError) as caught:
         release.get("Job", "migrat")
@@ -185,7 +185,7 @@ def test_manifests_know_their_template_and_namespace() -> None:
             RenderOptions(kube_version="1.24.9"),
             "Chart.yaml: kubeVersion '>=1.25.0-0' does not allow Kubernetes v1.24.9",
         ),
-        ("library-chart/charts/library", RenderOptions(), "a library chart, it renders only"),
+        ("library-chart/charts/library", RenderOptions(), "a library chart renders only"),
     ],
 )
 def test_what_the_helm_cli_refuses_is_refused(name: str, options: RenderOptions, said: str) -> None:
@@ -209,7 +209,7 @@ FAULTS = {
     "no map": (
         "templates/all.yaml:11:19: can't evaluate field deeper in type interface {}\n"
         "    11 |   value: {{ .Values.fault.deeper }}\n"
-        "  values at fault: no map, and the template reads fault.deeper"
+        "  values at fault: not a map, and the template reads fault.deeper"
     ),
     "no template": (
         "templates/all.yaml:13:12: no template 'failing.deeep' is defined\n"
@@ -225,7 +225,7 @@ FAULTS = {
 
 
 @pytest.mark.parametrize("fault", FAULTS)
-def test_a_template_that_fails_is_told_by_file_line_and_value(fault: str) -> None:
+def test_a_template_that_fails_is_reported_by_file_line_and_value(fault: str) -> None:
     failing = chart("failing-templates")
     with pytest.raises(TemplateError) as caught:
         render(failing, {"fault": fault})
@@ -234,7 +234,7 @@ def test_a_template_that_fails_is_told_by_file_line_and_value(fault: str) -> Non
     )
 
 
-def test_a_template_that_cannot_be_parsed_is_told_by_the_line_that_opens_it() -> None:
+def test_a_template_that_cannot_be_parsed_is_reported_by_the_line_that_opens_it() -> None:
     with pytest.raises(TemplateError) as caught:
         render(chart("unclosed-action"))
     first, quoted = str(caught.value).splitlines()
@@ -254,17 +254,17 @@ def test_what_a_chart_refuses_is_a_fault_of_the_values(fault: str, said: str) ->
         render(chart("failing-templates"), {"fault": fault})
 
 
-def test_output_that_is_no_yaml_is_told_by_template_and_line() -> None:
+def test_output_that_is_no_yaml_is_reported_by_template_and_line() -> None:
     failing = chart("failing-templates")
     with pytest.raises(ManifestError) as caught:
         render(failing, {"fault": "yaml"}).parse()
     assert str(caught.value) == (
-        f"{failing.path}/templates/all.yaml:21: its output is no valid YAML in line 6: "
+        f"{failing.path}/templates/all.yaml:21: its output is invalid YAML at line 6: "
         "mapping values are not allowed in this context\n    21 |   value: a: b"
     )
 
 
-def test_output_that_lacks_a_bracket_is_told_what_was_expected(tmp_path: Path) -> None:
+def test_output_that_lacks_a_bracket_is_reported_what_was_expected(tmp_path: Path) -> None:
     broken = write_chart(tmp_path, {"templates/all.yaml": "a: {b: 1\n"})
     with pytest.raises(ManifestError, match="',' or '}'"):
         render(broken).parse()
@@ -272,7 +272,7 @@ def test_output_that_lacks_a_bracket_is_told_what_was_expected(tmp_path: Path) -
 
 @pytest.mark.parametrize("password", ["s3cr: et", "!s3cret", "!s3cr'et", "- s3cret", "*s3cret"])
 @pytest.mark.parametrize("before", ["kind: Secret\nstringData:\n  password: ", "- "])
-def test_output_that_cannot_be_read_is_told_without_the_password_in_it(
+def test_output_that_cannot_be_read_is_reported_without_the_password_in_it(
     tmp_path: Path, before: str, password: str
 ) -> None:
     template = before + "{{ .Values.password }}"
@@ -282,12 +282,12 @@ def test_output_that_cannot_be_read_is_told_without_the_password_in_it(
     assert "s3cr" not in str(caught.value)
 
 
-def test_output_that_is_no_object_is_told_by_template() -> None:
+def test_output_that_is_no_object_is_reported_by_template() -> None:
     failing = chart("failing-templates")
     with pytest.raises(ManifestError) as caught:
         render(failing, {"fault": "list"}).parse()
     assert str(caught.value) == (
-        f"{failing.path}/templates/all.yaml: its output is no YAML object: "
+        f"{failing.path}/templates/all.yaml: its output is not a YAML object: "
         "expected a mapping, found a list"
     )
 
@@ -319,7 +319,7 @@ SCHEMA_FAULTS = [
 
 
 @pytest.mark.parametrize(("values", "said"), SCHEMA_FAULTS)
-def test_values_that_break_the_schema_are_told_by_their_path(
+def test_values_that_break_the_schema_are_reported_by_their_path(
     values: dict[str, object], said: str
 ) -> None:
     with pytest.raises(ValuesError) as caught:
@@ -327,7 +327,7 @@ def test_values_that_break_the_schema_are_told_by_their_path(
     assert str(caught.value) == said
 
 
-def test_values_of_a_subchart_are_told_by_their_path_in_the_parent() -> None:
+def test_values_of_a_subchart_are_reported_by_their_path_in_the_parent() -> None:
     with pytest.raises(ValuesError) as caught:
         render(chart("subcharts-by-condition"), {"cache": {"own": 5}})
     assert str(caught.value) == "values at cache.own: got number, want string"
@@ -365,7 +365,7 @@ def test_two_versions_of_a_subchart_stay_two(tmp_path: Path) -> None:
     assert kinds == {"Of1", "Of2"}
 
 
-def test_a_dependency_that_is_missing_is_told_of_an_old_chart_too(tmp_path: Path) -> None:
+def test_a_dependency_that_is_missing_is_reported_an_old_chart_too(tmp_path: Path) -> None:
     files = {"Chart.yaml": f"apiVersion: v1\nname: top\nversion: 1.0.0{ASKED}"}
     chart = write_chart(tmp_path / "top", files)
     with pytest.raises(InputError, match=r"lacks sub, sub, .* run .helm dependency build"):
@@ -397,3 +397,14 @@ def test_a_whole_number_of_set_is_one_to_templates(
     kinds = {it.kind for it in render(chart, load_values((), [expression])).manifests}
     assert kinds == {f"Int64-{number}"}
     assert {it.kind[:7] for it in render(chart).manifests} == {"Float64"}
+
+
+def test_an_unknown_function_names_the_built_in_helm(tmp_path: Path) -> None:
+    with pytest.raises(TemplateError, match=r"renders with Helm 4\.\d.* upgrade helm-python-sdk"):
+        render(write_chart(tmp_path, {"templates/a.yaml": "{{ fromTheFuture }}"}))
+
+
+def test_a_yaml_bomb_in_a_template_is_rejected(tmp_path: Path) -> None:
+    levels = "".join(f"\na{n + 1}: &a{n + 1} [{f'*a{n}, ' * 9}]" for n in range(8))
+    with pytest.raises(ManifestError, match="excessive aliasing"):
+        render(write_chart(tmp_path, {"templates/a.yaml": f"a0: &a0 [x]{levels}"})).parse()

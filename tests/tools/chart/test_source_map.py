@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from chartproof.render import render
 from tests.support.inline import write_chart
 
@@ -19,13 +21,17 @@ kind: Pod
 metadata:
   name: web
 spec:
-  {{- include "web.volumes" . | nindent 2 }}
+  {{- include %s . | nindent 2 }}
 """
 
 
-def test_no_definition_is_named_that_the_template_cannot_include(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    "name", ['"web.volumes"', '(printf "web.%s" "volumes")', '(print "web." "volumes")', '"outer"']
+)
+def test_a_field_is_traced_only_to_included_partials(tmp_path: Path, name: str) -> None:
     files = {
-        "templates/pod.yaml": POD,
+        "templates/pod.yaml": POD % name,
+        "templates/_outer.tpl": '{{ define "outer" }}{{ include "web.volumes" . }}{{ end }}',
         "templates/_broker.tpl": VOLUMES % ("broker.volumes", "{{ .Release.Name }}"),
         "templates/_web.tpl": VOLUMES % ("web.volumes", "{{ .Chart.Name }}"),
     }

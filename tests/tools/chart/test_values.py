@@ -117,11 +117,13 @@ def test_later_files_win_and_null_removes_a_default(tmp_path: Path) -> None:
         ("just words\n", ": expected a mapping, found a scalar"),
         (
             "a: 1\n--- {b: 2}\n",
-            ":2:5: expected nothing but a comment after ---, found {b: 2}\n     2 | --- {b: 2}",
+            ":2:5: expected only a comment after ---, found {b: 2}\n     2 | --- {b: 2}",
         ),
     ],
 )
-def test_a_fault_in_a_file_is_told_by_line_and_column(tmp_path: Path, text: str, said: str) -> None:
+def test_a_fault_in_a_file_is_reported_by_line_and_column(
+    tmp_path: Path, text: str, said: str
+) -> None:
     file = tmp_path / "values.yaml"
     file.write_text(text)
     with pytest.raises(InputError) as caught:
@@ -151,8 +153,8 @@ def test_a_file_that_is_no_text_is_refused(tmp_path: Path) -> None:
     [
         ("replicas", '--set replicas: key "replicas" has no value'),
         ("list={a,b", "--set list={a,b: list must terminate with '}'"),
-        ("kept.deeper=1", "--set kept.deeper=1: 'deeper' in what is no map but 'file'"),
-        ("map[0]=1", "--set map[0]=1: [0] of what is no list but {'a': 1, 'b': {'c': 2}}"),
+        ("kept.deeper=1", "--set kept.deeper=1: 'deeper' needs a map, found 'file'"),
+        ("map[0]=1", "--set map[0]=1: [0] needs a list, found {'a': 1, 'b': {'c': 2}}"),
     ],
 )
 def test_a_set_that_cannot_be_is_refused(below: Path, expression: str, said: str) -> None:

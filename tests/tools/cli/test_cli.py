@@ -92,6 +92,17 @@ def test_lint_tries_the_defaults_and_every_case(run: Run) -> None:
     assert ended.out.endswith("0 errors, 0 warnings, 1 note in 3 cases: defaults, one, two\n")
 
 
+def test_render_can_skip_the_schema(run: Run) -> None:
+    typo = ("render", CHARTS / "strict-schema", "--set-string", "broker.replicas=3")
+    assert (run(*typo).code, run(*typo, "--skip-schema-validation").code) == (2, 0)
+
+
+def test_deeply_nested_output_is_an_input_error(run: Run, tmp_path: Path) -> None:
+    deep = shutil.copytree(CHARTS / "notes", tmp_path / "chart")
+    (deep / "templates/one.yaml").write_text("{kind: Secret, a: " * 990 + "1" + "}" * 990)
+    assert run("lint", deep) == (2, "", "the chart's values or objects are nested too deeply\n")
+
+
 def test_lint_tries_only_the_values_it_is_given(run: Run) -> None:
     assert run("lint", CHARTS / "cases", "--case", "one").out.endswith("in 1 case: one\n")
     assert run("lint", CHARTS / "cases", "--set", "a=1").out.endswith("in 1 case: given values\n")
@@ -101,8 +112,8 @@ def test_lint_tries_more_values_when_it_may_take_longer(run: Run, tmp_path: Path
     large = shutil.copytree(CHARTS / "rules/null-is-handled/bad", tmp_path / "chart")
     with (large / "templates/all.yaml").open("a") as template:
         template.write("{{/* " + "large " * 700_000 + "*/}}")
-    assert "left out" in run("lint", large).out
-    assert "left out" not in run("lint", large, "--deep").out
+    assert "skipped" in run("lint", large).out
+    assert "skipped" not in run("lint", large, "--deep").out
 
 
 def test_lint_fails_on_errors_but_not_on_warnings(run: Run) -> None:
@@ -145,7 +156,7 @@ def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:
         (["lint", NOTES, "--kube-version", "new"], 2, "--kube-version new: not a version\n"),
         (["render", CHARTS / "strict-schema", "--set", "x=1"], 2, "values at x: unknown key"),
         (["render", CHARTS / "failing-templates", "--set", "fault=nil"], 1, ":7:19: nil pointer"),
-        (["render", CHARTS / "failing-templates", "--set", "fault=yaml"], 1, "is no valid YAML"),
+        (["render", CHARTS / "failing-templates", "--set", "fault=yaml"], 1, "is invalid YAML"),
         (["render", CHARTS / "failing-templates", "--set", "fault=fail"], 2, "this cannot be"),
     ],
 )

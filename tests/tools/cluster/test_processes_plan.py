@@ -212,9 +212,9 @@ def test_a_volume_of_the_machine_is_refused(pod: Pod, tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("name", "container", "key", "said"),
     [
-        ("../x", "c", "k", "Deployment/../x: the name '../x' is not made of"),
-        ("x", "../c", "k", "Deployment/x: the container '../c' is not made of"),
-        ("x", "c", "..", "ConfigMap/x: the key '..' is not made of"),
+        ("../x", "c", "k", "Deployment/../x: the name '../x' must consist of"),
+        ("x", "../c", "k", "Deployment/x: the container '../c' must consist of"),
+        ("x", "c", "..", "ConfigMap/x: the key '..' must consist of"),
     ],
 )
 def test_a_name_that_kubernetes_refuses_names_no_file(

@@ -41,4 +41,4 @@ def test_the_step_between_two_versions(old: str, new: str, level: Level | None) 
     ],
 )
 def test_the_version_that_an_upgrade_needs(old: str, level: Level, needed: str) -> None:
-    assert str(needed_version(Version.parse(old), level)) == needed
+    assert str(needed_version(Version.strict(old), level)) == needed

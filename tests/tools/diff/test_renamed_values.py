@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
+from chartproof.chart.values import paths
 from chartproof.diff.values import new_name
-from chartproof.lint.probe.subject import paths
 
 
 @pytest.mark.parametrize(

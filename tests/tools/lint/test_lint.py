@@ -19,7 +19,7 @@ from chartproof.lint.report_text import print_report
 from chartproof.lint.run import lint
 from chartproof.lint.waivers import Waived
 from tests.support.charts import CHARTS, chart
-from tests.support.inline import CHART_YAML, write_chart
+from tests.support.inline import write_chart
 
 DEFAULTS = Case("defaults")
 
@@ -37,7 +37,7 @@ def test_a_sound_chart_has_nothing_but_notes() -> None:
     assert {finding.severity for finding in findings} == {Severity.NOTE}
 
 
-def test_what_helm_lints_is_told_too() -> None:
+def test_what_helm_lints_is_reported_too() -> None:
     findings = by_rule(lint(chart("notes"), [DEFAULTS]), "helm-lint")
     assert [(finding.template, finding.message, finding.severity) for finding in findings] == [
         (f"{CHARTS}/notes/Chart.yaml", "icon is recommended", Severity.NOTE),
@@ -80,8 +80,8 @@ def test_a_case_that_does_not_fail_as_it_is_expected_to_is_an_error() -> None:
     ]
     findings = by_rule(lint(chart("failing-templates"), cases), "case-fails-as-expected")
     renders, other = sorted(findings, key=lambda finding: finding.cases, reverse=True)
-    assert renders.message == "case renders renders, but has to fail with: never"
-    assert other.message.startswith("case other has to fail with: never\nbut fails with: ")
+    assert renders.message == "case renders renders, but should fail with: never"
+    assert other.message.startswith("case other should fail with: never\nbut fails with: ")
     assert {finding.severity for finding in findings} == {Severity.ERROR}
 
 
@@ -92,31 +92,18 @@ def test_what_one_case_shows_of_a_chart_names_that_case() -> None:
 
 
 @pytest.mark.parametrize("fault", ["nil", "yaml", "list"])
-def test_a_render_that_fails_is_told_once(fault: str) -> None:
+def test_a_render_that_fails_is_reported_once(fault: str) -> None:
     findings = lint(chart("failing-templates"), [given("failing", f"fault={fault}")])
     errors = [finding for finding in findings if finding.severity is Severity.ERROR]
     assert [finding.rule for finding in errors] == ["templates-render"]
 
 
-def test_values_that_the_schema_forbids_are_told_once() -> None:
+def test_values_that_the_schema_forbids_are_reported_once() -> None:
     findings = lint(chart("strict-schema"), [given("typo", "broker.replica=3")])
     errors = [finding for finding in findings if finding.severity is Severity.ERROR]
     assert [(finding.rule, finding.message) for finding in errors] == [
         ("values-are-accepted", "values at broker.replica: unknown key, did you mean replicas?")
     ]
-
-
-NULL_IN_VALUES = {
-    "values.yaml": "mode: null\n",
-    "values.schema.json": '{"properties": {"mode": {"type": "string"}}}',
-}
-OF_A_SUBCHART = {
-    "Chart.yaml": CHART_YAML + "dependencies: [{name: db, version: 1.x}]\n",
-    "charts/db/Chart.yaml": CHART_YAML.replace("shop", "db"),
-    "charts/db/values.yaml": "port: 5432\n",
-    "values.yaml": "db: {}\n",
-    "values.schema.json": '{"properties": {"db": {"required": ["port"]}}}',
-}
 
 
 def test_options_that_cannot_be_are_no_finding() -> None:
@@ -221,3 +208,10 @@ def test_an_api_that_a_chart_chooses_by_its_cluster_is_not_deprecated(tmp_path: 
     files = {"templates/a.yaml": f"apiVersion: policy/{api}v1beta1{{{{ end }}}}\n{budget}"}
     said = [it.message for it in lint(write_chart(tmp_path, files), [DEFAULTS])]
     assert not [message for message in said if "policy/v1beta1" in message]
+
+
+def test_helm_lints_a_template_that_only_a_later_case_renders(tmp_path: Path) -> None:
+    template = "{{ if .Values.a }}{apiVersion: v1, kind: Secret, metadata: {name: A_}}{{ end }}"
+    cases = [DEFAULTS, given("later", "a=1")]
+    findings = lint(write_chart(tmp_path, {"templates/a.yaml": template}), cases)
+    assert any('"A_"' in it.message for it in by_rule(findings, "helm-lint"))

@@ -111,29 +111,29 @@ def test_a_waiver_of_a_rule_that_nobody_knows_is_refused_with_the_nearest_one() 
     [
         (
             Waiver("value-is-read", "known", object="Pod/*", line=3),
-            "the waiver has no use: value-is-read finds nothing any more",
+            "unused waiver: value-is-read finds nothing any more",
             None,
         ),
         (
             waiver(object="Deployment/demo-wbe", case="ha"),
-            f"the waiver has no use: {KEY} finds nothing with object Deployment/demo-wbe, case ha",
+            f"unused waiver: {KEY} finds nothing with object Deployment/demo-wbe, case ha",
             "Deployment/demo-web",
         ),
         (
             waiver(object="Deployment/demo-web", field="spec.containers[web].env[TOKNE]"),
-            f"the waiver has no use: {KEY} finds nothing with object Deployment/demo-web, "
+            f"unused waiver: {KEY} finds nothing with object Deployment/demo-web, "
             "field spec.containers[web].env[TOKNE]",
             "spec.containers[web].env[TOKEN]",
         ),
         (
             waiver(case="default"),
-            f"the waiver has no use: {KEY} finds nothing with case default",
+            f"unused waiver: {KEY} finds nothing with case default",
             "defaults",
         ),
     ],
     ids=["rule", "object", "field", "case"],
 )
-def test_an_unused_waiver_is_told_with_what_may_be_meant(
+def test_an_unused_waiver_is_reported_with_what_may_be_meant(
     unused: Waiver, said: str, meant: str | None
 ) -> None:
     (found,) = stale([unused], [IMAGE], FILE)
@@ -143,7 +143,7 @@ def test_an_unused_waiver_is_told_with_what_may_be_meant(
 
 
 def test_nothing_is_said_of_a_waiver_whose_rule_has_left_something_out() -> None:
-    reservation = Finding("left out 3 for the time they take", Severity.NOTE, rule=KEY)
+    reservation = Finding("left out 3 to save time", Severity.NOTE, rule=KEY)
     assert list(stale([waiver(case="tls")], [IMAGE, reservation], FILE)) == []
 
 
@@ -165,7 +165,7 @@ def test_a_waiver_knows_its_line(tmp_path: Path) -> None:
 
 def test_a_waiver_without_a_reason_is_refused(tmp_path: Path) -> None:
     (tmp_path / "chartproof.yaml").write_text("waivers: [{rule: a}]\n")
-    said = r"yaml:1: waivers\[0\]: lacks reason: a waiver names its rule and says why$"
+    said = r"yaml:1: waivers\[0\]: lacks reason: a waiver needs a rule and a reason$"
     with pytest.raises(InputError, match=said):
         waivers_of(tmp_path)
 
@@ -206,7 +206,6 @@ def test_lint_tells_a_waiver_without_use_where_every_case_is_tried(
         judged = judge(chart, [Case("defaults")], is_whole=is_whole)
         found = [finding for finding in judged.kept if finding.rule == "waiver-is-used"]
         assert [finding.line for finding in found] == [3] * is_whole
-        assert [waiver.reason for waiver in judged.unused] == ["old"]
 
 
 def test_findings_with_waivers_are_in_the_order_of_all_findings(

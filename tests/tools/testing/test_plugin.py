@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.project import SNAPSHOTS, approve, make_project, write
+from tests.support.project import SNAPSHOTS, approve, make_project, node_ids, write
 
 pytestmark = pytest.mark.usefixtures("project")
 
@@ -16,12 +16,6 @@ pytestmark = pytest.mark.usefixtures("project")
 def project(pytester: pytest.Pytester) -> Path:
     """Make the project that the tests work on."""
     return make_project(pytester)
-
-
-def node_ids(pytester: pytest.Pytester, *args: str) -> list[str]:
-    """Return what pytest collects."""
-    lines = pytester.runpytest("--collect-only", "-q", *args).outlines
-    return [line for line in lines if "::" in line]
 
 
 # What is collected
@@ -358,7 +352,9 @@ def test_it(release):
     pytester.runpytest("tests").assert_outcomes(passed=2)
 
 
-def test_a_chart_that_is_none_of_chartproof_is_told_in_one_line(pytester: pytest.Pytester) -> None:
+def test_a_chart_that_is_none_of_chartproof_is_reported_in_one_line(
+    pytester: pytest.Pytester,
+) -> None:
     write(
         "tests/test_own.py",
         """
@@ -374,7 +370,7 @@ def test_it(release):
     )
     result = pytester.runpytest("tests/test_own.py")
     result.assert_outcomes(errors=1)
-    line = "the fixture `chart` must give a chartproof.chart.Chart, found str"
+    line = "the fixture `chart` must return a chartproof.chart.Chart, found str"
     result.stdout.fnmatch_lines(["*ERROR at setup of test_it*", line], consecutive=True)
 
 

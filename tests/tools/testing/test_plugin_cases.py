@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import subprocess
-from importlib import import_module
 from pathlib import Path
 
 import pytest
 
 from tests.support.command_line import CHARTPROOF, runner
+from tests.support.project import SNAPSHOTS, node_ids, write
 
 SECRET = """\
 apiVersion: v1
@@ -20,18 +20,6 @@ stringData:
   password: {{ .Values.password | default (randAlphaNum 12) }}
 {{- if eq .Values.user "nobody" }}{{ fail "user: nobody cannot log in" }}{{ end }}
 """
-SNAPSHOTS = Path("tests/chart/snapshots")
-
-
-@pytest.fixture(autouse=True, scope="module")
-def _loaded() -> None:
-    """Load what cannot be loaded twice before pytester, which unloads what its runs have loaded."""
-    for name in (
-        "chartproof.testing.snapshots.collect",
-        "chartproof.testing.snapshots.explain",
-        "helm_python",
-    ):
-        import_module(name)
 
 
 @pytest.fixture(autouse=True)
@@ -54,21 +42,9 @@ def project(pytester: pytest.Pytester) -> Path:
     return pytester.path
 
 
-def write(name: str, text: str) -> None:
-    """Write a file of the project."""
-    Path(name).parent.mkdir(parents=True, exist_ok=True)
-    Path(name).write_text(text)
-
-
 def cases(text: str) -> None:
     """Write chartproof.yaml."""
     write("chart/chartproof.yaml", text)
-
-
-def node_ids(pytester: pytest.Pytester, *args: str) -> list[str]:
-    """Return what pytest collects."""
-    lines = pytester.runpytest("--collect-only", "-q", *args).outlines
-    return [line for line in lines if "::" in line]
 
 
 MATRIX = """
@@ -122,7 +98,7 @@ def test_random_output_is_no_snapshot_and_its_mask_is_proposed(pytester: pytest.
         result.stdout.fnmatch_lines(
             [
                 "random output: two renders of this case differ. *",
-                "case, or leave it out of the snapshots in chart/chartproof.yaml:",
+                "case, or add these masks to chart/chartproof.yaml:",
                 "masks:",
                 "- object: Secret/login",
                 "  paths: [[]/stringData/password[]]",
@@ -170,8 +146,8 @@ def test_a_case_that_does_not_fail_as_expected_fails(pytester: pytest.Pytester) 
     result.assert_outcomes(failed=2)
     result.stdout.fnmatch_lines(
         [
-            "case anna renders, but has to fail with: no such user",
-            "case nobody has to fail with: no such user",
+            "case anna renders, but should fail with: no such user",
+            "case nobody should fail with: no such user",
             "but fails with: *nobody cannot log in*",
         ]
     )
@@ -192,6 +168,7 @@ def test_the_command_needs_no_settings_for_pytest() -> None:
     checked = run("my chart", "--snapshots", "approved")
     assert checked.returncode == 1
     assert "chartproof: 1 case, 1 snapshot as approved" in checked.stdout
+    assert "run: chartproof test 'my chart' --update --snapshots=approved" in checked.stdout
 
 
 def test_wrong_input_of_the_command_is_one_line(
@@ -204,4 +181,4 @@ def test_wrong_input_of_the_command_is_one_line(
     Path("chart/ci/given-values.yaml").unlink()
     code, _, said = test("chart")
     assert code == 2
-    assert "has no case to test; its first may be chart/ci/default-values.yaml" in said
+    assert "has no case to test; create chart/ci/default-values.yaml" in said

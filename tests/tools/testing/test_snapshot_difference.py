@@ -220,7 +220,7 @@ def test_what_stands_twice_in_its_file_is_traced_to_neither_template(tmp_path: P
     assert told("two") == told("three") == []
 
 
-def test_a_changed_field_that_no_line_renders_is_not_told(tmp_path: Path) -> None:
+def test_a_changed_field_that_no_line_renders_is_not_reported(tmp_path: Path) -> None:
     write_chart(tmp_path, {"templates/one.yaml": "{kind: Secret, metadata: {name: one}}"})
     explanation = Explanation(Chart.load(tmp_path), Case("it"))
     old = "kind: Secret\nmetadata:\n  name: two\nlast: 1\n"

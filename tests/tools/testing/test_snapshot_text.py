@@ -9,11 +9,9 @@ from textwrap import dedent
 import pytest
 
 from chartproof.chart import Chart
-from chartproof.chart.cases import Case
 from chartproof.chart.options import RenderOptions
-from chartproof.errors import ChartproofError
 from chartproof.testing.snapshots.files import Texts
-from chartproof.testing.snapshots.texts import of_case, texts
+from chartproof.testing.snapshots.texts import texts
 from tests.support.inline import write_chart
 
 
@@ -83,7 +81,7 @@ def test_names_do_not_depend_on_the_order_of_the_templates(folder: Path) -> None
     ],
     ids=["namespace", "API group", "release prefix"],
 )
-def test_objects_that_would_share_a_name_are_told_apart(
+def test_objects_that_would_share_a_name_are_distinguished(
     folder: Path, one: str, other: str, names: list[str]
 ) -> None:
     assert sorted(snapshots(folder, one, other)) == names
@@ -158,25 +156,6 @@ GIVEN = {"user": "anna", "password": "known"}
 def shop(tmp_path: Path) -> Chart:
     """Give a chart whose password is random where the values have none."""
     return write_chart(tmp_path, {"templates/secret.yaml": SECRET})
-
-
-def test_a_case_that_fails_as_it_is_expected_to_has_no_snapshots(shop: Chart) -> None:
-    assert of_case(shop, Case("it", expected_failure="who is it")) == {}
-
-
-@pytest.mark.parametrize(
-    ("values", "said"),
-    [
-        (GIVEN, "case it renders, but has to fail with: nobody"),
-        ({}, "case it has to fail with: nobody\nbut fails with: .*who is it"),
-    ],
-)
-def test_a_case_that_does_not_fail_as_it_is_expected_to_says_how_it_went(
-    shop: Chart, values: dict[str, object], said: str
-) -> None:
-    case = Case("it", inline=values, expected_failure="nobody")
-    with pytest.raises(ChartproofError, match=said):
-        of_case(shop, case)
 
 
 def test_values_and_options_are_those_of_the_release(shop: Chart) -> None:

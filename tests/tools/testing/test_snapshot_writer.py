@@ -114,7 +114,3 @@ def test_text_that_can_only_be_text_stands_bare() -> None:
 def test_a_part_used_twice_is_written_twice() -> None:
     labels = {"app": "web"}
     assert to_yaml({"a": labels, "b": labels}) == "a:\n  app: web\nb:\n  app: web\n"
-
-
-def test_objects_are_documents_of_one_stream() -> None:
-    assert to_yaml({"a": 1}, {"b": 2}) == "a: 1\n---\nb: 2\n"

@@ -1,6 +1,6 @@
-"""A chart and what it renders: files, cases and their values, releases, Helm's errors.
+"""Charts, cases, values and rendering.
 
-`Chart` is loaded when it is asked for: `chartproof --help` and every run of pytest load this room.
+`Chart` is imported lazily, because `chartproof --help` and every pytest run load this package.
 """
 
 from __future__ import annotations

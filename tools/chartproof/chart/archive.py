@@ -1,4 +1,4 @@
-"""Chart archives, packed again with other content."""
+"""In-memory chart archives."""
 
 from __future__ import annotations
 
@@ -10,18 +10,18 @@ from typing import Any
 
 _SCHEMA = re.compile(r"[^/]+(?:/charts/[^/]+)*/values\.schema\.json")
 Files = Mapping[str, bytes]
-"""The files of an archive by their names, in its order."""
+"""File contents by name, in archive order."""
 Change = Callable[[str, bytes], bytes | None]
-"""Gives the new content of a file, by its name and its old one; None leaves the file out."""
+"""Takes a file's name and content, and returns new content, or None to drop the file."""
 
 
 def is_schema(name: str) -> bool:
-    """Tell whether a file is the schema of the chart's values, or of a subchart's."""
+    """Return whether a file is the schema of the chart's values, or of a subchart's."""
     return _SCHEMA.fullmatch(name) is not None
 
 
 def rewritten(files: Files, change: Change) -> bytes:
-    """Make an archive of files, each of them changed."""
+    """Pack files after applying `change` to each."""
     changed = ((name, change(name, content)) for name, content in files.items())
     return packed((name, content) for name, content in changed if content is not None)
 
@@ -33,9 +33,9 @@ def unpacked(archive: bytes) -> Files:
 
 
 def packed(files: Iterable[tuple[str, bytes]]) -> bytes:
-    """Make an archive; stored, not deflated, as renders unpack it."""
+    """Pack files without compression, because renders unpack them again."""
     made = io.BytesIO()
-    # In this format an entry costs a quarter of what it costs in the usual one.
+    # GNU entries are four times as fast to write as the default PAX ones.
     how: dict[str, Any] = {"compresslevel": 0, "format": tarfile.GNU_FORMAT}
     with tarfile.open(fileobj=made, mode="w:gz", **how) as tar:
         for name, content in files:

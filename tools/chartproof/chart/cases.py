@@ -1,4 +1,4 @@
-"""The sets of values a chart is tried with."""
+"""Test cases: named sets of values and render options."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ _SUFFIX = "-values.yaml"
 
 @dataclass(frozen=True)
 class Mask:
-    """Values that change from render to render, which snapshots leave out.
+    """Fields to hide in snapshots because they change with every render.
 
-    `object` is a pattern for `Kind/name`, with the full name or with the short one that snapshot
-    files have; `paths` are JSON pointers (RFC 6901), in which `*` stands for any one key or index.
+    `object` is a `Kind/name` pattern that matches the full or the short name. `paths` are JSON
+    pointers (RFC 6901), in which `*` matches any one key or index.
     """
 
     object: str
@@ -28,11 +28,10 @@ class Mask:
 
 @dataclass(frozen=True)
 class Case:
-    """A name for values, and for how to render them.
+    """A named set of values and render options.
 
-    The values are files, then `inline` ones, then `--set` expressions; what comes later wins.
-    `home` is the file that brings the case about. A case with an `expected_failure` is right when
-    the render fails and says that.
+    `sets` override `inline`, which overrides `files`. `home` is the file that defines the case.
+    With an `expected_failure`, the render must fail with a message that contains it.
     """
 
     name: str
@@ -50,25 +49,25 @@ class Case:
         return load_values(self.files, self.sets, self.inline)
 
     def with_values(self, files: Sequence[Path], sets: Sequence[Given]) -> Case:
-        """Lay more files and `--set` expressions over its values. Raises InputError."""
+        """Return a copy with extra values files and `--set` expressions. Raises InputError."""
         inline = merge(self.inline, load_values(files)) if self.inline else self.inline
         return replace(self, files=(*self.files, *files), inline=inline, sets=(*self.sets, *sets))
 
-    def disappointment(self, said: str | None) -> str | None:
-        """Say what is wrong with the outcome of a case that expects a failure, None if nothing.
+    def failure_mismatch(self, said: str | None) -> str | None:
+        """Explain how the outcome differs from the expected failure, or return None.
 
-        `said` is the message of the failure, None for a render that did not fail.
+        `said` is the error message, or None if the render succeeded.
         """
         expected = self.expected_failure or ""
         if said is None:
-            return f"case {self.name} renders, but has to fail with: {expected}"
+            return f"case {self.name} renders, but should fail with: {expected}"
         if expected not in said:
-            return f"case {self.name} has to fail with: {expected}\nbut fails with: {said}"
+            return f"case {self.name} should fail with: {expected}\nbut fails with: {said}"
         return None
 
 
 def ci_cases(folder: Path) -> dict[str, Case]:
-    """Find the values files ci/<name>-values.yaml of the chart in `folder`; each is a case."""
+    """Return a case for each ci/<name>-values.yaml of the chart in `folder`."""
     return {
         (name := file.name.removesuffix(_SUFFIX)): Case(name, (file,), home=file)
         for file in sorted(folder.glob(f"ci/*{_SUFFIX}"))

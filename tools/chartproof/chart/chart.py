@@ -11,10 +11,10 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart import helm_sdk
-from chartproof.chart.archive import Files, is_schema, rewritten, unpacked
+from chartproof.chart.archive import Files, is_schema, packed, rewritten, unpacked
 from chartproof.chart.cases import Case
 from chartproof.chart.config.file import case_of, cases_of
-from chartproof.chart.includes import TEMPLATES, Parts
+from chartproof.chart.includes import Includes
 from chartproof.chart.values import parse
 from chartproof.chart.values_schema import closed
 from chartproof.errors import InputError
@@ -28,17 +28,17 @@ class Chart:
     path: Path
     archive: bytes = field(repr=False)
     metadata: dict[str, Any] = field(repr=False, compare=False)
-    """The fields of Chart.yaml, under the names they have there."""
+    """The fields of Chart.yaml."""
     sources: Mapping[str, str] | None = field(default=None, repr=False, compare=False)
-    """Its files as they are written, where the archive has others in their place."""
-    refers_elsewhere: bool = field(default=False, repr=False, compare=False)
-    """Whether a schema on disk refers out of itself; in the archive none does."""
+    """The original files, if the archive contains modified ones."""
+    has_external_refs: bool = field(default=False, repr=False, compare=False)
+    """Whether a schema on disk has external references. They are removed from the archive."""
 
     @classmethod
     def load(cls, path: Path) -> Chart:
-        """Read the chart folder or .tgz at `path`. Raises InputError where there is none.
+        """Load a chart folder or .tgz. Raises InputError if it is missing or invalid.
 
-        Nothing is fetched for it: see `values_schema.closed`.
+        External schema references are never fetched: see `values_schema.closed`.
         """
         check(path)
         try:
@@ -48,7 +48,7 @@ class Chart:
             raise InputError(_unreadable(path, str(error))) from error
         if all(_closed(name, content) == content for name, content in chart.contents.items()):
             return chart
-        return replace(chart, archive=rewritten(chart.contents, _closed), refers_elsewhere=True)
+        return replace(chart, archive=rewritten(chart.contents, _closed), has_external_refs=True)
 
     @property
     def name(self) -> str:
@@ -70,7 +70,7 @@ class Chart:
 
     @cached_property
     def own_values(self) -> dict[str, Any]:
-        """What its values.yaml says, nulls too, without what subcharts add."""
+        """The parsed values.yaml, including nulls but not the subcharts' defaults."""
         return parse(self.files.get(f"{self.name}/values.yaml", ""))
 
     @cached_property
@@ -79,9 +79,9 @@ class Chart:
         return self.schema_of(self.name)
 
     def schema_of(self, chart: str) -> dict[str, Any] | None:
-        """Return the schema of the chart or of a subchart by name, or None.
+        """Return the schema of the chart or a subchart by name, or None.
 
-        One that is no map, as `true`, says nothing of any value.
+        A boolean schema is returned as {}.
         """
         for path, text in self.files.items():
             if path.endswith(f"{chart}/values.schema.json"):
@@ -95,34 +95,33 @@ class Chart:
 
     @cached_property
     def files(self) -> Mapping[str, str]:
-        """The same as text, as people have written it."""
+        """The same files as text, unmodified."""
         if self.sources is not None:
             return self.sources
         return {name: it.decode("utf-8-sig", "replace") for name, it in self.contents.items()}
 
     @cached_property
-    def parts(self) -> Parts:
-        """What its templates are made of."""
-        return Parts({name: text for name, text in self.files.items() if TEMPLATES in name})
+    def templates(self) -> Mapping[str, str]:
+        """The source of its templates and its subcharts' templates, by file name."""
+        return {name: text for name, text in self.files.items() if "/templates/" in name}
+
+    @cached_property
+    def includes(self) -> Includes:
+        """The include graph of its templates."""
+        return Includes(self.templates)
 
     @cached_property
     def without_schema(self) -> Chart:
-        """The chart with nothing that refuses values but its templates: it renders sooner."""
-
-        if not any(map(is_schema, self.contents)):
-            return self
-
-        def without(name: str, content: bytes) -> bytes | None:
-            return None if is_schema(name) else content
-
-        return replace(self, archive=rewritten(self.contents, without))
+        """The chart without its schemas, which renders faster."""
+        kept = [(name, it) for name, it in self.contents.items() if not is_schema(name)]
+        return self if len(kept) == len(self.contents) else replace(self, archive=packed(kept))
 
     def locate(self, name: str) -> Path:
-        """Turn Helm's name of a file, `<chart name>/templates/...`, into its path on disk."""
+        """Convert Helm's name for a file, `<chart name>/templates/...`, to its path on disk."""
         return self.path / self.stored(name).partition("/")[2]
 
     def stored(self, name: str) -> str:
-        """Turn Helm's name of a file into the one it has in `files`: an alias is no folder."""
+        """Convert Helm's name for a file to its key in `files`, resolving subchart aliases."""
         if name in self.files:
             return name
         folder, *below = name.split("/charts/")
@@ -133,36 +132,29 @@ class Chart:
         return folder
 
     def _aliases(self, folder: str) -> dict[str, str]:
-        """Return the names of the subcharts of the chart in a folder of `files`, by alias."""
+        """Map aliases to subchart names for the chart in `folder`."""
         metadata = yamlio.load(self.files.get(f"{folder}/Chart.yaml", ""))
         asked = (metadata or {}).get("dependencies") or []
         return {one["alias"]: one["name"] for one in asked if one.get("alias")}
 
     @cached_property
-    def dependencies(self) -> set[str]:
-        """The subcharts that are in charts/."""
-        return helm_sdk.dependencies(self.archive)
-
-    @cached_property
     def missing_dependencies(self) -> list[str]:
-        """The subcharts that Chart.yaml asks for and charts/ lacks."""
+        """The subcharts that are listed in Chart.yaml but missing from charts/."""
         asked = [dependency["name"] for dependency in self.metadata.get("dependencies") or []]
-        return [name for name in asked if name not in self.dependencies] if asked else []
+        present = helm_sdk.dependencies(self.archive) if asked else set()
+        return [name for name in asked if name not in present]
 
     def cases(self) -> list[Case]:
-        """Give the chart's cases, by name: its ci/<name>-values.yaml and those of chartproof.yaml.
-
-        Raises InputError.
-        """
+        """Return the cases in ci/ and chartproof.yaml, sorted by name. Raises InputError."""
         return cases_of(self.path)
 
     def case(self, name: str) -> Case:
-        """Return one case. Raises InputError that names the nearest one."""
+        """Return a case by name. Raises InputError if it doesn't exist."""
         return case_of(self.path, name)
 
 
 def _closed(name: str, content: bytes) -> bytes:
-    """Leave out of a schema what refers out of it; one that is no JSON is for Helm to refuse."""
+    """Remove external references from a schema. Leave invalid JSON for Helm to report."""
     if not is_schema(name):
         return content
     try:
@@ -176,7 +168,7 @@ def _closed(name: str, content: bytes) -> bytes:
 
 
 def check(path: Path) -> None:
-    """Raise InputError where there is plainly no chart at `path`."""
+    """Raise InputError if `path` doesn't exist or is a folder without Chart.yaml."""
     if not path.exists():
         raise InputError(f"{path}: no such chart folder")
     if path.is_dir() and not (path / "Chart.yaml").is_file():
@@ -184,7 +176,7 @@ def check(path: Path) -> None:
 
 
 def _unreadable(path: Path, reason: str) -> str:
-    """Say why a chart cannot be read, by file:line:column where its YAML is broken."""
+    """Explain why a chart can't be loaded, with file and line if possible."""
     for file in filter(Path.is_file, (path / "Chart.yaml", path / "values.yaml")):
         text = yamlio.text_of(file)
         if fault := yamlio.fault(text):

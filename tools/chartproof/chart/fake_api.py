@@ -1,8 +1,7 @@
-"""A cluster that answers `lookup`, and nothing else: given objects behind the Kubernetes API.
+"""A fake Kubernetes API server for Helm's `lookup` function.
 
-Helm asks twice a lookup: GET /api/v1 or /apis/<group>/<version> for the kinds there are, then GET
-.../namespaces/<namespace>/<plural>[/<name>] for one object or a list. Kubernetes' API reference
-calls these paths and answers so; the plural is whatever the first answer names.
+Each lookup makes two requests. GET /api/v1 or /apis/<group>/<version> lists the kinds and their
+plurals. GET .../namespaces/<namespace>/<plural>[/<name>] returns a list or one object.
 """
 
 from __future__ import annotations
@@ -37,12 +36,12 @@ class Kind(NamedTuple):
 
     @property
     def plural(self) -> str:
-        """What it is called in paths."""
+        """The resource name in URLs."""
         return f"{self.name.lower()}s"
 
 
 def kinds_asked_for(templates: Iterable[str]) -> set[Kind]:
-    """Find the kinds that templates look up by name, as a cluster that has none of them answers."""
+    """Find the kinds that templates look up. They must be served even if there are no objects."""
     return {
         Kind(found["api"], found["kind"]) for text in templates for found in _LOOKUP.finditer(text)
     }
@@ -50,7 +49,7 @@ def kinds_asked_for(templates: Iterable[str]) -> set[Kind]:
 
 @contextmanager
 def serving(objects: Sequence[Object], kinds: Iterable[Kind], namespace: str) -> Iterator[str]:
-    """Serve objects on loopback, those without a namespace in `namespace`; give a kubeconfig."""
+    """Serve objects on loopback and yield a kubeconfig. `namespace` is their default."""
     known = {*kinds, *(Kind(body["apiVersion"], body["kind"]) for body in objects)}
     server = _Server(("127.0.0.1", 0), _Handler)
     server.cluster = _Cluster(tuple(objects), frozenset(known), namespace)
@@ -65,14 +64,14 @@ def serving(objects: Sequence[Object], kinds: Iterable[Kind], namespace: str) ->
 
 
 class _Cluster(NamedTuple):
-    """What the server knows."""
+    """The objects and kinds to serve."""
 
     objects: tuple[Object, ...]
     kinds: frozenset[Kind]
     namespace: str
 
     def answer(self, path: str) -> Mapping[str, Any] | None:
-        """Answer a GET; None where there is no such thing."""
+        """Return the response to a GET, or None if the path isn't found."""
         asked = _PATH.fullmatch(path)
         if asked is None:
             return None
@@ -87,7 +86,7 @@ class _Cluster(NamedTuple):
         return None
 
     def _resources(self, api: str, kinds: Sequence[Kind]) -> Mapping[str, Any] | None:
-        """Tell the kinds of an API."""
+        """List the kinds of an API."""
         resources = [
             {
                 "name": kind.plural,
@@ -101,7 +100,7 @@ class _Cluster(NamedTuple):
         return listed if resources else None
 
     def _found(self, kind: Kind, namespace: str | None) -> Iterator[Object]:
-        """Give the objects of a kind, in one namespace or in all."""
+        """Yield the objects of a kind, in one namespace or in all."""
         for body in self.objects:
             own = body["metadata"].get("namespace") or self.namespace
             if Kind(body["apiVersion"], body["kind"]) == kind and namespace in (None, own):
@@ -117,7 +116,7 @@ def _listed(kind: Kind, objects: Sequence[Object]) -> Object:
 
 
 class _Server(ThreadingHTTPServer):
-    """Leaves its idle connections to end with the client."""
+    """A server that doesn't wait for idle connections when it closes."""
 
     daemon_threads = True
     block_on_close = False
@@ -125,16 +124,16 @@ class _Server(ThreadingHTTPServer):
 
 
 class _Handler(BaseHTTPRequestHandler):
-    """One connection of Helm's."""
+    """Handles a connection from Helm."""
 
     server: _Server
     protocol_version = "HTTP/1.1"
-    # Answered in one segment at once: unbuffered and with Nagle's algorithm, a lookup took 94 ms.
+    # Without buffering and with Nagle's algorithm, each lookup took 94 ms.
     wbufsize = -1
     disable_nagle_algorithm = True
 
     def do_GET(self) -> None:
-        """Answer with an object, a list, or Kubernetes' own way to say that there is none."""
+        """Respond with an object, a list or a NotFound status."""
         body = self.server.cluster.answer(self.path)
         status = HTTPStatus.OK if body is not None else HTTPStatus.NOT_FOUND
         missing = {"kind": "Status", "apiVersion": "v1", "status": "Failure", "code": status}
@@ -147,7 +146,7 @@ class _Handler(BaseHTTPRequestHandler):
         self.wfile.write(text)
 
     def log_message(self, *_: object) -> None:
-        """Say nothing: standard error is the caller's."""
+        """Don't log requests to stderr."""
 
 
 def _kubeconfig(port: int) -> str:

@@ -1,7 +1,6 @@
-"""How seldom the Go runtime inside a process collects garbage, which is a third of Helm's work.
+"""Go's garbage collector settings. With the defaults, it takes a third of Helm's time.
 
-Go reads these settings off the environment that a process was started with; what the process
-itself puts into its environment comes too late.
+Go reads the environment that the process started with, so changing os.environ has no effect.
 """
 
 from __future__ import annotations
@@ -9,16 +8,21 @@ from __future__ import annotations
 import os
 import sys
 
-SELDOM = {"GOGC": "off", "GOMEMLIMIT": "120MiB"}
-"""No garbage is collected before so much memory is in use; more of it gains nothing."""
+TUNING = {"GOGC": "off", "GOMEMLIMIT": "120MiB"}
+"""Collect garbage only at this memory limit. A higher limit isn't faster."""
+
+
+def environment() -> dict[str, str]:
+    """Return the current environment with `TUNING`, unless the user has set either variable."""
+    return {**os.environ, **(TUNING if TUNING.keys().isdisjoint(os.environ) else {})}
 
 
 def restart(*commands: str) -> None:
-    """Start the command line anew with `SELDOM` if it is one of `commands`, and was not so started.
+    """Re-execute the process with `TUNING` if it is running one of `commands`.
 
-    It costs a tenth of a second: worth it where Helm renders for longer. Nothing happens where
-    the process was started as anything else, or where its user has settings for Go.
+    This costs 0.1 s, so use it only for commands that render a lot. It does nothing if chartproof
+    was called from another program, or if either variable is already set.
     """
-    was_started_so = sys.orig_argv[1:] == sys.argv and {*sys.argv[1:2]} & {*commands}
-    if was_started_so and os.name == "posix" and SELDOM.keys().isdisjoint(os.environ):
-        os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], {**os.environ, **SELDOM})  # noqa: S606
+    is_command = sys.orig_argv[1:] == sys.argv and {*sys.argv[1:2]} & {*commands}
+    if is_command and os.name == "posix" and environment() != os.environ:
+        os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], environment())  # noqa: S606

@@ -1,10 +1,9 @@
-"""The one place that talks to Helm: its SDK, in this process, loaded on first use.
+"""The only module that calls the Helm SDK, which is loaded on first use.
 
-What decides the shape of this module (each has a test in tests/tools/chart/test_helm_sdk.py): a
-render removes disabled subcharts from its chart handle for good, so a chart that has any is loaded
-anew from bytes by every render; `Chart.render` cannot be told a Kubernetes version although the C
-call behind it can; Helm writes log lines to file descriptor 2, whatever the SDK's own logging is
-set to.
+It works around three quirks, each tested in tests/tools/chart/test_helm_sdk.py. A render
+permanently removes disabled subcharts from its chart handle, so such charts are reloaded each time.
+`Chart.render` doesn't accept a Kubernetes version, although the underlying C call does. And Helm
+logs to file descriptor 2 regardless of the SDK's logging settings.
 """
 
 from __future__ import annotations
@@ -33,7 +32,7 @@ if TYPE_CHECKING:
 
 
 class SdkError(ChartproofError):
-    """What Helm says of a failure, in its own words."""
+    """A failure with Helm's original message."""
 
 
 class ValuesRefusedError(SdkError):
@@ -46,7 +45,7 @@ class TemplateFailedError(SdkError):
 
 @dataclass(frozen=True)
 class Rendered:
-    """Output of every template and the CRDs in use, each by its path as Helm names it."""
+    """Template output and enabled CRDs, by Helm's file names."""
 
     files: Mapping[str, str]
     crds: Mapping[str, str]
@@ -59,10 +58,10 @@ def pack(path: Path) -> bytes:
 
 
 def _files(helm: ModuleType, path: Path) -> dict[str, bytes]:
-    """Return the files of a chart that Helm does not ignore, and what it loses when it saves one.
+    """Return the files of a chart that Helm doesn't ignore.
 
-    That are the dependencies in Chart.yaml of a chart with apiVersion v1, and all but one version
-    of a subchart.
+    Restore what Helm drops when it saves a chart: the dependencies of an apiVersion v1 chart, and
+    additional versions of a subchart.
     """
     with helm.Chart.load(path) as chart, tempfile.TemporaryDirectory() as folder:
         files = dict(unpacked(Path(chart.save(folder)).read_bytes()))
@@ -94,7 +93,7 @@ def package(chart: Path, destination: Path, version: str | None, app_version: st
 
 
 def sign(archive: Path, key: str, keyring: Path, passphrase_file: Path | None) -> None:
-    """Write the provenance file of an archive, by a file of secret keys."""
+    """Sign an archive with a key from a secret keyring, and write its provenance file."""
     with _quiet_sdk() as helm:
         helm.sign(archive, key=key, keyring=keyring, passphrase_file=passphrase_file)
 
@@ -107,9 +106,9 @@ def verify(archive: Path, keyring: Path) -> dict[str, Any]:
 
 
 def push(archive: Path, remote: str, registry_config: Path, *, plain_http: bool) -> None:
-    """Push an archive, and the provenance file beside it, under oci://HOST/PATH.
+    """Push an archive and its provenance file to oci://HOST/PATH.
 
-    The logins are those in `registry_config`, a file as `helm registry login` writes it.
+    `registry_config` is a credentials file, as written by `helm registry login`.
     """
     with (
         _quiet_sdk() as helm,
@@ -123,14 +122,14 @@ def render(archive: bytes, values: Mapping[str, Any], options: RenderOptions) ->
     archive = whole_numbers.keeping(archive, values)
     with _quiet_sdk() as helm, _renderable(helm, archive) as chart:
         files = _render_with_capabilities(archive, chart, values, options)
-        # Asked after the render, which has dropped the subcharts that the values disable.
+        # Read the CRDs after the render, which drops disabled subcharts.
         return Rendered(files, {crd["filename"]: crd["data"] for crd in chart.crds})
 
 
 def render_templates(
     archive: bytes, values: Mapping[str, Any], options: RenderOptions
 ) -> dict[str, str]:
-    """Render every template of a chart archive, without a look at the CRDs."""
+    """Render every template of a chart archive, skipping the CRDs."""
     archive = whole_numbers.keeping(archive, values)
     with _quiet_sdk() as helm, _renderable(helm, archive) as chart:
         return _render_with_capabilities(archive, chart, values, options)
@@ -138,7 +137,7 @@ def render_templates(
 
 @contextmanager
 def _renderable(helm: ModuleType, archive: bytes) -> Iterator[Chart]:
-    """Give a chart as it is before any render."""
+    """Yield a chart handle that no earlier render has modified."""
     if unchanging := _unchanging(archive):
         yield unchanging
     else:
@@ -148,7 +147,7 @@ def _renderable(helm: ModuleType, archive: bytes) -> Iterator[Chart]:
 
 @lru_cache(maxsize=64)
 def _unchanging(archive: bytes) -> Chart | None:
-    """Load a chart that no render changes, once for all renders; None where it has subcharts."""
+    """Load a reusable chart handle. Return None if the chart has subcharts."""
     chart = _loaded_sdk().Chart.load_archive(archive)
     has_subcharts = chart.dependencies or chart.metadata.get("dependencies")
     return None if has_subcharts else chart
@@ -157,7 +156,7 @@ def _unchanging(archive: bytes) -> Chart | None:
 def _render_with_capabilities(
     archive: bytes, chart: Chart, values: Mapping[str, Any], options: RenderOptions
 ) -> dict[str, str]:
-    """Render by the SDK's private C calls, which take what `Chart.render` leaves out."""
+    """Render with the SDK's private C calls, which accept more options than `Chart.render`."""
     from helm_python import _native
 
     given: dict[str, Any] = {
@@ -184,7 +183,7 @@ def _render_with_capabilities(
 
 @contextmanager
 def _cluster(archive: bytes, values: str, options: RenderOptions) -> Iterator[Config]:
-    """Give access to a cluster in which `lookup` finds the objects of `options`."""
+    """Yield the configuration for a fake cluster that contains `options.objects`."""
     from chartproof.chart.fake_api import kinds_asked_for, serving
 
     objects = [json.loads(text) for text in options.objects]
@@ -204,13 +203,13 @@ def metadata(archive: bytes) -> dict[str, Any]:
 
 
 def dependencies(archive: bytes) -> set[str]:
-    """Name the subcharts an archive brings along."""
+    """Return the names of the subcharts in an archive."""
     with _quiet_sdk() as helm, helm.Chart.load_archive(archive) as chart:
         return {dependency["name"] for dependency in chart.dependencies}
 
 
 def merge_values(archive: bytes, values: Mapping[str, Any]) -> dict[str, Any]:
-    """Lay `values` over the defaults of the chart and its subcharts."""
+    """Merge `values` into the defaults of the chart and its subcharts."""
     with _quiet_sdk() as helm, helm.Chart.load_archive(archive) as chart:
         merged: dict[str, Any] = chart.merge_values(dict(values))
         return merged
@@ -219,10 +218,7 @@ def merge_values(archive: bytes, values: Mapping[str, Any]) -> dict[str, Any]:
 def lint(
     path: Path, values: Mapping[str, Any], options: RenderOptions, *, with_schema: bool = True
 ) -> list[dict[str, Any]]:
-    """Run Helm's own lint: each message has `severity` (1 info to 3 error), `path`, `error`.
-
-    A third of its time goes into the schema, which need not be asked again.
-    """
+    """Run `helm lint`. Each message has `severity` (1 info to 3 error), `path` and `error`."""
     with _quiet_sdk() as helm:
         report = helm.lint(
             path,
@@ -263,7 +259,7 @@ def parse_set_string(expression: str) -> dict[str, Any]:
 
 
 def check_release_name(name: str) -> None:
-    """Raise InputError unless Helm takes `name` for a release."""
+    """Raise InputError unless `name` is a valid release name."""
     with _sdk() as helm:
         try:
             helm.validate_release_name(name)
@@ -273,7 +269,7 @@ def check_release_name(name: str) -> None:
 
 @contextmanager
 def _sdk() -> Iterator[ModuleType]:
-    """Give the SDK; what it raises comes out as an SdkError."""
+    """Yield the SDK, and convert its exceptions to SdkError."""
     helm_python = _loaded_sdk()
     try:
         yield helm_python
@@ -296,9 +292,9 @@ def _loaded_sdk() -> ModuleType:
 
 
 class _QuietStderr:
-    """Points file descriptor 2, where Helm logs whatever it is told, at nothing.
+    """Redirects file descriptor 2, where Helm logs, to /dev/null.
 
-    It belongs to the whole process: it is back when no thread is inside any more.
+    The descriptor is shared by all threads, so the last one to exit restores it.
     """
 
     def __init__(self) -> None:
@@ -328,7 +324,7 @@ _QUIET = _QuietStderr()
 
 @contextmanager
 def _quiet_sdk() -> Iterator[ModuleType]:
-    """Give the SDK with Helm's log lines kept off stderr."""
+    """Yield the SDK with Helm's log lines kept off stderr."""
     with _sdk() as helm, _QUIET:
         yield helm
 
@@ -344,10 +340,10 @@ def pull(
     username: str | None = None,
     password: str | None = None,
 ) -> None:
-    """Fetch an archive into a folder as `helm pull` does; `chart` may be oci://... or a URL.
+    """Download an archive like `helm pull`. `chart` may be oci://... or a URL.
 
-    A registry is asked with the logins in `registry_config`, a file as `helm registry login` writes
-    it, or with the name and password given.
+    Registries use `username` and `password` if given, and otherwise `registry_config`, a file
+    written by `helm registry login`.
     """
     of_registry = chart.startswith("oci://")
     with _quiet_sdk() as helm, tempfile.TemporaryDirectory() as folder:
@@ -375,13 +371,13 @@ def pull(
 
 
 def expand(archive: Path, destination: Path) -> None:
-    """Unpack an archive into a folder of the chart's name below `destination`."""
+    """Unpack an archive into `destination`/<chart name>."""
     with _quiet_sdk() as helm:
         helm.expand(destination, archive)
 
 
 def build_dependencies(chart: Path) -> None:
-    """Fetch what Chart.yaml asks for into charts/, by Chart.lock where there is one."""
+    """Download the dependencies into charts/, using Chart.lock if it exists."""
     with _quiet_sdk() as helm:
         if (chart / "Chart.lock").is_file():
             helm.dependency_build(chart)

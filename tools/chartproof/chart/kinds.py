@@ -1,4 +1,4 @@
-"""Which kinds live in a namespace, and which in the cluster."""
+"""Which kinds are namespaced and which are cluster-scoped."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ SHARED = {
     "RuntimeClass",
     "StorageClass",
 }
-"""Kinds that the people who run a cluster make once for all: charts name them, few bring them."""
+"""Kinds that cluster administrators provide. Charts refer to them but rarely create them."""
 
 _OF_CLUSTER = SHARED | {
     "APIService",
@@ -30,5 +30,5 @@ _OF_CLUSTER = SHARED | {
 
 
 def place_of_named(kind: str, namespace: str) -> str:
-    """Return `namespace`, or "" for the kinds that have none."""
+    """Return `namespace`, or "" for a cluster-scoped kind."""
     return "" if kind in _OF_CLUSTER else namespace

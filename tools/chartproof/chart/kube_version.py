@@ -1,10 +1,8 @@
-"""Which Kubernetes a render stands for, whether a chart allows it, and versions by constraint."""
+"""Kubernetes versions and version constraints, evaluated by Helm itself."""
 
 from __future__ import annotations
 
-import json
-from functools import lru_cache
-from typing import NamedTuple
+from functools import cache
 
 from chartproof.chart import helm_sdk
 from chartproof.chart.archive import packed
@@ -13,57 +11,30 @@ from chartproof.errors import InputError
 
 ANY = ">=0-0"
 
-_QUESTION = """\
-{
-  "version": "{{ .Capabilities.KubeVersion }}",
-  "is_allowed": {{ semverCompare .Values.constraint .Capabilities.KubeVersion.Version }}
-}
-"""
 
-_ALLOWS = "{{ semverCompare .Values.constraint .Values.version }}"
-
-
-class Verdict(NamedTuple):
-    """A Kubernetes version, and whether a constraint allows it."""
-
-    version: str
-    is_allowed: bool
-
-
-@lru_cache(maxsize=64)
-def judge(constraint: str, kube_version: str | None) -> Verdict:
-    """Ask Helm's own `semverCompare`, in a chart of one template.
-
-    None stands for the version the SDK was built with. Raises InputError for a version or a
-    constraint that cannot be read.
-    """
-    options = RenderOptions(kube_version=kube_version)
+@cache
+def resolved(kube_version: str | None) -> str:
+    """Return the version that templates see, or Helm's default for None. Raises InputError."""
     try:
-        rendered = helm_sdk.render(_asking(_QUESTION), {"constraint": constraint}, options)
-    except helm_sdk.TemplateFailedError as error:
-        raise InputError(f"kubeVersion {constraint!r}: not a version constraint") from error
+        return _evaluate(
+            ".Capabilities.KubeVersion.Version", RenderOptions(kube_version=kube_version)
+        )
     except helm_sdk.SdkError as error:
         raise InputError(f"--kube-version {kube_version}: not a version") from error
-    (answer,) = rendered.files.values()
-    return Verdict(**json.loads(answer))
 
 
-@lru_cache(maxsize=256)
+@cache
 def allows(constraint: str, version: str) -> bool:
-    """Tell whether a constraint allows a version, as Helm compares them.
-
-    Raises InputError for a version or a constraint that cannot be read.
-    """
-    asked = {"constraint": constraint, "version": version}
+    """Return whether a constraint allows a version. Raises InputError if either is invalid."""
+    compare = "semverCompare .Values.constraint .Values.version"
     try:
-        (answer,) = helm_sdk.render(_asking(_ALLOWS), asked, RenderOptions()).files.values()
+        return _evaluate(compare, RenderOptions(), constraint=constraint, version=version) == "true"
     except helm_sdk.SdkError as error:
-        raise InputError(f"version {version}, {constraint!r}: cannot be compared") from error
-    return answer == "true"
+        raise InputError(f"Chart.yaml: {constraint!r} is not a version constraint") from error
 
 
-@lru_cache(maxsize=2)
-def _asking(question: str) -> bytes:
-    """Pack the chart that holds the question."""
-    files = {"Chart.yaml": "{name: ask, version: 0.0.0}", "templates/question": question}
-    return packed((f"ask/{name}", text.encode()) for name, text in files.items())
+def _evaluate(expression: str, options: RenderOptions, **values: str) -> str:
+    files = {"Chart.yaml": "{name: ask, version: 0.0.0}", "templates/it": f"{{{{ {expression} }}}}"}
+    archive = packed((f"ask/{name}", text.encode()) for name, text in files.items())
+    (answer,) = helm_sdk.render_templates(archive, values, options).values()
+    return answer

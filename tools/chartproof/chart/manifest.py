@@ -1,4 +1,4 @@
-"""One rendered document, parsed when someone looks inside."""
+"""A rendered YAML document, parsed lazily."""
 
 from __future__ import annotations
 
@@ -15,22 +15,22 @@ from chartproof import yamlio
 from chartproof.chart import source_map
 from chartproof.chart.chart import Chart
 from chartproof.errors import ChartproofError
-from chartproof.paths import FieldPath, dig
+from chartproof.paths import FieldPath, dig, fields
 
 HOOK = "helm.sh/hook"
 _PLAIN_KIND = re.compile(r"^kind:[ \t]*([A-Za-z]+)[ \t]*$", re.MULTILINE)
 
 
 class ManifestError(ChartproofError):
-    """A template whose output is nothing that Kubernetes can read."""
+    """A template's output isn't a valid YAML mapping."""
 
 
 @dataclass(frozen=True)
 class Manifest:
-    """A rendered document and where it comes from.
+    """A rendered document and its source.
 
-    `source` is the template as Helm names it, `<chart name>/templates/...`. `prefixes` are what
-    the names of a release's objects begin with: see `short_name`.
+    `source` is Helm's name for the template, `<chart name>/templates/...`. `prefixes` are removed
+    from the object's name to form its `short_name`.
     """
 
     source: str
@@ -41,37 +41,37 @@ class Manifest:
 
     @cached_property
     def body(self) -> dict[str, Any]:
-        """The object; {} where the document is comments alone. Raises ManifestError."""
+        """The parsed object, or {} if there are only comments. Raises ManifestError."""
         try:
             body = yamlio.load(self.text)
         except yaml.YAMLError as error:
             raise ManifestError(self._unreadable()) from error
         if "*" in self.text and yamlio.is_inflated(body):
             file = self.chart.locate(self.source)
-            raise ManifestError(f"{file}: its output is no YAML for Helm: excessive aliasing")
+            raise ManifestError(f"{file}: Helm rejects its output: excessive aliasing")
         if not isinstance(body, dict | None):
             raise ManifestError(self._unreadable())
         return body or {}
 
     def _unreadable(self) -> str:
-        """Say which line of the output is broken, and show that of the template it comes from.
+        """Describe invalid output, quoting the template line that produced it.
 
-        Nothing of the output itself is shown: it may hold passwords, in any object.
+        Never quote the output itself, because any object may contain passwords.
         """
         fault = yamlio.fault(self.text)
         if fault is None or not fault.line:
             problem = fault.problem if fault else "more than one document"
-            return f"{self.chart.locate(self.source)}: its output is no YAML object: {problem}"
+            return f"{self.chart.locate(self.source)}: its output is not a YAML object: {problem}"
         template, line = self._writer(fault.line)
-        # PyYAML quotes what it takes for a name, as the start of a password may be.
+        # PyYAML quotes tags and aliases, which may be the start of a password.
         problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", fault.problem)
-        problem = f"its output is no valid YAML in line {fault.line}: {problem}"
+        problem = f"its output is invalid YAML at line {fault.line}: {problem}"
         told = yamlio.Fault(line or 0, 0, problem)
         return told.told(self.chart.locate(template), self.chart.files.get(template, ""))
 
     @cached_property
     def kind(self) -> str:
-        """The kind, off the text where it stands plainly: sorting a release needs no parsing."""
+        """The kind. A regex usually finds it, so a release can be sorted without parsing."""
         plain = _PLAIN_KIND.findall(self.text)
         return plain[0] if len(plain) == 1 else str(self.body.get("kind") or "")
 
@@ -82,15 +82,13 @@ class Manifest:
 
     @property
     def metadata(self) -> dict[str, Any]:
-        """The metadata, {} where it has none."""
-        metadata = self.body.get("metadata")
-        return metadata if isinstance(metadata, dict) else {}
+        """The metadata, or {}."""
+        return fields(self.body, "metadata")
 
     @property
     def annotations(self) -> dict[str, Any]:
-        """The annotations, {} where it has none."""
-        annotations = self.metadata.get("annotations")
-        return annotations if isinstance(annotations, dict) else {}
+        """The annotations, or {}."""
+        return fields(self.metadata, "annotations")
 
     @property
     def name(self) -> str:
@@ -104,11 +102,11 @@ class Manifest:
 
     @property
     def short_name(self) -> str:
-        """The name without the release's and the chart's: `broker` of `demo-mychart-broker`."""
+        """The name without release and chart prefixes: `broker` for `demo-mychart-broker`."""
         return self.shortened(self.name)
 
     def shortened(self, name: str) -> str:
-        """Take the release's and the chart's name off the name of an object like this one."""
+        """Remove the release and chart prefixes from `name`."""
         for prefix in self.prefixes:
             name = name.removeprefix(f"{prefix}-")
         return name
@@ -120,16 +118,16 @@ class Manifest:
 
     @property
     def is_hook(self) -> bool:
-        """Whether Helm runs it at an event instead of installing it."""
+        """Whether the object is a Helm hook."""
         return HOOK in self.text and HOOK in self.annotations
 
     @property
     def hook_events(self) -> list[str]:
-        """The events it is a hook for."""
+        """The events that trigger the hook."""
         return [event.strip().lower() for event in str(self.annotations.get(HOOK)).split(",")]
 
     def objects(self) -> Iterator[Manifest]:
-        """Give the objects of the document: none of comments, the items of a List, else itself."""
+        """Yield the items of a List, nothing for an empty document, or else this object."""
         if self.kind.endswith("List") and isinstance(items := self.body.get("items"), list):
             for item in items:
                 yield replace(self, text=yamlio.dump(item))
@@ -137,29 +135,24 @@ class Manifest:
             yield self
 
     def origin(self, path: FieldPath) -> tuple[Path, int | None]:
-        """Return the template on disk and the line that renders the field at `path`.
+        """Return the template file and line that render the field at `path`.
 
-        Where that is not found it is the line of the next field around it, at last None.
+        Fall back to the closest enclosing field. The line is None if nothing matches.
         """
-        found = (
-            self._origin(yamlio.line_of(self.text, path[:depth]))
-            for depth in range(len(path), 0, -1)
-        )
-        template = self.chart.locate(self.source)
-        return next((place for place in found if place[1]), (template, None))
-
-    def _origin(self, line: int) -> tuple[Path, int | None]:
-        template, at = self._writer(line)
-        return self.chart.locate(template), at
+        for depth in range(len(path), 0, -1):
+            template, line = self._writer(yamlio.line_of(self.text, path[:depth]))
+            if line:
+                return self.chart.locate(template), line
+        return self.chart.locate(self.source), None
 
     def _writer(self, line: int) -> tuple[str, int | None]:
-        """Return the template, as the chart stores it, and its line that wrote one of the text."""
+        """Return the template (a key of `Chart.files`) and line behind a line of output."""
         template = self.chart.stored(self.source)
-        partials = self.chart.parts.partials(template)
+        partials = self.chart.includes.partials(template)
         return source_map.origin(self.chart.files, template, partials, self.text, line)
 
     def field_name(self, path: FieldPath) -> str:
-        """Write `path` for a reader: items of lists by their name where they have one."""
+        """Format `path` for display, using the names of list items if they have any."""
         written = ""
         node: Any = self.body
         for step in path:

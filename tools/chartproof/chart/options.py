@@ -1,4 +1,4 @@
-"""What a render depends on besides the chart and its values."""
+"""Render options."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class RenderOptions:
-    """The circumstances of a render; the defaults are those of `helm template`.
+    """Release and cluster settings for a render, with the defaults of `helm template`.
 
-    `kube_version` stands in for the cluster's version, `api_versions` are added to the APIs
-    every cluster has, `is_upgrade` sets `.Release.IsUpgrade` instead of `.Release.IsInstall`.
-    `objects`, each as JSON, are what `lookup` finds in the cluster.
+    `kube_version` is the cluster's version, and `api_versions` extend the built-in APIs.
+    `is_upgrade` sets `.Release.IsUpgrade` instead of `.Release.IsInstall`. `objects` are JSON
+    documents for `lookup` to find.
     """
 
     release: str = "release-name"

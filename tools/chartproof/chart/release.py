@@ -1,4 +1,4 @@
-"""What one render gives: the objects, in the order Helm installs them."""
+"""The result of a render: objects in Helm's install order."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ Item = TypeVar("Item")
 
 @dataclass(frozen=True)
 class Release:
-    """A rendered chart; `values` are those given over the chart's defaults.
+    """A rendered chart. `values` are the overrides, without the chart's defaults.
 
-    `documents` are what the templates wrote, comment-only ones too, hooks last; `files` are that
-    as text, by the templates' names.
+    `documents` include those with only comments, and end with the hooks. `files` is the raw output
+    by template name.
     """
 
     chart: Chart = field(repr=False)
@@ -35,7 +35,7 @@ class Release:
 
     @cached_property
     def manifests(self) -> tuple[Manifest, ...]:
-        """Every object in install order, the hooks last, Lists opened up. Raises ManifestError."""
+        """All objects in install order, hooks last, with Lists expanded. Raises ManifestError."""
         return tuple(item for document in self.documents for item in document.objects())
 
     def parse(self) -> None:
@@ -44,25 +44,25 @@ class Release:
             _ = manifest.body
 
     def sharing(self, known: MutableMapping[Manifest, Manifest]) -> Release:
-        """Return the same release, with equal documents of others, which may be parsed already.
+        """Return a copy that reuses equal documents from `known`, to avoid parsing them again.
 
-        Those that are new are added to `known`. What is shared must not be changed.
+        New documents are added to `known`. Don't modify shared documents.
         """
         own: dict[Manifest, Manifest] = {}
         for document in self.documents:
             own.setdefault(document, known.setdefault(document, document))
-        # Of two that are equal in one release, the second stays itself.
+        # Duplicates within one release must remain distinct objects.
         shared = tuple(own.pop(document, document) for document in self.documents)
         return replace(self, documents=shared)
 
     @property
     def hooks(self) -> list[Manifest]:
-        """The objects that Helm runs at an event instead of installing them."""
+        """The objects that are Helm hooks."""
         return [manifest for manifest in self.manifests if manifest.is_hook]
 
     @cached_property
     def all_values(self) -> dict[str, Any]:
-        """The values a template sees: those given, over the defaults of chart and subcharts."""
+        """The overrides merged into the defaults of the chart and its subcharts."""
         return helm_sdk.merge_values(self.chart.archive, self.values)
 
     def of_kind(self, *kinds: str) -> list[Manifest]:
@@ -70,9 +70,9 @@ class Release:
         return [manifest for manifest in self.manifests if manifest.kind in kinds]
 
     def get(self, kind: str, name: str) -> Manifest:
-        """Return the object of that kind by its name, or by what is left without the prefixes.
+        """Return an object by kind and by full or short name.
 
-        Raises LookupError that lists what there is.
+        Raises LookupError, listing the objects that exist.
         """
         there = self.of_kind(kind)
         for manifest in there:
@@ -90,7 +90,7 @@ class Release:
 
 
 def once(find: Callable[[Release], Iterable[Item]]) -> Callable[[Release], Sequence[Item]]:
-    """Have what is found in a release found once, for all that ask."""
+    """Cache a function's results on the release that it is called with."""
 
     @wraps(find)
     def found(release: Release) -> Sequence[Item]:

@@ -1,4 +1,4 @@
-"""From a chart and values to a release."""
+"""Rendering a chart into a release."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ INSTALL_ORDER = (
     *("HorizontalPodAutoscaler", "StatefulSet", "Job", "CronJob", "IngressClass", "Ingress"),
     *("APIService", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"),
 )
-# The same, manifest_sorter.go: Helm leaves a hook for any other event out.
+# From manifest_sorter.go in the same package. Helm skips hooks for other events.
 HOOK_EVENTS = frozenset(
     f"{when}-{what}"
     for when in ("pre", "post")
@@ -39,7 +39,7 @@ _NOTES = "/templates/NOTES.txt"
 
 
 class ValuesError(InputError):
-    """Values that the chart refuses: by its schema, or by `fail` or `required` in a template."""
+    """The schema, `fail` or `required` rejected the values."""
 
 
 class TemplateError(ChartproofError):
@@ -51,11 +51,11 @@ def render(
     values: Mapping[str, Any] | None = None,
     options: RenderOptions | None = None,
 ) -> Release:
-    """Render `chart` with `values` over its defaults, as `helm template` of Helm 4 does.
+    """Render `chart` with `values` merged into its defaults, like Helm 4's `helm template`.
 
-    Raises ValuesError, TemplateError, and InputError for options that cannot be. Documents are
-    parsed when they are looked into, so that broken YAML is a ManifestError then, or here where it
-    hides the kind or the hook that Helm sorts by.
+    Raises ValuesError, TemplateError, or InputError for invalid options. Documents are parsed
+    lazily, so invalid YAML usually raises ManifestError on first access. It is raised here if
+    sorting needs to parse the document.
     """
     values = values or {}
     options = options or RenderOptions()
@@ -76,7 +76,7 @@ def render(
 
 
 def render_files(chart: Chart, values: Mapping[str, Any], options: RenderOptions) -> Rendered:
-    """Render `chart` to text alone. Raises what `render` raises for values and templates."""
+    """Render `chart` to raw text. Raises ValuesError, TemplateError or InputError."""
     _check_installable(chart, options)
     try:
         return helm_sdk.render(chart.archive, values, options)
@@ -89,19 +89,19 @@ def render_files(chart: Chart, values: Mapping[str, Any], options: RenderOptions
 
 
 def _check_installable(chart: Chart, options: RenderOptions) -> None:
-    """Refuse what Helm's command line refuses before it renders, and the SDK does not."""
+    """Run the checks that the Helm CLI makes before rendering but the SDK skips."""
     helm_sdk.check_release_name(options.release)
     if chart.metadata.get("type") == "library":
-        raise InputError(f"{chart.path}: a library chart, it renders only inside another chart")
+        raise InputError(f"{chart.path}: a library chart renders only inside another chart")
     if chart.missing_dependencies:
         missing = ", ".join(chart.missing_dependencies)
         raise InputError(
             f"{chart.path / 'charts'}: lacks {missing}, which Chart.yaml depends on: "
             f"run `helm dependency build {shlex.quote(str(chart.path))}`"
         )
-    constraint = chart.metadata.get("kubeVersion") or kube_version.ANY
-    version, is_allowed = kube_version.judge(constraint, options.kube_version)
-    if not is_allowed:
+    constraint = chart.metadata.get("kubeVersion")
+    version = kube_version.resolved(options.kube_version)
+    if constraint and not kube_version.allows(constraint, version):
         raise InputError(
             f"{chart.path / 'Chart.yaml'}: kubeVersion {constraint!r} does not allow "
             f"Kubernetes {version}: choose another with --kube-version"
@@ -111,7 +111,7 @@ def _check_installable(chart: Chart, options: RenderOptions) -> None:
 def _name_prefixes(
     chart: Chart, values: Mapping[str, Any], options: RenderOptions
 ) -> tuple[str, ...]:
-    """List what the names of objects begin with, in the order it is taken off."""
+    """Return the prefixes to remove from object names, in order."""
 
     def override(key: str) -> Any:
         return values.get(key) or chart.values.get(key)
@@ -121,11 +121,11 @@ def _name_prefixes(
 
 
 def _is_kept(document: Manifest) -> bool:
-    """Tell whether Helm installs or runs it: a hook for no event that Helm knows is left out."""
+    """Return False for a hook with an unknown event, which Helm skips."""
     return not document.is_hook or HOOK_EVENTS.issuperset(document.hook_events)
 
 
 def _rank(document: Manifest) -> tuple[bool, int, str]:
-    """Sort hooks after the rest and kinds in Helm's order, those it does not know last by name."""
+    """Sort by Helm's install order, then unknown kinds by name, with hooks last."""
     rank = _RANKS.get(document.kind, len(_RANKS))
     return document.is_hook, rank, "" if document.kind in _RANKS else document.kind

@@ -1,4 +1,4 @@
-"""Helm's report of values that break a schema, told by value path."""
+"""Readable messages for Helm's schema validation errors."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _LISTED = 8
 
 @dataclass
 class _Fault:
-    """A line of the report; one with `causes` says only that they are there."""
+    """A line of Helm's report, with the lines nested under it as `causes`."""
 
     chart: str
     pointer: tuple[str, ...]
@@ -29,9 +29,9 @@ class _Fault:
 
 
 def explain(report: str, chart: Chart) -> str:
-    """Turn Helm's report into a line a fault: `values at broker.replicas: got string, ...`."""
+    """Return one line per error, such as `values at broker.replicas: got string, ...`."""
     if "is not valid against metaschema" in report:
-        return f"{chart.path / 'values.schema.json'}: is no JSON schema\n{report.strip()}"
+        return f"{chart.path / 'values.schema.json'}: is not a valid JSON schema\n{report.strip()}"
     lines = sorted(line for fault in _parse(report) for line in _lines(fault, chart))
     return "\n".join(lines) or f"{chart.path}: {report.strip()}"
 
@@ -55,7 +55,7 @@ def _parse(report: str) -> list[_Fault]:
 
 
 def _lines(fault: _Fault, chart: Chart) -> Iterator[str]:
-    """Tell one fault, or what it consists of."""
+    """Format an error, or its causes if it has any."""
     alternatives = fault.problem.startswith(("'anyOf'", "'oneOf'"))
     if alternatives and fault.causes:
         problems = dict.fromkeys(cause.problem for cause in fault.causes)
@@ -75,7 +75,7 @@ def _lines(fault: _Fault, chart: Chart) -> Iterator[str]:
 
 
 def _place(fault: _Fault, chart: Chart, *keys: str) -> str:
-    """Write where a fault is, as `--set` would name it."""
+    """Format an error's location as a `--set` path."""
     prefix = () if fault.chart in ("", chart.name) else (fault.chart,)
     path = ""
     for part in (*prefix, *fault.pointer, *keys):

@@ -1,9 +1,7 @@
-"""From a rendered line back to the line of a template that wrote it, by comparing texts.
+"""Mapping a rendered line back to its template line.
 
-Templates leave no record of what they wrote, so this is a search: a line of a template can have
-written a rendered one if its fixed parts stand there in order. Of several, in the template
-itself and in the partials it may include, that one wins whose lines before fit best to the
-rendered lines before.
+Helm has no source maps, so this is a heuristic. A template line is a candidate if its literal parts
+appear in the rendered line, in order. The candidate whose preceding lines match best wins.
 """
 
 from __future__ import annotations
@@ -16,14 +14,14 @@ from typing import NamedTuple
 from chartproof.chart.template import with_actions
 
 _GAP = "\0"
-"""In place of an action: it can have written anything."""
+"""The placeholder for an action, which matches any output."""
 _CONTEXT, _ENOUGH = 12, 3
 
 
 class _Pattern(NamedTuple):
-    """What a line of a template can render: its fixed parts in order, and anything in between.
+    """A template line as literal parts with wildcards between them.
 
-    `size` is the number of its own characters, those that stand between parts counted too.
+    `size` is the pattern's length, including the wildcards.
     """
 
     fixed: Sequence[str]
@@ -33,10 +31,9 @@ class _Pattern(NamedTuple):
 def origin(
     files: Mapping[str, str], template: str, partials: Iterable[str], text: str, line: int
 ) -> tuple[str, int | None]:
-    """Return file and line, from 1, that wrote line `line` of `text`, the output of `template`.
+    """Return the file and 1-based line that produced `line` of `text`, `template`'s output.
 
-    `partials` are the files of definitions that the template may include.
-    The line is None, and the file the template, where nothing fits well or several fit alike.
+    Also search `partials`. Return (template, None) if there is no clear match.
     """
     rendered = text.splitlines()[:line]
     fitting = [
@@ -55,7 +52,7 @@ def origin(
 
 
 class _Score(NamedTuple):
-    """How well a line fits: how many before it do, its own fixed characters, how close they are."""
+    """A candidate's rank: matching lines before it, its size, and how close those lines are."""
 
     agreed: int
     fixed: int
@@ -63,7 +60,7 @@ class _Score(NamedTuple):
 
 
 def _fitting(source: str, rendered: Sequence[str]) -> Iterator[tuple[_Score, int]]:
-    """Give each line of `source` that fits the last rendered line, after how well it does."""
+    """Yield (score, line number) for each line of `source` that matches the last rendered one."""
     *before, last = rendered or [""]
     patterns = _patterns(source)
     for at, pattern in enumerate(patterns):
@@ -73,7 +70,7 @@ def _fitting(source: str, rendered: Sequence[str]) -> Iterator[tuple[_Score, int
 
 
 def _agreement(patterns: Sequence[_Pattern | None], rendered: Sequence[str]) -> tuple[int, int]:
-    """Fit rendered lines to patterns from the last one up: return how many, and the topmost."""
+    """Match lines from the bottom up. Return the count and the index of the topmost match."""
     agreed, above = 0, len(patterns)
     for line in reversed(rendered):
         fitting = [at for at in range(above) if _fits(patterns[at], line)]
@@ -102,13 +99,13 @@ def _fits(pattern: _Pattern | None, line: str) -> bool:
 
 @lru_cache(maxsize=256)
 def _patterns(source: str) -> tuple[_Pattern | None, ...]:
-    """Turn each line of a template into what it can render."""
+    """Convert each line of a template to a pattern."""
     text = with_actions(source, lambda action: _GAP + f"\n{_GAP}" * action.count("\n"))
     return tuple(_pattern(line.strip()) for line in text.splitlines())
 
 
 def _pattern(line: str) -> _Pattern | None:
-    """Part a line at its gaps; one with no word of its own stands for nothing."""
+    """Split a line at its actions. Return None if it has no literal letters or digits."""
     fixed = [part.strip() for part in line.split(_GAP)]
     if not any(char.isalnum() for part in fixed for char in part):
         return None

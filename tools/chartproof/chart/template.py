@@ -1,18 +1,18 @@
-"""The one lexer of Go templates: their actions, `{{ ... }}`, and the strings in them."""
+"""A lexer for the `{{ ... }}` actions of Go templates."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping
-from typing import Any, NamedTuple
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
 
 STRING = r""""(?:[^"\\\n]|\\.)*"|`[^`]*`|'(?:[^'\\\n]|\\.)*'"""
-"""What stands between quotes, where braces close nothing."""
+"""A string literal. Braces inside it don't close the action."""
 DEFINE = re.compile(r'\{\{-?\s*(?:define|block)\s+["`]([^"`]+)["`]')
 
-# text/template/parse/lex.go: a trim marker is a minus with white space beside it; a comment ends at
-# its own mark. The atomic group keeps an action without an end from backtracking exponentially.
-# Not `*+`: before 3.11.5, as in Debian 12, Python mismatches that around a lookahead (gh-106052).
+# As in text/template/parse/lex.go, a trim marker is a minus next to whitespace. The atomic group
+# keeps an unclosed action from backtracking exponentially. Don't use `*+`: before 3.11.5, as in
+# Debian 12, Python mismatches it around a lookahead (gh-106052).
 _ACTION = re.compile(
     rf"""\{{\{{(?P<trim>-(?=\s))?\s*(?:
       /\*.*?\*/\s*-?\}}\}}
@@ -21,27 +21,26 @@ _ACTION = re.compile(
     re.DOTALL | re.VERBOSE,
 )
 _ELSE = re.compile(r"\s*(?P<word>if|with)\b(?P<rest>.*)", re.DOTALL)
-_WORD = re.compile(r"\w+")
 
 
 class Action(NamedTuple):
-    """An action of a template: where it stands, and what it begins with."""
+    """A template action, with its offsets in the source."""
 
     start: int
     end: int
     text: str
-    """All of it, with its braces."""
+    """The source, including the braces."""
     word: str
-    """`if`, `else`, `else if` and so on; any name or nothing where it is no keyword."""
+    """The leading keyword (`if`, `else if`, ...) or lowercase word, if any."""
     rest: str
     trims: bool
-    """White space before it goes."""
+    """Whether it trims the preceding whitespace."""
     trims_after: bool
-    """White space after it goes."""
+    """Whether it trims the following whitespace."""
 
 
 def actions(text: str) -> Iterator[Action]:
-    """Give every action but the comments, in order."""
+    """Yield the actions in order, skipping comments."""
     for found in _ACTION.finditer(text):
         word, rest = found["word"], found["rest"]
         if word is None:
@@ -54,23 +53,5 @@ def actions(text: str) -> Iterator[Action]:
 
 
 def with_actions(text: str, change: Callable[[str], str]) -> str:
-    """Return a text with other actions, and other comments."""
+    """Apply `change` to every action and comment in `text`."""
     return _ACTION.sub(lambda action: change(action[0]), text)
-
-
-def words_of_actions(text: str) -> set[str]:
-    """Return every word in the actions of a text."""
-    return {word for action in actions(text) for word in _WORD.findall(action.text)}
-
-
-def texts_in(values: Any) -> Iterator[str]:
-    """Give every text in values, the keys too: `tpl` can make a template of each."""
-    if isinstance(values, str):
-        yield values
-    elif isinstance(values, Mapping):
-        for key, value in values.items():
-            yield str(key)
-            yield from texts_in(value)
-    elif isinstance(values, list):
-        for value in values:
-            yield from texts_in(value)

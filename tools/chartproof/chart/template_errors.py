@@ -1,9 +1,8 @@
-"""Helm's report of a template that failed, told from the place of the fault."""
+"""Readable messages for Helm's template errors."""
 
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
 
 from chartproof.chart import helm_sdk
 from chartproof.chart.chart import Chart
@@ -22,42 +21,32 @@ _PARSE_ERROR, _REFUSAL = "parse error at", "execution error at"
 
 
 def missing_template(report: str) -> str | None:
-    """Return the name that a template included and nothing defines, if that is the fault."""
+    """Return the name of the undefined template, if that is the error."""
     asked = _NO_TEMPLATE.search(report)
     return asked["name"] if asked else None
 
 
 def is_refusal(report: str) -> bool:
-    """Tell whether the chart itself stopped the render, by `fail` or `required`."""
+    """Return whether the chart itself stopped the render, by `fail` or `required`."""
     return report.startswith(_REFUSAL)
 
 
 def place(report: str, chart: Chart) -> tuple[str, int | None]:
-    """Return the template on disk and the line that a report is about; ("", None) for neither."""
+    """Return the file and line of an error, or ("", None) if it has no location."""
     *_, last = [None, *_PLACE.finditer(report)]
     return (str(chart.locate(last["file"])), int(last["line"])) if last else ("", None)
 
 
-@dataclass(frozen=True)
-class _Place:
-    file: str
-    line: int
-    column: int | None
-
-
 def explain(report: str, chart: Chart) -> str:
-    """Lead with template file:line, then the message, the line itself, and the value path."""
-    places = [
-        _Place(match["file"], int(match["line"]), int(match["column"]) if match["column"] else None)
-        for match in _PLACE.finditer(report)
-    ]
+    """Format an error with its location, message, source line and hints."""
+    places = list(_PLACE.finditer(report))
     if not places:
         return f"{chart.path}: {report.strip()}"
     fault, callers = places[-1], places[-2::-1]
     if report.startswith(_PARSE_ERROR):
         callers = []
     details = [
-        quote(chart.files.get(fault.file, ""), fault.line),
+        quote(chart.files.get(fault["file"], ""), int(fault["line"])),
         _missing_value(report),
         _missing_template(report, chart),
         _missing_function(report),
@@ -66,13 +55,13 @@ def explain(report: str, chart: Chart) -> str:
     return "\n".join([f"{_show(fault, chart)}: {message(report)}", *filter(None, details)])
 
 
-def _show(place: _Place, chart: Chart) -> str:
-    column = f":{place.column}" if place.column else ""
-    return f"{chart.locate(place.file)}:{place.line}{column}"
+def _show(place: re.Match[str], chart: Chart) -> str:
+    column = f":{place['column']}" if int(place["column"] or 0) else ""
+    return f"{chart.locate(place['file'])}:{place['line']}{column}"
 
 
 def message(report: str) -> str:
-    """Return what is wrong, without the places."""
+    """Return the error message without locations."""
     if report.startswith((_PARSE_ERROR, _REFUSAL)):
         return report.partition("): ")[2].strip()
     if asked := missing_template(report):
@@ -82,7 +71,7 @@ def message(report: str) -> str:
 
 
 def _missing_value(report: str) -> str | None:
-    """Name the value that has no fields when one is read from it."""
+    """Name the value that isn't a map, if a template read a field from it."""
     fault, reads = _NO_FIELD.search(report), _READ.findall(report)
     value = _VALUE.search(reads[-1]) if reads else None
     if not fault or not value:
@@ -91,22 +80,22 @@ def _missing_value(report: str) -> str | None:
     if fault["field"] not in keys[1:]:
         return None
     parent = ".".join(keys[: keys.index(fault["field"], 1)])
-    state = "not set" if fault["nil"].startswith("nil") else "no map"
+    state = "not set" if fault["nil"].startswith("nil") else "not a map"
     return f"  values at {parent}: {state}, and the template reads {value[1]}"
 
 
 def _missing_function(report: str) -> str | None:
-    """Say which Helm this is, where a later one may have the function that it lacks."""
+    """For an unknown function, name the built-in Helm version, which may be too old."""
     if not re.search(r'function "\w+" not defined', report):
         return None
     return (
-        f"  chartproof renders with Helm {helm_sdk.helm_version()}: a function of a later one comes"
-        " with a later helm-python-sdk"
+        f"  chartproof renders with Helm {helm_sdk.helm_version()}. For newer functions,"
+        " upgrade helm-python-sdk"
     )
 
 
 def _missing_template(report: str, chart: Chart) -> str | None:
-    """Name the nearest of the templates that exist for one that does not."""
+    """Suggest a similar name for an undefined template."""
     asked = missing_template(report)
     if not asked:
         return None

@@ -1,7 +1,7 @@
-"""Values as Helm merges them: files in order, then `--set` expressions in order.
+"""Loading and merging values in Helm's order: files, then `--set` expressions.
 
-Numbers of files reach templates as floats, so that 1000000 prints as 1e+06 unless the template says
-`| int`; those of `--set` are whole.
+Numbers in files reach templates as floats, so 1000000 prints as 1e+06 without `| int`. Numbers from
+`--set` are integers.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from chartproof import yamlio
 from chartproof.chart import helm_sdk
 from chartproof.errors import InputError
+from chartproof.paths import FieldPath
 
 _ASSIGNMENT = re.compile(
     r"(?P<path>(?:\\.|[^\\=])*)=(?P<value>\{(?:\\.|[^\\}])*\}|(?:\\.|[^\\,])*),?", re.DOTALL
@@ -24,26 +25,26 @@ _STEP = re.compile(r"\[(?P<index>\d+)\]|\.?(?P<key>(?:\\.|[^\\.\[])+)", re.DOTAL
 
 
 class Strings(NamedTuple):
-    """A `--set-string` expression: whatever it gives is text."""
+    """A `--set-string` expression."""
 
     expression: str
 
 
 class Text(NamedTuple):
-    """What a file of `--set-file` holds, and the keys that lead to it."""
+    """The key path and file content of a `--set-file` option."""
 
     path: str
     text: str
 
 
 Given = str | Strings | Text
-"""One option that gives a value; a plain text is a `--set` expression."""
+"""A command-line override. A plain string is a `--set` expression."""
 
 
 def assignments(
     sets: Iterable[str] | None, strings: Iterable[str] | None, files: Iterable[str] | None
 ) -> tuple[Given, ...]:
-    """Put the options in the order in which Helm takes them. Raises InputError for a file."""
+    """Return overrides in Helm's order of precedence. Raises InputError for unreadable files."""
     return (
         *(sets or ()),
         *map(Strings, strings or ()),
@@ -66,7 +67,7 @@ def load_values(
     sets: Sequence[Given] = (),
     inline: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
-    """Merge values files, `inline` values and `--set` expressions; what comes later wins.
+    """Merge values files, `inline` values and `--set` expressions. Later ones win.
 
     Raises InputError.
     """
@@ -80,7 +81,7 @@ def load_values(
 
 
 def merge(below: Mapping[str, Any], above: Mapping[str, Any]) -> dict[str, Any]:
-    """Lay `above` over `below`: maps merge, all else replaces; a null stays, Helm deletes by it."""
+    """Merge `above` into a copy of `below`. Keep nulls, which make Helm delete a default."""
     merged = dict(below)
     for key, value in above.items():
         both_maps = isinstance(value, Mapping) and isinstance(merged.get(key), Mapping)
@@ -88,12 +89,27 @@ def merge(below: Mapping[str, Any], above: Mapping[str, Any]) -> dict[str, Any]:
     return merged
 
 
+def paths(values: Mapping[str, Any], above: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
+    """Yield (path, value) for every key in nested maps, parents first."""
+    for key, value in values.items():
+        yield (*above, key), value
+        if isinstance(value, Mapping):
+            yield from paths(value, (*above, key))
+
+
+def with_value(values: Mapping[str, Any], path: FieldPath, value: Any) -> dict[str, Any]:
+    """Return a copy of `values` with `value` merged in at `path`."""
+    for step in reversed(path):
+        value = {step: value}
+    return merge(values, value)
+
+
 def read(file: Path) -> dict[str, Any]:
     """Read a values file. Raises InputError with file:line:column."""
     text = yamlio.text_of(file)
     if found := _BEHIND_SEPARATOR.search(text):
         line, column = text.count("\n", 0, found.start()) + 1, found.start(1) - found.start() + 1
-        problem = f"expected nothing but a comment after ---, found {found[1]}"
+        problem = f"expected only a comment after ---, found {found[1]}"
         raise InputError(yamlio.Fault(line, column, problem).told(file, text))
     try:
         return parse(text)
@@ -103,7 +119,7 @@ def read(file: Path) -> dict[str, Any]:
 
 
 def parse(text: str) -> dict[str, Any]:
-    """Read the text of a values file; of several documents the later ones win, as in Helm 4.
+    """Parse a values file. Later documents override earlier ones, as in Helm 4.
 
     Raises SdkError.
     """
@@ -116,8 +132,8 @@ def parse(text: str) -> dict[str, Any]:
 def set_values(values: Mapping[str, Any], given: Given) -> dict[str, Any]:
     """Apply a `--set` expression: `a.b=1,list[0].name=x,other={p,q}`. Raises InputError.
 
-    Helm's parser judges the grammar and types each value; only laying it over what the files
-    say happens here, as the SDK's parser knows no list but the one it is making.
+    Helm checks the syntax and converts the values. The merge happens here, because the SDK's parser
+    can't update an existing list.
     """
     if isinstance(given, Text):
         return _laid(values, given.path, given.text)
@@ -135,7 +151,7 @@ def set_values(values: Mapping[str, Any], given: Given) -> dict[str, Any]:
 
 
 def _laid(values: Mapping[str, Any], path: str, value: Any) -> dict[str, Any]:
-    """Lay a value over others; like Helm, drop one that has no key."""
+    """Set the value at `path`. Like Helm, ignore an empty path."""
     steps = _steps(path)
     return dict(_assigned(values, steps, value) if steps else values)
 
@@ -149,19 +165,19 @@ def _steps(path: str) -> list[str | int]:
 
 
 def _assigned(below: Any, steps: Sequence[str | int], value: Any) -> Any:
-    """Return `below` with `value` at the end of `steps`; raises TypeError where it cannot be."""
+    """Return a copy of `below` with `value` at `steps`. Raises TypeError on a type conflict."""
     if not steps:
         return value
     step, *rest = steps
     if isinstance(step, int):
         if not isinstance(below, list | None):
-            raise TypeError(f"[{step}] of what is no list but {below!r}")
+            raise TypeError(f"[{step}] needs a list, found {below!r}")
         items = list(below or [])
         items += [None] * (step + 1 - len(items))
         items[step] = _assigned(items[step], rest, value)
         return items
     if not isinstance(below, Mapping | None):
-        raise TypeError(f"{step!r} in what is no map but {below!r}")
+        raise TypeError(f"{step!r} needs a map, found {below!r}")
     fields = dict(below or {})
     fields[step] = _assigned(fields.get(step), rest, value)
     return fields

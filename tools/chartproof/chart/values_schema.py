@@ -1,4 +1,4 @@
-"""Steps through a chart's values.schema.json, by the keys of the values."""
+"""Looking up values in values.schema.json."""
 
 from __future__ import annotations
 
@@ -17,7 +17,6 @@ _TYPES: dict[type, tuple[str, ...]] = {
     str: ("string",),
     list: ("array",),
     dict: ("object",),
-    type(None): ("null",),
 }
 
 
@@ -25,9 +24,9 @@ _INNER = re.compile(r"#|https?://json-schema\.org/draft(?:-0[467]|/2019-09|/2020
 
 
 def closed(schema: Any) -> Any:
-    """Return a schema without what refers out of it, which then accepts anything.
+    """Remove a schema's external references, so those parts accept any value.
 
-    Helm fetches such a part anew for every render, from the network and from the disk.
+    Otherwise Helm would fetch them from the network or the disk on every render.
     """
     if isinstance(schema, list):
         return [closed(item) for item in schema]
@@ -42,7 +41,7 @@ def _leads_out(key: str, value: Any) -> bool:
 
 
 def resolve(root: Schema, node: Schema) -> Schema:
-    """Follow a `$ref` inside the schema; one that leads nowhere, or in a circle, says nothing."""
+    """Follow a local `$ref`. Return {} if it is broken or circular."""
     followed = set()
     while (reference := str(node.get("$ref", ""))).startswith("#/"):
         if reference in followed:
@@ -61,12 +60,12 @@ def resolve(root: Schema, node: Schema) -> Schema:
 
 
 def known_keys(schema: Schema, path: FieldPath) -> list[str]:
-    """List the keys that the schema knows in the map at `path`."""
+    """List the properties that the schema declares at `path`."""
     return list(fields(node_at(schema, path), "properties"))
 
 
 def is_known(schema: Schema, path: FieldPath) -> bool:
-    """Tell whether the schema describes the key at `path`, or leaves all keys beside it open."""
+    """Return whether the schema declares the key at `path` or allows arbitrary keys there."""
     beside = node_at(schema, path[:-1])
     others = beside.get("additionalProperties"), beside.get("patternProperties")
     properties = fields(beside, "properties")
@@ -74,7 +73,7 @@ def is_known(schema: Schema, path: FieldPath) -> bool:
 
 
 def node_at(schema: Schema, path: FieldPath) -> Schema:
-    """Return what the schema says of the value at `path`, {} where it says nothing."""
+    """Return the subschema for `path`, or {} if there is none."""
     node = resolve(schema, schema)
     for step in path:
         properties = fields(node, "properties")
@@ -87,13 +86,10 @@ def node_at(schema: Schema, path: FieldPath) -> Schema:
     return node
 
 
-def refuses_null(schema: Schema, path: FieldPath, _: None = None) -> bool:
-    """Tell whether the schema plainly requires the value at `path`, which a null takes away."""
-    return path[-1] in node_at(schema, path[:-1]).get("required", ())
-
-
 def refuses(schema: Schema, path: FieldPath, value: Any) -> bool:
-    """Tell whether the type that the schema plainly asks for at `path` excludes a value."""
+    """Return whether `type` or `required` rules out `value` at `path`."""
+    if value is None:  # Helm deletes the key
+        return path[-1] in node_at(schema, path[:-1]).get("required", ())
     allowed = node_at(schema, path).get("type", ())
     types = [allowed] if isinstance(allowed, str) else allowed
     return bool(types) and not set(types) & set(

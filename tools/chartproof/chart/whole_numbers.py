@@ -1,7 +1,7 @@
-"""Numbers of `--set`, which templates see as int64.
+"""Passing `--set` integers to templates as int64, like the Helm CLI.
 
-The SDK takes values as JSON, whose numbers are all float64. So a template of ours is rendered
-before all others and sets those numbers anew, with their type.
+The SDK takes values as JSON, which makes every number a float64. We add a template that runs first
+and converts them back.
 """
 
 from __future__ import annotations
@@ -14,10 +14,10 @@ from typing import Any
 from chartproof.chart.archive import packed, unpacked
 from chartproof.paths import fields, leaves
 
-# Helm renders what is deepest first: helm.sh/helm/v4 pkg/engine/engine.go, sortTemplates.
+# Helm renders the deepest path first: see sortTemplates in pkg/engine/engine.go.
 _FILE = "templates/" + "0/" * 30 + "int64.txt"
 
-# Every subchart has a copy of what is global.
+# Every subchart has its own copy of the global values.
 _GLOBAL = """
 {{ define "chartproof.global" }}%s{{ range . }}{{ if kindIs "map" . }}{{ if hasKey . "global" }}
 {{ template "chartproof.global" . }}{{ end }}{{ end }}{{ end }}{{ end }}
@@ -25,11 +25,11 @@ _GLOBAL = """
 
 
 class Int64(int):
-    """A number that `--set` gives."""
+    """An integer from `--set`."""
 
 
 def typed(found: Any) -> Any:
-    """Mark the numbers in what `--set` gives."""
+    """Convert every integer in a parsed `--set` expression to Int64."""
     if isinstance(found, dict):
         return {key: typed(value) for key, value in found.items()}
     if isinstance(found, list):
@@ -38,12 +38,12 @@ def typed(found: Any) -> Any:
 
 
 def holds_int64(values: Any) -> bool:
-    """Tell whether there is such a number among values."""
+    """Return whether `values` contain an Int64."""
     return any(isinstance(value, Int64) for _, value in leaves(values))
 
 
 def keeping(archive: bytes, values: Mapping[str, Any]) -> bytes:
-    """Return the chart as one whose templates see such numbers as they are."""
+    """Add the conversion template to an archive, if `values` need it."""
     if not holds_int64(values):
         return archive
     script = "".join(_settings(values, ".Values"))
@@ -53,7 +53,7 @@ def keeping(archive: bytes, values: Mapping[str, Any]) -> bytes:
 
 
 def own(name: str) -> bool:
-    """Tell whether a file of output is that of our template."""
+    """Return whether `name` is the conversion template."""
     return name.endswith(f"/{_FILE}")
 
 
@@ -65,7 +65,7 @@ def _with(archive: bytes, script: str) -> bytes:
 
 
 def _settings(value: Any, place: str) -> Iterator[str]:
-    """Set each number, or the list that it is in, at its place."""
+    """Yield an action that sets each integer, or the list that contains it."""
     inner = value.items() if isinstance(value, Mapping) else enumerate(value)
     for key, item in inner:
         at = f"(index {place} {json.dumps(key, ensure_ascii=False)})"

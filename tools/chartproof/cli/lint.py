@@ -61,14 +61,15 @@ def lint(
     explain: Explain = None,  # noqa: ARG001 - its callback has done its work
 ) -> None:
     """Lint a chart with the given values, or with its defaults and every case."""
+    from chartproof.lint.cache import cached_judge
     from chartproof.lint.findings import Severity
-    from chartproof.lint.remembered import Lint, results
     from chartproof.lint.report_formats import FORMATS
     from chartproof.lint.report_text import print_report
+    from chartproof.lint.run import judge
 
     cases = asked.cases()
-    wanted = Lint(asked.path, cases, is_deep=deep, is_whole=not asked.has_values)
-    findings, waived = wanted.report(lambda: asked.chart, None if no_cache else results())
+    check = judge if no_cache else cached_judge
+    findings, waived = check(asked.chart, cases, deep=deep, is_whole=not asked.has_values)
     if output is OutputFormat.TEXT:
         print_report(findings, [case.name for case in cases], waived)
     else:

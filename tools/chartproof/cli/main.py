@@ -64,6 +64,9 @@ def main() -> None:
     except ChartproofError as error:
         say(error, err=True)
         sys.exit(error.exit_code)
+    except RecursionError:
+        say("the chart's values or objects are nested too deeply", err=True)
+        sys.exit(2)
     except OSError as error:
         say(f"{error.filename}: {error.strerror}" if error.filename else error, err=True)
         sys.exit(1)

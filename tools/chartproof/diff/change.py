@@ -47,12 +47,12 @@ def needed_version(old: Version, level: Level) -> Version:
     """Return the lowest version after `old` for a level. Below 1.0.0, bumps shift down by one."""
     major, minor, patch = old.numbers
     if level is Level.NONE:
-        return Version(old.numbers)
+        return Version(*old.numbers)
     if level is Level.MAJOR and major > 0:
-        return Version((major + 1, 0, 0))
+        return Version(major + 1, 0, 0)
     if level is Level.MAJOR or (level is Level.MINOR and major > 0):
-        return Version((major, minor + 1, 0))
-    return Version((major, minor, patch + 1))
+        return Version(major, minor + 1, 0)
+    return Version(major, minor, patch + 1)
 
 
 @dataclass(frozen=True)

@@ -6,9 +6,9 @@ from typing import Any
 
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
+from chartproof.chart.values import with_value
 from chartproof.diff.upgrade import Upgrade
 from chartproof.errors import ChartproofError
-from chartproof.lint.probe.subject import with_value
 from chartproof.paths import FieldPath
 
 _MARK = "chartproof-trial"

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any
 
 from chartproof.chart import Chart
+from chartproof.chart.values import paths
 from chartproof.chart.values_schema import is_known
 from chartproof.comparison import MISSING, FieldChange, changes, maps
 from chartproof.diff.change import VALUES, Change, Level
@@ -14,7 +15,6 @@ from chartproof.diff.restarts import image_step
 from chartproof.diff.schema import subcharts
 from chartproof.diff.trial import Outcome, outcome, refuses
 from chartproof.diff.upgrade import Upgrade
-from chartproof.lint.probe.subject import paths
 from chartproof.paths import FieldPath, dig, dotted
 
 Given = tuple[FieldPath, Any]

@@ -1,1 +1,1 @@
-"""What Kubernetes makes of objects: schemas, names, levels of security, and who refers to whom."""
+"""Kubernetes knowledge: schemas, names, security levels and references between objects."""

@@ -13,7 +13,7 @@ from chartproof.paths import FieldPath, each, fields
 
 _HOST = r"[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?"
 _URL = re.compile(
-    # From where a word begins: to try each of its letters takes long in a text of long words.
+    # Anchor at the start of a word, to avoid quadratic time on long words.
     rf"(?<![a-z0-9+])[0-9+]*(?P<scheme>[a-z][a-z0-9+]*+)://(?:[^\s/@]*@)?"
     rf"(?P<host>{_HOST})(?::(?P<port>\d+))?(?=[/?#\s\"',;)\]]|$)"
 )
@@ -27,7 +27,7 @@ _SETTING = re.compile(
     re.IGNORECASE | re.MULTILINE,
 )
 _OWN_NAME = re.compile(r"^[ \t]*upstream\s+(?P<name>[\w.-]+)\s*\{", re.MULTILINE)
-"""What nginx calls a group of servers; `proxy_pass` then names it as it names a host."""
+"""An nginx upstream, whose name looks like a host in `proxy_pass`."""
 _SHELL = re.compile(
     rf"(?:\b(?:nc|ncat|netcat|telnet)(?:\s+-\w+(?:[ =]\d+(?=\s+-|\s+[a-z]))?)*"
     rf"\s+(?P<host>{_HOST})\s+"
@@ -59,17 +59,17 @@ _SCHEMES = {
     *("smtp", "smtps", "sqlserver", "ssh", "ssl", "stomp", "syslog", "tcp", "telnet", "thrift"),
     *("tls", "udp", "valkey", "zookeeper"),
 }
-"""Schemes of protocols: others (`oci://`, `s3://`, `kubernetes://`) may name what is no host."""
+"""Schemes that are followed by a host. `oci://`, `s3://` or `kubernetes://` may not be."""
 _LEAST_PORT = 80
-"""Below it a number after a colon is a version or a time more often than a port."""
+"""A smaller number after a colon is usually a version or a time."""
 
 
 @dataclass(frozen=True)
 class Address:
-    """A host, and maybe a port, somewhere in an object, without what may be secret around it.
+    """A host and optional port found in an object, without any credentials.
 
-    `called` is how to speak of it. `port` is the one it leads to, None where only the client
-    knows. `is_certain` tells that it cannot be anything but a host.
+    `called` names it in messages. `port` is None if unknown. `is_certain` is False if the text
+    might not be a host.
     """
 
     manifest: Manifest
@@ -82,14 +82,14 @@ class Address:
 
 @once
 def addresses(release: Release) -> Iterator[Address]:
-    """Give every address of the release: URLs, `host:port`, and hosts under a telling name."""
+    """Yield the release's URLs, `host:port` pairs, and settings such as DB_HOST."""
     for manifest, path in texts(release):
         text = words_of(without_comments(text_at(manifest, path)))
         named_here = set(_OWN_NAME.findall(text))
         for url in _URL.finditer(text):
             if url["host"] in named_here:
                 continue
-            is_whole = text[url.end() : url.end() + 1] != ";"  # nginx puts a port behind a variable
+            is_whole = text[url.end() : url.end() + 1] != ";"  # nginx may append the port elsewhere
             implied = _PORTS.get(url["scheme"]) if is_whole else None
             port = int(url["port"]) if url["port"] else implied
             is_certain = url["scheme"].partition("+")[0] in _SCHEMES
@@ -116,7 +116,7 @@ def addresses(release: Release) -> Iterator[Address]:
 
 
 def _beside(text: str, setting: re.Match[str]) -> int | None:
-    """Return the port in the line after or before that of a host, under a name of the same form."""
+    """Return the matching port setting on the line before or after a host setting."""
     # In a list the first of two lines begins with a dash.
     width = len(setting["indent"])
     line = re.compile(
@@ -131,7 +131,7 @@ def _beside(text: str, setting: re.Match[str]) -> int | None:
 
 
 def _port(manifest: Manifest, path: FieldPath, name: str) -> int | None:
-    """Return the port that the variable `name` beside the one at `path` holds."""
+    """Return the port in the variable `name`, a sibling of the one at `path`."""
     if isinstance(path[-2], int):  # in a list of variables
         variables = each(manifest.body, *path[:-2])
         beside = [(*at, "value") for at, variable in variables if variable.get("name") == name]

@@ -1,4 +1,4 @@
-"""The ports that Ingresses, routes and webhooks ask their Services for."""
+"""The Service ports that Ingresses, routes and webhooks use."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ _HTTPS = 443
 
 
 def is_backend(reference: Reference) -> bool:
-    """Tell whether a reference names a Service to send requests to."""
+    """Return whether a reference names a Service to send requests to."""
     return reference.kind == SERVICE and reference.manifest.kind in BACKENDS
 
 
 def asked_port(reference: Reference) -> tuple[FieldPath, Any]:
-    """Return the path and the port that a backend asks for, None where it asks for none."""
+    """Return the path and value of a backend's port. The value is None if unset."""
     backend = reference.path[:-1]
     port = dig(reference.manifest.body, *backend, "port")
     if isinstance(port, dict):

@@ -1,6 +1,6 @@
-"""What the API server writes where an object gives nothing.
+"""Default values that the API server fills in.
 
-kubernetes/kubernetes has it in pkg/apis/{core,apps,batch,rbac,scheduling,storage}/v1/defaults.go.
+Source: pkg/apis/{core,apps,batch,rbac,scheduling,storage}/v1/defaults.go in Kubernetes.
 """
 
 from __future__ import annotations
@@ -76,7 +76,7 @@ _OF_OBJECTS: Mapping[tuple[str, str], Mapping[str, Any]] = {
 
 
 def is_filled_in(manifest: Manifest, change: FieldChange) -> bool:
-    """Tell whether what only one side gives is what the API server would have written."""
+    """Return whether a change only adds or removes a default value."""
     if MISSING not in (change.old, change.new):
         return False
     given = change.new if change.old is MISSING else change.old

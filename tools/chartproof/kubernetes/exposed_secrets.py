@@ -1,4 +1,4 @@
-"""What looks like a secret that stands in the open."""
+"""Detecting plaintext secrets."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _NAME = re.compile(
     r"(?:password|passwd|passphrase|secret|token|(?:api|private|access)[_-]?key)$", re.IGNORECASE
 )
 _NO_SECRETS = ("cluster-token", "cluster_token")
-"""What etcd tells clusters apart by."""
+"""etcd's cluster token is an identifier, not a credential."""
 _SETTING = re.compile(
     r"""^\s*(?:export\s+|-{1,2})?["']?(?P<name>[\w.-]+)["']?\s*[:=]\s*["']?(?P<value>[^\s"',;#]+)"""
 )
@@ -23,11 +23,11 @@ _STAND_IN = re.compile(
 
 
 def exposed(key: str, text: str) -> Iterator[tuple[int, str]]:
-    """Give line, from 0, and name of each secret in a text; the name of a URL's is `URL`.
+    """Yield the 0-based line and the name of each secret. A URL's password is named `URL`.
 
-    A secret is a plain value under a name that ends in password, secret, token or the like, be it
-    `key` itself or a setting in a line of the text, and the password in a URL. What stands in for
-    a value (`$VAR`, `%s`, `<given>`, a file's path, true or false) is none.
+    A secret is a literal value whose name ends in password, secret, token or similar. The name is
+    either `key` or a setting in the text. Placeholders (`$VAR`, `%s`, `<given>`), paths and
+    booleans are ignored.
     """
     if "\n" not in text.strip() and _is_secret(key, text.strip()):
         yield 0, key

@@ -1,4 +1,4 @@
-"""Objects that no template renders: something in the cluster makes them of rendered ones."""
+"""Objects that controllers and programs create at runtime."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ _ISSUED = ("cert-manager.io/issuer", "cert-manager.io/cluster-issuer", "kubernet
 
 
 def made(release: Release) -> Iterator[Target]:
-    """Give what controllers make: cert-manager, external-secrets, sealed-secrets, StatefulSets.
+    """Yield the objects that may exist at runtime without being rendered.
 
-    And what Jobs may make: a Secret and a ConfigMap for each argument they get, what a Role that
-    may create them names, and, where a role lets a program create them at all, what the texts of
-    the release name.
+    They come from cert-manager, external-secrets, sealed-secrets and StatefulSets. Secrets and
+    ConfigMaps also count if a Job's arguments name them, or if a role can create them and the role
+    or the release's configuration names them.
     """
     yield from _by_roles(release)
     for resource, kind in _RESOURCES:
@@ -60,14 +60,14 @@ def made(release: Release) -> Iterator[Target]:
 
 
 def _by_programs(release: Release, kind: str) -> Iterator[Target]:
-    """Give an object of a kind for each word that a program of the release gets to read."""
+    """Treat each word in the release's configuration as a possible object name."""
     for manifest, path in texts(release):
         for word in _WORD.findall(text_at(manifest, path)):
             yield kind, manifest.namespace, word
 
 
 def _by_roles(release: Release) -> Iterator[Target]:
-    """Give the Secrets and ConfigMaps that rendered Roles name, where they may be created too."""
+    """Yield the Secrets and ConfigMaps that a Role names and is allowed to create."""
     for role in release.of_kind("Role"):
         rules = [rule for _, rule in each(role.body, "rules")]
         for resource, kind in _RESOURCES:

@@ -1,8 +1,7 @@
-"""When objects exist in the life of a release, hooks and all.
+"""When hooks and regular objects exist during a release's lifecycle.
 
-Helm runs the hooks of an event by weight, then name, then kind (pkg/action/hooks.go, where they
-come sorted by kind), each until it is done, and deletes those with the policy `hook-succeeded`
-after the last.
+Helm runs an event's hooks one at a time, ordered by weight, name and kind (pkg/action/hooks.go).
+After the last one, it deletes those with the `hook-succeeded` policy.
 """
 
 from __future__ import annotations
@@ -11,7 +10,7 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.render import INSTALL_ORDER
 
 INSTALL = "install"
-"""The event at which everything that is no hook is made."""
+"""The event at which regular objects are created."""
 
 _BEFORE = {
     "pre-install": (),
@@ -28,25 +27,25 @@ _BEFORE = {
 
 
 def events(manifest: Manifest) -> set[str]:
-    """Return the events at which Helm makes an object."""
+    """Return the events at which Helm creates an object."""
     if not manifest.is_hook:
         return {INSTALL}
     return {"test" if event == "test-success" else event for event in manifest.hook_events}
 
 
 def is_deleted(manifest: Manifest) -> bool:
-    """Tell whether Helm deletes a hook once its event is over."""
+    """Return whether Helm deletes a hook once its event is over."""
     policy = str(manifest.annotations.get("helm.sh/hook-delete-policy", ""))
     return manifest.is_hook and "hook-succeeded" in policy
 
 
 def absence(needed: Manifest, manifest: Manifest, event: str) -> str | None:
-    """Say why `needed` is not there when `manifest` is made at `event`, or None where it is."""
+    """Explain why `needed` doesn't exist when `manifest` is created at `event`, or return None."""
     made = events(needed)
     if event in made:
         if event == INSTALL or _turn(needed) < _turn(manifest):
             return None
-        return f"Helm makes it later at {event}: hooks go by weight, then by name"
+        return f"Helm creates it later at {event}: hooks run by weight, then by name"
     before = made & set(_BEFORE.get(event, ()))
     if before and is_deleted(needed):
         return f"Helm deletes it after {' and '.join(sorted(before))}: hook-succeeded"
@@ -54,11 +53,11 @@ def absence(needed: Manifest, manifest: Manifest, event: str) -> str | None:
         return None
     if event == "post-delete":
         return "Helm has deleted it by then"
-    return f"Helm makes it at {' and '.join(sorted(made))}"
+    return f"Helm creates it at {' and '.join(sorted(made))}"
 
 
 def _turn(manifest: Manifest) -> tuple[int, str, int]:
-    """Return what orders the hooks of one event."""
+    """Return the sort key for hooks of the same event."""
     try:
         weight = int(str(manifest.annotations.get("helm.sh/hook-weight", 0)))
     except ValueError:
@@ -69,5 +68,5 @@ def _turn(manifest: Manifest) -> tuple[int, str, int]:
 
 
 def _is_kept(manifest: Manifest) -> bool:
-    """Tell whether an object outlives its release."""
+    """Return whether an object outlives its release."""
     return manifest.annotations.get("helm.sh/resource-policy") == "keep"

@@ -1,4 +1,4 @@
-"""Which Service a host stands for."""
+"""Resolving host names to Services."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from chartproof.kubernetes.addresses import Address
 
 
 def is_own(release: Release, name: str) -> bool:
-    """Tell whether the release has its name in that name."""
+    """Return whether `name` starts with the release name."""
     return f"{name}-".startswith(f"{release.options.release}-")
 
 
 def service_of(release: Release, address: Address) -> tuple[str, str] | None:
-    """Return namespace and name of the Service that the host stands for, None for other hosts."""
+    """Return the (namespace, name) of the host's Service, or None for an external host."""
     here, parts = address.manifest.namespace, address.host.split(".")
     if len(parts) == 1:
         is_other = address.host == "localhost" or address.host.isdecimal()

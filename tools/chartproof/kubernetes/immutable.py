@@ -1,13 +1,13 @@
-"""Fields that Kubernetes never lets change.
+"""Immutable fields.
 
-They are those of the API server, as the API reference tells them and the code that checks updates
-has them: kubernetes/kubernetes pkg/apis/{apps,batch,core,rbac,scheduling,storage,networking,node}/
-validation, `Validate...Update`; for definitions apiextensions-apiserver, the same.
+Sources: the API reference, and the `Validate...Update` functions in Kubernetes'
+pkg/apis/{apps,batch,core,rbac,scheduling,storage,networking,node}/validation and in
+apiextensions-apiserver.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from chartproof.chart.manifest import Manifest
@@ -18,9 +18,9 @@ from chartproof.paths import dig, pattern
 
 @dataclass(frozen=True)
 class Fixed:
-    """A part of an object that cannot be changed.
+    """An immutable part of an object.
 
-    `but` are the fields in it that can, as paths below `within` in which `*` is an item of a list.
+    `but` lists its mutable fields, relative to `within`, with `*` for any list item.
     """
 
     within: tuple[str, ...]
@@ -104,21 +104,15 @@ KINDS = frozenset(kind for _, kind in _FIXED)
 
 
 def is_immutable(manifest: Manifest, change: FieldChange) -> bool:
-    """Tell whether Kubernetes refuses such a change of an object."""
-    return any(
-        not any(f"{below}.".startswith(f"{path}.") for path in fixed.but)
-        for fixed, below in _around(manifest, change)
-    )
-
-
-def deletes_itself(manifest: Manifest) -> bool:
-    """Tell whether an object is gone some time after it has run, as most Jobs are at an upgrade."""
-    return dig(manifest.body, "spec", "ttlSecondsAfterFinished") is not None
-
-
-def _around(manifest: Manifest, change: FieldChange) -> Iterator[tuple[Fixed, str]]:
-    """Give the fixed parts that a change is in, each with the path below it."""
+    """Return whether Kubernetes refuses such a change of an object."""
     for fixed in _FIXED.get((api_group(manifest), manifest.kind), ()):
         depth = len(fixed.within)
         if change.path[:depth] == fixed.within:
-            yield fixed, pattern(change.path[depth:])
+            below = pattern(change.path[depth:])
+            return not any(f"{below}.".startswith(f"{path}.") for path in fixed.but)
+    return False
+
+
+def deletes_itself(manifest: Manifest) -> bool:
+    """Return whether a Job is deleted after it finishes, so an upgrade recreates it."""
+    return dig(manifest.body, "spec", "ttlSecondsAfterFinished") is not None

@@ -1,7 +1,4 @@
-"""Lists that Kubernetes reads as maps: their items, and the fields that tell one from another.
-
-Which lists they are stands in the schemas, as `x-kubernetes-list-map-keys`.
-"""
+"""Duplicates in lists that Kubernetes treats as maps (`x-kubernetes-list-map-keys`)."""
 
 from __future__ import annotations
 
@@ -15,48 +12,47 @@ _KEYS = "x-kubernetes-list-map-keys"
 _DEFAULTS = {"protocol": "TCP"}
 
 
-class Twin(NamedTuple):
-    """An item with the same key as an earlier one of its list: where, and what the key is."""
+class Duplicate(NamedTuple):
+    """A list item with the same key as an earlier one."""
 
     path: FieldPath
     list: str
     key: str
 
 
-def twins(schemas: Schemas, api_version: str, kind: str, body: Any) -> Iterator[Twin]:
-    """Give every item of a list read as a map whose key an earlier item has; none of other kinds.
-
-    An item without the key is left to the schema.
-    """
+def duplicates(schemas: Schemas, api_version: str, kind: str, body: Any) -> Iterator[Duplicate]:
+    """Yield the duplicate items of an object. Skip unknown kinds and items without a key."""
     name = schemas.kinds.get((api_version, kind), "")
-    return _twins(schemas, {"$ref": name}, body, ())
+    return _duplicates(schemas, {"$ref": name}, body, ())
 
 
-def _twins(schemas: Schemas, schema: dict[str, Any], body: Any, path: FieldPath) -> Iterator[Twin]:
+def _duplicates(
+    schemas: Schemas, schema: dict[str, Any], body: Any, path: FieldPath
+) -> Iterator[Duplicate]:
     schema = _resolved(schemas, schema)
     if isinstance(body, dict):
         others = schema.get("additionalProperties")
         for field, value in body.items():
             inner = schema.get("properties", {}).get(field, others)
             if isinstance(inner, dict):
-                yield from _twins(schemas, inner, value, (*path, field))
+                yield from _duplicates(schemas, inner, value, (*path, field))
     elif isinstance(body, list):
         yield from _in_list(schema.get(_KEYS, ()), body, path)
         for index, item in enumerate(body):
-            yield from _twins(schemas, schema.get("items", {}), item, (*path, index))
+            yield from _duplicates(schemas, schema.get("items", {}), item, (*path, index))
 
 
-def _in_list(fields: list[str], items: list[Any], path: FieldPath) -> Iterator[Twin]:
+def _in_list(fields: list[str], items: list[Any], path: FieldPath) -> Iterator[Duplicate]:
     seen = set()
     for index, item in enumerate(items):
         key = _key(fields, item)
         if key and key in seen:
-            yield Twin((*path, index, fields[0]), str(path[-1]), key)
+            yield Duplicate((*path, index, fields[0]), str(path[-1]), key)
         seen.add(key)
 
 
 def _key(fields: list[str], item: Any) -> str:
-    """Write the key of an item, `name=web`; "" where it has none."""
+    """Format an item's key as `name=web`, or return "" if it has none."""
     if not fields or not isinstance(item, dict):
         return ""
     values = {field: item.get(field, _DEFAULTS.get(field)) for field in fields}

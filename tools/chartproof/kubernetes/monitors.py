@@ -1,4 +1,4 @@
-"""What Prometheus monitors look at."""
+"""The targets of Prometheus monitors."""
 
 from __future__ import annotations
 
@@ -14,15 +14,12 @@ from chartproof.kubernetes.services import ports
 from chartproof.paths import fields
 
 ENDPOINTS = {"ServiceMonitor": "endpoints", "PodMonitor": "podMetricsEndpoints"}
-"""Kinds of monitors, and the field of their spec that lists what is asked for."""
+"""For each kind of monitor, the spec field that lists its endpoints."""
 
 
 @dataclass(frozen=True)
 class Target:
-    """What a monitor may look at, with the ports it has and those of the pods behind it.
-
-    `manifest` is the Service, or what makes the pods.
-    """
+    """A Service or workload that a monitor can scrape. `behind` lists its pods' ports."""
 
     manifest: Manifest
     labels: dict[str, Any]
@@ -31,12 +28,12 @@ class Target:
 
 
 def in_sight(release: Release, monitor: Manifest) -> list[Target]:
-    """Return what a monitor chooses from: the Services, or pods, of its namespaces."""
+    """Return the Services or pods in the namespaces that a monitor watches."""
     return [one for one in _targets(release, monitor.kind) if _looks_into(monitor, one)]
 
 
 def chosen(monitor: Manifest, targets: Sequence[Target]) -> list[Target]:
-    """Return those that have the labels a monitor selects."""
+    """Return the targets that match a monitor's selector."""
     selector = fields(monitor.body, "spec", "selector")
     return [target for target in targets if matches(selector, target.labels)]
 

@@ -1,4 +1,4 @@
-"""How long names, labels and keys may be, and of what characters.
+"""Length and character limits for names, labels and keys.
 
 Sources: "Object Names and IDs" and "Labels and Selectors" of the Kubernetes documentation, and
 apimachinery's pkg/util/validation.
@@ -16,14 +16,14 @@ from chartproof.kubernetes.pods import Pod
 from chartproof.paths import FieldPath, each, fields
 
 Fault = tuple[FieldPath, str]
-"""Where a name stands, and what is wrong with it."""
+"""The path of an invalid name, and the problem."""
 
 _WORD = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?"
 
 
 @dataclass(frozen=True)
 class _Form:
-    """What a name must look like, in words too."""
+    """A name format and its description."""
 
     pattern: re.Pattern[str]
     longest: int
@@ -34,7 +34,7 @@ class _Form:
         if len(name) > self.longest:
             return f"{what} {name!r} has {len(name)} characters, {self.longest} are allowed"
         if not self.pattern.fullmatch(name):
-            return f"{what} {name!r} is not made of {self.described}"
+            return f"{what} {name!r} must consist of {self.described}"
         return None
 
 
@@ -63,7 +63,7 @@ _DATA_KEY = _Form(
 )
 _PORT_NAME = _label(15)
 
-# A StatefulSet's pods carry its name and a hash as a label, a CronJob's Jobs a time after its own.
+# StatefulSets append a hash to their name for a label, and CronJobs append a timestamp.
 _OF_KIND = {
     "Service": _SERVICE,
     "Namespace": _label(),
@@ -75,7 +75,7 @@ _FREE = {"Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"}
 
 
 def faults(manifest: Manifest) -> Iterator[Fault]:
-    """Give every name, label and key of an object that Kubernetes would refuse."""
+    """Yield an object's invalid names, labels and keys."""
     if manifest.name and manifest.kind not in _FREE:
         form = _OF_KIND.get(manifest.kind, _subdomain())
         yield from _told(("metadata", "name"), form.fault("the name", manifest.name))
@@ -87,7 +87,7 @@ def faults(manifest: Manifest) -> Iterator[Fault]:
 
 
 def faults_of_pod(pod: Pod) -> Iterator[Fault]:
-    """Give the same for a pod: its labels, and the names of containers, ports and volumes."""
+    """Yield a pod's invalid labels and container, port and volume names."""
     if pod.path:
         yield from _of_metadata(pod.owner, (*pod.path, "metadata"))
     for path, container in pod.containers():
@@ -102,7 +102,7 @@ def _of_metadata(manifest: Manifest, path: FieldPath) -> Iterator[Fault]:
     for field in ("labels", "annotations"):
         for key, value in fields(manifest.body, *path, field).items():
             at = (*path, field, key)
-            # Of annotations the API server takes the key in lower case.
+            # The API server lowercases annotation keys before validating them.
             written = str(key).lower() if field == "annotations" else str(key)
             prefix, _, name = written.rpartition("/")
             yield from _told(at, _LABEL_NAME.fault("the key", name))

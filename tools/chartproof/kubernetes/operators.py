@@ -1,4 +1,4 @@
-"""What operators make of the custom resources of a release: it bears their names."""
+"""Objects that operators create for a release's custom resources."""
 
 from __future__ import annotations
 
@@ -14,18 +14,18 @@ _MAKE_NOTHING = (
     *("monitoring.coreos.com", "networking.istio.io", "security.istio.io", "traefik.io"),
     *("autoscaling.k8s.io", "cilium.io", "kyverno.io", "snapshot.storage.k8s.io"),
 )
-"""API groups whose kinds run no program of their own, or whose products are known one by one.
+"""API groups whose operators create nothing, or only what `generated` covers.
 
-Of the operators' kinds there, Prometheus and its like are told apart by name.
+The kinds in `_PROGRAMS` are exceptions.
 """
 _PROGRAMS = {"Alertmanager", "Prometheus", "PrometheusAgent", "ThanosRuler"}
 
 
 def maker_of(release: Release, name: str, *kinds: str) -> Manifest | None:
-    """Return the custom resource that an operator may make an object of that name for, or None.
+    """Return the custom resource whose operator may create an object called `name`, or None.
 
-    Operators name what they make after the resource: `db-rw` and `db-app` for a Cluster `db`. What
-    a Secret is to be called may stand in the spec, as `destination.name` of a VaultStaticSecret.
+    Operators derive names from the resource, such as `db-rw` for the Cluster `db`. A Secret may
+    also be named in the spec, like a VaultStaticSecret's `destination.name`.
     """
     built_in, _ = schemas_of(release)
     for manifest in release.manifests:

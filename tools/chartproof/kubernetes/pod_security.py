@@ -1,6 +1,6 @@
-"""The Pod Security Standards: what keeps a pod from the levels `baseline` and `restricted`.
+"""Checks for the `baseline` and `restricted` Pod Security Standards.
 
-Source: "Pod Security Standards" of the Kubernetes documentation, for pods of Linux.
+Source: "Pod Security Standards" in the Kubernetes documentation, for Linux pods.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ _VOLUMES = {
 
 
 class Obstacle(NamedTuple):
-    """What keeps a pod from a level, and where."""
+    """A field that violates a security level."""
 
     level: str
     path: FieldPath
@@ -50,7 +50,7 @@ def level_of(obstacles: list[Obstacle]) -> str:
 
 
 def obstacles(pod: Pod) -> list[Obstacle]:
-    """List what keeps a pod from `baseline`, and what else keeps it from `restricted`."""
+    """List a pod's violations of `baseline`, then of `restricted`."""
     return [*_to_baseline(pod), *_to_restricted(pod)]
 
 
@@ -68,13 +68,13 @@ def _to_baseline(pod: Pod) -> Iterator[Obstacle]:
     for path, container in pod.containers():
         for at, port in each(container, "ports"):
             if port.get("hostPort"):
-                yield Obstacle(BASELINE, (*path, *at, "hostPort"), "a hostPort is taken")
+                yield Obstacle(BASELINE, (*path, *at, "hostPort"), "a hostPort is set")
     for path, context in _contexts(pod):
         yield from _to_baseline_in(path, context)
 
 
 def _to_baseline_in(path: FieldPath, context: dict[str, Any]) -> Iterator[Obstacle]:
-    """Give what a security context, of a pod or of a container, asks for too much."""
+    """Yield the baseline violations in a pod's or container's security context."""
     if context.get("privileged") is True:
         yield Obstacle(BASELINE, (*path, "privileged"), "privileged is true")
     if dig(context, "windowsOptions", "hostProcess") is True:
@@ -86,7 +86,7 @@ def _to_baseline_in(path: FieldPath, context: dict[str, Any]) -> Iterator[Obstac
             yield Obstacle(BASELINE, (*path, field, "type"), f"{field} is Unconfined")
     selinux = fields(context, "seLinuxOptions")
     if str(selinux.get("type", "")) not in _SELINUX or selinux.get("user") or selinux.get("role"):
-        yield Obstacle(BASELINE, (*path, "seLinuxOptions"), "seLinuxOptions are its own")
+        yield Obstacle(BASELINE, (*path, "seLinuxOptions"), "custom seLinuxOptions are set")
     if added := [name for name in _capabilities(context, "add") if name not in _ADDED]:
         problem = f"capability {', '.join(added)} is added"
         yield Obstacle(BASELINE, (*path, "capabilities", "add"), problem)
@@ -109,7 +109,7 @@ def _to_restricted(pod: Pod) -> Iterator[Obstacle]:
         if context.get("allowPrivilegeEscalation") is not False:
             yield Obstacle(RESTRICTED, at, "allowPrivilegeEscalation is not false")
         if "ALL" not in _capabilities(context, "drop"):
-            yield Obstacle(RESTRICTED, at, "capabilities.drop has no ALL")
+            yield Obstacle(RESTRICTED, at, "capabilities.drop lacks ALL")
         if added := [it for it in _capabilities(context, "add") if it in _ADDED - {_BIND}]:
             yield Obstacle(RESTRICTED, at, f"capability {', '.join(added)} is added")
         if dig({**of_pod, **context}, "seccompProfile", "type") is None:
@@ -117,7 +117,7 @@ def _to_restricted(pod: Pod) -> Iterator[Obstacle]:
 
 
 def _contexts(pod: Pod) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-    """Give path and body of the security context of the pod and of each container."""
+    """Yield the path and body of the security context of the pod and of each container."""
     for path in (pod.spec, *(path for path, _ in pod.containers())):
         at = (*path, "securityContext")
         yield at, fields(pod.owner.body, *at)

@@ -1,4 +1,4 @@
-"""The pods of a release: those its workloads make, and its own."""
+"""A release's pods and pod templates."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _ADDED = {
 
 @dataclass(frozen=True)
 class Pod:
-    """A pod as an object describes it; `path` leads to its metadata and spec."""
+    """A pod or pod template, located at `path` in its owner."""
 
     owner: Manifest
     path: FieldPath
@@ -53,21 +53,20 @@ class Pod:
         return (*self.path, "spec")
 
     def containers(self) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-        """Give path and body of every container, init containers first."""
+        """Yield the path and body of every container, init containers first."""
         for kind in ("initContainers", "containers"):
             yield from each(self.owner.body, *self.spec, kind)
 
     def ports(self) -> Iterator[dict[str, Any]]:
-        """Give every port that a container declares."""
+        """Yield every port that a container declares."""
         for path, _ in self.containers():
             for _, port in each(self.owner.body, *path, "ports"):
                 yield port
 
     def lacks(self, selector: Mapping[str, Any]) -> list[str]:
-        """Return the labels that `selector` asks for and no such pod carries.
+        """Return the labels in `selector` that the pod doesn't match.
 
-        Of those that Kubernetes adds, such as the name of a StatefulSet's pod, it is known what
-        they can be.
+        Labels that Kubernetes adds, such as a StatefulSet's pod name, match any plausible value.
         """
         missed = unmatched(selector, self.labels)
         return [label for label in missed if not self._may_carry(label, str(selector[label]))]
@@ -80,7 +79,7 @@ class Pod:
 
 @once
 def pods(release: Release) -> list[Pod]:
-    """Return every pod that the release describes, those of kinds that others define too."""
+    """Return all pods and pod templates, including those in custom resources."""
     found = [Pod(manifest, TEMPLATE[manifest.kind]) for manifest in release.of_kind(*TEMPLATE)]
     usual = TEMPLATE["Deployment"]
     others = (
@@ -92,7 +91,7 @@ def pods(release: Release) -> list[Pod]:
 
 
 def unmatched(selector: Mapping[str, Any], labels: Mapping[str, Any]) -> list[str]:
-    """Return the labels that `selector` asks for and `labels` do not carry with that value."""
+    """Return the keys of `selector` that are missing or different in `labels`."""
     return [label for label, wanted in selector.items() if labels.get(label) != wanted]
 
 

@@ -1,4 +1,4 @@
-"""Ports that containers declare, and those that a program listens on without that."""
+"""Declared and undeclared container ports."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ from chartproof.paths import leaves
 
 
 def written(port: dict[str, Any]) -> str:
-    """Write a container's port for a reader: `http 8080`."""
+    """Format a container port: `http 8080`."""
     return " ".join(str(port[key]) for key in ("name", "containerPort") if key in port)
 
 
 def is_configured(release: Release, port: int, under: str) -> bool:
-    """Tell whether the release says elsewhere that a program listens on a port.
+    """Return whether the configuration suggests that a program listens on `port`.
 
-    That is where a variable, an argument or configuration has the number, or where the values give
-    it below a key that has `under` in its name, as in `livenessProbe.httpGet.port`.
+    The number must appear in a variable, argument or config file, or in a value whose path contains
+    `under`, such as `livenessProbe.httpGet.port`.
     """
     number = re.compile(rf"(?<![\d.]){port}(?![\d.])")
     return any(number.search(text_at(*place)) for place in texts(release)) or any(

@@ -1,4 +1,4 @@
-"""What the programs of a release may make by themselves, once they run."""
+"""What a release's roles allow its programs to create at runtime."""
 
 from __future__ import annotations
 
@@ -30,16 +30,16 @@ _KINDS = {
 
 
 def may_make_pods(release: Release) -> bool:
-    """Tell whether a role of the release lets its holder make pods, or what makes pods.
+    """Return whether a role in the release can create pods or workloads.
 
-    So do operators, and programs that start each user or task in a pod of its own: their Services
-    and policies select pods that no template renders.
+    Operators and spawners do this, so their Services and policies may select pods that no template
+    renders.
     """
     return may_make(release, *_POD_MAKING)
 
 
 def may_make(release: Release, *resources: str) -> bool:
-    """Tell whether a role of the release lets its holder create one of these resources."""
+    """Return whether a role of the release lets its holder create one of these resources."""
     wanted = {"*", *resources}
     return any(
         _CREATE & _words(rule.get("verbs")) and wanted & _words(rule.get("resources"))
@@ -53,9 +53,9 @@ def _words(listed: object) -> set[str]:
 
 
 def kinds_of(rule: Mapping[str, Any]) -> dict[str, str]:
-    """Return the resources that a Role's rule is about by their kinds, those of Kubernetes alone.
+    """Map kinds to resource names for a Role's rule.
 
-    There are none where it is about others too: what it names may be one of those.
+    Return {} if it also covers an unknown resource, which its `resourceNames` may refer to.
     """
     groups = _words(rule.get("apiGroups"))
     resources = {resource.partition("/")[0] for resource in _words(rule.get("resources"))}

@@ -1,9 +1,7 @@
-"""Where objects name other objects: the places, as data.
+"""The fields in which objects refer to other objects.
 
-A place is a path to the mapping that asks, `*` standing for every item of a list, and the fields
-of that mapping that tell the object's name and the key that is wanted of it. Fields are those of
-the Kubernetes API reference, KEDA's v1alpha1, Prometheus Operator's v1, cert-manager's v1 and
-Gateway API's v1.
+Sources: the Kubernetes API reference, KEDA v1alpha1, Prometheus Operator v1, cert-manager v1 and
+Gateway API v1.
 """
 
 from __future__ import annotations
@@ -19,10 +17,11 @@ CONFIG_MAP, SECRET, SERVICE = "ConfigMap", "Secret", "Service"
 
 @dataclass(frozen=True)
 class Place:
-    """A place that names an object of `kind`, unless a field `kind` beside the name tells another.
+    """A field that refers to an object of `kind`, unless a sibling `kind` field overrides it.
 
-    `needs` are keys that are wanted without being named. `may_be_empty` tells that no name at all
-    is no fault there, `is_vital` that what asks does not work without what it asks for.
+    `within` is the path of a mapping, with `*` for every list item. `name` and `key` are fields of
+    that mapping. `needs` lists keys that the target must always have. `may_be_empty` allows an
+    empty name, and `is_vital` means that a missing target is fatal.
     """
 
     kind: str
@@ -34,14 +33,14 @@ class Place:
     is_vital: bool = True
 
     def asking(self, body: Any) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-        """Give path and body of every mapping that asks."""
+        """Yield (path, mapping) for each match of `within`."""
         return spread(body, self.within.split(".") if self.within else ())
 
 
 def spread(
     body: Any, path: Sequence[str], above: FieldPath = ()
 ) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-    """Give path and body of every mapping at `path`, in which `*` is every item of a list."""
+    """Yield the path and body of every mapping at `path`, in which `*` is every item of a list."""
     if not path:
         if isinstance(body, dict):
             yield above, body
@@ -110,7 +109,7 @@ BACKENDS = {
     ),
     "APIService": (Place(SERVICE, "spec.service"),),
 }
-"""Places by kind that name a Service to send requests to, most of them with a port."""
+"""References to backend Services, by kind. Most include a port."""
 
 _ROLE = (Place("Role", "roleRef"), Place("ServiceAccount", "subjects.*"))
 _TRIGGERS = Place("TriggerAuthentication", "spec.triggers.*.authenticationRef")
@@ -153,4 +152,4 @@ IN_OBJECTS = {
         if kind.endswith("Route")
     },
 }
-"""Places by kind, those in pods aside."""
+"""References outside pod specs, by kind."""

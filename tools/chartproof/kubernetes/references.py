@@ -1,4 +1,4 @@
-"""Every request of one object for another."""
+"""References between objects."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ _PEOPLE = {"User", "Group"}
 
 @dataclass(frozen=True)
 class Reference:
-    """One request for an object, or for one key of it; `path` leads to its name.
+    """A reference to an object, or to one of its keys.
 
-    `namespace` is where the object is looked for, empty for those of the whole cluster.
-    `key_path` leads to the key, where one is asked for. What asks works without it if it is
-    `optional`, and works less well if it is not `is_vital`.
+    `path` and `key_path` locate the name and the key in `manifest`. `namespace` is empty for
+    cluster-scoped targets. A missing target is fine if `optional`, and otherwise fatal if
+    `is_vital`.
     """
 
     manifest: Manifest
@@ -38,13 +38,13 @@ class Reference:
 
     @property
     def target(self) -> tuple[str, str, str]:
-        """What is asked for: kind, namespace and name."""
+        """The target's kind, namespace and name."""
         return self.kind, self.namespace, self.name
 
 
 @once
 def references(release: Release) -> Iterator[Reference]:
-    """Give all references of the release."""
+    """Yield all references of the release."""
     for pod in pods(release):
         for place in IN_PODS:
             yield from _at(pod.owner, place, pod.spec)
@@ -62,7 +62,7 @@ def find(release: Release, reference: Reference) -> Manifest | None:
 
 
 def _at(manifest: Manifest, place: Place, above: FieldPath = ()) -> Iterator[Reference]:
-    """Give the references at a place below `above`."""
+    """Yield the references at `place`, relative to the path `above`."""
     for below, source in place.asking(dig(manifest.body, *above)):
         path = (*above, *below)
         kind, name = str(source.get("kind") or place.kind), _text(source.get(place.name))

@@ -1,12 +1,12 @@
-"""The groups and namespaces that objects belong to, and which of them every cluster has."""
+"""API groups, namespaces, and the objects that every cluster has."""
 
 from __future__ import annotations
 
 from chartproof.chart.kinds import place_of_named
 from chartproof.chart.manifest import Manifest
 
-OF_THE_SYSTEM = {"kube-system", "kube-public"}
-"""Namespaces of the cluster itself: what stands there is no release's, even if it adds to them."""
+SYSTEM_NAMESPACES = {"kube-system", "kube-public"}
+"""System namespaces, which contain objects that don't come from the release."""
 
 _IN_EVERY_NAMESPACE = {("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")}
 _IN_EVERY_CLUSTER = {
@@ -25,18 +25,18 @@ _MOVED = {
 
 
 def api_group(manifest: Manifest) -> str:
-    """Return the API group that an object is in today, "" for the first of Kubernetes."""
+    """Return an object's current API group, or "" for the core group."""
     group = manifest.api_version.rpartition("/")[0]
     return _MOVED.get(manifest.kind, group) if group == "extensions" else group
 
 
 def place_of(manifest: Manifest) -> str:
-    """Return the namespace an object lives in, or "" where it is the cluster's."""
+    """Return an object's namespace, or "" if it is cluster-scoped."""
     return place_of_named(manifest.kind, manifest.namespace)
 
 
 def is_everywhere(kind: str, namespace: str, name: str) -> bool:
-    """Tell whether every cluster has that object."""
+    """Return whether every cluster has that object."""
     if (kind, namespace, name) == ("Service", "default", "kubernetes"):
         return True
     if kind in ("Role", "ClusterRole") and name.startswith("system:"):

@@ -13,11 +13,11 @@ from chartproof.paths import FieldPath, each, fields
 Labels = Mapping[str, Any]
 
 POLICIES = {"PodDisruptionBudget": "selector", "NetworkPolicy": "podSelector"}
-"""Kinds that are about pods, and the field of their spec that selects them."""
+"""For each kind of policy, the spec field that selects its pods."""
 
 
 def matches(selector: Labels, labels: Labels) -> bool:
-    """Tell whether a selector, its matchLabels and matchExpressions, takes these labels."""
+    """Return whether labels satisfy a selector's matchLabels and matchExpressions."""
     expressions = (expression for _, expression in each(selector, "matchExpressions"))
     return not unmatched(fields(selector, "matchLabels"), labels) and all(
         _holds(expression, labels) for expression in expressions
@@ -25,13 +25,13 @@ def matches(selector: Labels, labels: Labels) -> bool:
 
 
 def selects(selector: Labels, pod: Pod) -> bool:
-    """Tell whether a selector takes a pod, with the labels that Kubernetes adds to it."""
+    """Return whether a selector matches a pod, including the labels that Kubernetes adds."""
     expressions = {"matchExpressions": selector.get("matchExpressions")}
     return not pod.lacks(fields(selector, "matchLabels")) and matches(expressions, pod.labels)
 
 
 def broken(selector: Labels, labels: Labels) -> Iterator[tuple[FieldPath, str]]:
-    """Give path and wording of each of a selector's matchExpressions that labels do not fit."""
+    """Yield the path and description of each expression that the labels don't satisfy."""
     for at, expression in each(selector, "matchExpressions"):
         if not _holds(expression, labels):
             values = expression.get("values")
@@ -40,19 +40,19 @@ def broken(selector: Labels, labels: Labels) -> Iterator[tuple[FieldPath, str]]:
 
 
 def is_empty(selector: Labels) -> bool:
-    """Tell whether a selector asks for nothing, and so takes everything."""
+    """Return whether a selector is empty, and so matches everything."""
     return not (selector.get("matchLabels") or selector.get("matchExpressions"))
 
 
 def governed(release: Release, policy: Manifest) -> list[Pod]:
-    """Return the pods that an object of one of the kinds in POLICIES selects."""
+    """Return the pods that a PodDisruptionBudget or NetworkPolicy selects."""
     selector = fields(policy.body, "spec", POLICIES[policy.kind])
     near = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
     return [pod for pod in near if selects(selector, pod)]
 
 
 def _holds(expression: Labels, labels: Labels) -> bool:
-    """Tell whether labels fit one of a selector's matchExpressions."""
+    """Evaluate one item of matchExpressions."""
     key, listed = str(expression.get("key")), expression.get("values")
     values = listed if isinstance(listed, list) else []
     match expression.get("operator"):

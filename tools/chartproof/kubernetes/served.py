@@ -1,4 +1,4 @@
-"""Which schemas a release is held against."""
+"""Choosing the Kubernetes schemas for a release."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from functools import lru_cache
 from chartproof.chart import kube_version
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
-from chartproof.kubernetes.keyed_lists import Twin, twins
+from chartproof.kubernetes.keyed_lists import Duplicate, duplicates
 from chartproof.kubernetes.schemas import (
     Fault,
     Schemas,
@@ -19,34 +19,32 @@ from chartproof.kubernetes.schemas import (
 
 
 def schemas_of(release: Release) -> tuple[Schemas, str | None]:
-    """Return the schemas of the Kubernetes version a release is for.
+    """Return the schemas for a release's Kubernetes version, and an optional note.
 
-    Where that has none it is the nearest version's, and a sentence that says so.
+    If that version has no schemas, use the closest one and say so in the note.
     """
-    asked = parse_version(
-        kube_version.judge(kube_version.ANY, release.options.kube_version).version
-    )
+    asked = parse_version(kube_version.resolved(release.options.kube_version))
     there = versions()
     taken = min(max(asked, there[0]), there[-1])
     if taken == asked:
         return schemas_for(taken), None
     reservation = (
         f"there are no schemas for Kubernetes {written(asked)}: "
-        f"objects were held against those of {written(taken)}"
+        f"validated objects against {written(taken)}"
     )
     return schemas_for(taken), reservation
 
 
 @lru_cache(maxsize=1024)
 def faults_of(manifest: Manifest, version: Version) -> list[Fault]:
-    """Hold the same document, as several cases render it, against its schema once."""
+    """Validate an object. Cached, because cases render mostly the same documents."""
     return schemas_for(version).faults(manifest.api_version, manifest.kind, manifest.body)
 
 
 @lru_cache(maxsize=1024)
-def twins_of(manifest: Manifest, version: Version) -> list[Twin]:
-    """Look at the lists of the same document, as several cases render it, once."""
-    found = twins(schemas_for(version), manifest.api_version, manifest.kind, manifest.body)
+def duplicates_of(manifest: Manifest, version: Version) -> list[Duplicate]:
+    """Find an object's duplicate list items. Cached for the same reason."""
+    found = duplicates(schemas_for(version), manifest.api_version, manifest.kind, manifest.body)
     return list(found)
 
 

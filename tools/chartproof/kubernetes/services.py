@@ -11,22 +11,22 @@ from chartproof.paths import dig, each
 
 
 def ports(service: Manifest) -> list[dict[str, Any]]:
-    """Return the ports of a Service as they are written."""
+    """Return a Service's `spec.ports`."""
     return [port for _, port in each(service.body, "spec", "ports")]
 
 
 def is_headless(service: Manifest) -> bool:
-    """Tell whether the name of a Service stands for its pods themselves."""
+    """Return whether a Service's name resolves directly to its pods."""
     return bool(dig(service.body, "spec", "clusterIP") == "None")
 
 
 def is_alias(service: Manifest) -> bool:
-    """Tell whether a Service is a mere name for a host elsewhere."""
+    """Return whether a Service is a DNS alias for another host."""
     return bool(dig(service.body, "spec", "type") == "ExternalName")
 
 
 def reachable(release: Release, service: Manifest) -> list[Any]:
-    """Return the port numbers that answer behind a Service: a headless one has its pods' too."""
+    """Return a Service's port numbers, plus those of its pods if it is headless."""
     numbers = [port.get("port") for port in ports(service)]
     if is_headless(service):
         pods = selected(release, service)
@@ -35,6 +35,6 @@ def reachable(release: Release, service: Manifest) -> list[Any]:
 
 
 def described(service: Manifest) -> str:
-    """List the ports of a Service for a reader: `amqp 5672, metrics 15692`."""
+    """Format a Service's ports: `amqp 5672, metrics 15692`."""
     written = [f"{port.get('name', 'port')} {port.get('port')}" for port in ports(service)]
     return ", ".join(written) or "none"

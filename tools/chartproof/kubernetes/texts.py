@@ -1,4 +1,4 @@
-"""Texts in objects that programs read: variables, arguments and the data of configuration."""
+"""Strings that programs read: environment variables, arguments and configuration data."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ _COMMANDS: tuple[FieldPath, ...] = (
 
 
 def texts(release: Release) -> Iterator[tuple[Manifest, FieldPath]]:
-    """Give every variable with a value, argument, entry of a ConfigMap or Secret.
+    """Yield the location of every variable, argument, and ConfigMap or Secret entry.
 
-    And the metadata of KEDA's triggers, and the host that an ExternalName Service stands for.
+    Also include KEDA trigger metadata and the hosts of ExternalName Services.
     """
     for pod in pods(release):
         for container, _ in pod.containers():
@@ -47,7 +47,7 @@ def texts(release: Release) -> Iterator[tuple[Manifest, FieldPath]]:
 
 
 def texts_of(pod: Pod, container: FieldPath) -> Iterator[tuple[Manifest, FieldPath]]:
-    """Give every variable with a value, argument and command of the container at a path."""
+    """Yield the location of every variable, argument and command of a container."""
     body = pod.owner.body
     for at, _ in each(body, *container, "env"):
         yield pod.owner, (*at, "value")
@@ -58,10 +58,7 @@ def texts_of(pod: Pod, container: FieldPath) -> Iterator[tuple[Manifest, FieldPa
 
 
 def text_at(manifest: Manifest, path: FieldPath) -> str:
-    """Return the text at `path` as a program gets it: the data of a Secret decoded.
-
-    It is empty where there is none, or bytes that are no text.
-    """
+    """Return the string at `path`, decoding Secret data, or "" if it is missing or binary."""
     value = dig(manifest.body, *path)
     text = "" if value is None else str(value)
     if manifest.kind != "Secret" or path[0] != "data":
@@ -73,17 +70,17 @@ def text_at(manifest: Manifest, path: FieldPath) -> str:
 
 
 def words_of(text: str) -> str:
-    """Leave out what is data and no word of anybody: it holds no name, and takes long to search."""
+    """Remove long blobs, which contain no names and are slow to search."""
     return _DATA.sub(" ", text)
 
 
 def name_of(manifest: Manifest, path: FieldPath) -> str:
-    """Return the name a text goes by: of a variable its own, else the key it stands under."""
+    """Return the name of the variable at `path`, or else its key."""
     return str(dig(manifest.body, *path[:-1], "name") or path[-1])
 
 
 def without_comments(text: str) -> str:
-    """Leave out the comments of a file of several lines, keeping the number of its lines."""
+    """Blank out the comment lines of a multiline string, preserving line numbers."""
     if "\n" not in text.strip():
         return text
     comments = ("#", "//", ";", "-- ")

@@ -1,4 +1,4 @@
-"""The volumes of a pod, and the files in those that are made of ConfigMaps and Secrets."""
+"""A pod's volumes, and the files that ConfigMaps and Secrets put in them."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ def volumes(pod: Pod) -> dict[str, dict[str, Any]]:
 
 
 def mounts(pod: Pod) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-    """Give path and body of every volume mount of the pod's containers."""
+    """Yield the path and body of every volume mount of the pod's containers."""
     for container, _ in pod.containers():
         yield from each(pod.owner.body, *container, "volumeMounts")
 
 
 def files(release: Release, pod: Pod, volume: dict[str, Any]) -> set[str] | None:
-    """Return the paths of the files in a volume, or None where the release does not tell them."""
+    """Return the paths of the files in a volume, or None if they are unknown."""
     sources = [source for _, source in each(volume, "projected", "sources")]
     found = [_files(release, pod, source) for source in sources or [volume]]
     return None if None in found else {path for paths in found for path in paths or ()}

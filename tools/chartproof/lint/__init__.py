@@ -1,1 +1,1 @@
-"""What is wrong with a chart: rules, findings, waivers and reports."""
+"""The linter: rules, findings, waivers and reports."""

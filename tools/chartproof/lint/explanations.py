@@ -1,4 +1,4 @@
-"""What every finding of lint can be about: the rules, and what lint checks besides them."""
+"""Documentation for every finding id, including the checks that aren't rule modules."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ HELM_LINT = Documented(
     """`helm lint` reports no problems.
 
 These are Helm's own checks, mostly of Chart.yaml. They keep Helm's severities, and INFO becomes
-a note.""",
+a note. They run for the first case, and for each case that renders a new template.""",
     tuple(Severity),
 )
 WAIVER_IS_USED = Documented(
@@ -61,4 +61,4 @@ EXPLAINED: Mapping[str, Documented] = {
         WAIVER_IS_USED,
     )
 }
-"""Everything that has an id, by that id."""
+"""All rules and built-in checks, by id."""

@@ -1,14 +1,14 @@
-"""What lint finds."""
+"""Lint findings."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from chartproof.chart.manifest import Manifest
-    from chartproof.paths import FieldPath
+from chartproof.chart.cases import Case
+from chartproof.chart.manifest import Manifest
+from chartproof.paths import FieldPath
 
 
 class Severity(StrEnum):
@@ -21,10 +21,10 @@ class Severity(StrEnum):
 
 @dataclass(frozen=True)
 class Finding:
-    """One thing found: `object` is `Kind/name`, `field` the way to it, both empty for a chart.
+    """A problem in a chart. `object` (`Kind/name`) and `field` are empty if they don't apply.
 
-    `template` and `line` say where it is written, as far as that can be told; `hint` names what
-    may have been meant. `cases` are the names of the cases that show it.
+    `template` and `line` are its source, if known. `hint` is a suggested name, and `cases` names
+    the affected cases.
     """
 
     message: str
@@ -47,7 +47,7 @@ class Finding:
         hint: str | None = None,
         severity: Severity = Severity.ERROR,
     ) -> Finding:
-        """Find fault with the field at `path` of an object."""
+        """Create a finding for the field at `path` of an object."""
         template, line = manifest.origin(path)
         return cls(
             message,
@@ -61,6 +61,15 @@ class Finding:
 
 
 def sort_key(finding: Finding) -> tuple[int, str, int, str, str]:
-    """Order findings: errors first, then by place."""
+    """Sort findings by severity, then by location."""
     weight = list(Severity).index(finding.severity)
     return weight, finding.template, finding.line or 0, finding.object, finding.field
+
+
+def across_cases(found: Iterable[tuple[Case, Iterable[Finding]]]) -> list[Finding]:
+    """Merge equal findings from different cases into one that names those cases."""
+    names: dict[Finding, list[str]] = {}
+    for case, findings in found:
+        for finding in dict.fromkeys(findings):
+            names.setdefault(finding, []).append(case.name)
+    return [replace(finding, cases=tuple(cases)) for finding, cases in names.items()]

@@ -1,4 +1,4 @@
-"""Why a selector takes no pod: told by the pods that it comes closest to."""
+"""Explaining why a selector matches no pod."""
 
 from __future__ import annotations
 
@@ -17,28 +17,28 @@ from chartproof.paths import fields
 
 @dataclass(frozen=True)
 class Miss:
-    """Why a selector takes no pod, and how sure it is that it should."""
+    """Why a selector matches no pod, and how serious that is."""
 
     reason: str
     severity: Severity
 
 
 def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) -> Miss:
-    """Say what keeps the pods of `namespace` that fit `matchLabels` best from being taken.
+    """Explain why the closest pod in `namespace` doesn't match a selector.
 
-    It is an error, but a note where the release may make pods that no template renders, unless the
-    label is misspelt, and where an operator makes them: its labels bear the custom resource's name.
+    This is an error, unless the release or an operator may create the pods at runtime and no label
+    looks misspelled. Then it is a note.
     """
     wanted = fields(selector, "matchLabels")
     certainty = Severity.NOTE if may_make_pods(release) else Severity.ERROR
     candidates = [pod for pod in pods(release) if pod.owner.namespace == namespace]
     best = min(candidates, key=lambda pod: len(pod.lacks(wanted)), default=None)
     if not best:
-        reason = f"it has none in namespace {namespace}"
+        reason = f"there are no pods in namespace {namespace}"
         return _by_an_operator(release, wanted, wanted) or Miss(reason, certainty)
     who, missed = f"{best.owner.kind}/{best.owner.name}", best.lacks(wanted)
     if not missed:
-        return Miss(f"the pods of {who} miss its matchExpressions", certainty)
+        return Miss(f"the pods of {who} don't satisfy its matchExpressions", certainty)
     label = missed[0]
     if label in best.labels:
         values = {str(pod.labels[label]) for pod in candidates if label in pod.labels}
@@ -47,7 +47,7 @@ def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) 
         carried, near = f"no {label}", nearest(label, best.labels)
     reason = f"it wants {label}={wanted[label]}, the pods of {who} carry {carried}"
     miss = Miss(reason, Severity.ERROR if near and len(missed) == 1 else certainty)
-    # A value close to one that pods have is misspelt, whichever custom resource it begins like.
+    # A near miss is a typo, even if it starts with a custom resource's name.
     is_misspelt = near and label in best.labels
     return miss if is_misspelt else _by_an_operator(release, wanted, missed) or miss
 
@@ -55,9 +55,9 @@ def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) 
 def _by_an_operator(
     release: Release, wanted: Mapping[str, Any], missed: Iterable[str]
 ) -> Miss | None:
-    """Note a custom resource whose operator may make pods with labels that no template has."""
+    """Return a note if an operator may create pods with the missing labels."""
     for label in missed:
         if maker := maker_of(release, str(wanted[label])):
-            reason = f"its pods are left to the operator of {maker.kind} {maker.name}"
+            reason = f"its pods may be created by the operator of {maker.kind} {maker.name}"
             return Miss(reason, Severity.NOTE)
     return None

@@ -1,4 +1,4 @@
-"""Findings in the formats that other programs read."""
+"""Machine-readable lint reports."""
 
 from __future__ import annotations
 
@@ -11,11 +11,12 @@ from typing import Any
 from urllib.parse import quote
 from xml.etree import ElementTree as Xml
 
+from chartproof.lint.explanations import EXPLAINED
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.waivers import Waived
 
 NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
-"""What no XML document may hold, escaped or not: control characters but for tab and line ends."""
+"""Characters that XML forbids even when escaped."""
 
 _SARIF_SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 
@@ -30,12 +31,7 @@ def as_json(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
 
 
 def as_sarif(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
-    """Write a SARIF 2.1.0 log of one run, with every rule's documentation.
-
-    What is waived is there with a suppression, as the standard has it.
-    """
-    from chartproof.lint.explanations import EXPLAINED  # all rules: the other formats need none
-
+    """Write a SARIF 2.1.0 log with the rules' documentation. Waived findings are suppressed."""
     rules = [
         {
             "id": rule.id,
@@ -72,7 +68,7 @@ def _sarif_result(finding: Finding) -> dict[str, Any]:
 
 
 def as_junit(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
-    """Write one test a finding: errors and warnings fail, notes pass, what is waived is skipped."""
+    """Write a test per finding. Errors and warnings fail, notes pass, waived ones are skipped."""
     counts = {
         "tests": len(findings) + len(waived),
         "failures": sum(finding.severity is not Severity.NOTE for finding in findings),
@@ -100,7 +96,7 @@ def _junit_test(suite: Xml.Element, finding: Finding) -> Xml.Element:
 
 
 def as_github(findings: Sequence[Finding], _: Sequence[Waived] = ()) -> str:
-    """Write one workflow command a finding, shown at its line; none for what is waived."""
+    """Write a GitHub Actions annotation for each finding that isn't waived."""
     return "\n".join(map(_annotation, findings))
 
 

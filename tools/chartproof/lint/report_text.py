@@ -1,4 +1,4 @@
-"""Findings as text: one line that names place and fault, details indented below it."""
+"""The text report: a line per finding, with details indented below it."""
 
 from __future__ import annotations
 
@@ -21,10 +21,9 @@ def print_report(
     waived: Sequence[Waived] = (),
     console: Console | None = None,
 ) -> None:
-    """Print findings and a summary of `cases`, the names of all that were tried.
+    """Print findings and a summary. `cases` names all the cases that were checked.
 
-    Of what is waived the summary tells no more than how much it is.
-    Colours are for terminals alone; lines are never wrapped, so that they can be searched.
+    Waived findings are only counted. Lines are never wrapped, so they are easy to search.
     """
     console = console or Console(soft_wrap=True)
     for finding in findings:

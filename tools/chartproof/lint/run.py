@@ -1,9 +1,11 @@
-"""Every check of a chart, over every case: Helm's own, the schema, and the rules."""
+"""Linting a chart: render every case, then run the rules and `helm lint`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, MutableMapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from itertools import chain
+from typing import NamedTuple
 
 from chartproof.chart import Chart, helm_sdk
 from chartproof.chart.cases import Case
@@ -18,132 +20,127 @@ from chartproof.lint.explanations import (
     TEMPLATES_RENDER,
     VALUES_ARE_ACCEPTED,
 )
-from chartproof.lint.findings import Finding, Severity, sort_key
-from chartproof.lint.made_up import with_made_keys
+from chartproof.lint.fake_keys import with_fake_keys
+from chartproof.lint.findings import Finding, Severity, across_cases, sort_key
 from chartproof.lint.rules import RULES
 from chartproof.lint.study import Study
-from chartproof.lint.waivers import Judged, apply, check_rules, stale, waivers_of
+from chartproof.lint.waivers import Waived, apply, check_rules, stale, waivers_of
 from chartproof.threads import side_by_side
 
 _DEPRECATED = " is deprecated in v"
-"""The rule api-is-served says that, and knows what a chart does where a cluster has a later API."""
+"""Left to api-is-served, which accounts for `.Capabilities` checks."""
 _HELM_SEVERITIES = {1: Severity.NOTE, 2: Severity.WARNING, 3: Severity.ERROR}
+
+
+class Report(NamedTuple):
+    """The findings to report, and those that chartproof.yaml waives."""
+
+    kept: list[Finding]
+    waived: list[Waived]
 
 
 def judge(
     chart: Chart, cases: Sequence[Case], *, deep: bool = False, is_whole: bool = True
-) -> Judged:
-    """Lint, and set aside what the chart's chartproof.yaml waives.
+) -> Report:
+    """Lint a chart and apply its waivers. Raises InputError.
 
-    Where the cases are all the chart has, `is_whole`, a waiver that is about no finding is one
-    itself. Raises InputError, also for a waiver of a rule that there is not.
+    `is_whole` means that `cases` are all the chart's cases, so unused waivers can be reported.
     """
     file = chart.path / FILE
     waivers = waivers_of(chart.path)
     check_rules(waivers, EXPLAINED, file)
     findings = lint(chart, cases, deep=deep)
-    judged = apply(findings, waivers)
-    if not is_whole:
-        return judged
-    kept = [*judged.kept, *stale(judged.unused, findings, file)]
-    return judged._replace(kept=sorted(kept, key=sort_key))
+    kept, waived, unused = apply(findings, waivers)
+    if is_whole:
+        kept += stale(unused, findings, file)
+    return Report(sorted(kept, key=sort_key), waived)
 
 
 def lint(chart: Chart, cases: Sequence[Case], *, deep: bool = False) -> list[Finding]:
-    """Check the chart with each case; what several cases show is one finding with their names.
+    """Run every check. A problem that several cases share is one finding that names them all.
 
-    `deep` lets the probing of values take as long as it needs. Raises InputError for
-    options and files that cannot be.
+    `deep` removes the limit on probing values. Raises InputError for invalid options or files.
     """
     documents: dict[Manifest, Manifest] = {}
-    seen = side_by_side(lambda case: _seen(chart, case, documents), cases)
-    told = side_by_side(lambda it: [*_by_rules(it), *_by_helm(chart, it)], seen)
-    shown: dict[Finding, list[str]] = {}
-    for it, own in zip(seen, told, strict=True):
-        for finding in dict.fromkeys(own):
-            shown.setdefault(finding, []).append(it.case.name)
-    findings = [replace(finding, cases=tuple(names)) for finding, names in shown.items()]
-    findings = [_weighed(finding, cases) for finding in findings]
-    rendering = [case for case in cases if case.expected_failure is None]
-    rendered = {it.case.name: it.release.files for it in seen if it.release}
-    of_chart = _of_chart(Study(chart, rendering, deep, rendered))
-    return sorted([*findings, *of_chart], key=sort_key)
+    outcomes = side_by_side(lambda case: _render(chart, case, documents), cases)
+    found = zip(cases, side_by_side(_check, outcomes), strict=True)
+    findings = [_soften_defaults(finding, cases) for finding in across_cases(found)]
+
+    regular = [it for it in outcomes if it.case.expected_failure is None]
+    by_helm = side_by_side(lambda it: [*_helm_lint(chart, it)], _covering(regular))
+    sizes = {it.case.name: len(str(it.result)) for it in regular if isinstance(it.result, Release)}
+    study = Study(with_fake_keys(chart), [it.case for it in regular], deep, sizes)
+    by_rules = side_by_side(lambda rule: [*rule.findings_of_chart(study)], [*RULES.values()])
+    chart_wide = dict.fromkeys(chain(*by_helm, *by_rules))
+    everywhere = tuple(case.name for case in study.cases)
+    findings += [replace(it, cases=it.cases or everywhere) for it in chart_wide]
+    return sorted(findings, key=sort_key)
 
 
-def _weighed(finding: Finding, cases: Sequence[Case]) -> Finding:
-    """Note only that a chart refuses to be installed without values, where its cases give them."""
+class _Outcome(NamedTuple):
+    """A case with its release, or with the reason why it doesn't render."""
+
+    case: Case
+    result: Release | Finding
+
+
+def _render(chart: Chart, case: Case, documents: MutableMapping[Manifest, Manifest]) -> _Outcome:
+    try:
+        release = render(chart, case.values, case.options).sharing(documents)
+        release.parse()
+    except ValuesError as error:
+        return _Outcome(case, Finding(str(error), rule=VALUES_ARE_ACCEPTED.id))
+    except (TemplateError, ManifestError) as error:
+        return _Outcome(case, Finding(str(error), rule=TEMPLATES_RENDER.id))
+    return _Outcome(case, replace(release, chart=with_fake_keys(chart)))  # rules render it again
+
+
+def _check(outcome: _Outcome) -> list[Finding]:
+    case, result = outcome
+    if case.expected_failure is not None:
+        problem = case.failure_mismatch(result.message if isinstance(result, Finding) else None)
+        home, rule = str(case.home or ""), CASE_FAILS_AS_EXPECTED.id
+        return [Finding(problem, rule=rule, template=home)] if problem else []
+    if isinstance(result, Finding):
+        return [result]
+    return [finding for rule in RULES.values() for finding in rule.findings(result)]
+
+
+def _soften_defaults(finding: Finding, cases: Sequence[Case]) -> Finding:
+    """Downgrade rejected defaults to a note if the other cases supply the required values."""
     bare = [case.name for case in cases if not (case.files or case.sets)]
     is_of_bare = finding.rule == VALUES_ARE_ACCEPTED.id and set(finding.cases) <= set(bare)
     return replace(finding, severity=Severity.NOTE) if is_of_bare and len(cases) > 1 else finding
 
 
-def _of_chart(study: Study) -> Iterator[Finding]:
-    """Check the chart as a whole; what no case shows alone is true in all of them."""
-    everywhere = tuple(case.name for case in study.cases)
-    study = replace(study, chart=with_made_keys(study.chart))
-    for rule in RULES.values():
-        for finding in rule.findings_of_chart(study):
-            yield replace(finding, cases=finding.cases or everywhere)
+def _covering(outcomes: Sequence[_Outcome]) -> list[_Outcome]:
+    """Return the first case, and each later one that renders a new template.
 
-
-@dataclass(frozen=True)
-class _Seen:
-    """What a case renders, and how it fails, if it does."""
-
-    case: Case
-    release: Release | None = None
-    failure: Finding | None = None
-
-
-def _seen(chart: Chart, case: Case, documents: MutableMapping[Manifest, Manifest]) -> _Seen:
-    """Render a case; what other cases render too, among `documents`, is not parsed again."""
-    release = None
-    try:
-        release = render(chart, case.values, case.options)  # as it is, which may fail
-        if (made := with_made_keys(chart)) is not chart:
-            release = render(made, case.values, case.options)
-        release = release.sharing(documents)
-        release.parse()
-    except ValuesError as error:
-        return _Seen(case, release, Finding(str(error), rule=VALUES_ARE_ACCEPTED.id))
-    except (TemplateError, ManifestError) as error:
-        return _Seen(case, release, Finding(str(error), rule=TEMPLATES_RENDER.id))
-    return _Seen(case, release)
-
-
-def _by_rules(seen: _Seen) -> list[Finding]:
-    """Check a case by itself: the rules need a render, so that one that fails stands for them."""
-    case, failure = seen.case, seen.failure
-    if case.expected_failure is not None:
-        told = case.disappointment(failure.message if failure else None)
-        home, rule = str(case.home or ""), CASE_FAILS_AS_EXPECTED.id
-        return [Finding(told, rule=rule, template=home)] if told else []
-    if failure or seen.release is None:
-        return [failure] if failure else []
-    return [finding for rule in RULES.values() for finding in rule.findings(seen.release)]
-
-
-def _by_helm(chart: Chart, seen: _Seen) -> Iterator[Finding]:
-    """Run Helm's own lint, without what it says of a render that fails: that is told already.
-
-    Where only Helm's lint fails to render, it is because it cannot be told the API versions. A
-    case that has to fail is none of its business.
+    `helm lint` costs as much as three renders, and the rules already check each case's objects.
     """
-    case = seen.case
-    if case.expected_failure is not None:
-        return
-    asks_schema = not chart.refers_elsewhere
-    for message in helm_sdk.lint(chart.path, case.values, case.options, with_schema=asks_schema):
+    chosen, seen = list[_Outcome](), set[str]()
+    for outcome in outcomes:
+        documents = outcome.result.documents if isinstance(outcome.result, Release) else ()
+        templates = {document.source for document in documents}
+        if not chosen or templates - seen:
+            chosen.append(outcome)
+            seen |= templates
+    return chosen
+
+
+def _helm_lint(chart: Chart, outcome: _Outcome) -> Iterator[Finding]:
+    """Run `helm lint`, ignoring its render errors.
+
+    We report those ourselves, and Helm's can be false because it doesn't get the API versions.
+    """
+    case, result = outcome
+    with_schema = not chart.has_external_refs
+    for message in helm_sdk.lint(chart.path, case.values, case.options, with_schema=with_schema):
         path, text = message["path"], message["error"]
         severity = _HELM_SEVERITIES.get(message["severity"], Severity.WARNING)
-        is_told = path == "templates/" or (
-            seen.failure is not None and path.startswith(("templates/", "values"))
+        is_render_error = path == "templates/" or (
+            isinstance(result, Finding) and path.startswith(("templates/", "values"))
         )
-        if (severity is Severity.ERROR and is_told) or _DEPRECATED in text:
-            continue
-        yield Finding(
-            text.strip().splitlines()[0],
-            severity,
-            rule=HELM_LINT.id,
-            template=str(chart.path / path),
-        )
+        if not (severity is Severity.ERROR and is_render_error) and _DEPRECATED not in text:
+            summary = text.strip().splitlines()[0]
+            yield Finding(summary, severity, HELM_LINT.id, template=str(chart.path / path))

@@ -1,50 +1,49 @@
-"""What a rule about a whole chart looks at."""
+"""The input of rules that check a whole chart."""
 
 from __future__ import annotations
 
-import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
 
+from chartproof import yamlio
 from chartproof.chart import Chart
 from chartproof.chart.cases import Case
-from chartproof.lint.probe.output import Output, lines_of
-from chartproof.lint.probe.subject import Allowance, Subject
+from chartproof.lint.findings import Finding, Severity
+from chartproof.paths import FieldPath, dotted
 
 
 @dataclass(frozen=True)
 class Study:
-    """A chart with all its cases; `is_deep` probes its values as far as that goes.
+    """A chart and its cases. `is_deep` removes the limit on probing values.
 
-    `files` are what cases are known to render, by their names.
+    `sizes` gives the length of each case's output in characters, if known.
     """
 
     chart: Chart
     cases: Sequence[Case]
     is_deep: bool = False
-    files: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    sizes: Mapping[str, int] = field(default_factory=dict)
 
-    @cached_property
-    def subject(self) -> Subject:
-        """The chart whose values are probed."""
-        return Subject(self.chart)
+    @property
+    def values_text(self) -> str:
+        """The source of values.yaml."""
+        return self.chart.files.get(f"{self.chart.name}/values.yaml", "")
 
-    @cached_property
-    def outputs(self) -> list[Output]:
-        """What the cases render, without those that fail."""
-        outputs = [
-            Output(
-                self.chart.without_schema,
-                self.subject.values,
-                case.values,
-                case.options,
-                lines_of(self.files[case.name]) if case.name in self.files else None,
-            )
-            for case in self.cases
-        ]
-        return [output for output in outputs if output.lines is not None]
+    @property
+    def subcharts(self) -> dict[str, str]:
+        """The names of the subcharts, by their keys in values.yaml."""
+        dependencies = self.chart.metadata.get("dependencies") or []
+        return {one.get("alias") or one["name"]: one["name"] for one in dependencies}
 
-    def allowance(self, size: int) -> Allowance:
-        """Return how much a rule may render: `size`, or without an end."""
-        return Allowance(math.inf if self.is_deep else size)
+    def finding(
+        self, path: FieldPath, message: str, severity: Severity, hint: str | None = None
+    ) -> Finding:
+        """Create a finding for a value in values.yaml."""
+        return Finding(
+            message,
+            severity,
+            field=dotted(path),
+            template=str(self.chart.path / "values.yaml"),
+            line=yamlio.line_of(self.values_text, path),
+            hint=hint,
+        )

@@ -1,76 +1,96 @@
-"""The one place that decides whether a name was given by the values or made by the chart.
+"""Finding out whether a name comes from the values or from the chart.
 
-What the values name (an existing Secret, the host of a broker elsewhere) may stand outside the
-release, so that its absence is no error; what the chart names must be rendered. The test is an
-experiment: change the value, render again, and see whether the name follows. A default of the
-chart that makes a name of the release's own, by `tpl`, is the chart's work still.
+A name from the values, such as an existing Secret, may refer to something outside the release.
+To trace it, we append a marker to each candidate value, render again, and look at the field.
+A default that builds a name from the release name with `tpl` counts as the chart's own.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from typing import Any
 
 from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.release import Release, once
 from chartproof.chart.render import render
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.texts import text_at
 from chartproof.paths import FieldPath, dig, dotted, leaves
 
+Mention = tuple[Manifest, FieldPath, str]
+"""An object, one of its fields, and a name in that field."""
+Changes = Mapping[FieldPath, str]
+
 _MARK = re.compile(r"-given(\d+)z")
 
 
-def giver_of(release: Release, manifest: Manifest, path: FieldPath, name: str) -> str | None:
-    """Return the path of the value that `name`, part of the field at `path`, was taken from.
+def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
+    """Return the path of the value behind each name that comes from the values.
 
-    All values that may give it are changed in one render, each by a mark of its own. Where that
-    fails, as a value was asked to be what it was, they are changed one by one.
+    One render usually traces them all. Otherwise, retry name by name, then value by value.
     """
-    changes = dict(_changes(release.all_values, name))
-    if not changes:
-        return None
-    for tried in (changes, *({at: changed} for at, changed in changes.items())):
-        found = _text(release, tried, manifest, path)
-        if mark := _MARK.search(found or ""):
-            at = [*changes][int(mark[1])]
-            is_default = dig(release.values, *at) is None
-            is_own = is_default and release.options.release in name
-            return None if is_own else dotted(at)
-        if found == text_at(manifest, path) and tried is changes:
-            return None
+    candidates = {it: dict(_candidates(release, it[2])) for it in mentions}
+    changes = {at: text for own in candidates.values() for at, text in own.items()}
+    together = _render(release, changes) if changes else None
+    origins = {}
+    for mention, own in candidates.items():
+        at = _marked(release, _text(together, mention))
+        if at not in own:
+            at = _trace(release, mention, own) if own else None
+        if at and not (dig(release.values, *at) is None and release.options.release in mention[2]):
+            origins[mention] = dotted(at)
+    return origins
+
+
+def _trace(release: Release, mention: Mention, changes: Changes) -> FieldPath | None:
+    for tried in (changes, *({at: text} for at, text in changes.items())):
+        text = _text(_render(release, tried), mention)
+        if at := _marked(release, text):
+            return at
+        if tried is changes and text == text_at(*mention[:2]):
+            break
     return None
 
 
-def _text(
-    release: Release, changes: Mapping[FieldPath, str], manifest: Manifest, path: FieldPath
-) -> str | None:
-    """Render with other values, and return the text of a field; None where there is none."""
+@once
+def _strings(release: Release) -> list[tuple[FieldPath, str]]:
+    return [(at, text) for at, text in leaves(release.all_values) if isinstance(text, str)]
+
+
+def _candidates(release: Release, name: str) -> Iterator[tuple[FieldPath, str]]:
+    """Yield a marked copy of each value that contains the name or is a one-line template."""
+    for index, (at, text) in enumerate(_strings(release) if name else ()):
+        if name in text:
+            yield at, text.replace(name, f"{name}-given{index}z")
+        elif "{{" in text and "\n" not in text.strip():
+            yield at, f"{text}-given{index}z"
+
+
+def _marked(release: Release, text: str) -> FieldPath | None:
+    """Return the path of the value whose marker is in `text`."""
+    mark = _MARK.search(text)
+    return dig([at for at, _ in _strings(release)], int(mark[1])) if mark else None
+
+
+def _render(release: Release, changes: Changes) -> Release | None:
     values = _changed(merge(release.all_values, release.values), changes)
-    try:
-        changed = render(release.chart.without_schema, values, release.options)
-        return text_at(changed.get(manifest.kind, manifest.name), path)
-    except (ChartproofError, LookupError):
-        return None
+    with suppress(ChartproofError):
+        return render(release.chart.without_schema, values, release.options)
+    return None
 
 
-def _changes(values: Any, name: str) -> Iterator[tuple[FieldPath, str]]:
-    """Give a change of each value that can make a name: it has it in it, or is a line for `tpl`."""
-    texts = [(at, text) for at, text in leaves(values) if isinstance(text, str) and name]
-    givers = [
-        (at, text)
-        for at, text in texts
-        if name in text or ("{{" in text and "\n" not in text.strip())
-    ]
-    for index, (at, text) in enumerate(givers):
-        mark = f"-given{index}z"
-        yield at, text.replace(name, name + mark) if name in text else text + mark
+def _text(release: Release | None, mention: Mention) -> str:
+    manifest, path, _ = mention
+    with suppress(ChartproofError, LookupError):
+        return text_at(release.get(manifest.kind, manifest.name), path) if release else ""
+    return ""
 
 
-def _changed(values: Any, changes: Mapping[FieldPath, str], path: FieldPath = ()) -> Any:
-    """Return values with other texts at some paths."""
+def _changed(values: Any, changes: Changes, path: FieldPath = ()) -> Any:
+    """Return a copy of `values` with the changes applied."""
     if isinstance(values, dict):
         return {key: _changed(it, changes, (*path, key)) for key, it in values.items()}
     if isinstance(values, list):

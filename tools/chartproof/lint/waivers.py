@@ -1,4 +1,4 @@
-"""Findings that the owner of a chart accepts, each with the reason."""
+"""Waivers: findings that a chart's maintainer accepts, with a reason."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from chartproof.errors import InputError, nearest
 from chartproof.lint.findings import Finding, Severity
 
 UNUSED = "waiver-is-used"
-"""The id of what is found wrong with waivers."""
+"""The rule id for unused waivers."""
 
 _PATTERNS = ("object", "field", "case")
 _FIELDS = ("rule", *_PATTERNS, "reason")
@@ -22,10 +22,9 @@ _FIELDS = ("rule", *_PATTERNS, "reason")
 
 @dataclass(frozen=True)
 class Waiver:
-    """A pattern for findings of one rule; `line` is where chartproof.yaml gives it.
+    """A pattern for one rule's findings, defined at `line` of chartproof.yaml.
 
-    In `object`, which is `Kind/name`, in `field` and in `case`, `*` stands for any text and `?`
-    for any character.
+    `object` (`Kind/name`), `field` and `case` support the wildcards `*` and `?`.
     """
 
     rule: str
@@ -36,7 +35,7 @@ class Waiver:
     line: int = 0
 
     def cases_of(self, finding: Finding) -> tuple[str, ...]:
-        """Give those of a finding's cases that the waiver is about."""
+        """Return the finding's cases that this waiver covers."""
         is_meant = (
             self.rule == finding.rule
             and _fits(finding.object, self.object)
@@ -50,14 +49,14 @@ class Waiver:
 
 
 class Waived(NamedTuple):
-    """A finding, with no more than the cases that are waived, and why."""
+    """A finding, limited to its waived cases, and the reason."""
 
     finding: Finding
     reason: str
 
 
 class Judged(NamedTuple):
-    """What stays of findings, what is waived of them, and the waivers that were about none."""
+    """The remaining findings, the waived ones, and the waivers that matched nothing."""
 
     kept: list[Finding]
     waived: list[Waived]
@@ -74,13 +73,13 @@ def _waiver(node: Node) -> Waiver:
     fields = node.fields(_FIELDS)
     for needed in ("rule", "reason"):
         if needed not in fields:
-            raise node.fault(f"lacks {needed}: a waiver names its rule and says why")
+            raise node.fault(f"lacks {needed}: a waiver needs a rule and a reason")
     texts = {name: field.word() for name, field in fields.items()}
     return Waiver(**texts, line=node.line)
 
 
 def apply(findings: Sequence[Finding], waivers: Sequence[Waiver]) -> Judged:
-    """Set aside what is waived; a finding that is waived for some cases stays for the others."""
+    """Separate waived findings. A finding remains for any case that isn't waived."""
     kept, waived = [], []
     used: set[Waiver] = set()
     for finding in findings:
@@ -98,7 +97,7 @@ def apply(findings: Sequence[Finding], waivers: Sequence[Waiver]) -> Judged:
 
 
 def check_rules(waivers: Sequence[Waiver], known: Collection[str], file: Path) -> None:
-    """Raise InputError for a waiver in `file` of a rule that is not known."""
+    """Raise InputError if a waiver in `file` names an unknown rule."""
     for waiver in waivers:
         if waiver.rule not in known:
             near = nearest(waiver.rule, known)
@@ -107,18 +106,18 @@ def check_rules(waivers: Sequence[Waiver], known: Collection[str], file: Path) -
 
 
 def stale(unused: Sequence[Waiver], findings: Sequence[Finding], file: Path) -> Iterator[Finding]:
-    """Find fault with waivers in `file` that no finding needs, and say what may have been meant.
+    """Report unused waivers, with suggestions.
 
-    A finding without a place is a rule's reservation about what it did not try: that may be what
-    the waiver is about.
+    A finding without a file means that its rule skipped some checks. That rule's waivers may still
+    be needed, so they aren't reported.
     """
     for waiver in unused:
         there = [finding for finding in findings if finding.rule == waiver.rule]
         if not all(finding.template for finding in there):
-            continue  # the rule itself says that it has left something out
+            continue  # the rule skipped some checks
         limits = f" with {waiver}" if there else " any more"
         yield Finding(
-            f"the waiver has no use: {waiver.rule} finds nothing{limits}",
+            f"unused waiver: {waiver.rule} finds nothing{limits}",
             Severity.WARNING,
             rule=UNUSED,
             template=str(file),
@@ -128,7 +127,7 @@ def stale(unused: Sequence[Waiver], findings: Sequence[Finding], file: Path) -> 
 
 
 def _meant(waiver: Waiver, findings: Sequence[Finding]) -> str | None:
-    """Give the nearest name in place of the first pattern that fits no finding of the rule."""
+    """Suggest a replacement for the first pattern that matches no finding."""
     for name in _PATTERNS:
         pattern = getattr(waiver, name)
         known = [text for finding in findings for text in _texts(finding, name)]
@@ -142,5 +141,5 @@ def _texts(finding: Finding, name: str) -> Sequence[str]:
 
 
 def _fits(text: str, pattern: str) -> bool:
-    """Match a pattern, in which brackets stand for themselves, as they do in fields."""
+    """Match a wildcard pattern. Brackets are literal, because field paths contain them."""
     return fnmatchcase(text, pattern.replace("[", "[[]"))

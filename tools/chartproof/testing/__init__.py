@@ -1,1 +1,1 @@
-"""What a chart is to render: snapshots, masks, and how much of its templates the cases reach."""
+"""Snapshot tests, masks and template coverage."""

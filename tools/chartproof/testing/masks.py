@@ -1,4 +1,4 @@
-"""Objects without what their masks leave out of snapshots."""
+"""Masking fields in snapshots."""
 
 from __future__ import annotations
 
@@ -11,19 +11,19 @@ from chartproof.chart.manifest import Manifest
 from chartproof.paths import tokens_of
 
 MASKED = "<masked>"
-"""What stands in a snapshot in place of a masked value."""
+"""The placeholder for a masked value."""
 
 NAME = "/metadata/name"
 
 
 def covers(mask: Mask, manifest: Manifest) -> bool:
-    """Tell whether a mask is about an object."""
+    """Return whether a mask applies to an object."""
     names = {manifest.name, manifest.short_name}
     return any(fnmatchcase(f"{manifest.kind}/{name}", mask.object) for name in names)
 
 
 def masked(manifest: Manifest, masks: Sequence[Mask]) -> Mapping[str, Any]:
-    """Give the body of an object with what `masks` cover replaced; the body itself stays."""
+    """Return an object's body with masked fields replaced, without modifying the original."""
     body: Any = manifest.body
     for mask in masks:
         if covers(mask, manifest):
@@ -34,7 +34,7 @@ def masked(manifest: Manifest, masks: Sequence[Mask]) -> Mapping[str, Any]:
 
 
 def _replaced(body: Any, tokens: tuple[str, ...]) -> Any:
-    """Copy `body` with what the tokens lead to replaced."""
+    """Copy `body`, masking the values at a parsed JSON pointer."""
     if not tokens:
         return MASKED
     token, *rest = tokens
@@ -48,7 +48,7 @@ def _replaced(body: Any, tokens: tuple[str, ...]) -> Any:
 
 
 def _steps(body: Any, token: str) -> Iterator[Any]:
-    """Give the keys or indices of `body` that a token stands for."""
+    """Yield the keys or indices of `body` that match a token."""
     if isinstance(body, dict):
         yield from (key for key in body if token in ("*", str(key)))
     elif isinstance(body, list):

@@ -1,4 +1,4 @@
-"""Output that is another one in every render: found by rendering twice, and what masks it."""
+"""Detecting random output by rendering twice, and suggesting masks for it."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from chartproof.testing.snapshots.names import by_file_name
 
 
 def random_values(once: Release, again: Release, masks: Sequence[Mask]) -> list[Mask]:
-    """Compare two renders of one case under its masks; give the masks that are missing.
+    """Compare two renders of a case, and return the additional masks it needs.
 
-    What only one of the renders has is an object with a random name. Its mask has no paths where no
-    part of the name, up to a dash, stays the same.
+    An object that appears in only one render has a random name. If the name has no stable prefix
+    that ends in a dash, its mask has no paths.
     """
     if once.documents == again.documents:
-        return []  # long CRDs are not parsed for this
+        return []  # avoid parsing large CRDs
     first, second = (by_file_name(release.manifests, masks) for release in (once, again))
     alone = [
         [it for name in sorted(side.keys() - other.keys()) for it in side[name]]
@@ -40,12 +40,12 @@ def random_values(once: Release, again: Release, masks: Sequence[Mask]) -> list[
 
 
 def differing(one: Any, other: Any) -> Iterator[FieldPath]:
-    """Give the ways to what differs, as deep as the shapes are alike."""
+    """Yield the paths that differ, descending while both sides have the same shape."""
     return (change.path for change in changes(one, other, _alike))
 
 
 def _alike(one: Any, other: Any) -> Sides | None:
-    """Look into what has the same keys or the same length: a mask needs a path that stays."""
+    """Descend only if keys or lengths are equal, because a mask needs a stable path."""
     if isinstance(one, dict) and isinstance(other, dict) and one.keys() == other.keys():
         return one, other
     if isinstance(one, list) and isinstance(other, list) and len(one) == len(other):
@@ -54,20 +54,20 @@ def _alike(one: Any, other: Any) -> Sides | None:
 
 
 def proposal(masks: Sequence[Mask], file: str) -> Iterator[str]:
-    """Say what is random, and what to write into `file`, a line each."""
-    yield "random output: two renders of this case differ. Give the values it is made from in the"
-    yield f"case, or leave it out of the snapshots in {file}:"
+    """Yield the lines of a message that suggests masks to add to `file`."""
+    yield "random output: two renders of this case differ. Set fixed values in the"
+    yield f"case, or add these masks to {file}:"
     yield "masks:"
     for mask in masks:
         if mask.paths:
             yield f"- object: {mask.object}"
             yield f"  paths: [{', '.join(mask.paths)}]"
         else:
-            yield f"# {mask.object}: its name is random, which no mask can hide"
+            yield f"# {mask.object}: its name is random; to mask it, add a prefix such as job-"
 
 
 def _named_at_random(one: Manifest, other: Manifest, masks: Sequence[Mask]) -> Mask:
-    """Return the mask of an object that has another name in another render."""
+    """Return a mask for an object whose name differs between renders."""
     kept, dash, _ = commonprefix([one.short_name, other.short_name]).rpartition("-")
     if not dash or one.kind != other.kind:
         return Mask(_label(one), ())

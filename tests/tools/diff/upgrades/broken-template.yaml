@@ -18,7 +18,7 @@ says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
   major  values: the new chart fails with values that the old one accepts: templates/all.yaml:7:20: can't evaluate field length in type interface {}
               7 |   length: {{ .Values.color.length }}
-           values at color: no map, and the template reads color.length
+           values at color: not a map, and the template reads color.length
   verdict: major (1 major)
   the upgrade fails in defaults
   version 2.0.0 is high enough: the changes need 2.0.0 or newer

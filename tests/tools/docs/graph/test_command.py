@@ -51,7 +51,7 @@ def test_graph_takes_the_options_of_render(graph: Run) -> None:
         (["nowhere"], 2, "nowhere: no such chart folder\n"),
         ([BROKEN, "-o", "png"], 2, "'png' is not one of"),
         ([CHARTS / "failing-templates", "--set", "fault=nil"], 1, ":7:19: nil pointer"),
-        ([CHARTS / "failing-templates", "--set", "fault=yaml"], 1, "is no valid YAML"),
+        ([CHARTS / "failing-templates", "--set", "fault=yaml"], 1, "is invalid YAML"),
     ],
 )
 def test_what_cannot_be_drawn_is_one_message(

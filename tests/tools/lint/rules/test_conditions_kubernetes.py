@@ -10,7 +10,7 @@ from tests.support.inline import found_in, messages
 API, SCHEMA = "api-is-served", "object-fits-its-schema"
 
 
-def test_a_field_that_the_object_itself_lacks_is_told_by_its_kind() -> None:
+def test_a_field_that_the_object_itself_lacks_is_reported_by_its_kind() -> None:
     storage_class = "apiVersion: storage.k8s.io/v1\nkind: StorageClass\nmetadata: {name: fast}\n"
     assert messages(found_in(SCHEMA, storage_class)) == ["StorageClass lacks provisioner"]
 
@@ -30,7 +30,7 @@ def test_a_kind_that_a_group_of_kubernetes_never_had_is_found() -> None:
     assert finding.hint == "Ingress"
 
 
-def test_a_kind_of_other_groups_is_left_alone() -> None:
+def test_a_kind_of_other_groups_is_ignored() -> None:
     assert found_in(API, "apiVersion: example.com/v1\nkind: Ingres\nmetadata: {name: a}\n") == []
 
 
@@ -39,14 +39,14 @@ def test_a_kind_is_suggested_from_its_own_api_alone() -> None:
     assert finding.hint is None
 
 
-def test_an_api_that_comes_and_goes_is_told_by_the_version_that_drops_it() -> None:
+def test_an_api_that_comes_and_goes_is_reported_by_the_version_that_drops_it() -> None:
     flow = "apiVersion: flowcontrol.apiserver.k8s.io/v1beta3\nkind: FlowSchema\n"
     options = RenderOptions(kube_version="1.28")
     (finding,) = found_in(API, f"{flow}metadata: {{name: a}}\n", options)
     assert finding.message.startswith("Kubernetes 1.32 no longer has flowcontrol")
 
 
-def test_a_pod_below_baseline_is_told_what_is_in_the_way_of_baseline_alone() -> None:
+def test_a_pod_below_baseline_is_reported_what_is_in_the_way_of_baseline_alone() -> None:
     pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\n"
     spec = "spec: {hostNetwork: true, containers: [{name: main, image: main:1}]}\n"
     assert messages(found_in("pod-reaches-its-security-level", pod + spec)) == [
@@ -82,7 +82,7 @@ def test_selinux_options_of_a_pod_s_own_keep_it_from_baseline(
     option: str, is_its_own: bool
 ) -> None:
     found = messages(found_in(LEVEL, pod(f"securityContext: {{seLinuxOptions: {{{option}}}}}")))
-    assert any("seLinuxOptions are its own" in message for message in found) is is_its_own
+    assert any("custom seLinuxOptions are set" in message for message in found) is is_its_own
 
 
 @pytest.mark.parametrize(
@@ -90,13 +90,13 @@ def test_selinux_options_of_a_pod_s_own_keep_it_from_baseline(
 )
 def test_a_port_of_the_host_alone_keeps_a_pod_from_baseline(port: str, is_taken: bool) -> None:
     found = messages(found_in(LEVEL, pod(f"ports: [{{{port}}}]")))
-    assert any("a hostPort is taken" in message for message in found) is is_taken
+    assert any("a hostPort is set" in message for message in found) is is_taken
 
 
 NAMES = "name-fits-its-limits"
 
 
-def test_a_label_of_a_bare_pod_is_told_once() -> None:
+def test_a_label_of_a_bare_pod_is_reported_once() -> None:
     (finding,) = found_in(NAMES, pod(labels="{app: 'a b'}"))
     assert finding.field == "metadata.labels.app"
 
@@ -118,7 +118,7 @@ def test_an_object_without_a_name_has_none_that_is_too_long() -> None:
     assert found_in(NAMES, "apiVersion: v1\nkind: ConfigMap\nmetadata: {}\n") == []
 
 
-def test_items_that_lack_their_key_are_no_twins() -> None:
+def test_items_that_lack_their_key_are_no_duplicates() -> None:
     assert found_in("item-is-listed-once", pod("env: [{value: a}, {value: b}]")) == []
 
 
@@ -131,14 +131,14 @@ def test_items_that_lack_their_key_are_no_twins() -> None:
         ("ports: [{containerPort: true}]", "is a boolean where integer is expected"),
     ],
 )
-def test_what_could_be_quoted_is_told_so_where_a_text_is_expected(
+def test_what_could_be_quoted_is_reported_so_where_a_text_is_expected(
     container: str, message: str
 ) -> None:
     (told,) = messages(found_in(SCHEMA, pod(container)))
     assert told.endswith(message)
 
 
-def test_of_what_is_required_only_what_is_missing_is_told() -> None:
+def test_of_what_is_required_only_what_is_missing_is_reported() -> None:
     binding = "apiVersion: rbac.authorization.k8s.io/v1\nkind: RoleBinding\nmetadata: {name: a}\n"
     (finding,) = found_in(SCHEMA, binding + "roleRef: {apiGroup: a, kind: Role}\n")
     assert finding.message.endswith("lacks name")

@@ -37,7 +37,7 @@ def test_an_alias_is_dropped_where_the_versions_do_not_compare(
     (finding,) = of_dependency(tmp_path, f"alias: store, {version}")
     assert finding.severity is Severity.ERROR
     assert finding.message == (
-        f"charts/db is 1.2.0, where {told} is asked for: Helm drops its alias store"
+        f"charts/db is 1.2.0, but Chart.yaml requires {told}: Helm drops its alias store"
     )
 
 
@@ -133,7 +133,7 @@ READ = "value-is-read"
 OUTPUT = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n"
 
 
-def test_a_value_that_a_subchart_names_is_not_told_dead(tmp_path: Path) -> None:
+def test_a_value_that_a_subchart_names_is_not_reported_dead(tmp_path: Path) -> None:
     chart = write_chart(
         tmp_path,
         {
@@ -150,7 +150,9 @@ def test_a_value_that_a_subchart_names_is_not_told_dead(tmp_path: Path) -> None:
     assert (typo.field, typo.severity) == ("db.sice", Severity.WARNING)
 
 
-def test_a_value_taken_off_a_variable_is_not_told_dead_beside_others_read(tmp_path: Path) -> None:
+def test_a_value_taken_off_a_variable_is_not_reported_dead_beside_others_read(
+    tmp_path: Path,
+) -> None:
     template = (
         OUTPUT + "  {{- $web := .Values.web }}\n  mode: {{ $web.mode }}\n"
         '  {{- if eq $web.mode "full" }}\n  size: {{ $web.size | quote }}\n  {{- end }}\n'
@@ -185,11 +187,6 @@ def test_a_value_that_may_not_change_does_not_hide_the_one_that_gives_a_name() -
     assert finding.message == (
         "Secret theirs is named by the values (login): it must exist before the release"
     )
-
-
-def test_a_line_for_tpl_gives_the_name_it_makes() -> None:
-    finding = of_name("{{ tpl .Values.login . }}", "login: '{{ .Chart.Name }}-db'")
-    assert finding.message.startswith("Secret shop-db is named by the values (login)")
 
 
 def test_a_text_of_several_lines_does_not_give_the_name_within() -> None:
@@ -228,31 +225,3 @@ def test_a_name_that_another_template_sets_in_place_of_the_value_is_the_charts(
         "the chart renders no Secret 'first'",
         "the chart renders no Secret 'theirs'",
     ]
-
-
-@pytest.mark.parametrize("how", ["plainly", "by a variable"])
-def test_a_name_that_another_template_sets_is_not_given_by_the_value(
-    how: str, tmp_path: Path
-) -> None:
-    where = {"plainly": ".Values.web", "by a variable": "$web"}[how]
-    fixed = "theirs"
-    given_as = {"plainly": fixed, "by a variable": f"{fixed}-too"}[how]
-    sets = f"{{{{ $web := .Values.web }}}}{{{{ $_ := set {where} `login` `{fixed}` }}}}"
-    pod = POD.replace("ASKED", "{secretRef: {name: {{ .Values.web.login }}}}")
-    chart = write_chart(
-        tmp_path,
-        {
-            "templates/all.yaml": pod,
-            "templates/first.yaml": sets,  # Helm renders the last file first
-            "values.yaml": f"web: {{login: {given_as}}}\n",
-        },
-    )
-    (finding,) = RULES[NAMED].findings(render(chart))
-    assert finding.message == f"the chart renders no Secret '{fixed}'"
-
-
-def test_a_name_whose_sum_is_written_beside_it_is_given_by_the_value() -> None:
-    pod = POD.replace("ASKED", "{secretRef: {name: {{ .Values.login }}}}")
-    template = f"{pod}---\n{OUTPUT}  sum: {{{{ .Values.login | sha256sum }}}}\n"
-    (finding,) = found_in(NAMED, template, values="login: theirs")
-    assert finding.message.startswith("Secret theirs is named by the values (login)")

@@ -76,7 +76,7 @@ apiVersion: API
 kind: KIND
 metadata: {METADATA}
 """
-LEFT = [("note", "Secret db-app is left to the operator of KIND db")]
+LEFT = [("note", "Secret db-app may be created by the operator of KIND db")]
 ASKED_OF_NOBODY = [("error", "the chart renders no Secret 'db-app'")]
 
 
@@ -230,11 +230,11 @@ spec:
         ("{key: tier, operator: In, values: web}", "tier In"),
     ],
 )
-def test_an_expression_that_the_pods_do_not_fit_is_told_with_the_values_it_lists(
+def test_an_expression_that_the_pods_do_not_fit_is_reported_with_the_values_it_lists(
     expression: str, told: str
 ) -> None:
     found = found_in("selector-matches-its-pods", DEPLOYMENT.replace("EXPRESSION", expression))
-    said = f"the selector asks for {told}, which the pods' labels do not fit"
+    said = f"the selector asks for {told}, which the pods' labels do not match"
     assert messages(found) == [said]
 
 
@@ -302,4 +302,6 @@ def test_pods_with_the_name_of_a_custom_resource_in_a_label_are_left_to_its_oper
     template = cluster.replace("METADATA", "name: db") + selecting.replace("LABELS", labels)
     (finding,) = found_in(rule, template + (pod if pods else ""))
     assert finding.severity == severity
-    assert (severity == "note") == finding.message.endswith("left to the operator of Cluster db")
+    assert (severity == "note") == finding.message.endswith(
+        "may be created by the operator of Cluster db"
+    )

@@ -29,7 +29,7 @@ metadata: {name: web}
 spec:
   podSelector: {matchLabels: {app: web}}
 """
-OTHER_PORT = "no container of the pods it is about declares port 9090, they declare http 8080"
+OTHER_PORT = "no container of the selected pods declares port 9090, they declare http 8080"
 
 
 def of_ingress(port: str, pod: str = POD) -> list[str]:
@@ -48,7 +48,7 @@ def test_a_policy_is_about_the_pods_of_its_own_namespace() -> None:
     assert of_ingress("{port: 9090}", IN_ANOTHER_NAMESPACE) == []
 
 
-def test_the_ports_of_a_policy_about_no_pod_are_left_alone() -> None:
+def test_the_ports_of_a_policy_about_no_pod_are_ignored() -> None:
     assert of_ingress("{port: 9090}", POD.replace("app: web", "app: other")) == []
 
 
@@ -83,13 +83,13 @@ def test_a_port_by_name_is_declared_by_no_variable() -> None:
     assert "declares port 'metrics'" in message
 
 
-def test_container_ports_without_a_name_are_told_by_number() -> None:
+def test_container_ports_without_a_name_are_reported_by_number() -> None:
     nameless = POD.replace("name: http, ", "")
     (message,) = of_ingress("{port: 9090}", nameless)
     assert message.endswith("they declare 8080")
 
 
-def test_container_ports_without_a_name_are_told_by_number_to_a_service() -> None:
+def test_container_ports_without_a_name_are_reported_by_number_to_a_service() -> None:
     service = SERVICE.replace("port: 8080", "port: 80, targetPort: 9090")
     nameless = POD.replace("name: http, ", "")
     told = [
@@ -99,7 +99,7 @@ def test_container_ports_without_a_name_are_told_by_number_to_a_service() -> Non
     assert [it.rpartition(" they declare ")[2] for (it,) in told] == ["http 8080", "8080"]
 
 
-def test_container_ports_without_a_number_are_told_by_name() -> None:
+def test_container_ports_without_a_number_are_reported_by_name() -> None:
     numberless = POD.replace(", containerPort: 8080", "")
     (message,) = of_ingress("{port: 9090, endPort: 9099}", numberless)
     assert message.endswith("they declare http")
@@ -156,14 +156,14 @@ def test_a_gateway_that_gets_requests_is_asked_for_no_listener() -> None:
     assert len(of_route("parentRefs: [{name: web, port: 8080}]")) == 1
 
 
-def test_a_gateway_without_listeners_is_told_as_such() -> None:
+def test_a_gateway_without_listeners_is_reported_as_such() -> None:
     bare = GATEWAY.replace("[{name: http, port: 80, protocol: HTTP}]", "[]")
     assert of_route("parentRefs: [{name: web, sectionName: http}]", bare) == [
         "Gateway web has no listener with name 'http', it has none"
     ]
 
 
-def test_a_listener_without_a_port_is_not_told_as_one() -> None:
+def test_a_listener_without_a_port_is_not_reported_as_one() -> None:
     portless = GATEWAY.replace("port: 80, ", "")
     assert of_route("parentRefs: [{name: web, port: 8080}]", portless) == [
         "Gateway web has no listener with port 8080, it has none"
@@ -187,7 +187,7 @@ def test_a_peer_that_can_only_be_of_the_release_is_a_warning_and_any_other_a_not
     (own,), (other,) = of_peer(OF_RELEASE), of_peer(OF_OTHERS)
     assert (own[0], other[0]) == ("warning", "note")
     assert other[1] == (
-        "the peer is no pod of the release: it wants app=prometheus, "
+        "the peer selects no pod of the release: it wants app=prometheus, "
         "the pods of Pod/web carry app=web"
     )
 
@@ -225,7 +225,7 @@ def test_every_pod_of_a_namespace_without_one_is_no_peer_that_is_missed() -> Non
         "{namespaceSelector: {}, podSelector: {matchLabels: {instance: release-name}}}",
     ],
 )
-def test_a_peer_that_is_rendered_or_may_be_elsewhere_is_left_alone(peer: str) -> None:
+def test_a_peer_that_is_rendered_or_may_be_elsewhere_is_ignored(peer: str) -> None:
     assert of_peer(peer) == []
 
 
@@ -260,7 +260,7 @@ def test_pods_of_another_namespace_are_kept_apart_by_no_term_for_the_own() -> No
     assert of_term(OTHERS, others=database) == []
     moved = IN_ANOTHER_NAMESPACE.replace("web", "db")
     (message,) = of_term(OTHERS, others=moved)
-    assert message.startswith("the term takes no pod of the release: it wants app=db")
+    assert message.startswith("the term selects no pod of the release: it wants app=db")
 
 
 @pytest.mark.parametrize(

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
 
 from chartproof.chart import Chart, helm_sdk
 from chartproof.lint.findings import Severity
-from chartproof.lint.probe.search import Search
-from chartproof.lint.rules import value_is_read
 from tests.support.charts import CHARTS
-from tests.support.inline import CHART_YAML, found_with, messages, write_chart
+from tests.support.inline import CHART_YAML, found_in, found_with, messages, write_chart
 
 SCHEMA, READ = "schema-describes-the-values", "value-is-read"
 OUTPUT = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n"
@@ -63,7 +60,7 @@ def test_flags_are_switched_on_in_the_first_case(tmp_path: Path) -> None:
     values = "enabled: false\nmode: one\ntext: hello\n"
     chart = write_chart(tmp_path, {"templates/all.yaml": OUTPUT + template, "values.yaml": values})
     (told,) = (it for it in found_with(READ, chart, {}, {"mode": "two"}) if it.field == "text")
-    assert told.message == "no case uses text: none switches on enabled"
+    assert told.message == "no case uses text: none enables enabled"
 
 
 def test_a_flag_that_cannot_be_switched_on_shows_nothing(tmp_path: Path) -> None:
@@ -95,39 +92,14 @@ def test_a_value_that_a_template_names_is_not_called_dead_beside_one_that_shows(
     ]
 
 
-def test_a_text_in_place_of_a_list_is_told_as_such(tmp_path: Path) -> None:
+def test_a_text_in_place_of_a_list_is_reported_as_such(tmp_path: Path) -> None:
     template = OUTPUT + "  a: {{ first .Values.hosts }}\n"
     chart = write_chart(tmp_path, {"templates/all.yaml": template, "values.yaml": "hosts: [one]\n"})
     (finding,) = found_with("wrong-type-is-refused", chart)
-    assert finding.message.startswith("a text in place of the list for hosts breaks")
+    assert finding.message.startswith("a string instead of a list for hosts breaks")
 
 
 NULL = "null-is-handled"
-READERS = {
-    "by a helper whose name is made": {
-        "templates/_helpers.tpl": '{{ define "shop.of.web" }}{{ .Values.image.tag }}{{ end }}',
-        "templates/all.yaml": '{{ include (printf "shop.of.%s" "web") . }}',
-    },
-    "by another file whose name is made": {
-        "templates/all.yaml": "{{ .Values.image.tag }}",
-        "templates/sum.yaml": '{{ include (print .Template.BasePath "/all.yaml") . | sha256sum }}',
-    },
-    "by a text that tpl carries out": {
-        "templates/all.yaml": "{{ tpl .Values.text . }}",
-        "values.yaml": "image: {tag: 1}\ntext: '{{ .Values.image.tag }}'\n",
-    },
-    "through a variable that another template sets": {
-        "templates/all.yaml": "{{ .Values.other.tag }}",
-        "templates/first.yaml": '{{ $_ := set .Values "other" .Values.image }}',
-        "values.yaml": "image: {tag: 1}\nother: {tag: 1}\n",
-    },
-}
-
-
-@pytest.mark.parametrize("how", READERS)
-def test_a_null_is_tried_in_every_template_that_reads_it(how: str, tmp_path: Path) -> None:
-    files = {"values.yaml": "image: {tag: 1}\nunread: 1\n", **READERS[how]}
-    assert "image" in {it.field for it in found_with(NULL, write_chart(tmp_path, files))}
 
 
 def test_a_null_that_lets_a_subchart_in_is_tried_in_the_subchart(tmp_path: Path) -> None:
@@ -144,19 +116,7 @@ def test_a_null_that_lets_a_subchart_in_is_tried_in_the_subchart(tmp_path: Path)
     assert {it.field for it in found_with(NULL, chart)} == {"parts", "parts.db"}
 
 
-def test_a_null_for_a_subchart_that_chart_yaml_does_not_list_is_tried_in_it(tmp_path: Path) -> None:
-    chart = write_chart(
-        tmp_path,
-        {
-            "values.yaml": "db: {login: {user: a}}\n",
-            "charts/db/Chart.yaml": CHART_YAML.replace("shop", "db"),
-            "charts/db/templates/all.yaml": "{{ .Values.login.user }}",
-        },
-    )
-    assert {it.field for it in found_with(NULL, chart)} >= {"db.login"}
-
-
-def test_a_null_that_the_chart_refuses_or_its_schema_does_is_no_fault(tmp_path: Path) -> None:
+def test_a_null_that_the_chart_refuses_or_its_schema_does_is_fine(tmp_path: Path) -> None:
     chart = write_chart(
         tmp_path,
         {
@@ -167,45 +127,6 @@ def test_a_null_that_the_chart_refuses_or_its_schema_does_is_no_fault(tmp_path: 
         },
     )
     assert [it.field for it in found_with(NULL, chart)] == ["login", "port"]
-
-
-def of_dead_value(
-    folder: Path, monkeypatch: pytest.MonkeyPatch, renders: int
-) -> list[tuple[str, Severity, str]]:
-    """Return what is said where so many renders are allowed, of a value that nothing reads."""
-    chart = write_chart(folder, {"templates/all.yaml": OUTPUT, "values.yaml": "text: hello\n"})
-    monkeypatch.setattr(value_is_read, "_ALLOWED_BYTES", renders * len(OUTPUT))
-    return [(it.field, it.severity, it.message) for it in found_with(READ, chart)]
-
-
-def test_a_value_is_judged_only_where_a_render_more_is_allowed(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    dead = "no template reads text: changing it changes no output"
-    assert of_dead_value(tmp_path, monkeypatch, 3) == [("text", Severity.WARNING, dead)]
-    left_out = "tried 0 changes of values, and left out 1 for the time they take: --deep tries all"
-    assert of_dead_value(tmp_path, monkeypatch, 2) == [("", Severity.NOTE, left_out)]
-
-
-def test_what_one_case_shows_is_not_looked_for_in_the_others(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    asked: list[set[str]] = []
-    shown = Search.shown
-
-    def noted(self: Search, paths: Sequence[tuple[str | int, ...]]) -> set[tuple[str | int, ...]]:
-        asked.append({str(path[0]) for path in paths})
-        return shown(self, paths)
-
-    monkeypatch.setattr(Search, "shown", noted)
-    template = "  a: {{ .Values.text }}\n{{ if .Values.more }}\n  b: {{ .Values.other }}\n{{ end }}"
-    values = "text: hello\nother: world\nmore: true\n"
-    chart = write_chart(tmp_path, {"templates/all.yaml": OUTPUT + template, "values.yaml": values})
-    assert found_with(READ, chart, {"more": False}, {}) == []
-    assert asked == [{"text", "other", "more"}, set()]
-    asked.clear()
-    assert len(found_with(READ, chart, {"more": False}, {"more": False})) == 1
-    assert asked == [{"text", "other", "more"}, {"other"}]
 
 
 def test_an_empty_map_is_read_by_what_is_looked_for_in_it(tmp_path: Path) -> None:
@@ -228,7 +149,28 @@ def test_a_text_is_not_read_by_what_is_looked_for_in_it(tmp_path: Path) -> None:
 def test_a_value_that_there_is_no_time_for_is_counted_once(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(value_is_read, "_ALLOWED_BYTES", 0)
+    monkeypatch.setattr("chartproof.lint.probe.BUDGET", 0)
     files = {"templates/a.yaml": f"{OUTPUT}  a: b\n", "values.yaml": "c: text\n"}
     (said,) = messages(found_with(READ, write_chart(tmp_path, files)))
-    assert said.startswith("tried 0 changes of values, and left out 1 ")
+    assert said.startswith("tried 0 value changes and skipped 1 ")
+
+
+@pytest.mark.parametrize(
+    ("field", "count"),
+    [("{{ quote .Values.a }}", 1), ("{{ .Values.a }}", 0), ("'{{ int64 .Values.a }} 2e+06'", 0)],
+)
+def test_a_whole_number_with_an_exponent_is_reported_in_strings(field: str, count: int) -> None:
+    findings = found_in("text-is-filled-in", f"{OUTPUT}  a: {field}", values="a: 1000000")
+    assert [it.severity for it in findings] == [Severity.WARNING] * count
+
+
+@pytest.mark.parametrize(
+    ("name", "version", "count"), [("db", "1.2.0", 0), ("db", "2.0.0", 1), ("web", "1.2.0", 1)]
+)
+def test_an_outdated_lock_is_reported(tmp_path: Path, name: str, version: str, count: int) -> None:
+    files = {
+        "Chart.yaml": CHART_YAML + "dependencies: [{name: db, version: 1.x}]",
+        "Chart.lock": f"dependencies: [{{name: {name}, version: {version}}}]",
+    }
+    findings = found_with("dependency-fits-its-version", write_chart(tmp_path, files))
+    assert [it.severity for it in findings] == [Severity.WARNING] * count

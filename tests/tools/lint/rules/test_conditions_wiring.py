@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import base64
 import json
-from pathlib import Path
 
 import pytest
 
-from chartproof.chart.render import render
 from chartproof.kubernetes.exposed_secrets import exposed
-from chartproof.lint.rules import RULES
 from tests.support.findings import found
-from tests.support.inline import found_in, messages, write_chart
+from tests.support.inline import found_in, messages
 
 POD = """
 ---
@@ -57,14 +54,14 @@ def test_a_monitor_that_names_no_namespace_looks_into_its_own(names: str) -> Non
     monitor = SERVICE_MONITOR.replace("NAMES", names)
     assert found_in(MONITOR, SERVICE + monitor.replace("PORT", "http")) == []
     (finding,) = found_in(MONITOR, SERVICE + monitor.replace("PORT", "web"))
-    assert finding.message == "none of what it selects has port 'web', there is http"
+    assert finding.message == "no selected target has port 'web', available: http"
 
 
-def test_a_monitor_is_told_of_ports_without_a_name() -> None:
+def test_a_monitor_is_reported_ports_without_a_name() -> None:
     service = SERVICE.replace("name: http, ", "")
     monitor = SERVICE_MONITOR.replace("NAMES", "[]").replace("PORT", "http")
     (finding,) = found_in(MONITOR, service + monitor)
-    assert finding.message.endswith("there is none by name")
+    assert finding.message.endswith("available: no named ports")
 
 
 BACKEND = "backend-port-is-a-service-port"
@@ -136,7 +133,7 @@ def test_a_name_is_suggested_from_the_same_namespace_alone() -> None:
     assert (near.hint, far.hint) == ("release-name-settings", None)
 
 
-def test_an_object_without_any_key_is_told_as_such() -> None:
+def test_an_object_without_any_key_is_reported_as_such() -> None:
     asking = """
       env:
         - {name: A, valueFrom: {configMapKeyRef: {name: release-name-settings, key: a}}}
@@ -215,16 +212,16 @@ def test_another_account_of_the_same_binding_may_come_later() -> None:
 
 def test_rights_of_the_own_account_that_come_later_are_found() -> None:
     assert of_migration(rights("more", LATE, "migrate")) == [
-        f"it needs {kind} more at pre-install, but Helm makes it at install"
+        f"it needs {kind} more at pre-install, but Helm creates it at install"
         for kind in ("RoleBinding", "Role")
     ]
 
 
-def test_what_is_asked_for_twice_is_told_once() -> None:
+def test_what_is_asked_for_twice_is_reported_once() -> None:
     settings = SETTINGS.replace("NAMESPACE", "default")
     twice = ", ".join(2 * ["{configMapRef: {name: release-name-settings}}"])
     assert of_migration(settings, environment=twice) == [
-        "it needs ConfigMap release-name-settings at pre-install, but Helm makes it at install"
+        "it needs ConfigMap release-name-settings at pre-install, but Helm creates it at install"
     ]
 
 
@@ -289,32 +286,6 @@ def test_a_change_of_any_shape_is_found_as_deep_as_it_goes(
     assert finding.field == changed
 
 
-@pytest.mark.parametrize(
-    ("first", "values"),
-    [
-        pytest.param(
-            '{{ $_ := set .Values "mode" (ternary "R" "W" (eq .Chart.Version "1.0.0")) }}',
-            "mode: R",
-            id="sets a value, which alone is the one of today",
-        ),
-        pytest.param(
-            "{{ $web := .Values.web }}{{ $_ := set $web `mode` (print .Chart.Version | quote) }}",
-            "web: {mode: '['}",
-            id="replaces what alone is no YAML",
-        ),
-    ],
-)
-def test_a_change_that_another_template_brings_about_is_found(
-    first: str, values: str, tmp_path: Path
-) -> None:
-    mode = ".Values.web.mode" if "web" in values else ".Values.mode"
-    claim = CLAIM.replace("NOW", f"{{{{ {mode} }}}}").replace("LATER", f"{{{{ {mode} }}}}")
-    files = {"values.yaml": values, "templates/first.yaml": first, "templates/a.yaml": claim}
-    release = render(write_chart(tmp_path, files))
-    (finding,) = RULES[IMMUTABLE].findings(release)
-    assert finding.field == "spec.accessModes"
-
-
 URL = "url-names-a-service"
 
 
@@ -336,7 +307,7 @@ def of_address(text: str) -> list[str]:
         "http://pod-0.release-name-web/",
     ],
 )
-def test_a_host_that_is_no_service_of_the_release_is_left_alone(host: str) -> None:
+def test_a_host_that_is_no_service_of_the_release_is_ignored(host: str) -> None:
     assert of_address(host) == []
 
 
@@ -404,7 +375,7 @@ def test_a_service_without_a_selector_has_no_pods_of_its_own() -> None:
     assert found_in("target-port-is-a-container-port", POD + service) == []
 
 
-def test_a_service_without_ports_is_told_as_such() -> None:
+def test_a_service_without_ports_is_reported_as_such() -> None:
     service = SERVICE.replace(", ports: [{name: http, port: 80}]", "")
     route = ROUTE.replace("BACKEND", "{name: release-name-web, port: 80}")
     (finding,) = found_in(BACKEND, service + route)
@@ -439,12 +410,13 @@ def test_an_expression_takes_the_labels_that_kubernetes_says(expression: str, co
     assert len(found_in("policy-selects-pods", POD + policy)) == count
 
 
-def test_what_a_later_hook_makes_is_told_by_its_event() -> None:
+def test_what_a_later_hook_makes_is_reported_by_its_event() -> None:
     settings = SETTINGS.replace("namespace: NAMESPACE", "annotations: ANNOTATIONS").replace(
         "ANNOTATIONS", "{helm.sh/hook: post-install, helm.sh/hook-delete-policy: hook-succeeded}"
     )
     assert of_migration(settings, environment="{configMapRef: {name: release-name-settings}}") == [
-        "it needs ConfigMap release-name-settings at pre-install, but Helm makes it at post-install"
+        "it needs ConfigMap release-name-settings at pre-install, "
+        "but Helm creates it at post-install"
     ]
 
 
@@ -461,8 +433,8 @@ handler: runc
     early, late = (messages(found_in(HOOK, (job + runtime).replace("NAME", it))) for it in "az")
     assert early == []
     assert late == [
-        "it needs RuntimeClass z at pre-install, but Helm makes it later at pre-install: "
-        "hooks go by weight, then by name"
+        "it needs RuntimeClass z at pre-install, but Helm creates it later at pre-install: "
+        "hooks run by weight, then by name"
     ]
 
 

@@ -66,12 +66,11 @@ def test_a_field_that_a_version_does_not_have_yet_is_unknown_there() -> None:
 
 
 @pytest.mark.parametrize(("asked", "taken"), [("1.24", versions()[0]), ("1.99", versions()[-1])])
-def test_a_version_without_schemas_is_told_of(asked: str, taken: tuple[int, int]) -> None:
+def test_a_version_without_schemas_is_reported(asked: str, taken: tuple[int, int]) -> None:
     (note,) = found(SCHEMA, f"{SCHEMA}/good", options=kubernetes(asked))
     assert note.severity is Severity.NOTE
     assert note.message == (
-        f"there are no schemas for Kubernetes {asked}: "
-        f"objects were held against those of 1.{taken[1]}"
+        f"there are no schemas for Kubernetes {asked}: validated objects against 1.{taken[1]}"
     )
 
 
@@ -148,17 +147,17 @@ def test_what_keeps_a_pod_from_the_level_of_its_namespace_is_an_error() -> None:
         (24, "sysctl kernel.msgmax is set"),
         (27, "seccompProfile is Unconfined"),
         (30, "a volume is a hostPath"),
-        (37, "a hostPort is taken"),
+        (37, "a hostPort is set"),
         (39, "privileged is true"),
         (40, "procMount is not Default"),
-        (41, "seLinuxOptions are its own"),
+        (41, "custom seLinuxOptions are set"),
         (43, "hostProcess is true"),
         (46, "capability SYS_ADMIN is added"),
         (57, "runAsUser is 0"),
         (60, "a volume is of type nfs"),
         (65, "runAsNonRoot is not true"),
         (65, "allowPrivilegeEscalation is not false"),
-        (65, "capabilities.drop has no ALL"),
+        (65, "capabilities.drop lacks ALL"),
         (65, "capability CHOWN is added"),
         (65, "seccompProfile is not set"),
     ]
@@ -169,6 +168,6 @@ def test_where_no_level_is_enforced_the_level_reached_is_a_note() -> None:
     assert (note.object, note.message) == (
         "Pod/release-name-anywhere",
         "the pod reaches PodSecurity baseline, not restricted: "
-        "capabilities.drop has no ALL, seccompProfile is not set",
+        "capabilities.drop lacks ALL, seccompProfile is not set",
     )
     assert found(LEVEL, f"{LEVEL}/good") == []

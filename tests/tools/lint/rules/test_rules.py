@@ -76,7 +76,7 @@ def test_services_that_select_nothing_are_found_with_what_is_in_the_way() -> Non
     assert [finding.message.partition(": ")[2] for finding in findings] == [
         "it wants app=wbe, the pods of Deployment/release-name-web carry app=web",
         "it wants release=release-name, the pods of Deployment/release-name-web carry no release",
-        "it has none in namespace elsewhere",
+        "there are no pods in namespace elsewhere",
         "it wants statefulset.kubernetes.io/pod-name=release-name-web-0, "
         "the pods of Deployment/release-name-web carry no statefulset.kubernetes.io/pod-name",
     ]
@@ -148,7 +148,7 @@ def test_a_name_that_others_make_is_noted_with_the_value_that_gives_it() -> None
         "Secret default-made-elsewhere is named by the values (byTemplate)",
         "Role extension-apiserver-authentication-reader belongs to kube-system",
         "Secret listed-elsewhere is named by the values (listed.0.secret)",
-        "ServiceAccount release-name-daemon-collector is left to the operator of Collector "
+        "ServiceAccount release-name-daemon-collector may be created by the operator of Collector "
         "release-name-daemon",
     ]
 
@@ -214,9 +214,9 @@ def test_urls_that_lead_nowhere_are_found() -> None:
     assert findings[0].hint == "release-name-broker"
     assert findings[4].hint == "release-name-broker-nodes"
     assert findings[1].message == (
-        "amqp:// leads to port 5671 of Service release-name-broker, which has amqp 5672"
+        "amqp:// points to port 5671 of Service release-name-broker, which has amqp 5672"
     )
-    assert findings[8].message.startswith("BROKER_HOST leads to port 5673 of Service")
+    assert findings[8].message.startswith("BROKER_HOST points to port 5673 of Service")
 
 
 def test_a_host_that_values_or_an_operator_give_is_noted() -> None:
@@ -224,7 +224,7 @@ def test_a_host_that_values_or_an_operator_give_is_noted() -> None:
     assert {by_values.severity, by_operator.severity} == {Severity.NOTE}
     assert by_values.message.startswith("host outside is given by the values (externalBroker.url)")
     assert by_operator.message == (
-        "Service release-name-db-rw is left to the operator of Database release-name-db"
+        "Service release-name-db-rw may be created by the operator of Database release-name-db"
     )
 
 

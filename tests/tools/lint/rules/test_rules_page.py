@@ -17,7 +17,7 @@ def test_every_rule_has_an_example_and_nothing_else_has() -> None:
 
 
 @pytest.mark.parametrize("example", EXAMPLES.values(), ids=lambda example: example.rule)
-def test_an_example_has_one_fault_and_its_change_mends_it(example: Example) -> None:
+def test_an_example_has_one_fault_and_its_change_fixes_it(example: Example) -> None:
     assert sum(text.count(example.was) for text in example.files.values()) == 1
     (finding,) = example.findings()
     assert finding.severity in RULES[example.rule].severities

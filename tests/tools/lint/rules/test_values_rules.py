@@ -37,7 +37,7 @@ def test_what_go_prints_for_a_missing_value_is_found_in_fields_keys_and_notes() 
         (11, "ConfigMap/printed", "data.config"),
         (19, "Secret/encoded", "data.address"),
     ]
-    printed = [finding.message.partition(" stands where a value")[0] for finding in findings]
+    printed = [finding.message.partition(" was printed for")[0] for finding in findings]
     nothing = "<nil>"
     assert printed == [
         *(nothing, "%!s(<nil>)", "%!s(float64=8080)", nothing, nothing, nothing, "<no value>")
@@ -65,7 +65,7 @@ def test_a_key_given_twice_is_found_in_values_cases_chart_yaml_and_output() -> N
     )
 
 
-def test_values_that_nothing_reads_are_told_from_those_that_no_case_uses() -> None:
+def test_values_that_nothing_reads_are_distinguished_from_those_that_no_case_uses() -> None:
     findings = found(READ, f"{READ}/bad")
     assert [(finding.line, finding.severity, finding.message) for finding in findings] == [
         *(
@@ -76,7 +76,7 @@ def test_values_that_nothing_reads_are_told_from_those_that_no_case_uses() -> No
             )
         ),
         (11, Severity.NOTE, "no case shows what mode does"),
-        (14, Severity.NOTE, "no case uses ingress.host: none switches on ingress.enabled"),
+        (14, Severity.NOTE, "no case uses ingress.host: none enables ingress.enabled"),
         (
             15,
             Severity.WARNING,
@@ -115,9 +115,9 @@ def test_nulls_that_a_template_cannot_bear_are_found_with_the_case_that_shows_it
 def test_other_types_that_only_go_refuses_are_found() -> None:
     findings = found(TYPE, f"{TYPE}/bad")
     assert [(finding.line, finding.message.partition(" breaks")[0]) for finding in findings] == [
-        (6, "a text in place of the map for image"),
-        (7, "a map in place of the single value for name"),
-        (9, "a text in place of the map for cluster"),
+        (6, "a string instead of a map for image"),
+        (7, "a map instead of a scalar for name"),
+        (9, "a string instead of a map for cluster"),
     ]
 
 
@@ -136,7 +136,7 @@ def test_a_case_that_fails_as_it_is_blames_no_value(rule: str, tmp_path: Path) -
 
 
 @pytest.mark.parametrize("rule", [READ, NULL, TYPE])
-def test_what_a_large_chart_has_no_time_for_is_told_and_tried_when_asked(
+def test_what_a_large_chart_has_no_time_for_is_reported_and_tried_when_asked(
     rule: str, tmp_path: Path
 ) -> None:
     large = shutil.copytree(CHARTS / "rules" / rule / "bad", tmp_path / "chart")
@@ -185,7 +185,7 @@ def test_a_value_that_takes_a_subchart_with_an_empty_template_away_is_read(tmp_p
     assert "store.enabled" not in {one.field for one in of_chart(READ, chart)}
 
 
-def test_a_schema_of_a_few_values_and_settings_shown_in_comments_are_no_fault(
+def test_a_schema_of_a_few_values_and_settings_shown_in_comments_are_fine(
     tmp_path: Path,
 ) -> None:
     partial = shutil.copytree(CHARTS / "rules" / SCHEMA / "bad", tmp_path / "chart")
@@ -195,7 +195,7 @@ def test_a_schema_of_a_few_values_and_settings_shown_in_comments_are_no_fault(
     assert [(finding.severity, finding.message) for finding in of_chart(SCHEMA, partial)] == [
         (
             Severity.NOTE,
-            "values.schema.json describes 4 of 11 values, the others can be misspelt",
+            "values.schema.json describes 4 of 11 values, so typos in the rest go unnoticed",
         ),
         (
             Severity.NOTE,
@@ -208,7 +208,7 @@ def test_subcharts_of_other_versions_are_found_with_what_helm_drops() -> None:
     dropped, other = found("dependency-fits-its-version", "dependency-fits-its-version/bad")
     assert (dropped.line, dropped.severity) == (7, Severity.ERROR)
     assert dropped.message == (
-        "charts/store is 2.0.0, where 1.x.x is asked for: Helm drops its alias database"
+        "charts/store is 2.0.0, but Chart.yaml requires 1.x.x: Helm drops its alias database"
     )
     assert (other.line, other.severity) == (10, Severity.WARNING)
-    assert other.message == "charts/queue is 2.0.0, where ~1.4.0 is asked for"
+    assert other.message == "charts/queue is 2.0.0, but Chart.yaml requires ~1.4.0"

@@ -35,10 +35,10 @@ def test_probes_of_ports_that_are_not_declared_are_found() -> None:
         (54, "spec.containers[main].livenessProbe.httpGet.port", error),
     ]
     assert findings[1].hint == "http"
-    assert [finding.message.partition("declared are ")[2] for finding in findings[2:]] == [
+    assert [finding.message.partition("declared: ")[2] for finding in findings[2:]] == [
         "http",
         "8080, 9102",
-        "none by name",
+        "no named ports",
     ]
 
 
@@ -76,8 +76,8 @@ def test_policies_about_no_pod_are_found_with_what_is_in_the_way() -> None:
     ]
     assert [finding.message.partition(": ")[2] for finding in findings] == [
         "it wants app=wbe, the pods of Deployment/release-name-web carry app=web",
-        "the pods of Deployment/release-name-web miss its matchExpressions",
-        "it has none in namespace elsewhere",
+        "the pods of Deployment/release-name-web don't satisfy its matchExpressions",
+        "there are no pods in namespace elsewhere",
     ]
 
 
@@ -93,8 +93,8 @@ def test_monitors_that_find_nothing_are_found() -> None:
         (97, "ServiceMonitor/back-home", "spec.selector"),
     ]
     behind, above = findings[2].message, findings[3].message
-    assert behind == "none of what it selects has port 9090, there is http, 8080, 9000"
-    assert above == "none of what it selects has port 'web', there is http"
+    assert behind == "no selected target has port 9090, available: http, 8080, 9000"
+    assert above == "no selected target has port 'web', available: http"
 
 
 def test_selectors_that_take_the_pods_of_others_are_found_once_a_pair() -> None:
@@ -103,7 +103,7 @@ def test_selectors_that_take_the_pods_of_others_are_found_once_a_pair() -> None:
         (8, "Deployment/web", "spec.selector"),
         (27, "DaemonSet/wide", "spec.selector"),
     ]
-    victim = "the selector takes the pods of StatefulSet/release-name-worker as well"
+    victim = "the selector matches the pods of StatefulSet/release-name-worker as well"
     assert {finding.message for finding in findings} == {victim}
 
 
@@ -119,13 +119,17 @@ def test_objects_that_are_rendered_twice_are_found_whatever_their_namespace_is_c
 
 def test_pods_that_need_what_is_not_there_at_their_time_are_found() -> None:
     findings = found("hook-finds-what-it-needs", "hook-finds-what-it-needs/bad")
-    later = "Helm makes it later at pre-install: hooks go by weight, then by name"
+    later = "Helm creates it later at pre-install: hooks run by weight, then by name"
     assert [(told(finding)[1], finding.message) for finding in findings] == [
         (who, f"it needs {what}, but {why}".replace("NAME", "release-name"))
         for who, what, why in (
-            ("Job/migrate", "RoleBinding NAME-migrate at pre-install", "Helm makes it at install"),
+            (
+                "Job/migrate",
+                "RoleBinding NAME-migrate at pre-install",
+                "Helm creates it at install",
+            ),
             ("Job/migrate", "Role NAME-migrate at pre-install", later),
-            ("Job/migrate", "ConfigMap NAME-settings at pre-install", "Helm makes it at install"),
+            ("Job/migrate", "ConfigMap NAME-settings at pre-install", "Helm creates it at install"),
             ("Job/migrate", "Secret NAME-later at pre-install", later),
             (
                 "Job/migrate",
@@ -185,7 +189,7 @@ def test_init_containers_with_the_name_of_a_container_are_found() -> None:
         (17, "Deployment/web", "spec.template.spec.initContainers[proxy].name"),
         (38, "CronJob/nightly", "spec.jobTemplate.spec.template.spec.initContainers[clean].name"),
     ]
-    assert findings[0].message == "a container of the pod is named 'web' already"
+    assert findings[0].message == "the pod already has a container named 'web'"
 
 
 def test_items_that_hide_others_are_found_by_what_refuses_them() -> None:
@@ -206,7 +210,7 @@ def test_items_that_hide_others_are_found_by_what_refuses_them() -> None:
         (43, "ports[2", Severity.ERROR),
     ]
     assert findings[2].message == (
-        "ports has an item with containerPort=8080, protocol=TCP already"
+        "ports already has an item with containerPort=8080, protocol=TCP"
     )
     assert findings[-1].message == "the port has no name, and the Service has several ports"
 
@@ -230,7 +234,7 @@ def test_containers_that_the_pod_does_not_have_are_found() -> None:
     )
 
 
-def test_ports_that_a_policy_opens_in_vain_are_found() -> None:
+def test_ports_that_a_policy_opens_needlessly_are_found() -> None:
     findings = found("policy-port-is-a-container-port", "policy-port-is-a-container-port/bad")
     assert [(finding.line, finding.field, finding.severity) for finding in findings] == [
         (33, "spec.ingress[0].ports[0].port", Severity.WARNING),
@@ -240,7 +244,7 @@ def test_ports_that_a_policy_opens_in_vain_are_found() -> None:
         (51, "spec.ingress[0].ports[1].port", Severity.WARNING),
     ]
     assert findings[0].message == (
-        "no container of the pods it is about declares port 80, they declare http 8080"
+        "no container of the selected pods declares port 80, they declare http 8080"
     )
 
 
@@ -249,8 +253,8 @@ def test_rules_that_spread_no_pods_are_found_with_what_is_in_the_way() -> None:
     who = "the pods of Deployment/release-name-web"
     assert [finding.message for finding in findings] == [
         f"the constraint does not count its own pods: it wants app=wbe, {who} carry app=web",
-        f"the term takes no pod of the release: it wants component=web, {who} carry no component",
-        f"the term takes no pod of the release: {who} miss its matchExpressions",
+        f"the term selects no pod of the release: it wants component=web, {who} carry no component",
+        f"the term selects no pod of the release: {who} don't satisfy its matchExpressions",
     ]
     assert {finding.severity for finding in findings} == {Severity.WARNING}
 
@@ -265,6 +269,6 @@ def test_paths_of_files_that_are_not_mounted_are_found_wherever_they_are_written
         (22, f"{container}.livenessProbe.exec.command[0]"),
     ]
     assert findings[1].message == (
-        "container web has no file /etc/app/app.yaml: mounted at /etc/app are app.yml, start.sh"
+        "container web has no file /etc/app/app.yaml: /etc/app contains app.yml, start.sh"
     )
     assert findings[1].hint == "app.yml"

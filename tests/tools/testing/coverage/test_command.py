@@ -70,7 +70,7 @@ def test_less_than_is_asked_for_is_a_failure(run: Run) -> None:
         (("shelf",), "shelf: no such chart folder"),
     ],
 )
-def test_what_cannot_be_measured_is_told(run: Run, words: tuple[str, ...], fault: str) -> None:
+def test_what_cannot_be_measured_is_reported(run: Run, words: tuple[str, ...], fault: str) -> None:
     ended = run(*words)
     assert ended.code == 2
     assert fault in ended.err

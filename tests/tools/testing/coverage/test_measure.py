@@ -65,7 +65,7 @@ def test_branches_of_a_helper_count_whatever_it_is_given(scope: str) -> None:
     assert missing(files, {"a": "x"}) == [f"_it.tpl:1: {never}"]
 
 
-def test_a_helper_that_nothing_includes_is_told() -> None:
+def test_a_helper_that_nothing_includes_is_reported() -> None:
     files = {"templates/_it.tpl": 'x\n{{ define "it" }}{{ end }}', "templates/a.yaml": "a: 1\n"}
     assert missing(files, {}) == ["_it.tpl:2: never included"]
 

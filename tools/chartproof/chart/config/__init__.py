@@ -1,3 +1,3 @@
-"""chartproof.yaml: what the owner of a chart tells chartproof about it."""
+"""chartproof.yaml, a chart's configuration file."""
 
 FILE = "chartproof.yaml"

@@ -1,4 +1,4 @@
-"""chartproof.yaml in the folder of a chart, read."""
+"""Loading chartproof.yaml."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from chartproof.errors import InputError, nearest
 _SECTIONS = ("cases", "masks", "waivers", "release", "prove", "up")
 _CASE = (*SETTINGS, "matrix")
 _VALUES = {"values", "set"}
-"""One of these has a case that has no file of ci/."""
+"""A case without a file in ci/ needs one of these."""
 _NAME = re.compile(r"[^./\\\x00-\x1f\x7f][^/\\\x00-\x1f\x7f]*")
 
 
 def sections(folder: Path) -> Mapping[str, Node]:
-    """Give the sections of chartproof.yaml in a chart's folder, none where there is no such file.
+    """Return the sections of a chart's chartproof.yaml, or {} if it doesn't exist.
 
     Raises InputError with file, line and keys.
     """
@@ -32,7 +32,7 @@ def sections(folder: Path) -> Mapping[str, Node]:
 
 
 def cases_by_name(folder: Path) -> dict[str, Case]:
-    """Give the cases of the chart in `folder`: those of its ci/ and of its chartproof.yaml.
+    """Return the cases in a chart's ci/ and chartproof.yaml.
 
     Raises InputError with file, line and keys.
     """
@@ -44,8 +44,8 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
     for case in _cases(known, entries, Case("", masks=masks, home=file)):
         if not _NAME.fullmatch(case.name):
             raise InputError(
-                f"{case.home}: case {case.name!r}: expected the name of a folder, which its"
-                " snapshots are in: no slash, no dot first"
+                f"{case.home}: case {case.name!r}: expected a folder name for its"
+                " snapshots, with no slash or leading dot"
             )
         if case.name in cases:
             raise InputError(f"{file}: two cases have the name {case.name}")
@@ -54,12 +54,12 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
 
 
 def cases_of(folder: Path) -> list[Case]:
-    """Give the cases of the chart in `folder`, by name. Raises InputError."""
+    """Return the cases of the chart in `folder`, sorted by name. Raises InputError."""
     return list(cases_by_name(folder).values())
 
 
 def case_of(folder: Path, name: str) -> Case:
-    """Return one case of the chart in `folder`. Raises InputError that names the nearest one."""
+    """Return a case of the chart in `folder`. Raises InputError if it doesn't exist."""
     cases = cases_by_name(folder)
     if name in cases:
         return cases[name]
@@ -69,10 +69,7 @@ def case_of(folder: Path, name: str) -> Case:
 
 
 def _cases(known: Mapping[str, Case], entries: Mapping[str, Node], new: Case) -> Iterator[Case]:
-    """Give every case: those of ci/ with what the file says of them, and those it adds to them.
-
-    The latter are all made of `new`.
-    """
+    """Yield the `known` cases from ci/ with their settings, then the others, based on `new`."""
     own = {name: node.fields(_CASE) for name, node in entries.items()}
     for name, case in known.items():
         patterns = [it for pattern, it in own.items() if _is_pattern_for(pattern, name)]
@@ -80,11 +77,11 @@ def _cases(known: Mapping[str, Case], entries: Mapping[str, Node], new: Case) ->
     for name, settings in own.items():
         if "*" in name:
             if not any(fnmatchcase(case, name) for case in known):
-                raise entries[name].fault("no file of ci/ has a name like that")
+                raise entries[name].fault("matches no file in ci/")
         elif name not in known:
             if _VALUES.isdisjoint([*settings, *_axes(settings)]):
                 near = nearest(name, known)
-                hint = f", did you mean {near}?" if near else "; values: {} are the defaults"
+                hint = f", did you mean {near}?" if near else "; use values: {} for the defaults"
                 raise entries[name].fault(f"has no values, and no ci/{name}-values.yaml{hint}")
             yield from _settled(replace(new, name=name), [settings])
 
@@ -98,7 +95,7 @@ def _axes(settings: Mapping[str, Node]) -> Mapping[str, Node]:
 
 
 def _settled(case: Case, layers: list[Mapping[str, Node]]) -> Iterator[Case]:
-    """Lay settings over a case, one layer after the other, and open up the last matrix."""
+    """Apply layers of settings to a case in order, then expand the last matrix."""
     matrix = None
     for layer in layers:
         matrix = layer.get("matrix", matrix)

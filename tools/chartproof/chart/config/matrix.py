@@ -1,4 +1,4 @@
-"""One case of chartproof.yaml as many: every combination of what the axes of its matrix offer."""
+"""Expanding a case's matrix into all its combinations."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _UPGRADE = {False: "install", True: "upgrade"}
 
 
 def expand(case: Case, matrix: Node | None) -> Iterator[Case]:
-    """Give the case, or one for each combination, named `<case>-<label>-<label>`.
+    """Yield the case, or one for each combination, named `<case>-<label>-<label>`.
 
     An axis is a list of settings, or a mapping of labels to settings. Raises InputError.
     """
@@ -33,22 +33,24 @@ def expand(case: Case, matrix: Node | None) -> Iterator[Case]:
 
 
 def _choices(axis: Node) -> Iterator[tuple[str, Node]]:
-    """Give label and setting of everything an axis offers."""
+    """Yield (label, setting) for each choice on an axis."""
     if isinstance(axis.value, dict):
         offered = list(axis.entries().items())
     else:
         offered = [(_label(item), item) for item in axis.items()]
     for label, setting in offered:
         if not _LABEL.fullmatch(label):
-            problem = f"{label!r} names no folder; label it: {{label: {setting.value!r}}}"
+            problem = (
+                f"{label!r} is not a valid folder name; label it: {{label: {setting.value!r}}}"
+            )
             raise setting.fault(problem)
         yield label, setting
     if not offered:
-        raise axis.fault("an axis without a choice leaves no case")
+        raise axis.fault("an axis needs at least one choice")
 
 
 def _label(setting: Node) -> str:
-    """Name a choice by itself: a values file goes by the name its case would have."""
+    """Derive a label from a choice. A values file gets its case name."""
     if isinstance(setting.value, bool):
         return _UPGRADE[setting.value]
     name = str(setting.value).rpartition("/")[2]

@@ -1,4 +1,4 @@
-"""A part of a YAML file, whose readers tell a fault by file, line and keys."""
+"""Typed access to a YAML file, with errors that give the file, line and keys."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from chartproof.paths import FieldPath, plain
 
 @dataclass(frozen=True)
 class Node:
-    """What stands at `path` in a file; readers raise InputError where it is something else."""
+    """The value at `path` in a file. Accessors raise InputError if it has the wrong type."""
 
     file: Path
     text: str = field(repr=False)
@@ -30,20 +30,22 @@ class Node:
         node = cls(file, text, yamlio.load(text) or {})
         for again in yamlio.repeated_keys(text):
             name = ".".join(map(str, again.path))
-            raise InputError(f"{file}:{again.line}: {name}: stands in line {again.first} already")
+            raise InputError(
+                f"{file}:{again.line}: {name}: is already defined on line {again.first}"
+            )
         return node
 
     @property
     def line(self) -> int:
-        """The line, from 1."""
+        """The 1-based line number."""
         return yamlio.line_of(self.text, self.path)
 
     def fault(self, problem: str) -> InputError:
-        """Make the error that says what is wrong here."""
+        """Create an error that points at this node."""
         return InputError(f"{self.file}:{self.line}: {plain(self.path) or 'the file'}: {problem}")
 
     def fields(self, known: Collection[str]) -> dict[str, Node]:
-        """Give the entries of a mapping that may have the `known` keys."""
+        """Return a mapping's entries, allowing only the `known` keys."""
         entries = self.entries()
         for key, node in entries.items():
             if key not in known:
@@ -53,35 +55,35 @@ class Node:
         return entries
 
     def entries(self) -> dict[str, Node]:
-        """Give the entries of a mapping with any keys."""
+        """Return the entries of a mapping with any keys."""
         if not isinstance(self.value, dict):
             raise self.fault(f"expected a mapping, found {self.value!r:.60}")
         return {str(key): self._at((*self.path, str(key)), it) for key, it in self.value.items()}
 
     def items(self) -> list[Node]:
-        """Give the items of a list."""
+        """Return the items of a list."""
         if not isinstance(self.value, list):
             raise self.fault(f"expected a list, found {self.value!r:.60}")
         return [self._at((*self.path, index), it) for index, it in enumerate(self.value)]
 
     def each(self) -> list[Node]:
-        """Give the items of a list, or what stands here for a list of one."""
+        """Return a list's items, treating any other value as a list of one."""
         return self.items() if isinstance(self.value, list) else [self]
 
     def word(self) -> str:
-        """Give a text that is not empty."""
+        """Return a nonempty string."""
         if not isinstance(self.value, str) or not self.value.strip():
-            raise self.fault(f"expected a text, found {self.value!r:.60}")
+            raise self.fault(f"expected a string, found {self.value!r:.60}")
         return self.value
 
     def version(self) -> str:
-        """Give a version; YAML takes 1.30 for the number 1.3, so it has to be in quotes."""
+        """Return a version string. It must be quoted, because YAML reads 1.30 as 1.3."""
         if isinstance(self.value, int | float):
             raise self.fault(f'expected a version in quotes, "1.30", found the number {self.value}')
         return self.word()
 
     def percent(self) -> float:
-        """Give a number from 0 to 100."""
+        """Return a number from 0 to 100."""
         number = self.value
         is_number = isinstance(number, int | float) and not isinstance(number, bool)
         if not is_number or not 0 <= number <= 100:
@@ -89,13 +91,13 @@ class Node:
         return float(number)
 
     def flag(self) -> bool:
-        """Give true or false."""
+        """Return true or false."""
         if not isinstance(self.value, bool):
             raise self.fault(f"expected true or false, found {self.value!r:.60}")
         return self.value
 
     def words(self) -> tuple[str, ...]:
-        """Give the texts of a list, or one text as a list of one."""
+        """Return a list of strings, treating a single string as a list of one."""
         return tuple(item.word() for item in self.each())
 
     def _at(self, path: FieldPath, value: Any) -> Node:

@@ -1,4 +1,4 @@
-"""The settings of a case in chartproof.yaml, and what each one makes of the case."""
+"""The settings of a case in chartproof.yaml."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ Setting = Callable[[Case, Node], Case]
 
 _OWN_VALUES = "values.yaml"
 _SAME_IN_SET = re.compile(r"(?![+-]?\d+$|true$|false$|null$)[\w./:@+-]+")
-"""A text that `--set` takes for the same text."""
+"""A string that `--set` leaves unchanged."""
 
 
 def apply(case: Case, settings: Mapping[str, Node]) -> Case:
-    """Lay settings over a case. Raises InputError."""
+    """Apply settings to a case. Raises InputError."""
     for name, node in settings.items():
         case = SETTINGS[name](case, node)
     return case
@@ -49,7 +49,7 @@ def _mask(node: Node) -> Mask:
 
 
 def _values(case: Case, node: Node) -> Case:
-    """Add values files, by their paths in the chart's folder, and maps of values over them."""
+    """Add values files, relative to the chart, and inline values that override them."""
     for item in node.each():
         if isinstance(item.value, dict):
             _check_keys(item)
@@ -60,7 +60,7 @@ def _values(case: Case, node: Node) -> Case:
 
 
 def _check_keys(values: Node) -> None:
-    """Refuse a key such as `image.tag`: it is one key, which no template of the chart reads."""
+    """Reject a key such as `image.tag`, which Helm doesn't treat as a path."""
     dotted = {key: node for key, node in values.entries().items() if "." in key}
     known = _own_keys(values.file.with_name(_OWN_VALUES)) if dotted else ()
     for key, node in dotted.items():
@@ -74,7 +74,7 @@ def _own_keys(file: Path) -> Mapping[str, Node]:
 
 
 def _as_set(key: str, value: Any) -> Iterator[str]:
-    """Say how `set` has a value, where it is as short there."""
+    """Suggest the equivalent `set` entry, if the value is simple enough."""
     text = json.dumps(value) if isinstance(value, bool | int | float) else value
     if isinstance(text, str) and (text is not value or _SAME_IN_SET.fullmatch(text)):
         expression = f"{key}={text}"
@@ -85,7 +85,7 @@ def _as_set(key: str, value: Any) -> Iterator[str]:
 def _set(case: Case, node: Node) -> Case:
     for item in node.each():
         if isinstance(item.value, dict):
-            raise item.fault("expected texts such as image.tag=7.0, found a mapping")
+            raise item.fault("expected strings such as image.tag=7.0, found a mapping")
     return replace(case, sets=(*case.sets, *node.words()))
 
 
@@ -135,4 +135,4 @@ SETTINGS: Mapping[str, Setting] = {
     "expectFailure": lambda case, node: replace(case, expected_failure=node.word()),
     "masks": lambda case, node: replace(case, masks=masks_of(node)),
 }
-"""What can be set for a case, in the order docs/cases.md tells it."""
+"""The case settings, in the order of docs/cases.md."""

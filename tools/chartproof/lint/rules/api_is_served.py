@@ -26,7 +26,7 @@ SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find APIs that are gone, that are to go, and that never were."""
+    """Find unknown APIs, removed ones, and those that a later version removes."""
     found = list(_check(release))
     if not found:
         return
@@ -40,7 +40,7 @@ def check(release: Release) -> Iterator[Finding]:
 
 
 def _with_all_apis(release: Release) -> RenderOptions:
-    """Let templates see what a cluster of that version has: kinds too, as `helm install` does."""
+    """Return options that list every served API and kind, as on a real cluster."""
     now, _ = schemas_of(release)
     served = (api for version, kind in now.kinds for api in (version, f"{version}/{kind}"))
     apis = dict.fromkeys((*release.options.api_versions, *served))
@@ -70,13 +70,13 @@ def _check(release: Release) -> Iterator[Finding]:
 
 
 def _is_built_in(api_version: str, schemas: Schemas) -> bool:
-    """Tell whether Kubernetes itself has, or had, this API: others have a dot in their group."""
+    """Return whether an API is or was built in. Custom groups always contain a dot."""
     group = group_of(api_version)
     return group in schemas.groups or "." not in group
 
 
 def _gone_after(api: tuple[str, str], now: Schemas) -> Schemas | None:
-    """Return the first later version that does not have an API, if the newest does not."""
+    """Return the schemas of the version that removes an API, or None."""
     if now.version == versions()[-1] or api in schemas_for(versions()[-1]).kinds:
         return None
     later = (schemas_for(version) for version in versions() if version > now.version)

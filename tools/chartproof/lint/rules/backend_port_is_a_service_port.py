@@ -8,16 +8,13 @@ to 443. Missing Services are reported by reference-names-an-object.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
 
-from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.backends import asked_port, is_backend
 from chartproof.kubernetes.references import find, references
 from chartproof.kubernetes.services import described, is_alias, ports
 from chartproof.lint.findings import Finding
-from chartproof.paths import FieldPath
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -31,15 +28,5 @@ def check(release: Release) -> Iterator[Finding]:
             continue
         names = [str(one.get("name")) for one in ports(service)]
         if port not in [*names, *(one.get("port") for one in ports(service))]:
-            yield _missing(reference.manifest, path, port, service, names)
-
-
-def _missing(
-    manifest: Manifest, path: FieldPath, port: Any, service: Manifest, names: list[str]
-) -> Finding:
-    return Finding.at(
-        manifest,
-        path,
-        f"Service {service.name} has no port {port!r}, it has {described(service)}",
-        hint=nearest(str(port), names),
-    )
+            message = f"Service {service.name} has no port {port!r}, it has {described(service)}"
+            yield Finding.at(reference.manifest, path, message, hint=nearest(str(port), names))

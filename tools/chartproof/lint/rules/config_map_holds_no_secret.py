@@ -22,7 +22,7 @@ SEVERITIES = (Severity.WARNING,)
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find secrets in the open; what they are is not shown."""
+    """Find plaintext secrets, without printing them."""
     names = {manifest.name for manifest in release.of_kind("Secret")}
     names |= {reference.name for reference in references(release) if reference.kind == "Secret"}
     for manifest, path in texts(release):
@@ -36,6 +36,6 @@ def check(release: Release) -> Iterator[Finding]:
             yield Finding.at(
                 manifest,
                 path,
-                f"{name}{where} holds a secret in the open: move it into a Secret",
+                f"{name}{where} holds a plaintext secret: move it into a Secret",
                 severity=Severity.WARNING,
             )

@@ -38,9 +38,8 @@ def check(release: Release) -> Iterator[Finding]:
             yield from _missing(reference.manifest, asked, field, by_owner[id(target)])
     for pod in by_owner.values():
         for container, body in pod.containers():
-            asked = spread(body, _VARIABLES.split("."), ())
-            below = (((*container, *at), source) for at, source in asked)
-            yield from _missing(pod.owner, below, "containerName", pod)
+            asked = spread(body, _VARIABLES.split("."), container)
+            yield from _missing(pod.owner, asked, "containerName", pod)
 
 
 def _missing(

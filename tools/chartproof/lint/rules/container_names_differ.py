@@ -16,12 +16,12 @@ from chartproof.paths import each
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find init containers with a name that is taken."""
+    """Find init containers that reuse a container's name."""
     for pod in pods(release):
         body = pod.owner.body
         taken = [one.get("name") for _, one in each(body, *pod.spec, "containers")]
         for at, container in each(body, *pod.spec, "initContainers"):
             name = container.get("name")
             if name and name in taken:
-                message = f"a container of the pod is named {name!r} already"
+                message = f"the pod already has a container named {name!r}"
                 yield Finding.at(pod.owner, (*at, "name"), message)

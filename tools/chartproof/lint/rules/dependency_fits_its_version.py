@@ -2,7 +2,8 @@
 
 On a mismatch, Helm silently drops the subchart's `alias` and ignores all values under it. The same
 happens if the version in Chart.yaml is missing or invalid. This is an error with an alias and a
-warning without one. Run `helm dependency update` to fix a mismatch.
+warning without one. It also warns if Chart.lock lacks a matching version of a dependency, which
+makes `helm dependency build` fail. Run `helm dependency update` to fix either.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from pathlib import PurePosixPath
 from typing import Any
 
 from chartproof import yamlio
+from chartproof.chart import Chart
 from chartproof.chart.kube_version import allows
 from chartproof.errors import InputError
 from chartproof.lint.findings import Finding, Severity
@@ -22,7 +24,8 @@ SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
 
 def check_chart(study: Study) -> Iterator[Finding]:
-    """Find subcharts of other versions, those of subcharts too."""
+    """Find subcharts with the wrong version, including nested ones."""
+    yield from _check_lock(study.chart)
     files = study.chart.files
     for file, text in files.items():
         if PurePosixPath(file).name != "Chart.yaml":
@@ -41,6 +44,15 @@ def check_chart(study: Study) -> Iterator[Finding]:
                 )
 
 
+def _check_lock(chart: Chart) -> Iterator[Finding]:
+    lock = yamlio.load(chart.files.get(f"{chart.name}/Chart.lock", ""))
+    for _, asked in each(chart.metadata, "dependencies"):
+        locked = [it for _, it in each(lock, "dependencies") if it.get("name") == asked["name"]]
+        if lock and not any(_is_allowed({"version": asked.get("version")}, it) for it in locked):
+            message = f"Chart.lock is out of date for {asked['name']}: run `helm dependency update`"
+            yield Finding(message, Severity.WARNING, template=str(chart.path / "Chart.lock"))
+
+
 def _is_allowed(asked: dict[str, Any], there: dict[str, Any]) -> bool:
     constraint, version = asked.get("version"), there.get("version")
     try:
@@ -53,4 +65,4 @@ def _message(asked: dict[str, Any], there: dict[str, Any]) -> str:
     name, version = asked.get("name"), there.get("version")
     wanted = asked.get("version") or "no version"
     follows = f": Helm drops its alias {asked['alias']}" if asked.get("alias") else ""
-    return f"charts/{name} is {version}, where {wanted} is asked for{follows}"
+    return f"charts/{name} is {version}, but Chart.yaml requires {wanted}{follows}"

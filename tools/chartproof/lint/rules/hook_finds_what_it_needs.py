@@ -19,16 +19,15 @@ from chartproof.kubernetes.hooks import absence, events
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.references import Reference, find, references
 from chartproof.lint.findings import Finding
-from chartproof.paths import FieldPath
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find pods that need what is not there yet, or no more."""
+    """Find pods whose dependencies are created too late or deleted too early."""
     if not release.hooks:
         return
     owners = {id(pod.owner) for pod in pods(release)}
     everything = list(references(release))
-    told = set()
+    reported = set()
     for reference in everything:
         manifest = reference.manifest
         if id(manifest) not in owners or reference.optional:
@@ -36,15 +35,16 @@ def check(release: Release) -> Iterator[Finding]:
         for needed in _needs(release, everything, reference):
             for event in sorted(events(manifest)):
                 key = (id(manifest), id(needed), event)
-                if key not in told and (reason := absence(needed, manifest, event)):
-                    told.add(key)
-                    yield _missing(manifest, reference.path, needed, event, reason)
+                if key not in reported and (reason := absence(needed, manifest, event)):
+                    reported.add(key)
+                    message = f"it needs {needed.kind} {needed.name} at {event}, but {reason}"
+                    yield Finding.at(manifest, reference.path, message)
 
 
 def _needs(
     release: Release, everything: list[Reference], reference: Reference
 ) -> Iterator[Manifest]:
-    """Give what a reference names; of a ServiceAccount also what gives it rights."""
+    """Yield a reference's target and, for a ServiceAccount, its bindings and roles."""
     if needed := find(release, reference):
         yield needed
     if reference.kind != "ServiceAccount":
@@ -55,13 +55,3 @@ def _needs(
             for role in everything:
                 if role.manifest is binding.manifest and "roleRef" in role.path:
                     yield from filter(None, [find(release, role)])
-
-
-def _missing(
-    manifest: Manifest, path: FieldPath, needed: Manifest, event: str, reason: str
-) -> Finding:
-    return Finding.at(
-        manifest,
-        path,
-        f"it needs {needed.kind} {needed.name} at {event}, but {reason}",
-    )

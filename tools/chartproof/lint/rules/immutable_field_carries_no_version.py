@@ -13,12 +13,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
-from pathlib import Path
 
 from chartproof.chart import Chart, helm_sdk
-from chartproof.chart.archive import rewritten, unpacked
+from chartproof.chart.archive import rewritten
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
@@ -31,43 +31,45 @@ from chartproof.paths import indexed
 
 _OWN = re.compile(rb"^(version|appVersion):.*$", re.MULTILINE)
 _OF_DEPENDENCY = re.compile(rb"^([ -]+version):.*$", re.MULTILINE)
-_MESSAGE = "it changes with the chart's version, and Kubernetes refuses to change it"
+_MESSAGE = "this immutable field changes with the chart version, so upgrades will fail"
 
 
 def check(release: Release) -> Iterator[Finding]:
     """Find immutable fields that change with the chart's version."""
-    fixed = _by_key(release)
-    if not fixed:
+    if not _by_key(release):
         return
-    chart = _of_next_version(release.chart.path, release.chart.without_schema.archive)
-    try:
-        upgrade = render(chart, release.values, replace(release.options, is_upgrade=True))
-        later = _by_key(upgrade)
-    except ChartproofError:
-        return  # a chart that refuses other versions cannot be asked
-    for key, manifest in fixed.items():
-        if key not in later:
-            continue
-        for change in field_changes(manifest.body, later[key].body):
+    chart = release.chart.without_schema
+    options = replace(release.options, is_upgrade=True)
+    with suppress(ChartproofError):  # the chart may reject other versions
+        upgrade = render(_next_version(chart), release.values, options)
+        if any(_changes(release, upgrade)):
+            # `release` may contain real keys, so confirm with the same fake ones on both sides.
+            yield from _changes(render(chart, release.values, release.options), upgrade)
+
+
+def _changes(release: Release, upgrade: Release) -> Iterator[Finding]:
+    later = _by_key(upgrade)
+    for key, manifest in _by_key(release).items():
+        for change in field_changes(manifest.body, later.get(key, manifest).body):
             if is_immutable(manifest, change):
                 yield Finding.at(manifest, indexed(change.path, manifest.body), _MESSAGE)
 
 
 def _by_key(release: Release) -> Mapping[tuple[str, str, str], Manifest]:
-    """Return the objects with such fields, but for those that an upgrade makes anew."""
+    """Return the objects with immutable fields, except those that an upgrade recreates."""
     kept = (it for it in release.of_kind(*KINDS) if not (it.is_hook or deletes_itself(it)))
     return {(it.kind, place_of(it), it.name): it for it in kept}
 
 
 @lru_cache(maxsize=8)
-def _of_next_version(path: Path, archive: bytes) -> Chart:
-    """Return the chart with nothing but its versions, and its subcharts', changed."""
-    changed = rewritten(unpacked(archive), _with_other_versions)
-    return Chart(path, changed, helm_sdk.metadata(changed))
+def _next_version(chart: Chart) -> Chart:
+    """Return the chart with new versions for itself and its subcharts."""
+    changed = rewritten(chart.contents, _with_other_versions)
+    return Chart(chart.path, changed, helm_sdk.metadata(changed))
 
 
 def _with_other_versions(name: str, content: bytes) -> bytes:
     if not name.endswith("/Chart.yaml"):
         return content
-    # The subcharts must stay those that the chart depends on.
+    # Relax the constraints, so that the subcharts still match them.
     return _OF_DEPENDENCY.sub(rb'\1: "*"', _OWN.sub(rb"\1: 9876.5.4", content))

@@ -16,7 +16,7 @@ from typing import Any
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.served import schemas_of, twins_of
+from chartproof.kubernetes.served import duplicates_of, schemas_of
 from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, dig, each, leaves
 
@@ -26,15 +26,15 @@ _REFUSED = {"containers", "initContainers", "volumes", "volumeMounts", "volumeDe
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find items that hide others, and ports without a name of their own."""
+    """Find duplicate list items, and ports without a unique name."""
     schemas, _ = schemas_of(release)
     for manifest in release.manifests:
-        for twin in twins_of(manifest, schemas.version):
-            is_refused = twin.list in _REFUSED or manifest.kind == "Service"
+        for duplicate in duplicates_of(manifest, schemas.version):
+            is_refused = duplicate.list in _REFUSED or manifest.kind == "Service"
             yield Finding.at(
                 manifest,
-                twin.path,
-                f"{twin.list} has an item with {twin.key} already",
+                duplicate.path,
+                f"{duplicate.list} already has an item with {duplicate.key}",
                 severity=Severity.ERROR if is_refused else Severity.WARNING,
             )
     for service in release.of_kind("Service"):
@@ -52,7 +52,7 @@ def _same_names(manifest: Manifest, path: FieldPath) -> Iterator[Finding]:
     for at, port in each(manifest.body, *path):
         name = port.get("name")
         if isinstance(name, str) and name in seen:
-            yield Finding.at(manifest, (*at, "name"), f"another port is named {name!r} already")
+            yield Finding.at(manifest, (*at, "name"), f"another port is already named {name!r}")
         seen.add(str(name))
 
 
@@ -62,7 +62,7 @@ def _same_files(manifest: Manifest, at: FieldPath, volume: dict[str, Any]) -> It
     for source, _ in each(volume, "projected", "sources"):
         for path, value in leaves(dig(volume, *source)):
             if path[-1:] == ("path",) and str(value) in seen:
-                message = f"another source of the volume writes {value} already"
+                message = f"another source of the volume already writes {value}"
                 yield Finding.at(manifest, (*at, *source, *path), message)
             elif path[-1:] == ("path",):
                 seen.add(str(value))

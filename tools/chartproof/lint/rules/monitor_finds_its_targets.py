@@ -13,16 +13,16 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.monitors import ENDPOINTS, Target, chosen, in_sight
-from chartproof.kubernetes.scope import OF_THE_SYSTEM
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
 from chartproof.lint.findings import Finding
 from chartproof.paths import dig, each, fields, leaves
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find monitors that find nothing."""
+    """Find monitors that match no target or port."""
     for monitor in release.of_kind(*ENDPOINTS):
         where = fields(monitor.body, "spec", "namespaceSelector")
-        if any(str(named) in OF_THE_SYSTEM for _, named in leaves(where)):
+        if any(str(named) in SYSTEM_NAMESPACES for _, named in leaves(where)):
             continue
         near = in_sight(release, monitor)
         found = chosen(monitor, near)
@@ -49,7 +49,7 @@ def _check_ports(monitor: Manifest, found: Sequence[Target]) -> Iterator[Finding
             yield Finding.at(
                 monitor,
                 (*at, field),
-                f"none of what it selects has port {wanted!r}, "
-                f"there is {', '.join(map(str, there)) or 'none by name'}",
+                f"no selected target has port {wanted!r}, "
+                f"available: {', '.join(map(str, there)) or 'no named ports'}",
                 hint=nearest(str(wanted), map(str, there)),
             )

@@ -18,7 +18,7 @@ from chartproof.paths import FieldPath
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find mounts of volumes that are not there, and subPaths that are no file of theirs."""
+    """Find mounts of undefined volumes or missing subPaths."""
     for pod in pods(release):
         there = volumes(pod)
         for at, mount in mounts(pod):

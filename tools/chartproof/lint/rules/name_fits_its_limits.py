@@ -20,7 +20,7 @@ from chartproof.chart.render import render
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.names import faults, faults_of_pod
 from chartproof.kubernetes.pods import pods
-from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.findings import Finding, Severity, across_cases
 from chartproof.lint.study import Study
 from chartproof.threads import side_by_side
 
@@ -31,7 +31,7 @@ _WITH_LONG = f"with a release name of {len(_LONG)} characters"
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find names that are too long or of the wrong characters."""
+    """Find names that are too long or contain invalid characters."""
     for manifest in release.manifests:
         for path, fault in faults(manifest):
             yield Finding.at(manifest, path, fault)
@@ -42,20 +42,16 @@ def check(release: Release) -> Iterator[Finding]:
 
 def check_chart(study: Study) -> Iterator[Finding]:
     """Find what a long release name breaks."""
-    broken: dict[Finding, list[str]] = {}
     documents: dict[Manifest, Manifest] = {}
     found = side_by_side(lambda case: _with_long_name(study, case, documents), study.cases)
-    for case, findings in zip(study.cases, found, strict=True):
-        for finding in dict.fromkeys(findings):
-            broken.setdefault(finding, []).append(case.name)
-    for finding, names in broken.items():
-        yield replace(finding, severity=Severity.WARNING, cases=tuple(names))
+    for finding in across_cases(zip(study.cases, found, strict=True)):
+        yield replace(finding, severity=Severity.WARNING)
 
 
 def _with_long_name(
     study: Study, case: Case, documents: MutableMapping[Manifest, Manifest]
 ) -> list[Finding]:
-    """Return what only a long release name shows; nothing where the render is refused."""
+    """Return the findings that only a long release name causes, or [] if the render fails."""
     try:
         options = replace(case.options, release=_LONG)
         release = render(study.chart.without_schema, case.values, options)
@@ -75,7 +71,7 @@ def _with_long_name(
 
 
 def _suspects(release: Release) -> list[Finding]:
-    """Return names that do not fit, and objects that have the same."""
+    """Find invalid and duplicate names."""
     names = Counter((it.kind, it.namespace, it.name) for it in release.manifests)
     same = [it for it in release.manifests if names[it.kind, it.namespace, it.name] > 1]
     return [

@@ -9,27 +9,15 @@ The rule sets each value, including maps, to null and renders the cases again.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from typing import Any
+from collections.abc import Iterator
 
-from chartproof.chart.values_schema import refuses_null
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.probe.failures import Replacement, failures
+from chartproof.lint.probe import crashes
 from chartproof.lint.study import Study
-from chartproof.paths import FieldPath
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
 
 def check_chart(study: Study) -> Iterator[Finding]:
     """Find values whose absence makes a template fail."""
-    return failures(study, _null, refuses_null, _last_key, Severity.WARNING)
-
-
-def _null(_: Any) -> Replacement:
-    return "null", None
-
-
-def _last_key(path: FieldPath) -> Iterable[str]:
-    """Return what a template has to name: a loop never comes to a value that is not there."""
-    return [str(path[-1])]
+    return crashes(study, lambda _: ("null", None), Severity.WARNING)

@@ -18,7 +18,7 @@ from chartproof.lint.findings import Finding
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find objects that another document has made already; each is told of once."""
+    """Report each duplicated object once."""
     same: dict[tuple[str, ...], list[Manifest]] = {}
     for manifest in release.manifests:
         group = manifest.api_version.rpartition("/")[0]
@@ -30,7 +30,7 @@ def check(release: Release) -> Iterator[Finding]:
                 yield Finding.at(
                     second,
                     ("metadata", "name"),
-                    f"{second.kind} {second.name} is rendered by {first.template} already",
+                    f"{second.kind} {second.name} is already rendered by {first.template}",
                 )
                 break
 

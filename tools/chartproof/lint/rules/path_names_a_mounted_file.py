@@ -37,7 +37,7 @@ def check(release: Release) -> Iterator[Finding]:
 def _mounted(
     release: Release, pod: Pod, container: dict[str, Any], there: dict[str, dict[str, Any]]
 ) -> dict[str, set[str] | None]:
-    """Return the files below each mount point of a container, None where nobody knows them."""
+    """Map a container's mount points to their files, or to None if those are unknown."""
     mounted: dict[str, set[str] | None] = {}
     for _, mount in each(container, "volumeMounts"):
         volume = there.get(str(mount.get("name")))
@@ -62,13 +62,13 @@ def _check(
                 manifest,
                 path,
                 f"container {name} has no file {match['path']}: "
-                f"mounted at {point} are {', '.join(sorted(known))}",
+                f"{point} contains {', '.join(sorted(known))}",
                 hint=nearest(wanted, known),
             )
 
 
 def _mount_point(path: str, mounted: dict[str, set[str] | None]) -> str:
-    """Return the innermost mount point that a path lies below, or ""."""
+    """Return the innermost mount point that contains a path, or ""."""
     return max((it for it in mounted if path.startswith(f"{it}/")), key=len, default="")
 
 

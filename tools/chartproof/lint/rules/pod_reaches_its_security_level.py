@@ -21,7 +21,7 @@ _ENFORCE = "pod-security.kubernetes.io/enforce"
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find what keeps pods from the level they need, or else from the highest."""
+    """Check pods against their namespace's level, or else against `restricted`."""
     enforced = {
         namespace.name: dig(namespace.body, "metadata", "labels", _ENFORCE)
         for namespace in release.of_kind("Namespace")

@@ -18,7 +18,7 @@ from typing import Any
 
 from chartproof.chart.release import Release
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.scope import OF_THE_SYSTEM
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
 from chartproof.kubernetes.selectors import is_empty, selects
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
@@ -28,9 +28,9 @@ SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find peers in the policy's own namespace that are no pod of the release."""
+    """Find peers in the policy's namespace that match no pod in the release."""
     for policy in release.of_kind("NetworkPolicy"):
-        if policy.namespace in OF_THE_SYSTEM:
+        if policy.namespace in SYSTEM_NAMESPACES:
             continue
         near = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
         for path, selector in _peers(policy.body):
@@ -40,13 +40,13 @@ def check(release: Release) -> Iterator[Finding]:
                 yield Finding.at(
                     policy,
                     path,
-                    f"the peer is no pod of the release: {miss.reason}",
+                    f"the peer selects no pod of the release: {miss.reason}",
                     severity=Severity.WARNING if is_sure else Severity.NOTE,
                 )
 
 
 def _peers(body: dict[str, Any]) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-    """Give path and selector of each peer that is picked by labels in the own namespace."""
+    """Yield (path, selector) for each peer that selects pods in the policy's namespace."""
     for rules, peers in (("ingress", "from"), ("egress", "to")):
         for rule, _ in each(body, "spec", rules):
             for at, peer in each(body, *rule, peers):

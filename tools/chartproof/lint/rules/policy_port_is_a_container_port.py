@@ -18,7 +18,7 @@ from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.ports import is_configured, written
-from chartproof.kubernetes.selectors import selects
+from chartproof.kubernetes.selectors import governed, selects
 from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, each, fields
 
@@ -29,10 +29,8 @@ def check(release: Release) -> Iterator[Finding]:
     """Find ports that the pods behind a policy do not declare."""
     for policy in release.of_kind("NetworkPolicy"):
         near = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
-        selector = fields(policy.body, "spec", "podSelector")
-        about = [pod for pod in near if selects(selector, pod)]
         for at, _ in each(policy.body, "spec", "ingress"):
-            yield from _check_rule(release, policy, at, about)
+            yield from _check_rule(release, policy, at, governed(release, policy))
         for at, rule in each(policy.body, "spec", "egress"):
             peers = [peer for _, peer in each(rule, "to")]
             if all("podSelector" in peer and len(peer) == 1 for peer in peers):
@@ -58,7 +56,7 @@ def _check_rule(
             yield Finding.at(
                 policy,
                 (*at, "port"),
-                f"no container of the pods it is about declares port {port!r}, "
+                f"no container of the selected pods declares port {port!r}, "
                 f"they declare {', '.join(map(written, declared))}",
                 hint=nearest(str(port), names),
                 severity=Severity.ERROR if is_closed else Severity.WARNING,

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release
-from chartproof.kubernetes.scope import OF_THE_SYSTEM
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
 from chartproof.kubernetes.selectors import POLICIES, governed, is_empty
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
@@ -22,11 +22,11 @@ SEVERITIES = (Severity.ERROR, Severity.NOTE)
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find policies that are about no pod."""
+    """Find policies that select no pod."""
     for policy in release.of_kind(*POLICIES):
         path = ("spec", POLICIES[policy.kind])
         selector = fields(policy.body, *path)
-        if policy.namespace in OF_THE_SYSTEM or is_empty(selector):
+        if policy.namespace in SYSTEM_NAMESPACES or is_empty(selector):
             continue
         if not governed(release, policy):
             miss = nearest_miss(release, policy.namespace, selector)

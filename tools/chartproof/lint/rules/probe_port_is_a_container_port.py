@@ -40,7 +40,7 @@ def check(release: Release) -> Iterator[Finding]:
             names = [str(port["name"]) for port in own if "name" in port]
             for path, port in _probed(pod, container):
                 if isinstance(port, str) and not port.isdecimal():
-                    is_there, declared = port in names, ", ".join(names) or "none by name"
+                    is_there, declared = port in names, ", ".join(names) or "no named ports"
                 else:
                     is_known = not own or int(port) in numbers
                     is_there = is_known or is_configured(release, int(port), "probe")
@@ -49,14 +49,14 @@ def check(release: Release) -> Iterator[Finding]:
                     yield Finding.at(
                         pod.owner,
                         path,
-                        f"the probe asks for port {port!r}, but declared are {declared}",
+                        f"the probe asks for port {port!r}; declared: {declared}",
                         hint=nearest(str(port), names),
                         severity=Severity.ERROR if isinstance(port, str) else Severity.WARNING,
                     )
 
 
 def _probed(pod: Pod, container: FieldPath) -> Iterator[tuple[FieldPath, str | int]]:
-    """Give path and port of every probe and handler of a container that calls its own pod."""
+    """Yield the path and port of every probe and handler of a container that calls its own pod."""
     for caller in _CALLERS:
         for way in ("httpGet", "tcpSocket", "grpc"):
             call: dict[str, Any] = fields(pod.owner.body, *container, *caller, way)

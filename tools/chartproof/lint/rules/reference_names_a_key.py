@@ -17,7 +17,7 @@ from chartproof.lint.findings import Finding
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find keys that the object asked for does not have."""
+    """Find referenced keys that don't exist."""
     for reference in references(release):
         target = None if reference.key is None else find(release, reference)
         if reference.key is None or reference.optional or target is None:

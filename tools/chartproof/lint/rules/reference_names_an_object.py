@@ -38,28 +38,30 @@ from chartproof.errors import nearest
 from chartproof.kubernetes.generated import made
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.references import Reference, find, references
-from chartproof.kubernetes.scope import OF_THE_SYSTEM, is_everywhere, place_of
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, is_everywhere, place_of
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.value_origin import giver_of
+from chartproof.lint.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find references to objects that are not rendered; each object is told of once."""
+    """Report each referenced object that isn't rendered, once."""
     there = set(made(release))
     missing: dict[tuple[str, str, str], Reference] = {}
     for reference in references(release):
         known = reference.target in there or is_everywhere(*reference.target)
         if not (known or reference.optional or find(release, reference)):
             missing.setdefault(reference.target, reference)
-    for reference in missing.values():
-        yield _missing(release, reference)
+    mentions = {it: (it.manifest, it.path, it.name) for it in missing.values()}
+    origins = origins_of(release, *mentions.values())
+    for reference, mention in mentions.items():
+        yield _missing(release, reference, origins.get(mention))
 
 
-def _missing(release: Release, reference: Reference) -> Finding:
+def _missing(release: Release, reference: Reference, value: str | None) -> Finding:
     kind, name = reference.kind, reference.name
-    if maker := _maker(release, reference):
+    if maker := _maker(release, reference, value):
         return Finding.at(
             reference.manifest,
             reference.path,
@@ -78,15 +80,15 @@ def _missing(release: Release, reference: Reference) -> Finding:
     )
 
 
-def _maker(release: Release, reference: Reference) -> str | None:
-    """Say who else is to make the object, or None where it is the chart."""
-    if value := giver_of(release, reference.manifest, reference.path, reference.name):
+def _maker(release: Release, reference: Reference, value: str | None) -> str | None:
+    """Say who creates the object, or None if the chart should. `value` supplies its name."""
+    if value:
         return f"is named by the values ({value}): it must exist before the release"
     if source := maker_of(release, reference.name, reference.kind):
-        return f"is left to the operator of {source.kind} {source.name}"
+        return f"may be created by the operator of {source.kind} {source.name}"
     if release.options.release in reference.name:
         return None
-    own = {manifest.namespace for manifest in release.manifests} - OF_THE_SYSTEM
+    own = {manifest.namespace for manifest in release.manifests} - SYSTEM_NAMESPACES
     near = own | {release.options.namespace, ""}
     if reference.kind in SHARED or reference.namespace not in near:
         owner = reference.namespace or "the cluster"

@@ -18,21 +18,21 @@ from chartproof.errors import nearest
 from chartproof.kubernetes.generated import made
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.rbac import kinds_of, may_make
-from chartproof.kubernetes.scope import OF_THE_SYSTEM, is_everywhere, place_of
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, is_everywhere, place_of
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.value_origin import giver_of
+from chartproof.lint.value_origin import origins_of
 from chartproof.paths import dig, each
 
 SEVERITIES = (Severity.WARNING,)
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find names in Roles that no object of these kinds has."""
+    """Find `resourceNames` that match no object."""
     others = set(made(release))
     for role in release.of_kind("Role"):
         for at, rule in each(role.body, "rules"):
             kinds = kinds_of(rule)
-            if role.namespace in OF_THE_SYSTEM or may_make(release, *kinds.values()):
+            if role.namespace in SYSTEM_NAMESPACES or may_make(release, *kinds.values()):
                 continue
             there = [one for one in release.of_kind(*kinds) if place_of(one) == role.namespace]
             known = [one.name for one in there]
@@ -42,15 +42,15 @@ def check(release: Release) -> Iterator[Finding]:
                 is_there = name in known or any(it in others or is_everywhere(*it) for it in asked)
                 is_own = bool(asked and (hint or release.options.release in name))
                 is_made = is_there or maker_of(release, name, *kinds)
-                # Last, as it renders the chart again.
-                if is_own and not is_made and not giver_of(release, role, path, name):
+                # Check the values last, because that renders the chart again.
+                if is_own and not is_made and not origins_of(release, (role, path, name)):
                     message = f"the chart renders no {' or '.join(kinds)} {name!r}"
                     severity = Severity.WARNING
                     yield Finding.at(role, path, message, hint=hint, severity=severity)
 
 
 def _names(rule: dict[str, Any]) -> Iterator[tuple[tuple[str, int], str]]:
-    """Give path, below the rule, and text of each name."""
+    """Yield the relative path and value of each entry in `resourceNames`."""
     names = dig(rule, "resourceNames")
     for index, name in enumerate(names if isinstance(names, list) else []):
         yield ("resourceNames", index), str(name)

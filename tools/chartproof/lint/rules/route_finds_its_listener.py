@@ -17,7 +17,7 @@ from chartproof.paths import dig, each
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find routes to listeners that are not there."""
+    """Find routes that refer to a missing listener."""
     for reference in references(release):
         gateway = find(release, reference) if "parentRefs" in reference.path else None
         if reference.kind != "Gateway" or gateway is None:

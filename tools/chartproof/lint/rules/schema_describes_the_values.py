@@ -17,7 +17,6 @@ from typing import Any
 from chartproof.chart.values_schema import Schema, is_known, known_keys
 from chartproof.errors import nearest
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.probe.subject import Subject
 from chartproof.lint.study import Study
 from chartproof.paths import FieldPath, dotted, fields
 
@@ -27,15 +26,15 @@ _OF_PARENTS = {("enabled",), ("tags",), ("global",)}
 
 
 def check_chart(study: Study) -> Iterator[Finding]:
-    """Find values that are only in one of the two."""
-    subject, schema = study.subject, study.chart.schema
+    """Find values that are in only one of the two files."""
+    schema = study.chart.schema
     if not schema:
         return
-    only_in_schema, only_in_values, described = _sorted_out(subject, schema)
+    only_in_schema, only_in_values, described = _sorted_out(study, schema)
     if len(only_in_values) > described:
         yield Finding(
             f"values.schema.json describes {described} of "
-            f"{described + len(only_in_values)} values, the others can be misspelt",
+            f"{described + len(only_in_values)} values, so typos in the rest go unnoticed",
             Severity.NOTE,
             template=str(study.chart.path / "values.schema.json"),
         )
@@ -44,28 +43,30 @@ def check_chart(study: Study) -> Iterator[Finding]:
     yield from only_in_schema
 
 
-def _sorted_out(subject: Subject, schema: Schema) -> tuple[list[Finding], list[Finding], int]:
-    """Return what only the schema knows, what only the values do, and how many both know."""
+def _sorted_out(study: Study, schema: Schema) -> tuple[list[Finding], list[Finding], int]:
+    """Return findings for schema-only and values-only keys, and the number of shared keys."""
     only_in_schema, only_in_values, described = list[Finding](), list[Finding](), 0
-    for at, is_described, is_value in _keys(subject, schema, (), subject.values):
+    for at, is_described, is_value in _keys(study, schema, (), study.chart.own_values):
         if is_described and is_value:
             described += 1
         elif is_value:
-            known = set(known_keys(schema, at[:-1])) - fields(subject.values, *at[:-1]).keys()
+            known = (
+                set(known_keys(schema, at[:-1])) - fields(study.chart.own_values, *at[:-1]).keys()
+            )
             message = f"values.schema.json does not describe {dotted(at)}"
             hint = nearest(str(at[-1]), known)
-            only_in_values.append(subject.finding(at, message, Severity.WARNING, hint=hint))
-        elif not _is_commented(subject, str(at[-1])):
+            only_in_values.append(study.finding(at, message, Severity.WARNING, hint=hint))
+        elif not _is_commented(study, str(at[-1])):
             message = f"values.schema.json describes {dotted(at)}, which values.yaml does not have"
-            only_in_schema.append(subject.finding(at, message, Severity.NOTE))
+            only_in_schema.append(study.finding(at, message, Severity.NOTE))
     return only_in_schema, only_in_values, described
 
 
 def _keys(
-    subject: Subject, schema: Schema, path: FieldPath, values: Mapping[str, Any]
+    study: Study, schema: Schema, path: FieldPath, values: Mapping[str, Any]
 ) -> Iterator[tuple[FieldPath, bool, bool]]:
-    """Give every key with whether the schema describes it, and whether the values have it."""
-    subcharts = set() if path else subject.subcharts
+    """Yield (path, is in the schema, is in the values) for every key."""
+    subcharts = set() if path else study.subcharts
     for key, value in values.items():
         at = (*path, key)
         if key in subcharts or at in _OF_PARENTS:
@@ -73,12 +74,15 @@ def _keys(
         is_described = is_known(schema, at)
         yield at, is_described, True
         if is_described and isinstance(value, dict) and value:
-            yield from _keys(subject, schema, at, value)
+            yield from _keys(study, schema, at, value)
     for key in known_keys(schema, path):
         if key not in values and (*path, key) not in _OF_PARENTS:
             yield (*path, key), True, False
 
 
-def _is_commented(subject: Subject, key: str) -> bool:
-    """Tell whether a comment of values.yaml shows the key, as one does that has no default."""
-    return re.search(rf"^[ \t]*#[# \t-]*{re.escape(key)}:", subject.text, re.MULTILINE) is not None
+def _is_commented(study: Study, key: str) -> bool:
+    """Return whether the key appears commented out in values.yaml."""
+    return (
+        re.search(rf"^[ \t]*#[# \t-]*{re.escape(key)}:", study.values_text, re.MULTILINE)
+        is not None
+    )

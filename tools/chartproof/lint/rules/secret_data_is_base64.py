@@ -31,19 +31,19 @@ def check(release: Release) -> Iterator[Finding]:
             once = _decoded(value)
             if once is None:
                 yield Finding.at(
-                    secret, ("data", key), "the value is no base64: use b64enc or stringData"
+                    secret, ("data", key), "the value is not valid base64: use b64enc or stringData"
                 )
             elif _is_plain(_decoded(once)) and "key" not in str(key).lower():
                 yield Finding.at(
                     secret,
                     ("data", key),
-                    "the value is base64 of base64: programs decode nothing, Kubernetes just once",
+                    "the value is base64-encoded twice, but Kubernetes decodes it only once",
                     severity=Severity.WARNING,
                 )
 
 
 def _decoded(value: object) -> str | None:
-    """Decode base64 as Kubernetes does, each byte to a character; None for what is none."""
+    """Decode base64 like Kubernetes, into Latin-1. Return None if it is invalid."""
     if not isinstance(value, str):
         return None
     try:

@@ -20,7 +20,7 @@ _LABELS = (*_SELECTOR, "matchLabels")
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find selectors that ask for labels the pods do not carry."""
+    """Find selectors that don't match their pod template."""
     for pod in pods(release):
         if not pod.path:
             continue
@@ -38,5 +38,5 @@ def check(release: Release) -> Iterator[Finding]:
             yield Finding.at(
                 pod.owner,
                 (*_SELECTOR, *at),
-                f"the selector asks for {expression}, which the pods' labels do not fit",
+                f"the selector asks for {expression}, which the pods' labels do not match",
             )

@@ -20,7 +20,7 @@ _CONTROLLERS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find selectors that take other workloads' pods; two that take each other's are told once."""
+    """Report each pair of overlapping workloads once."""
     told = set()
     workloads = [pod for pod in pods(release) if pod.owner.kind in _CONTROLLERS]
     for one, other in permutations(workloads, 2):
@@ -33,5 +33,5 @@ def check(release: Release) -> Iterator[Finding]:
             yield Finding.at(
                 owner,
                 ("spec", "selector"),
-                f"the selector takes the pods of {victim.kind}/{victim.name} as well",
+                f"the selector matches the pods of {victim.kind}/{victim.name} as well",
             )

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 
 from chartproof.chart.release import Release
 from chartproof.kubernetes.pods import selected
-from chartproof.kubernetes.scope import OF_THE_SYSTEM
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import dig, fields
@@ -22,12 +22,12 @@ SEVERITIES = (Severity.ERROR, Severity.NOTE)
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find Services whose selector fits no pod."""
+    """Find Services whose selector matches no pod."""
     for service in release.of_kind("Service"):
         selector = fields(service.body, "spec", "selector")
         if not selector or dig(service.body, "spec", "type") == "ExternalName":
             continue
-        if not selected(release, service) and service.namespace not in OF_THE_SYSTEM:
+        if not selected(release, service) and service.namespace not in SYSTEM_NAMESPACES:
             miss = nearest_miss(release, service.namespace, {"matchLabels": selector})
             yield Finding.at(
                 service,

@@ -28,7 +28,7 @@ _APART = (
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find rules that count no pod."""
+    """Find constraints and anti-affinity terms that match no pod."""
     everything = pods(release)
     for pod in everything:
         for path, selector in _selectors(pod, _SPREAD):
@@ -38,15 +38,15 @@ def check(release: Release) -> Iterator[Finding]:
         for way in _APART:
             for path, selector in _selectors(pod, way):
                 if not any(selects(selector, other) for other in near):
-                    yield _told(release, pod, path, selector, "term takes no pod of the release")
+                    yield _told(release, pod, path, selector, "term selects no pod of the release")
 
 
 def _selectors(pod: Pod, within: str) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-    """Give path and body of the label selectors below a place, those of other namespaces aside."""
+    """Yield (path, selector) for the terms at `within` that apply to the pod's namespace."""
     spec = fields(pod.owner.body, *pod.spec)
     for at, term in spread(spec, within.split(".")):
         selector = fields(term, "labelSelector")
-        # An empty selector is for every namespace, none at all for the own one.
+        # An empty namespaceSelector means all namespaces. A missing one means the pod's own.
         if not term.get("namespaces") and term.get("namespaceSelector") is None:
             yield (*pod.spec, *at, "labelSelector"), selector
 

@@ -21,7 +21,7 @@ _FIELD = ("spec", "serviceName")
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find Services of StatefulSets that give the pods no names."""
+    """Find StatefulSets whose Service gives the pods no DNS names."""
     services = {(one.namespace, one.name): one for one in release.of_kind("Service")}
     for pod in pods(release):
         owner = pod.owner

@@ -2,6 +2,9 @@
 
 `<nil>`, `%!s(<nil>)` and, in an encoded Secret, `<no value>` are valid YAML, so the object installs
 with a broken name, image or address. The rule decodes Secret data before checking it.
+
+It also warns if a whole number from the values appears in a string as `1e+06`. Helm reads numbers
+in values files as floats, so pipe large ones through `int64`.
 """
 
 from __future__ import annotations
@@ -11,21 +14,29 @@ from collections.abc import Iterator
 
 from chartproof.chart.release import Release
 from chartproof.kubernetes.texts import text_at
-from chartproof.lint.findings import Finding
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import leaves
 
+SEVERITIES = (Severity.ERROR, Severity.WARNING)
+
+_EXPONENT = re.compile(r"\d(?:\.\d+)?e\+\d\d")
 _LEFTOVER = re.compile(r"%!\w?\((?:[^()]|\([^()]*\))*\)|<no value>|<nil>")
+_SUSPECT = re.compile(rf"{_LEFTOVER.pattern}|e\+")
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find what Go printed in place of a value, in fields, keys and notes."""
+    """Find Go placeholders in fields, keys and notes."""
     for manifest in release.manifests:
-        if manifest.kind != "Secret" and not _LEFTOVER.search(manifest.text):
+        if manifest.kind != "Secret" and not _SUSPECT.search(manifest.text):
             continue
         for path, _ in leaves(manifest.body):
             for text in (text_at(manifest, path), *path[-1:]):
                 if leftover := _LEFTOVER.search(str(text)):
                     yield Finding.at(manifest, path, _message(leftover))
+            for number in _EXPONENT.findall(text_at(manifest, path)):
+                if any(value == float(number) for _, value in leaves(release.all_values)):
+                    message = "a number from the values is printed like 1e+06: add `| int64`"
+                    yield Finding.at(manifest, path, message, severity=Severity.WARNING)
     for line, text in enumerate(release.notes.splitlines(), 1):
         if leftover := _LEFTOVER.search(text):
             yield Finding(
@@ -35,4 +46,4 @@ def check(release: Release) -> Iterator[Finding]:
 
 
 def _message(leftover: re.Match[str]) -> str:
-    return f"{leftover[0]} stands where a value is missing or of another type"
+    return f"{leftover[0]} was printed for a missing or mistyped value"

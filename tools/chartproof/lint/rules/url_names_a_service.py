@@ -25,7 +25,7 @@ from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.scope import is_everywhere
 from chartproof.kubernetes.services import described, is_alias, reachable
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.value_origin import giver_of
+from chartproof.lint.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)
 
@@ -33,7 +33,7 @@ _Services = dict[tuple[str, str], Manifest]
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find addresses that lead nowhere in the release."""
+    """Find addresses that match no Service or port."""
     services: _Services = {
         (service.namespace, service.name): service for service in release.of_kind("Service")
     }
@@ -49,35 +49,36 @@ def check(release: Release) -> Iterator[Finding]:
 
 
 def _missing(release: Release, address: Address, near: str | None) -> Finding:
-    if value := giver_of(release, address.manifest, address.path, address.host):
+    mention = address.manifest, address.path, address.host
+    if value := origins_of(release, mention).get(mention):
         return Finding.at(
             address.manifest,
             address.path,
-            f"host {address.host} is given by the values ({value}) and no Service of the release",
+            f"host {address.host} is given by the values ({value}) and is not in the release",
             severity=Severity.NOTE,
         )
     if source := maker_of(release, address.host.partition(".")[0]):
         return Finding.at(
             address.manifest,
             address.path,
-            f"Service {address.host} is left to the operator of {source.kind} {source.name}",
+            f"Service {address.host} may be created by the operator of {source.kind} {source.name}",
             severity=Severity.NOTE,
         )
     return Finding.at(
         address.manifest,
         address.path,
-        f"{address.called} leads to {address.host}, but the release renders no such Service",
+        f"{address.called} points to {address.host}, but the release renders no such Service",
         hint=near,
     )
 
 
 def _check_port(release: Release, address: Address, service: Manifest) -> Iterator[Finding]:
-    """Find a port that does not answer behind the Service."""
+    """Report a port that the Service doesn't expose."""
     known = is_alias(service) or address.port is None
     if not known and address.port not in reachable(release, service):
         yield Finding.at(
             address.manifest,
             address.path,
-            f"{address.called} leads to port {address.port} of Service {service.name}, "
+            f"{address.called} points to port {address.port} of Service {service.name}, "
             f"which has {described(service)}",
         )

@@ -1,8 +1,7 @@
 """Every value in values.yaml has an effect.
 
 An unused value is usually a typo or a leftover from a deleted template. The rule changes each
-value, renders the cases again and compares all output, including the notes but not random lines. It
-changes many values per render when it can distinguish their effects.
+value, renders the cases again and compares all output, including the notes but not random lines.
 
 If a value has no effect, the rule retries with the neighboring flags enabled. A value that works
 only then gets a note: no case uses it, so snapshots and other rules never see its output.
@@ -14,86 +13,82 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from chartproof.chart.values import paths, with_value
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.probe.output import Output
-from chartproof.lint.probe.search import Search
-from chartproof.lint.probe.subject import Subject, paths, reservation, with_value
+from chartproof.lint.probe import Budget, Probe
 from chartproof.lint.study import Study
 from chartproof.paths import FieldPath, dig, dotted
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
-_ALLOWED_BYTES = 6_000_000
-
 
 def check_chart(study: Study) -> Iterator[Finding]:
     """Find values without an effect."""
-    subject, allowance = study.subject, study.allowance(_ALLOWED_BYTES)
-    unread = [
-        path for path, value in paths(subject.values) if not (value and isinstance(value, dict))
-    ]
-    tried, read, undecided = 0, set[FieldPath](), list[FieldPath]()
-    # The case that writes most leaves the least for the others.
-    for output in sorted(study.outputs, key=lambda output: -len(output.lines or ())):
-        search = Search(subject, output, allowance)
-        tried += len(unread)
-        read |= search.shown(unread)
-        undecided += search.undecided
-        unread = [path for path in unread if path not in read]
-    for path in unread if study.outputs else ():
-        if path in undecided:
-            continue
-        if allowance.may_render(subject.size):
-            yield _judged(subject, study.outputs[0], path, read)
+    chart, budget = study.chart, Budget(study)
+    # The case with the most output is the most likely to use a value.
+    cases = sorted(study.cases, key=lambda case: -study.sizes.get(case.name, 0))
+    probes = [Probe(chart, case.values, case.options) for case in cases]
+    leaves = [at for at, it in paths(chart.own_values) if not (it and isinstance(it, dict))]
+    words = set(re.findall(r"\w+", " ".join(chart.templates.values())))
+    read, unread = set[FieldPath](), list[FieldPath]()
+    for path in sorted(leaves, key=lambda path: path[-1] in words):  # likely typos first
+        for probe in probes:
+            if not budget.spend():
+                break
+            if probe.has_effect(path):
+                read.add(path)
+                break
         else:
-            undecided.append(path)
-    left_out = sum(path not in read for path in undecided)
-    yield from reservation(tried - left_out, left_out)
+            unread.append(path)
+    in_order = (probes[cases.index(case)] for case in study.cases)
+    if first := next((probe for probe in in_order if probe.lines is not None), None):
+        yield from (_judged(study, first, path, read) for path in leaves if path in unread)
+    yield from budget.report()
 
 
-def _judged(subject: Subject, output: Output, path: FieldPath, read: set[FieldPath]) -> Finding:
-    """Tell a value that no case uses from one that no template reads."""
+def _judged(study: Study, probe: Probe, path: FieldPath, read: set[FieldPath]) -> Finding:
+    """Report a value as dead, or as merely unused by the cases."""
     name = dotted(path)
-    flags = list(_flags_off(subject, path))
-    if flags and _shows_with(flags, output, path):
-        message = f"no case uses {name}: none switches on {' or '.join(map(dotted, flags))}"
-    elif _is_mentioned(subject, path, read):
+    flags = list(_flags_off(study, path))
+    if flags and _shows_with(flags, probe, path):
+        message = f"no case uses {name}: none enables {' or '.join(map(dotted, flags))}"
+    elif _is_mentioned(study, path, read):
         message = f"no case shows what {name} does"
     else:
         dead = f"no template reads {name}: changing it changes no output"
-        return subject.finding(path, dead, Severity.WARNING)
-    return subject.finding(path, message, Severity.NOTE)
+        return study.finding(path, dead, Severity.WARNING)
+    return study.finding(path, message, Severity.NOTE)
 
 
-def _flags_off(subject: Subject, path: FieldPath) -> Iterator[FieldPath]:
-    """Give the flags that are off, beside the value and beside the maps it is in."""
+def _flags_off(study: Study, path: FieldPath) -> Iterator[FieldPath]:
+    """Yield the disabled flags next to a value or any of its ancestors."""
     for depth in range(len(path)):
-        for key, value in dig(subject.values, *path[:depth]).items():
+        for key, value in dig(study.chart.own_values, *path[:depth]).items():
             if value is False:
                 yield (*path[:depth], key)
 
 
-def _shows_with(flags: list[FieldPath], output: Output, path: FieldPath) -> bool:
-    """Switch flags on, and tell whether the value has an effect then."""
-    values = output.values
+def _shows_with(flags: list[FieldPath], probe: Probe, path: FieldPath) -> bool:
+    """Return whether the value has an effect once `flags` are enabled."""
+    values = probe.values
     for flag in flags:
         values = with_value(values, flag, True)
-    switched_on = replace(output, values=values, known=None)
-    return switched_on.follows([path])
+    return replace(probe, values=values).has_effect(path)
 
 
-def _is_mentioned(subject: Subject, path: FieldPath, read: set[FieldPath]) -> bool:
-    """Tell whether a template names the value, or a map around it that no case shows anything of.
+def _is_mentioned(study: Study, path: FieldPath, read: set[FieldPath]) -> bool:
+    """Return whether a template, including a subchart's, appears to use the value.
 
-    Of a map with other values that have an effect, this one would have one too if it were read,
-    unless a template takes the map as a whole and names the value only behind a flag. What is a
-    subchart's is also looked for there.
+    Using a parent map counts too. But if a sibling has an effect, the map is evidently rendered, so
+    the template must also use this value's key.
     """
     is_beside_one_read = any(other[:-1] == path[:-1] for other in read)
-    places = [(path, subject.templates)]
-    if path[0] in subject.subcharts:
-        places.append((path[1:], subject.templates_of(str(path[0]))))
-    is_empty = dig(subject.values, *path) in ({}, [])
+    sources = study.chart.templates
+    places = [(path, [*sources.values()])]
+    if path[0] in study.subcharts:
+        folder = f"{study.chart.name}/charts/{study.subcharts[str(path[0])]}/"
+        places.append((path[1:], [sources[it] for it in sources if it.startswith(folder)]))
+    is_empty = dig(study.chart.own_values, *path) in ({}, [])
     for own, templates in places:
         around = [depth for depth in range(1, len(own)) if _is_named(own[:depth], templates)]
         if _is_named(own, templates) or (is_empty and _is_named(own, templates, r"\.\w")):
@@ -101,7 +96,7 @@ def _is_mentioned(subject: Subject, path: FieldPath, read: set[FieldPath]) -> bo
         if around and (not is_beside_one_read or _is_taken(str(own[-1]), templates)):
             return True
         if any(_is_named(own[depth:], templates) for depth in around):
-            return True  # the map is laid over the values themselves
+            return True  # the map is merged into the top-level values
     return False
 
 
@@ -111,7 +106,7 @@ def _is_named(path: FieldPath, templates: Sequence[str], end: str = r"(?![\w.])"
 
 
 def _is_taken(key: str, templates: Sequence[str]) -> bool:
-    """Tell whether a template reads `key` off something other than the values themselves."""
+    """Return whether a template reads `key` from a variable or uses it as a string."""
     name = re.escape(key)
     return _occurs(rf"(?<![\w.$])(?!\$?\.Values\.)[\w.$]*\.{name}(?!\w)|\"{name}\"", templates)
 

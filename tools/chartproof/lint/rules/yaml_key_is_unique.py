@@ -19,16 +19,16 @@ _FILES = ("/values.yaml", "/Chart.yaml")
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find keys that an object has twice."""
+    """Find duplicate keys in rendered objects."""
     for manifest in release.manifests:
         for repeated in _in_output(manifest.text):
             yield Finding.at(manifest, repeated.path, _message(repeated.path[-1]))
 
 
 def check_chart(study: Study) -> Iterator[Finding]:
-    """Find keys that a file of the chart or of a case has twice."""
+    """Find duplicate keys in Chart.yaml and values files."""
     chart = study.chart
-    # The archive holds Chart.yaml as Helm wrote it anew, without what is double.
+    # Read from disk: Helm rewrites Chart.yaml in the archive, dropping duplicates.
     own = [chart.locate(name) for name in chart.files if name.endswith(_FILES)]
     given = [file for case in study.cases for file in case.files]
     for file in dict.fromkeys([*own, *given]):
@@ -39,7 +39,7 @@ def check_chart(study: Study) -> Iterator[Finding]:
 
 @lru_cache(maxsize=1024)
 def _in_output(text: str) -> list[Repeated]:
-    """Look at the same text, as several cases render it, once."""
+    """Cached, because cases render mostly the same documents."""
     return repeated_keys(text)
 
 

@@ -26,7 +26,7 @@ def prepare(chart: Path, changelog: Path, version: str, day: date) -> list[Path]
     changes = log.changes(name)
     if not changes:
         raise InputError(f"{changelog}: ## [{name}] has no entry; what does {version} change?")
-    file, read = chart / "Chart.yaml", Version.parse(version)
+    file, read = chart / "Chart.yaml", Version.strict(version)
     text = before = yamlio.text_of(file)
     listed = yamlio.dump([{"kind": it.kind, "description": it.description} for it in changes])
     try:

@@ -63,7 +63,7 @@ class Release:
             raise metadata.fault("it has no name")
         inside = chart.resolve().relative_to(top.resolve())
         name, settings = fields["name"].word(), Settings.read(chart)
-        return cls(Git(top), inside, name, Version.parse(version), settings)
+        return cls(Git(top), inside, name, Version.strict(version), settings)
 
     @property
     def tag(self) -> str:

@@ -64,7 +64,7 @@ class Settings:
         found: dict[Version, str] = {}
         for tag in tags:
             try:
-                version = Version.parse(tag.removeprefix(before).removesuffix(after))
+                version = Version.strict(tag.removeprefix(before).removesuffix(after))
             except InputError:
                 continue
             found[version] = tag

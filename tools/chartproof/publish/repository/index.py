@@ -78,7 +78,7 @@ def newest_first(entries: Sequence[Entry]) -> Sequence[Entry]:
 
     def order(entry: Entry) -> tuple[bool, Version, str]:
         version = Version.read(str(entry["version"]))
-        return version is not None, version or Version((0, 0, 0)), str(entry["version"])
+        return version is not None, version or Version(0, 0, 0), str(entry["version"])
 
     return sorted(entries, key=order, reverse=True)
 

@@ -14,7 +14,7 @@ _LEFT_OUT = {"if": "never false", "with": "never empty", "range": "never empty"}
 _CERTAIN = re.compile(
     r"""(?:^|:=\s*)\(?(?:(?:list|tuple|dict)\s[^|]*|until\s+[1-9]\d*|\$|true|"[^"]+")\)?$"""
 )
-"""A condition that cannot be otherwise: what it lists itself is not empty, nor is the root."""
+"""A constant condition, such as a list literal or the root context."""
 _MISSED = {
     "define": "never included",
     "block": "never included",
@@ -32,26 +32,23 @@ class Branch:
     file: str
     """The template, by Helm's name."""
     line: int
-    """From 1: where its condition stands."""
+    """The 1-based line of its condition."""
     condition: str
-    """The action that decides about it, `if .Values.x`."""
+    """The controlling action, such as `if .Values.x`."""
     missed: str
-    """What to say of it where no render takes it."""
+    """The message to show if no case takes it."""
     start: int
-    """Where in the text it begins."""
+    """Its start offset in the source."""
     end: int
-    """Where it ends; its start for one that is not written down, the `else` that is not there."""
+    """Its end offset, which equals `start` for an implicit `else`."""
     trims: bool = False
-    """The action that opens it takes the white space after it away."""
+    """Whether the opening action trims the following whitespace."""
     opened_by: str = ""
-    """What has to be written before its first action."""
+    """The action to insert before a probe, for an implicit `else`."""
 
 
 def branches(file: str, text: str) -> list[Branch]:
-    """Return the branches of a template in the order of their places.
-
-    Where the structure of a text is broken, what has no end is left out; Helm tells the fault.
-    """
+    """Return a template's branches in source order. Skip unclosed blocks, which Helm reports."""
     found: list[Branch] = []
     open_ones: list[list[Action]] = []
     for action in actions(text):
@@ -65,7 +62,7 @@ def branches(file: str, text: str) -> list[Branch]:
 
 
 def _branches(file: str, text: str, parts: list[Action], end: Action) -> Iterator[Branch]:
-    """Give the branches of one structure: `parts` are its actions but the last, the `end`."""
+    """Yield the branches of one block. `parts` are its opening action and any `else`."""
     opening, last = parts[0], parts[-1]
     for part, after in zip(parts, [*parts[1:], end], strict=True):
         condition = _shown(part) if part.word != "else" else f"else of {_shown(opening)}"
@@ -74,7 +71,7 @@ def _branches(file: str, text: str, parts: list[Action], end: Action) -> Iterato
         yield Branch(file, line, condition, missed, part.end, after.start, trims)
     kind = last.word.rpartition(" ")[2]
     if kind in _LEFT_OUT and not _CERTAIN.search(opening.rest):
-        # Trimmed as the end is, or the white space before that would stay.
+        # Trim like the `end` action, to keep the output the same.
         otherwise = "{{- else }}" if end.trims else "{{ else }}"
         line, at = _line(text, last.start), end.start
         yield Branch(file, line, _shown(last), _LEFT_OUT[kind], at, at, opened_by=otherwise)

@@ -1,4 +1,4 @@
-"""Finding out which branches the cases of a chart take."""
+"""Measuring which branches a chart's cases take."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from chartproof.threads import side_by_side
 
 @dataclass(frozen=True)
 class Coverage:
-    """The branches of a chart, and by which case each was found to be taken."""
+    """A chart's branches, and the name of a case that takes each covered one."""
 
     chart: Chart
     branches: Sequence[Branch]
@@ -26,12 +26,12 @@ class Coverage:
 
     @property
     def missing(self) -> list[Branch]:
-        """Those that no case takes."""
+        """The branches that no case takes."""
         return [branch for branch in self.branches if branch not in self.taken]
 
     @property
     def percent(self) -> float:
-        """How much of the branches is taken, from 0 to 100; a chart without any has all."""
+        """The share of branches taken, from 0 to 100. It is 100 if there are no branches."""
         return 100 * len(self.taken) / len(self.branches) if self.branches else 100.0
 
     @property
@@ -40,17 +40,16 @@ class Coverage:
         return sorted({branch.file for branch in self.branches})
 
     def of(self, file: str) -> Coverage:
-        """Return that of one template."""
+        """Return the coverage of one template."""
         own = [branch for branch in self.branches if branch.file == file]
         return Coverage(self.chart, own, {it: self.taken[it] for it in own if it in self.taken})
 
 
 def measure(chart: Chart, cases: Sequence[Case]) -> Coverage:
-    """Render every case until it takes no branch that none before it took.
+    """Measure the coverage of a chart's own templates, excluding subcharts.
 
-    Defaults that are refused are no case: many charts have a value that everybody has to give.
-    The templates of subcharts are their owners' to test. Raises what `render` raises for a case
-    that fails, unless that is what the case expects.
+    Skip the defaults if the chart rejects them, because many charts have required values. Raises
+    ChartproofError if a case fails unexpectedly.
     """
     search = _Search(chart)
     if len(cases) > 1:
@@ -62,7 +61,7 @@ def measure(chart: Chart, cases: Sequence[Case]) -> Coverage:
 
 class _Search:
     def __init__(self, chart: Chart) -> None:
-        # Whether values are accepted is lint's business, and takes as long as a render.
+        # Lint validates the values. Doing it here would double the time.
         self._chart = chart.without_schema
         own = re.compile(rf"{re.escape(chart.name)}/templates/")
         self.branches = [
@@ -79,7 +78,7 @@ class _Search:
         )
 
     def accepts(self, case: Case) -> bool:
-        """Tell whether the chart itself refuses a case."""
+        """Return whether the templates accept a case's values."""
         try:
             render_files(self._chart, case.values, case.options)
         except ValuesError:
@@ -87,30 +86,29 @@ class _Search:
         return True
 
     def by_marks(self, case: Case) -> None:
-        """Find branches that a case takes, as many as marks show."""
+        """Record the branches that marks can detect for a case."""
         if case.expected_failure is not None:
             return
         marked = self._texts(self._marked, case)
         plain = self._texts(self._chart, case)
         without = {name: probes.without_marks(text) for name, text in marked.items()}
-        # A template may look at the scope that marks are kept in, and then do something else;
-        # what differs from render to render anyhow is no sign of that.
+        # Marks can change the output of a template that inspects the root context. Trust them if
+        # the output is unchanged, or is random anyway.
         if without == plain or plain != self._texts(self._chart, case):
             self._take(probes.marks(marked.values()), case)
 
     def by_failures(self, case: Case) -> None:
-        """Find all the branches that a case takes and that are not known yet."""
-        for _ in self.branches:  # each failure tells of another one
+        """Record the remaining branches that a case takes."""
+        for _ in self.branches:  # each failure reveals one branch
             number = self._next(case)
             if number is None:
                 return
             self._take([number], case)
 
     def _next(self, case: Case) -> int | None:
-        """Return the first such branch that the render comes to.
+        """Return the first uncovered branch that a render reaches, or None.
 
-        A failure in none of them is the one that the case expects: any other has ended the search
-        for marks.
+        Any other failure is expected by the case, or `by_marks` would have raised it.
         """
         with self._lock:
             left = {at: it for at, it in enumerate(self.branches) if it not in self.taken}

@@ -1,22 +1,21 @@
-"""What is written into a template to learn whether a render takes a branch.
+"""Template instrumentation that detects which branches a render takes.
 
-A failure tells of one branch for certain, whatever is around it, and ends the render. A mark tells
-of all branches of a render at once, but only where the template is given the chart's top scope, or
-something that holds it: that is where marks are kept. So marks come first, as they are quick, and
-failures for all that no mark was seen of.
+Marks record many branches in one render, but they are stored in the root context, so they only work
+where a template can reach it. An inserted `fail` works anywhere, but detects only one branch per
+render. We use marks first, then failures for the remaining branches.
 """
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Mapping
 
 from chartproof.chart.archive import rewritten, unpacked
 from chartproof.testing.coverage.branches import Branch
 
 Branches = Mapping[int, Branch]
-"""By their numbers."""
+"""Branches by number."""
 
 _FAILURE = re.compile(r"chartproof: branch (\d+)\b")
 _MARKS = re.compile(r"chartproof: marks (\{[^\n]*?\})")
@@ -43,25 +42,25 @@ _SHOW = '\n{{ printf "chartproof: marks %s" (get . "chartproofMarks" | default d
 
 
 def with_failures(archive: bytes, branches: Branches) -> bytes:
-    """Return a chart that fails where a render takes one of the branches."""
+    """Return an archive that fails when a render takes one of the branches."""
     return _written(archive, branches, _failure)
 
 
 def failed_in(message: str) -> int | None:
-    """Return the number of the branch in which a render failed, if it was in one."""
+    """Return the number of the branch that raised an error, or None."""
     found = _FAILURE.search(message)
     return int(found[1]) if found else None
 
 
 def with_marks(archive: bytes, branches: Branches) -> bytes:
-    """Return a chart that tells in its output which of the branches were taken."""
+    """Return an archive whose output lists the branches taken."""
 
     files = {branch.file for branch in branches.values()}
     return _written(archive, branches, _mark, dict.fromkeys(files, _SHOW), _MARK)
 
 
 def without_marks(text: str) -> str:
-    """Return the output of a template as it would be without the line of its marks."""
+    """Remove the line of marks from a template's output."""
     return _SHOWN.sub("", text)
 
 
@@ -87,11 +86,11 @@ def _written(
     ends: Mapping[str, str] | None = None,
     more: str = "",
 ) -> bytes:
-    """Put a probe into every branch, `ends` at the ends of files, and `more` into one of them."""
+    """Insert a probe in each branch, append `ends` to their files, and `more` to the first."""
     texts: dict[str, dict[int, str]] = {}
     for number, branch in branches.items():
         places = texts.setdefault(branch.file, {})
-        # A body without a word in it begins where it ends.
+        # An empty body starts at the same offset as the next branch.
         places[branch.start] = (
             places.get(branch.start, "") + branch.opened_by + probe(number, branch)
         )
@@ -100,16 +99,9 @@ def _written(
     def change(name: str, content: bytes) -> bytes:
         if name not in texts:
             return content
-        text = "".join(_with(content.decode(errors="replace"), texts[name]))
+        text = content.decode(errors="replace")
+        for at, inserted in sorted(texts[name].items(), reverse=True):
+            text = text[:at] + inserted + text[at:]
         return (text + (ends or {}).get(name, "") + (more if name == first else "")).encode()
 
     return rewritten(unpacked(archive), change)
-
-
-def _with(text: str, added: Mapping[int, str]) -> Iterator[str]:
-    done = 0
-    for at in sorted(added):
-        yield text[done:at]
-        yield added[at]
-        done = at
-    yield text[done:]

@@ -9,7 +9,7 @@ from chartproof.testing.coverage.measure import Coverage
 
 
 def text(coverage: Coverage) -> str:
-    """Name each branch that no case takes, then how many there are by template."""
+    """List the missed branches, then the totals per template."""
     lines = [
         f"{coverage.chart.locate(it.file)}:{it.line}: {it.missed}: {it.condition}"
         for it in coverage.missing
@@ -21,7 +21,7 @@ def text(coverage: Coverage) -> str:
 
 
 def as_json(coverage: Coverage) -> str:
-    """Write what tools read: by template, and each branch with a case that takes it."""
+    """Write JSON that lists each template's branches and a case that takes each."""
     told = {
         "chart": coverage.chart.name,
         "branches": len(coverage.branches),
@@ -44,7 +44,7 @@ def as_json(coverage: Coverage) -> str:
 
 
 def lcov(coverage: Coverage) -> str:
-    """Write a tracefile of LCOV (geninfo(1)): branches, and the lines that stand in one."""
+    """Write an LCOV tracefile with branch and line coverage. See geninfo(1)."""
     return "".join(
         f"{line}\n" for file in coverage.files for line in _lcov(coverage.of(file), file)
     )
@@ -59,7 +59,7 @@ def _row(coverage: Coverage, width: int, file: str) -> str:
 
 
 def _shown(percent: float) -> str:
-    """Never round up to all of it."""
+    """Round down, so that only full coverage shows as 100.0."""
     return f"{int(percent * 10) / 10:.1f}"
 
 
@@ -80,7 +80,7 @@ def _lcov(coverage: Coverage, file: str) -> Iterator[str]:
 
 
 def _lines(coverage: Coverage, source: str) -> Iterator[tuple[int, bool]]:
-    """Tell of each line that is not blank whether the innermost branch around it is taken."""
+    """For each nonblank line, yield whether its innermost branch is taken."""
     at = 0
     for number, line in enumerate(source.split("\n"), 1):
         first = at + len(line) - len(line.lstrip())

@@ -1,1 +1,1 @@
-"""Snapshots: every object a case renders, as a YAML file of its own that people review."""
+"""Snapshots: one reviewable YAML file for each object that a case renders."""

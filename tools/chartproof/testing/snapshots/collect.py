@@ -1,4 +1,4 @@
-"""Pytest nodes: a chart's ci/ folder and its chartproof.yaml, the files of cases, their tests."""
+"""Pytest collectors for a chart's ci/ folder and chartproof.yaml."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class CasesFolder(pytest.Directory):
     """The ci/ folder of a chart."""
 
     def collect(self) -> Iterable[pytest.Collector]:
-        """Collect the case files, and the snapshot folders whose case has gone."""
+        """Collect the case files and the snapshots of deleted cases."""
         chart = chart_of(self, self.path.parent)
         for file in sorted(filter(None, chart.cases_by_home)):
             ignored = self.ihook.pytest_ignore_collect(collection_path=file, config=self.config)
@@ -28,14 +28,14 @@ class CasesFolder(pytest.Directory):
 
 
 class CaseFile(pytest.File):
-    """A file that brings cases about: a values file of ci/, or chartproof.yaml."""
+    """A file that defines cases: a values file in ci/, or chartproof.yaml."""
 
     def __init__(self, *, folder: Path, **node: Any) -> None:
         super().__init__(**node)
         self.folder = folder
 
     def collect(self) -> Iterable[pytest.Collector | pytest.Item]:
-        """Collect a test for each case, and where there is no ci/ the snapshots left over."""
+        """Collect a test per case, plus leftover snapshots if the chart has no ci/."""
         chart = chart_of(self, self.folder)
         for case in chart.cases_by_home.get(self.path, ()):
             name = settings.test_name(case)
@@ -45,7 +45,7 @@ class CaseFile(pytest.File):
 
 
 class LeftoverFolder(pytest.File):
-    """The snapshots of a case that is no more."""
+    """The snapshots of a deleted case."""
 
     def __init__(self, *, chart: ChartSession, **node: Any) -> None:
         super().__init__(**node)
@@ -57,7 +57,7 @@ class LeftoverFolder(pytest.File):
 
 
 def leftovers(node: pytest.Collector, chart: ChartSession) -> Iterable[LeftoverFolder]:
-    """Collect the folders of snapshots that no case has."""
+    """Collect the snapshot folders that have no case."""
     names = {case.name for case in chart.cases}
     folders = (it for it in chart.snapshots.glob("*/") if it.name not in names)
     for folder in sorted(filter(files.holds_any, folders)):
@@ -65,7 +65,7 @@ def leftovers(node: pytest.Collector, chart: ChartSession) -> Iterable[LeftoverF
 
 
 def chart_of(node: pytest.Collector, folder: Path) -> ChartSession:
-    """Give what is known of a chart; a mistake in its chartproof.yaml is one message."""
+    """Return the chart's session. Report an invalid chartproof.yaml without a traceback."""
     try:
         return chart_session(node.config, folder)
     except ChartproofError as error:

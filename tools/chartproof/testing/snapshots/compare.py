@@ -1,11 +1,11 @@
-"""One case's render against its folder of snapshots, by syrupy."""
+"""Comparing a case's output with its snapshots, using syrupy."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from syrupy.assertion import SnapshotAssertion
@@ -13,20 +13,18 @@ from syrupy.data import SnapshotCollections
 from syrupy.extensions.single_file import SingleFileSnapshotExtension, WriteMode
 from syrupy.location import PyTestLocation
 from syrupy.terminal import bold, context_style, received_style, snapshot_style
+from syrupy.types import SerializedData, SnapshotIndex
 
 from chartproof.terminal import legible
 from chartproof.testing.snapshots.difference import CONTEXT, NEW, OLD, PATH, difference
 from chartproof.testing.snapshots.files import Text
-
-if TYPE_CHECKING:
-    from syrupy.types import SerializedData, SnapshotIndex
 
 _STYLES = {PATH: bold, OLD: snapshot_style, NEW: received_style, CONTEXT: context_style}
 
 
 @dataclass(frozen=True)
 class Comparison:
-    """What does not match: changed files with their differences, missing ones, unused ones."""
+    """The changed (with their diffs), missing and unused snapshots of a case."""
 
     changed: Mapping[str, Sequence[str]]
     missing: Sequence[str]
@@ -46,9 +44,9 @@ class Comparison:
     def details(
         self, rendered: Mapping[str, Text], causes: Callable[[str], Iterable[str]]
     ) -> Iterator[str]:
-        """Name each file that does not match, with the templates it is `rendered` from.
+        """List each mismatched file and its templates.
 
-        `causes` tells of a changed file where the changes come from.
+        `causes` returns the source locations behind a file's changes.
         """
         for name, lines in self.changed.items():
             yield f"changed: {name}, from {rendered[name].origin}"
@@ -62,10 +60,10 @@ class Comparison:
 def compare(
     rendered: Mapping[str, Text], files: Mapping[str, bytes], folder: Path, item: pytest.Item
 ) -> Comparison:
-    """Hold each text against the file of its name among the `files` of `folder`.
+    """Compare `rendered` with the snapshot `files` from `folder`.
 
-    Where the run is to update snapshots, syrupy writes the files and finds them equal. What is
-    equal byte for byte is not handed to it: it takes longer for a file than Helm to render it.
+    With --snapshot-update, syrupy rewrites the files and reports a match. Identical files bypass
+    syrupy, which takes longer to compare a file than Helm takes to render it.
     """
     snapshot = _assertion(item)
     changed, missing = {}, []
@@ -80,7 +78,7 @@ def compare(
 
 
 def _assertion(item: pytest.Item) -> SnapshotAssertion:
-    """Make what syrupy's fixture `snapshot` gives to a test function."""
+    """Create the equivalent of syrupy's `snapshot` fixture."""
     return SnapshotAssertion(
         session=item.config._syrupy,  # type: ignore[attr-defined]
         extension_class=SnapshotFiles,
@@ -91,7 +89,7 @@ def _assertion(item: pytest.Item) -> SnapshotAssertion:
 
 
 def _difference(snapshot: SnapshotAssertion, text: Text, config: pytest.Config) -> Sequence[str]:
-    """Give what syrupy says of the assertion that has just failed, in the run's colours."""
+    """Return syrupy's diff for the assertion that just failed."""
     explanations: list[list[str]] = config.hook.pytest_assertrepr_compare(
         config=config, op="==", left=snapshot, right=text.text
     )
@@ -100,18 +98,18 @@ def _difference(snapshot: SnapshotAssertion, text: Text, config: pytest.Config) 
 
 
 class SnapshotFiles(SingleFileSnapshotExtension):
-    """Text files that are named by their whole path: `snapshot(name=str(path)) == text`."""
+    """Text snapshots named by their full path: `snapshot(name=str(path)) == text`."""
 
     _write_mode = WriteMode.TEXT
 
     @classmethod
     def get_location(cls, *, index: SnapshotIndex, **_: Any) -> str:
-        """Give the path; it is the name."""
+        """Return the file's path, which is also the snapshot's name."""
         return str(index)
 
     @classmethod
     def get_snapshot_name(cls, *, index: SnapshotIndex = 0, **_: Any) -> str:
-        """Give the name of the file."""
+        """Return the name of the file."""
         return Path(str(index)).name
 
     @classmethod
@@ -122,19 +120,19 @@ class SnapshotFiles(SingleFileSnapshotExtension):
         snapshots: list[tuple[SerializedData, PyTestLocation, SnapshotIndex]],
         **_: Any,
     ) -> None:
-        """Write the file; syrupy's own way warns of every file that is not beside its test."""
+        """Write the file. The base class would warn that it isn't next to its test."""
         path = Path(snapshot_location)
         path.parent.mkdir(parents=True, exist_ok=True)
-        if path.is_symlink():  # it may lead to anything
+        if path.is_symlink():  # don't write through it
             path.unlink()
         for text, _location, _index in snapshots:
             path.write_text(str(text), encoding="utf-8", newline="\n")
 
     def discover_snapshots(self, **_: Any) -> SnapshotCollections:
-        """Find none: a case owns its folder and says itself what in there is unused.
+        """Return nothing, because each case detects its own unused snapshots.
 
-        syrupy judges that by comparing names with `-k` and the paths of the command line, which
-        cannot know that `-k broker` leaves the broker's snapshots of other cases alone.
+        syrupy matches snapshot names against `-k`, so `-k broker` would mark the broker snapshots
+        of deselected cases as unused.
         """
         return SnapshotCollections()
 

@@ -1,4 +1,4 @@
-"""What differs between an approved snapshot and a new render, for reading."""
+"""Readable diffs between a snapshot and new output."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ PATH, OLD, NEW, CONTEXT = "@", "-", "+", " "
 
 @dataclass(frozen=True)
 class Line:
-    """A line of a difference; its mark is one of PATH, OLD, NEW and CONTEXT."""
+    """A line of a diff. `mark` is PATH, OLD, NEW or CONTEXT."""
 
     mark: str
     text: str
@@ -27,7 +27,7 @@ class Line:
 
 
 def difference(old: str, new: str) -> Iterator[Line]:
-    """Compare two snapshots line by line; what stands together is headed by its paths."""
+    """Diff two snapshots, starting each hunk with the paths that changed."""
     old_lines, new_lines = old.splitlines(), new.splitlines()
     old_paths, new_paths = paths_of_lines(old), paths_of_lines(new)
     matcher = SequenceMatcher(None, old_lines, new_lines, autojunk=False)
@@ -47,7 +47,7 @@ def difference(old: str, new: str) -> Iterator[Line]:
 
 
 def new_paths(old: str, new: str) -> list[FieldPath]:
-    """Give the paths of the fields of `new` that `old` does not have so, each once."""
+    """Return the distinct paths that are added or changed in `new`."""
     matcher = SequenceMatcher(None, old.splitlines(), new.splitlines(), autojunk=False)
     paths = paths_of_lines(new)
     changed = [
@@ -59,14 +59,14 @@ def new_paths(old: str, new: str) -> list[FieldPath]:
 
 
 def common_path(paths: Sequence[FieldPath]) -> FieldPath:
-    """Give the path that leads to all of `paths`."""
+    """Return the longest common prefix of `paths`."""
     return tuple(commonprefix(paths))
 
 
 def paths_of_lines(text: str) -> list[FieldPath]:
-    """Give each line of a snapshot its path; release notes have none.
+    """Return the field path of each line. Paths are empty for release notes.
 
-    List items go by their `name` where they have one, by their index otherwise.
+    List items are identified by `name`, or else by index.
     """
     paths: list[FieldPath] = [()] * len(text.splitlines())
     try:
@@ -81,7 +81,7 @@ def paths_of_lines(text: str) -> list[FieldPath]:
 
 
 def _lines(node: yaml.Node, path: FieldPath) -> Iterator[tuple[int, FieldPath]]:
-    """Pair lines with paths; of the nodes that begin on one line, the innermost comes last."""
+    """Yield (line, path) pairs. If nodes share a line, the innermost comes last."""
     if isinstance(node, yaml.MappingNode):
         for key, value in node.value:
             inner = (*path, str(key.value))
@@ -96,7 +96,7 @@ def _lines(node: yaml.Node, path: FieldPath) -> Iterator[tuple[int, FieldPath]]:
 
 
 def _name_of(item: yaml.Node) -> str | None:
-    """Give the `name` of a list item that is a mapping with one."""
+    """Return a list item's `name`, or None."""
     entries = item.value if isinstance(item, yaml.MappingNode) else []
     names = (value for key, value in entries if key.value == "name")
     return next((name.value for name in names if isinstance(name, yaml.ScalarNode)), None)

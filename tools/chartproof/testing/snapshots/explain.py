@@ -1,4 +1,4 @@
-"""Why a case does not match its snapshots, as far as another look at its render can tell."""
+"""Explaining why a case doesn't match its snapshots."""
 
 from __future__ import annotations
 
@@ -25,18 +25,18 @@ _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 
 @dataclass(frozen=True)
 class Explanation:
-    """A case, rendered again in this process."""
+    """Renders a failed case again to find the cause."""
 
     chart: Chart
     case: Case
 
     @cached_property
     def random_values(self) -> list[Mask]:
-        """What another render has otherwise, as the masks that would hide it."""
+        """Masks for the fields that differ between two renders."""
         return random_values(self._release, self._rendered(), self.case.masks)
 
     def causes(self, name: str, old: str, new: str, start: Path) -> Iterator[str]:
-        """Name what in the chart the new lines of a snapshot come from, a line a field."""
+        """Yield the template location of each changed field in a snapshot."""
         manifests = self._manifests.get(name.removesuffix(".yaml"), ())
         if len(manifests) == 1:
             for path in new_paths(old, new)[:_LISTED]:
@@ -56,10 +56,9 @@ class Explanation:
 
 
 def cause(manifest: Manifest, parts: FieldPath, start: Path) -> str | None:
-    """Name the template line that renders the field, and the values read there.
+    """Describe the template line that renders a field and the values it reads, or return None.
 
-    `parts` are the steps to it as `difference` has them, items by their names. The template's
-    path is written from `start`. None where no line fits.
+    `parts` is the field's path, with list items by name. The file is shown relative to `start`.
     """
     if not parts or parts[0] not in manifest.body:
         return None

@@ -1,4 +1,4 @@
-"""The snapshots of a case: what stands in its folder, and what should."""
+"""Snapshot files."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class Text:
 
     @property
     def origin(self) -> str:
-        """The templates, each once."""
+        """The distinct templates, separated by commas."""
         return ", ".join(dict.fromkeys(self.templates))
 
 
@@ -27,16 +27,16 @@ Texts = Mapping[str, Text]
 
 
 def read(folder: Path) -> dict[str, bytes]:
-    """Read the snapshots in a folder, passing over what else people keep there."""
+    """Read the snapshots in a folder, ignoring other files."""
     files = folder.iterdir() if folder.exists() else ()
     return {file.name: file.read_bytes() for file in files if is_snapshot(file.name)}
 
 
 def holds_any(folder: Path) -> bool:
-    """Tell whether there are snapshots in a folder."""
+    """Return whether there are snapshots in a folder."""
     return any(is_snapshot(path.name) for path in folder.iterdir())
 
 
 def is_snapshot(name: str) -> bool:
-    """Tell whether a file of this name is a snapshot."""
+    """Return whether a file of this name is a snapshot."""
     return name.endswith(".yaml") or name == NOTES

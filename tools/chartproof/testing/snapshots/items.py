@@ -1,4 +1,4 @@
-"""The pytest item: the test that a folder holds the snapshots it should."""
+"""The pytest item that checks a case's snapshots."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class SnapshotTest(pytest.Item):
-    """The test of a case; without one it is that of a folder whose case has gone."""
+    """A case's snapshot test. If `case` is None, it checks the folder of a deleted case."""
 
     def __init__(self, *, chart: ChartSession, case: Case | None = None, **node: Any) -> None:
         super().__init__(**node)
@@ -33,7 +33,7 @@ class SnapshotTest(pytest.Item):
         self.folder = chart.snapshots / case.name if case else self.path
 
     def runtest(self) -> None:
-        """Fail where render and folder differ; a run that updates snapshots mends them instead."""
+        """Compare the output with the snapshots, or update them with --snapshot-update."""
         there = files.read(self.folder)
         try:
             texts = self._rendered()
@@ -46,21 +46,22 @@ class SnapshotTest(pytest.Item):
             self._judge(texts, there)
 
     def _rendered(self) -> Texts:
-        """Give the snapshots there should be. Raises ChartproofError."""
+        """Return the expected snapshots. Raises ChartproofError."""
         if self.case is None:
             return {}
-        from chartproof.testing.snapshots.texts import of_case
-
-        return of_case(self.chart.loaded, self.case)
+        # An xdist worker collects every test but runs only some.
+        items = [] if hasattr(self.config, "workerinput") else self.session.items
+        own = (it for it in items if isinstance(it, SnapshotTest) and it.chart is self.chart)
+        return self.chart.rendered(self.case, (it.case for it in own if it.case))
 
     def _judge(self, texts: Texts, there: dict[str, bytes]) -> None:
-        # Imported where something differs: it takes as long to load as fifty cases to check.
+        # Deferred, because these imports take as long as checking fifty cases.
         from chartproof.testing.nondeterminism import proposal
         from chartproof.testing.snapshots.compare import compare
 
         root = self.config.rootpath
         for place in (self.folder, *self.folder.parents):
-            # Files are written and deleted there, and a link may lead to anything.
+            # Never write or delete files through a symlink, which could point anywhere.
             if place.is_symlink() and (root in place.parents or place == self.folder.parent):
                 link = self._typed(place)
                 pytest.fail(f"{link}: expected a folder, found a link", pytrace=False)
@@ -76,19 +77,19 @@ class SnapshotTest(pytest.Item):
             found = replace(found, unused=[])
         if found:
             headline = f"{found} in {self._typed(self.folder)}"
-            mend = f"pytest {shlex.quote(self._mend_by)} --snapshot-update"
-            mend = os.environ.get(settings.UPDATE_COMMAND, mend)
+            update = f"pytest {shlex.quote(self._selector)} --snapshot-update"
+            update = os.environ.get(settings.UPDATE_COMMAND, update)
             details = found.details(
                 texts, lambda name: self._causes(name, there[name], texts[name].text)
             )
-            report = [headline, *details, f"If the chart is right, run: {mend}"]
+            report = [headline, *details, f"If the chart is right, run: {update}"]
             pytest.fail("\n".join(report), pytrace=False)
 
     @cached_property
     def _explanation(self) -> Explanation:
         from chartproof.testing.snapshots.explain import Explanation
 
-        assert self.case  # noqa: S101 - without one nothing is rendered that could be explained
+        assert self.case  # noqa: S101 - only cases have output to explain
         return Explanation(self.chart.loaded, self.case)
 
     def _causes(self, name: str, there: bytes, text: str) -> Iterator[str]:
@@ -97,21 +98,21 @@ class SnapshotTest(pytest.Item):
         return self._explanation.causes(name, there.decode(errors="replace"), text, start)
 
     @property
-    def _mend_by(self) -> str:
-        """What makes pytest run this test: its file, and the case where the file has several."""
-        if self.case is None:  # the path of such a folder is not where it is collected
+    def _selector(self) -> str:
+        """The pytest argument that selects this test."""
+        if self.case is None:  # leftover folders are collected by their parent
             return self._typed(self.parent.parent.path)  # type: ignore[union-attr]
         file = self._typed(self.path)
         return file if self.name == settings.TEST else f"{file}::{self.name}"
 
     def reportinfo(self) -> tuple[Path, None, str]:
-        """Report the node's path: the function that runs is none of the user's."""
+        """Report the case's file instead of this module."""
         file = os.path.relpath(self.path, self.config.rootpath)
         return self.path, None, file if self.name == settings.TEST else f"{file}::{self.name}"
 
     @property
     def obj(self) -> object:
-        """What syrupy takes for the test function."""
+        """The test function, which syrupy requires."""
         return self.runtest
 
     def _typed(self, path: Path) -> str:
@@ -119,7 +120,7 @@ class SnapshotTest(pytest.Item):
         return os.path.relpath(path, self.config.invocation_params.dir)
 
     def _tolerates_unused(self) -> str | None:
-        """Say what syrupy's options make of unused snapshots; None means that they fail."""
+        """Return how syrupy's options treat unused snapshots, or None if they fail the test."""
         option = self.config.option
         if option.warn_unused_snapshots:
             return KEPT

@@ -1,4 +1,4 @@
-"""Names of snapshot files: short, and the same whatever order the templates render in."""
+"""Snapshot file names, which are short and independent of the render order."""
 
 from __future__ import annotations
 
@@ -16,18 +16,18 @@ _UNSAFE_IN_A_FILE_NAME = re.compile(r"[^a-z0-9._-]+")
 
 
 class Identity(NamedTuple):
-    """What names an object: its own part of the name, and what tells it apart from others."""
+    """The fields that identify an object."""
 
     short_name: str
     kind: str
     name: str
     namespace: str
     api_group: str
-    """The first group of Kubernetes has no name and is `core` here."""
+    """`core` for the unnamed core group."""
 
     @classmethod
     def of(cls, manifest: Manifest, masks: Sequence[Mask] = ()) -> Identity:
-        """Read it off a manifest; one whose name is masked goes by what the mask calls it."""
+        """Identify a manifest. If its name is masked, use the mask's pattern instead."""
         group, slash, _version = manifest.api_version.partition("/")
         called = next((it for it in masks if NAME in it.paths and covers(it, manifest)), None)
         masked = called.object.partition("/")[2].replace("*", "") if called else None
@@ -42,11 +42,10 @@ class Identity(NamedTuple):
 
 @lru_cache(maxsize=256)
 def file_names(identities: tuple[Identity, ...]) -> tuple[str, ...]:
-    """Give each object the name of its file, without suffix, such as `broker-statefulset`.
+    """Return each object's file name without the suffix, such as `broker-statefulset`.
 
-    Objects that would share a name get what tells them apart: the full name in place of the
-    short one, the namespace or the API group in front. Those that nothing tells apart (an object
-    rendered twice) share a file.
+    Collisions are resolved with the full name, the namespace or the API group. Exact duplicates
+    share a file.
     """
     by_short_name = defaultdict(set)
     for identity in identities:
@@ -60,7 +59,7 @@ def file_names(identities: tuple[Identity, ...]) -> tuple[str, ...]:
 def by_file_name(
     manifests: Sequence[Manifest], masks: Sequence[Mask] = ()
 ) -> Mapping[str, Sequence[Manifest]]:
-    """Group objects by the names of their files, without suffix, in their order."""
+    """Group objects by file name, without the suffix."""
     files = defaultdict(list)
     names = file_names(tuple(Identity.of(manifest, masks) for manifest in manifests))
     for name, manifest in zip(names, manifests, strict=True):

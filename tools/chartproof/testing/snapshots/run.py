@@ -1,8 +1,7 @@
-"""The snapshot test of one chart, for people who have no pytest of their own."""
+"""Running a chart's snapshot tests without any pytest configuration."""
 
 from __future__ import annotations
 
-import os
 import shlex
 import subprocess
 import sys
@@ -11,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from chartproof.chart import go_runtime
 from chartproof.chart.config.file import case_of
 from chartproof.errors import InputError
 from chartproof.testing.snapshots import settings
@@ -26,12 +26,12 @@ def run(
     snapshots: str | None = None,
     workers: str | None = None,
 ) -> int:
-    """Run pytest on the cases of the chart in `folder`, all or those named; return an exit code.
+    """Run pytest on the given cases, or all of them, and return an exit code.
 
-    Settings of a pytest.ini or pyproject.toml around the current folder hold too. Raises
-    InputError.
+    Any pytest.ini or pyproject.toml still applies. Raises InputError.
     """
-    words = [*_nodes(folder, cases), f"--override-ini={settings.CHARTS}={_quoted(folder)}"]
+    chart = shlex.quote(str(folder.absolute()))  # the option is a space-separated list
+    words = [*_nodes(folder, cases), f"--override-ini={settings.CHARTS}={chart}"]
     again = ["chartproof", "test", str(folder), *(f"--case={name}" for name in cases), "--update"]
     if snapshots:
         again.append(f"--snapshots={snapshots}")
@@ -40,14 +40,14 @@ def run(
         words.append("--snapshot-update")
     if workers:
         words.append(f"--numprocesses={workers}")
-    env = os.environ | {settings.UPDATE_COMMAND: shlex.join(again)}
-    # In a process of its own: pytest warns of what is imported before it, as chartproof is here.
+    env = go_runtime.environment() | {settings.UPDATE_COMMAND: shlex.join(again)}
+    # Use a subprocess, because pytest warns about plugins that are already imported.
     ended = subprocess.run([sys.executable, "-m", "pytest", *words], env=env, check=False)
     return _EXIT.get(ended.returncode, 2)
 
 
 def _nodes(folder: Path, names: Sequence[str]) -> Iterator[str]:
-    """Name what pytest is to collect."""
+    """Yield the pytest node ids to run."""
     if not folder.is_dir():
         raise InputError(f"{folder}: no such chart folder")
     for name in names:
@@ -58,8 +58,3 @@ def _nodes(folder: Path, names: Sequence[str]) -> Iterator[str]:
             yield from map(str, settings.case_paths(folder))
         except pytest.UsageError as error:
             raise InputError(str(error)) from error
-
-
-def _quoted(path: Path) -> str:
-    """Write a path as a list of one in an ini file."""
-    return shlex.quote(str(path.absolute()))

@@ -1,4 +1,4 @@
-"""What the ini file says: which charts are under test and where their snapshots are."""
+"""The pytest ini options: which charts to test, and where their snapshots are."""
 
 from __future__ import annotations
 
@@ -31,19 +31,19 @@ def add_options(parser: pytest.Parser) -> None:
 
 
 def charts(config: pytest.Config) -> list[Path]:
-    """Give the folders of the charts under test."""
+    """Return the folders of the charts under test."""
     folders: list[Path] = config.getini(CHARTS)
     return folders
 
 
 def snapshots(config: pytest.Config, chart: Path) -> Path:
-    """Give the folder that holds the snapshots of a chart, in a folder for each case."""
+    """Return a chart's snapshot folder, which has a subfolder per case."""
     pattern: str = config.getini(SNAPSHOTS)
     return config.rootpath / pattern.replace(CHARTS_NAME, chart.name)
 
 
 def check(config: pytest.Config) -> None:
-    """Raise UsageError where two charts would share a folder of snapshots."""
+    """Raise UsageError if two charts would share a snapshot folder."""
     owners: dict[Path, Path] = {}
     for chart in charts(config):
         folder = snapshots(config, chart)
@@ -53,22 +53,19 @@ def check(config: pytest.Config) -> None:
 
 
 def case_paths(chart: Path) -> list[Path]:
-    """Give what brings a chart's cases about: its ci/ and its chartproof.yaml.
-
-    Raises UsageError where there is nothing to test.
-    """
+    """Return a chart's ci/ and chartproof.yaml. Raises UsageError if it has no cases."""
     if not (chart / "Chart.yaml").is_file():
         raise pytest.UsageError(f"{CHARTS}: no chart in {chart}, it has no Chart.yaml")
     paths = [path for path in (chart / CASES, chart / FILE) if path.exists()]
     if not paths or (not (chart / FILE).exists() and not any(paths[0].glob("*-values.yaml"))):
         raise pytest.UsageError(
-            f"{CHARTS}: {chart} has no case to test; its first may be"
-            f" {chart / CASES}/default-values.yaml, where an empty file renders the defaults"
+            f"{CHARTS}: {chart} has no case to test; create"
+            f" {chart / CASES}/default-values.yaml (leave it empty to test the defaults)"
         )
     return paths
 
 
 def test_name(case: Case) -> str:
-    """Name the test of a case: one that is all of its file has no name of its own."""
+    """Return a case's test name, which is `snapshot` if the file name identifies the case."""
     is_all = case.home is not None and case.home.name == f"{case.name}-values.yaml"
     return TEST if is_all else case.name

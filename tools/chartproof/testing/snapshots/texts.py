@@ -1,9 +1,9 @@
-"""What a case renders to, as the texts of its snapshots."""
+"""Rendering a case into snapshot files."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -20,9 +20,9 @@ from chartproof.testing.snapshots.writer import to_yaml
 
 
 def of_case(chart: Chart, case: Case) -> Texts:
-    """Render a case; one that fails as it has to has no snapshots.
+    """Render a case's snapshots. A case that fails as expected has none.
 
-    Raises what `texts` raises, and ChartproofError where a failure that is expected is missing.
+    Raises the same errors as `texts`, or ChartproofError if an expected failure doesn't occur.
     """
     if case.expected_failure is None:
         return texts(chart, case.values, case.options, case.masks)
@@ -31,7 +31,7 @@ def of_case(chart: Chart, case: Case) -> Texts:
         texts(chart, case.values, case.options)
     except ChartproofError as error:
         failure = str(error)
-    if told := case.disappointment(failure):
+    if told := case.failure_mismatch(failure):
         raise ChartproofError(told)
     return {}
 
@@ -42,10 +42,10 @@ def texts(
     options: RenderOptions | None = None,
     masks: tuple[Mask, ...] = (),
 ) -> Texts:
-    """Render, and give the text of each snapshot by its file's name.
+    """Render a chart and return its snapshots by file name.
 
-    Objects that share a file are its documents, in their order. Raises what
-    `chartproof.chart.render.render` raises, and ManifestError.
+    Objects with the same file name become documents in that file. Raises the same errors as
+    `render`, or ManifestError.
     """
     release = render(chart, values, options)
     documents = (*release.crds, *release.documents)
@@ -64,7 +64,7 @@ def texts(
 
 
 class _Written(NamedTuple):
-    """An object as it stands in its snapshot."""
+    """A serialized object."""
 
     identity: Identity
     template: str
@@ -73,12 +73,9 @@ class _Written(NamedTuple):
 
 @lru_cache(maxsize=4096)
 def _written(document: Manifest, masks: tuple[Mask, ...]) -> tuple[_Written, ...]:
-    """Write the objects of a document; most are the same in most cases of a chart."""
-
-    def write() -> Iterator[_Written]:
-        for manifest in document.objects():
-            if manifest.body:
-                text = to_yaml(masked(manifest, masks))
-                yield _Written(Identity.of(manifest, masks), manifest.template, text)
-
-    return tuple(write())
+    """Serialize a document's objects. Cached, because cases render mostly the same documents."""
+    return tuple(
+        _Written(Identity.of(it, masks), it.template, to_yaml(masked(it, masks)))
+        for it in document.objects()
+        if it.body
+    )

@@ -1,9 +1,8 @@
-"""Objects as YAML for reviewers: it changes only when the object does, and a change shows small.
+"""A YAML serializer that produces stable output and small diffs.
 
-Keys are sorted, as `kubectl get -o yaml` has them, so that moving lines about in a template
-changes nothing; what identifies an object or a list item comes first, as people write it. Text
-of several lines always stands as lines: PyYAML would put a configuration file that has one tab
-or one trailing space in it on a single quoted line. Nothing is folded and nothing is an alias.
+Identifying keys come first and the rest are sorted, so reordering a template changes nothing.
+Multiline strings use block style, whereas PyYAML quotes a whole config file on one line if it
+contains a tab or a trailing space. There is no folding, and there are no aliases.
 """
 
 from __future__ import annotations
@@ -28,20 +27,16 @@ _NUMERIC = re.compile(
 )
 
 
-def to_yaml(*objects: Mapping[str, Any]) -> str:
-    """Write objects, each a document of its own."""
-    return "---\n".join("\n".join([*_lines(each), ""]) for each in objects)
-
-
-def _lines(value: Mapping[str, Any]) -> list[str]:
+def to_yaml(body: Mapping[str, Any]) -> str:
+    """Serialize an object."""
     lines: list[str] = []
-    _write(value, "", "", lines)
-    return lines
+    _write(body, "", "", lines)
+    return "\n".join([*lines, ""])
 
 
 def _write(value: Any, head: str, indent: str, lines: list[str]) -> None:
-    """Write a mapping or sequence that is not empty; its first line stands behind `head`."""
-    # A list that grows and no generators: they took two thirds of the time.
+    """Append a nonempty mapping or list to `lines`, starting its first line with `head`."""
+    # Appending to a list is three times as fast as nested generators.
     below = indent + _INDENT
     if isinstance(value, dict):
         for key, item in sorted(value.items(), key=_rank):
@@ -62,7 +57,7 @@ def _write(value: Any, head: str, indent: str, lines: list[str]) -> None:
 
 
 def _write_leaf(item: Any, head: str, indent: str, lines: list[str]) -> None:
-    """Write what belongs to a key or a dash; `indent` is that of lines below it."""
+    """Append a scalar after `head`, using `indent` for any further lines."""
     if isinstance(item, str) and "\n" in item and _has_lines(item):
         lines.append(f"{head} |{_block_indicators(item)}")
         lines += [f"{indent}{it}" if it else "" for it in item.removesuffix("\n").split("\n")]
@@ -76,12 +71,12 @@ def _rank(entry: tuple[Any, Any]) -> tuple[int, str]:
 
 
 def _has_lines(text: str) -> bool:
-    """Tell whether YAML can show the text line by line."""
+    """Return whether a string can be written as a block scalar."""
     return "\n" in text.lstrip("\n") and text.replace("\n", "").replace("\t", "").isprintable()
 
 
 def _block_indicators(text: str) -> str:
-    """Say how far a block is indented, where its own first line is, and how many lines end it."""
+    """Return a block scalar's indentation and chomping indicators."""
     indentation = str(len(_INDENT)) if text.lstrip("\n")[0] in " \t" else ""
     if not text.endswith("\n"):
         return indentation + "-"
@@ -89,14 +84,14 @@ def _block_indicators(text: str) -> str:
 
 
 def scalar(value: Any) -> str:
-    """Write a value of one line."""
+    """Serialize a value on one line."""
     if isinstance(value, str):
         return _word(value) if len(value) <= _SHORT else _string(value)
     if value is None:
         return "null"
     if isinstance(value, bool):
         return str(value).lower()
-    # Of all numbers, only these two have such letters in them.
+    # YAML spells these two with a leading dot.
     return str(value).replace("inf", ".inf").replace("nan", ".nan")
 
 
@@ -109,7 +104,7 @@ def _string(text: str) -> str:
 
 
 _word = lru_cache(maxsize=4096)(_string)
-"""The same for what is short: most of it comes in many objects."""
+"""A cache for short strings, which recur in many objects."""
 
 
 def _escaped(character: str) -> str:

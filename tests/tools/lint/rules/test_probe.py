@@ -1,4 +1,4 @@
-"""Conditions of experiments with values: what is rendered for them, and what is not."""
+"""Probing values: what is tried, in which order, and what counts as an effect."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 
 from chartproof.chart.options import RenderOptions
-from chartproof.lint.probe import failures
-from chartproof.lint.probe.output import Output, other_value
+from chartproof.lint import probe
+from chartproof.lint.probe import Probe, other_value
 from tests.support.inline import CHART_YAML, found_with, messages, write_chart
 
 NULL, TYPE = "null-is-handled", "wrong-type-is-refused"
-LEFT_OUT = "tried 0 changes of values, and left out 1 for the time they take: --deep tries all"
+LEFT_OUT = "tried 0 value changes and skipped 1 to save time: --deep tries all"
 
 
 @pytest.mark.parametrize(
@@ -30,26 +30,13 @@ def test_what_the_schema_refuses_is_not_even_left_out(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(failures, "_ALLOWED_BYTES", 0)
+    monkeypatch.setattr(probe, "BUDGET", 0)
     files = {
         "values.yaml": f"a: {value}\n",
         "values.schema.json": json.dumps({"properties": {"a": schema}}),
         "templates/a.yaml": "a: {{ .Values.a | trunc 3 }}",
     }
     assert messages(found_with(TYPE, write_chart(tmp_path, files))) == said
-
-
-def test_a_value_is_tried_where_the_templates_that_read_it_are_short_enough(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    short, long = "{{ .Values.a.b }}", f"# {'long ' * 99}"
-    files = {"values.yaml": "a: {}\n", "templates/a.yaml": short, "templates/b.yaml": long}
-    chart = write_chart(tmp_path, files)
-    monkeypatch.setattr(failures, "_ALLOWED_BYTES", len(short))
-    (finding,) = found_with(NULL, chart)
-    assert finding.field == "a"
-    monkeypatch.setattr(failures, "_ALLOWED_BYTES", len(short) - 1)
-    assert messages(found_with(NULL, chart)) == [LEFT_OUT]
 
 
 def test_a_case_that_the_chart_refuses_still_shows_what_fails_before(tmp_path: Path) -> None:
@@ -107,8 +94,7 @@ def test_what_is_random_is_no_change_and_what_stands_beside_it_is(
     chart = write_chart(
         tmp_path, {"templates/a.yaml": template, "values.yaml": "{count: 3, name: shop}"}
     )
-    output = Output(chart, chart.own_values, {}, RenderOptions())
-    assert output.follows([(path,)]) is is_followed
+    assert Probe(chart, {}, RenderOptions()).has_effect((path,)) is is_followed
 
 
 @pytest.mark.parametrize(
@@ -128,3 +114,21 @@ def test_what_is_random_is_no_change_and_what_stands_beside_it_is(
 )
 def test_another_value_is_of_the_same_type(value: object, other: object) -> None:
     assert other_value(value) == other
+
+
+@pytest.mark.parametrize(("rule", "first"), [(NULL, "image"), ("value-is-read", "typo")])
+def test_a_small_budget_goes_to_the_likeliest_problem(
+    rule: str, first: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(probe, "BUDGET", 100)
+    template = "{{ .Values.count }}{{ .Values.image.tag }}"
+    files = {"values.yaml": "{count: 1, image: {tag: 1}, typo: 1}", "templates/a.yaml": template}
+    finding, note = found_with(rule, write_chart(tmp_path, files))
+    assert finding.field == first
+    assert note.message.startswith("tried 1 value changes")
+
+
+def test_deep_values_count_against_the_budget(tmp_path: Path) -> None:
+    chart = write_chart(tmp_path, {"values.yaml": "{nested_key: " * 600 + "1" + "}" * 600})
+    (note,) = found_with(NULL, chart)
+    assert note.message.startswith("tried 2 value changes and skipped 598")

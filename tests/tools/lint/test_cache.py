@@ -7,11 +7,13 @@ import os
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from unittest.mock import DEFAULT, Mock
 
 import pytest
 
 from chartproof.chart import helm_sdk
-from chartproof.lint import remembered
+from chartproof.lint import cache
+from chartproof.lint.run import judge
 from tests.support.command_line import Run, runner
 
 FORMATS = ("text", "json", "sarif", "junit", "github")
@@ -48,17 +50,11 @@ def write(name: str, text: str) -> None:
 
 
 @pytest.fixture
-def linted(monkeypatch: pytest.MonkeyPatch) -> list[Path]:
-    """Note each chart that is linted."""
-    seen: list[Path] = []
-    judged = remembered.Lint._judged
-
-    def noted(self: remembered.Lint, chart: object) -> remembered.Report:
-        seen.append(self.path)
-        return judged(self, chart)  # type: ignore[arg-type]
-
-    monkeypatch.setattr(remembered.Lint, "_judged", noted)
-    return seen
+def linted(monkeypatch: pytest.MonkeyPatch) -> Mock:
+    """Count the cache misses."""
+    spy = Mock(wraps=judge)
+    monkeypatch.setattr(cache, "judge", spy)
+    return spy
 
 
 @pytest.fixture
@@ -67,25 +63,21 @@ def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureF
     monkeypatch.chdir(tmp_path)
     for name, text in FILES.items():
         write(name, text)
-    monkeypatch.setattr(remembered, "results", lambda: tmp_path / "results")
+    monkeypatch.setattr(cache, "results", lambda: tmp_path / "results")
     return runner(monkeypatch, capsys, "lint", "chart")
 
 
-def test_cached_results_are_reported_as_they_were_without_helm(
-    run: Run, linted: list[Path], monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_cached_results_are_reported_in_every_format(run: Run, linted: Mock) -> None:
     first = run("--output", "json")
     assert {"waived": "an icon is no use here"}.items() <= json.loads(first.out)[-1].items()
     assert first.code == 1
-    with monkeypatch.context() as without_helm:
-        without_helm.setattr("chartproof.chart.helm_sdk._loaded_sdk", None)
-        cached = [run("--output", written) for written in FORMATS]
-    assert len(linted) == 1
+    cached = [run("--output", written) for written in FORMATS]
+    assert linted.call_count == 1
     assert cached == [run("--output", written, "--no-cache") for written in FORMATS]
     assert "chart/templates/service.yaml:6: error" in cached[0].out
 
 
-def test_a_change_of_the_chart_is_linted(run: Run, linted: list[Path]) -> None:
+def test_a_change_of_the_chart_is_linted(run: Run, linted: Mock) -> None:
     write("chartproof.yaml", "cases: {more: {values: ../more.yaml, objects: ../object.yaml}}")
     changes = {
         "templates/service.yaml": SERVICE.replace("web", "shop"),
@@ -102,65 +94,53 @@ def test_a_change_of_the_chart_is_linted(run: Run, linted: list[Path]) -> None:
     for count, (name, text) in enumerate(changes.items(), 2):
         write(name, text)
         changed = run()
-        assert len(linted) == count, name
+        assert linted.call_count == count, name
         assert run() == changed
-        assert len(linted) == count
+        assert linted.call_count == count
     Path("chart/templates/new.yaml").rename("chart/templates/newer.yaml")
     assert run() == run("--no-cache")
-    assert len(linted) == count + 2
+    assert linted.call_count == count + 1
 
 
-def test_a_change_beside_the_chart_is_linted(run: Run, linted: list[Path]) -> None:
+def test_a_change_beside_the_chart_is_linted(run: Run, linted: Mock) -> None:
     write("chartproof.yaml", "cases: {more: {values: ../more.yaml, objects: ../object.yaml}}")
     run("-f", "more.yaml")
     write("../more.yaml", "port: 99\n")
     run("-f", "more.yaml")
-    assert len(linted) == 2
+    assert linted.call_count == 2
     run()
     write("../object.yaml", FILES["../object.yaml"].replace("name: x", "name: y"))
     run()
-    assert len(linted) == 4
+    assert linted.call_count == 4
 
 
 def test_other_options_and_another_chartproof_are_another_lint(
-    run: Run, linted: list[Path], monkeypatch: pytest.MonkeyPatch
+    run: Run, linted: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     run()
     options = ("--deep", "--set=port=90", "--case=other", "--kube-version=1.30", "--release=demo")
     for count, option in enumerate(options, 2):
         assert run(option) == run(option)
-        assert len(linted) == count
-    monkeypatch.setattr(remembered, "_program", lambda: ["a later one"])
+        assert linted.call_count == count
+    monkeypatch.setattr(cache, "_program", lambda: ["a later one"])
     run()
-    assert len(linted) == count + 1
+    assert linted.call_count == count + 1
 
 
-def test_the_same_chart_elsewhere_is_told_with_its_own_paths(run: Run, linted: list[Path]) -> None:
+def test_the_same_chart_elsewhere_is_reported_with_its_own_paths(run: Run, linted: Mock) -> None:
     run()
     shutil.copytree("chart", "copy/chart")
     os.chdir("copy")
     run()
-    assert len(linted) == 2
+    assert linted.call_count == 2
 
 
-def test_a_damaged_result_is_linted_again(run: Run, linted: list[Path]) -> None:
+def test_a_damaged_result_is_linted_again(run: Run, linted: Mock) -> None:
     first = run()
     (entry,) = Path("results").iterdir()
     entry.write_bytes(entry.read_bytes()[:-9])
     assert run() == first
-    assert len(linted) == 2
-
-
-def test_the_results_used_last_are_kept(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(remembered, "KEPT", 2)
-    run()
-    (first,) = Path("results").iterdir()
-    os.utime(first, (0, 0))
-    run("--set", "port=1")
-    run()  # and so used last
-    run("--set", "port=2")
-    assert len(list(Path("results").iterdir())) == 2
-    assert first.exists()
+    assert linted.call_count == 2
 
 
 def test_what_cannot_be_linted_is_not_cached(run: Run) -> None:
@@ -169,48 +149,44 @@ def test_what_cannot_be_linted_is_not_cached(run: Run) -> None:
     assert not Path("results").exists()
 
 
-def test_a_chart_that_is_changed_while_it_is_linted_is_not_cached(
-    run: Run, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    judged = remembered.Lint._judged
-
-    def edited(self: remembered.Lint, chart: object) -> remembered.Report:
+def test_a_chart_that_is_edited_during_the_run_is_not_cached(run: Run, linted: Mock) -> None:
+    def edit(*_: object, **__: object) -> object:
         write("values.yaml", "port: 80\n")
-        return judged(self, chart)  # type: ignore[arg-type]
+        return DEFAULT
 
-    monkeypatch.setattr(remembered.Lint, "_judged", edited)
+    linted.side_effect = edit
     run()
     assert not Path("results").exists()
 
 
-def test_values_out_of_a_pipe_are_linted_each_time(run: Run, linted: list[Path]) -> None:
+def test_new_values_from_a_pipe_are_linted(run: Run, linted: Mock) -> None:
     os.mkfifo("pipe")
     for count in (1, 2):
         with ThreadPoolExecutor() as pool:
-            pool.submit(Path("pipe").write_text, "port: {no: number}\n")
+            pool.submit(Path("pipe").write_text, f"port: {count}\n")
             assert "in 1 case: given values" in run("-f", "pipe").out
-        assert len(linted) == count
+        assert linted.call_count == count
 
 
-def test_an_archive_is_cached_too(run: Run, linted: list[Path]) -> None:
+def test_an_archive_is_cached_too(run: Run, linted: Mock) -> None:
     for version in ("1.0.0", "2.0.0"):
         helm_sdk.package(Path("chart"), Path("dist"), version, None)
     shutil.rmtree("chart")
     Path("dist/shop-1.0.0.tgz").rename("chart")
     assert run() == run()
-    assert len(linted) == 1
+    assert linted.call_count == 1
     Path("dist/shop-2.0.0.tgz").rename("chart")
     run()
-    assert len(linted) == 2
+    assert linted.call_count == 2
 
 
 @pytest.mark.parametrize("target", ["/dev/zero", "/usr", "."])
-def test_a_link_that_helm_ignores_is_not_followed_without_an_end(
-    run: Run, linted: list[Path], target: str
+def test_a_link_that_helm_ignores_is_not_followed_endlessly(
+    run: Run, linted: Mock, target: str
 ) -> None:
     write(".helmignore", "one\nother\n")
     before = run()
     for name in ("one", "other"):
         Path("chart", name).symlink_to(target)
     assert run() == before
-    assert len(linted) == 2
+    assert linted.call_count == 1

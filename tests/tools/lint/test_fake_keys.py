@@ -9,7 +9,7 @@ import pytest
 from chartproof.chart import helm_sdk
 from chartproof.chart.cases import Case
 from chartproof.chart.options import RenderOptions
-from chartproof.lint.made_up import with_made_keys
+from chartproof.lint.fake_keys import with_fake_keys
 from chartproof.lint.run import lint
 from tests.support.inline import write_chart
 
@@ -34,7 +34,7 @@ def test_a_key_is_made_already_and_of_the_same_kind(
     tmp_path: Path, template: str, kind: str
 ) -> None:
     chart = write_chart(tmp_path, {"templates/a.txt": template, "values.yaml": "days: 9"})
-    made = with_made_keys(chart)
+    made = with_fake_keys(chart)
     once, again = (
         helm_sdk.render_templates(made.archive, {}, RenderOptions())["shop/templates/a.txt"]
         for _ in range(2)
@@ -63,3 +63,9 @@ def test_lint_tells_where_a_key_cannot_be_made(tmp_path: Path) -> None:
     (finding,) = (it for it in lint(write_chart(tmp_path, files), [Case("it")]) if it.rule != HELM)
     assert finding.rule == "templates-render"
     assert "genCA" in finding.message
+
+
+def test_a_generated_key_is_not_mistaken_for_the_chart_version(tmp_path: Path) -> None:
+    pod = "{apiVersion: v1, kind: Pod, spec: {hostname: {{ genPrivateKey `ecdsa` | sha1sum }}}}"
+    findings = lint(write_chart(tmp_path, {"templates/a.yaml": pod}), [Case("it")])
+    assert "immutable-field-carries-no-version" not in {it.rule for it in findings}

@@ -1,6 +1,6 @@
-"""A chart with one certificate and key in place of all that its templates make, and quick hashes.
+"""Fast substitutes for the template functions that generate keys, certificates and hashes.
 
-Lint renders hundreds of times, and Helm takes up to a second for a key or a hash.
+Lint renders a chart hundreds of times, and Helm takes up to a second per key or hash.
 """
 
 from __future__ import annotations
@@ -11,11 +11,10 @@ from dataclasses import replace
 from functools import lru_cache
 
 from chartproof.chart import Chart
-from chartproof.chart.archive import rewritten
-from chartproof.chart.includes import TEMPLATES
+from chartproof.chart.archive import packed
 from chartproof.chart.template import STRING, with_actions
 
-# Of nobody, made for this alone by `genSelfSignedCertWithKey`; valid until 2126.
+# A throwaway pair from `genSelfSignedCertWithKey`, valid until 2126. It protects nothing.
 _CERTIFICATE = """\
 -----BEGIN CERTIFICATE-----
 MIIBZDCCAQqgAwIBAgIRAMDY9gL9GeGHuH4urTP6Zg0wCgYIKoZIzj0EAwIwEjEQ
@@ -35,13 +34,13 @@ AwEHoUQDQgAEITD5kvvsx/mdZKmXzjmjFDWvEyTe8xS6so8R7tfd/gIcH0LoNm8V
 UgcyX5JrkcpI4T7uP8RYo3yR13CcucwFOA==
 -----END EC PRIVATE KEY-----
 """
-_MAKING = re.compile(
+_SLOW_CALL = re.compile(
     rf"{STRING}|(?<![\w.$])(?:(?P<certificate>gen(?:CA|SelfSignedCert|SignedCert)(?:WithKey)?)"
     r"|(?P<key>genPrivateKey)|(?P<hash>bcrypt)|(?P<text>htpasswd|derivePassword))\b"
 )
 _ENDS_CALL = re.compile(rf"{STRING}|[()|]|-?\}}\}}")
-# What stands before the arguments, and after them: another value has to give another output.
-_MADE = {
+# The text before and after each call's arguments, which must still affect the output.
+_SUBSTITUTES = {
     "certificate": (
         f'dict "Key" {json.dumps(_KEY)} "Cert" (print {json.dumps(_CERTIFICATE)}',
         ")",
@@ -53,30 +52,24 @@ _MADE = {
 
 
 @lru_cache(maxsize=16)
-def with_made_keys(chart: Chart) -> Chart:
-    """Return the chart with templates that make no key, certificate or hash, itself if none does.
+def with_fake_keys(chart: Chart) -> Chart:
+    """Return the chart with these functions replaced, or unchanged if it uses none.
 
-    What is wrong with the arguments of a certificate or key shows in the chart itself alone.
+    The substitutes don't validate their arguments, so render the original chart too.
     """
-    made = {
-        name: changed
-        for name, content in chart.contents.items()
-        if TEMPLATES in name
-        and (changed := with_actions(text := content.decode(errors="replace"), _made)) != text
-    }
-    if not made:
+    files = dict(chart.contents)
+    for name in chart.templates:
+        text = with_actions(files[name].decode(errors="surrogateescape"), _faked)
+        files[name] = text.encode(errors="surrogateescape")
+    if files == chart.contents:
         return chart
-
-    def change(name: str, content: bytes) -> bytes:
-        return made[name].encode() if name in made else content
-
-    return replace(chart, archive=rewritten(chart.contents, change), sources=chart.files)
+    return replace(chart, archive=packed(files.items()), sources=chart.files)
 
 
-def _made(action: str) -> str:
-    for found in reversed(list(_MAKING.finditer(action))):  # arguments before what they are for
+def _faked(action: str) -> str:
+    for found in reversed(list(_SLOW_CALL.finditer(action))):  # inner calls first
         if found.lastgroup:
-            before, after = _MADE[found.lastgroup]
+            before, after = _SUBSTITUTES[found.lastgroup]
             arguments = action[found.end() : _end_of_call(action, found.end())].rstrip()
             rest = action[found.end() + len(arguments) :]
             action = f"{action[: found.start()]}{before}{arguments}{after}{rest}"
@@ -84,7 +77,7 @@ def _made(action: str) -> str:
 
 
 def _end_of_call(action: str, start: int) -> int:
-    """Return where the arguments end that begin at `start`."""
+    """Return the end offset of the argument list that begins at `start`."""
     depth = 0
     for found in _ENDS_CALL.finditer(action, start):
         if found[0] == "(":

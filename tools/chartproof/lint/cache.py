@@ -1,0 +1,73 @@
+"""The last lint result of each chart, valid while a digest of its inputs is unchanged."""
+
+from __future__ import annotations
+
+import json
+import sys
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import asdict
+from hashlib import sha256
+from importlib.metadata import version
+from pathlib import Path
+from typing import Any
+
+import chartproof
+from chartproof.cache import cache_dir
+from chartproof.chart import Chart
+from chartproof.chart.cases import Case
+from chartproof.chart.config import FILE
+from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.run import Report, judge
+from chartproof.lint.waivers import Waived
+
+_LIBRARIES = ("helm-python-sdk", "pyyaml", "kubernetes-validate", "jsonschema-rs")
+
+
+def results() -> Path | None:
+    """Return the folder of cached results, or None if it can't be created."""
+    with suppress(OSError, RuntimeError):
+        return cache_dir() / "lint"
+    return None
+
+
+def cached_judge(chart: Chart, cases: Sequence[Case], **options: bool) -> Report:
+    """Return the cached result, or call `judge` and cache that. Raises InputError."""
+    folder = results()
+    if folder is None:
+        return judge(chart, cases, **options)
+    file, key = folder / _digest(chart.path.absolute()), _key(chart, cases, options)
+    with suppress(OSError, ValueError):  # a missing or partly written file is a miss
+        cached_key, kept, waived = json.loads(file.read_bytes())
+        if cached_key == key:
+            return Report([*map(_finding, kept)], [Waived(_finding(it), why) for it, why in waived])
+    report = judge(chart, cases, **options)
+    if key == _key(chart, cases, options):  # no file was edited in the meantime
+        with suppress(OSError):
+            folder.mkdir(exist_ok=True)
+            file.write_text(json.dumps([key, *report], default=asdict))
+    return report
+
+
+def _key(chart: Chart, cases: Sequence[Case], options: object) -> str:
+    # Some rules read the files on disk, which Helm normalizes when it loads the chart.
+    files = [chart.path / FILE, *map(chart.locate, chart.contents)]
+    files += [file for case in cases for file in case.files]
+    on_disk = [file.read_bytes() for file in sorted(files) if file.is_file()]
+    loaded = sorted(chart.contents.items()), [case.values for case in cases]
+    return _digest(chart.path, cases, options, loaded, on_disk, _program())
+
+
+def _program() -> list[object]:
+    """Return the versions of Python and the libraries, and chartproof's own source."""
+    sources = sorted(Path(chartproof.__file__).parent.rglob("*.py"))
+    return [sys.version, *map(version, _LIBRARIES), *map(Path.read_bytes, sources)]
+
+
+def _digest(*parts: object) -> str:
+    return sha256(repr(parts).encode()).hexdigest()
+
+
+def _finding(fields: dict[str, Any]) -> Finding:
+    severity, cases = Severity(fields.pop("severity")), tuple(fields.pop("cases"))
+    return Finding(**fields, severity=severity, cases=cases)

@@ -1,0 +1,150 @@
+"""Probing a chart: change one value, render again, and see what happens."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from chartproof.chart import Chart, helm_sdk, template_errors
+from chartproof.chart.options import RenderOptions
+from chartproof.chart.values import merge, paths, with_value
+from chartproof.chart.values_schema import refuses
+from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.study import Study
+from chartproof.paths import FieldPath, dig, dotted
+
+BUDGET = 5_000_000
+"""The characters that each rule may have Helm read, which takes about a second.
+
+A limit in seconds would give different findings on different machines.
+"""
+
+
+class Budget:
+    """Limits how many changes a rule tries on a large chart, unless `--deep` is given."""
+
+    def __init__(self, study: Study) -> None:
+        templates = sum(map(len, study.chart.templates.values()))
+        values = sum(len(dotted(path)) for path, _ in paths(study.chart.own_values))
+        self._limit = math.inf if study.is_deep else BUDGET // max(templates + values, 1)
+        self._asked = 0
+
+    def spend(self) -> bool:
+        """Count a change, and return whether it may be tried."""
+        self._asked += 1
+        return self._asked <= self._limit
+
+    def report(self) -> Iterator[Finding]:
+        """Yield a note if any changes were skipped."""
+        if self._asked > self._limit:
+            counts = f"tried {self._limit} value changes and skipped {self._asked - self._limit}"
+            yield Finding(f"{counts} to save time: --deep tries all", Severity.NOTE)
+
+
+@dataclass(frozen=True)
+class Probe:
+    """A chart with the values and options of a case, ready to render with one value changed."""
+
+    chart: Chart
+    values: Mapping[str, Any]
+    options: RenderOptions
+
+    @cached_property
+    def lines(self) -> list[str] | None:
+        """The unchanged output, or None if the render fails."""
+        return self._render(self.values)
+
+    def has_effect(self, path: FieldPath) -> bool:
+        """Return whether another value at `path` breaks the render or changes a nonrandom line."""
+        if self.lines is None:
+            return False
+        current = dig(merge(self.chart.own_values, self.values), *path)
+        changed = self._render(with_value(self.values, path, other_value(current)))
+        if changed is None or changed == self.lines:
+            return changed is None
+        stable = Counter(self.lines) & Counter(self._again)
+        is_resized = len(changed) != len(self.lines) == len(self._again)
+        return is_resized or bool(stable - Counter(changed))
+
+    def crash(self, path: FieldPath, value: Any) -> str | None:
+        """Return Helm's error if `value` breaks a template, or None if it works or is rejected."""
+        values = with_value(self.values, path, value)
+        # Schema validation is slow, so it only runs to confirm a crash.
+        error = self._error(self.chart.without_schema, values)
+        return error and self._error(self.chart, values)
+
+    @cached_property
+    def is_broken(self) -> bool:
+        """Whether a template crashes without any change."""
+        return self._error(self.chart, self.values) is not None
+
+    @cached_property
+    def _again(self) -> list[str]:
+        """A second unchanged render, which reveals random lines."""
+        return self._render(self.values) or []
+
+    def _render(self, values: Mapping[str, Any]) -> list[str] | None:
+        try:
+            archive = self.chart.without_schema.archive
+            files = helm_sdk.render_templates(archive, values, self.options)
+        except helm_sdk.SdkError:
+            return None
+        return [line for text in files.values() for line in text.splitlines()]
+
+    def _error(self, chart: Chart, values: Mapping[str, Any]) -> str | None:
+        try:
+            helm_sdk.render_templates(chart.archive, values, self.options)
+        except helm_sdk.TemplateFailedError as error:
+            return None if template_errors.is_refusal(str(error)) else str(error)
+        except helm_sdk.SdkError:
+            pass
+        return None
+
+
+def other_value(value: Any) -> Any:
+    """Return a different value of the same type."""
+    if isinstance(value, bool):
+        return not value
+    if isinstance(value, int | float):
+        return value + 1
+    if isinstance(value, list):
+        return [] if value else ["changed"]
+    if isinstance(value, Mapping):
+        return {"changed": "changed"}
+    return f"{value or ''}changed"
+
+
+def crashes(
+    study: Study, replace: Callable[[Any], tuple[str, Any]], severity: Severity
+) -> Iterator[Finding]:
+    """Replace each value in turn, and report the first case in which that breaks a template.
+
+    `replace` takes the default and returns a description and the replacement.
+    """
+    chart, budget = study.chart, Budget(study)
+    # Maps and strings cause most crashes, so try them before the budget runs out.
+    rank: dict[type, int] = {dict: 0, str: 1}
+    pending = dict(sorted(paths(chart.own_values), key=lambda it: rank.get(type(it[1]), 2)))
+    for case in study.cases:
+        probe = Probe(chart, case.values, case.options)
+        for path, default in [*pending.items()]:
+            description, value = replace(default)
+            if refuses(chart.schema or {}, path, value):
+                del pending[path]
+            elif budget.spend() and not probe.is_broken and (error := probe.crash(path, value)):
+                del pending[path]
+                template, line = template_errors.place(error, chart)
+                problem = template_errors.message(error)
+                yield Finding(
+                    f"{description} for {dotted(path)} breaks the template: {problem}",
+                    severity,
+                    field=dotted(path),
+                    template=template,
+                    line=line,
+                    cases=(case.name,),
+                )
+    yield from budget.report()

@@ -1,1 +1,0 @@
-"""Probing a chart: change values, render again, look at what follows."""
