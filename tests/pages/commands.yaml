@@ -14,6 +14,7 @@ followed:
   docs/migrating/from-bitnami.md: tests/cluster/test_migrating.py::test_messages_queues_and_users_come_along_in_order
   docs/migrating/from-helm-unittest.md: tests/pages/test_followed.py::test_coming_from_helm_unittest
   docs/migrating/from-render-chart.md: tests/pages/test_followed.py::test_coming_from_a_render_chart
+  docs/migrating/converter.md: tests/pages/test_followed.py::test_converting_values_and_definitions
   docs/new.md: tests/pages/test_followed.py::test_beginning_a_chart
   docs/publishing.md#Package: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
   docs/publishing.md#Sign and verify: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says

@@ -32,6 +32,12 @@ def test_documenting_a_chart(tmp_path: Path) -> None:
     assert followed("documenting.md", tmp_path) == 9
 
 
+@pytest.mark.slow
+def test_converting_values_and_definitions(tmp_path: Path) -> None:
+    (tmp_path / "chart").symlink_to(DOCS.parent / "chart")
+    assert followed("migrating/converter.md", tmp_path) == 3
+
+
 def test_judging_an_upgrade(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for who in ("AUTHOR", "COMMITTER"):
         monkeypatch.setenv(f"GIT_{who}_NAME", "Author")

@@ -1,0 +1,2 @@
+service: {amqpPort: 5672}
+auth: {username: kiosk, existingSecret: login, existingPasswordKey: password, existingErlangCookieKey: cookie}

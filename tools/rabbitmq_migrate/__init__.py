@@ -1,0 +1,1 @@
+"""Converts the values and definitions of another RabbitMQ installation for this chart."""

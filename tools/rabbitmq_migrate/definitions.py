@@ -1,0 +1,158 @@
+"""From an export of RabbitMQ 3.8 to 4.3 to definitions that this chart's broker imports."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from copy import deepcopy
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from typing import Any
+
+from chartproof.chart import Chart
+from rabbitmq_migrate import policies
+from rabbitmq_migrate.export import Entry, label, normalized
+from rabbitmq_migrate.refusals import refusals
+from rabbitmq_migrate.report import Report
+
+_CLASSIC_ARGUMENTS = ("x-queue-mode", "x-max-priority")
+_OBSOLETE_ARGUMENTS = ("x-queue-master-locator", "x-queue-version")
+_IDENTITY = ("cluster_name", "internal_cluster_id", "imported_definition_hash_value")
+
+
+@dataclass(frozen=True)
+class Choices:
+    """The user's decisions, as shell patterns of queue names."""
+
+    skip: Sequence[str] = ()
+    classic: Sequence[str] = ()
+    quorum: Sequence[str] = ()
+
+    def of(self, queue: Entry) -> str | None:
+        """Return the first of "skip", "classic" and "quorum" that matches a queue, or None."""
+        for choice, patterns in vars(self).items():
+            if any(fnmatchcase(queue["name"], pattern) for pattern in patterns):
+                return choice
+        return None
+
+
+def convert(export: Any, chart: Chart, values: dict[str, Any], choices: Choices) -> Report:
+    """Convert a parsed export for the broker that `chart` runs with `values`.
+
+    Raises InputError if the export is malformed.
+    """
+    old = normalized(export)
+    new = deepcopy(old) | {"queues": []}
+    report = Report(new, policies.modernize(new))
+    before, after = policies.by_kind(old), policies.by_kind(new)
+    converted = 0
+    for queue in old["queues"]:
+        obeyed = {kind: policies.effective(queue, before[kind]) for kind in before}
+        settings = obeyed["policy"]["definition"] | obeyed["operator policy"]["definition"]
+        if result := _convert_queue(queue, settings, choices.of(queue), report):
+            new["queues"].append(result)
+            converted += _type(result) != _type(queue)
+            for kind, policy in obeyed.items():
+                _compare(queue, kind, policy, policies.effective(result, after[kind]), report)
+    if not report.errors:
+        _drop_bindings(report)
+    new["global_parameters"] = [
+        parameter for parameter in new["global_parameters"] if parameter["name"] not in _IDENTITY
+    ]
+    _warn(old, report)
+    report.errors += refusals(new, chart, values)
+    report.summary = f"{converted} of {len(old['queues'])} queues converted to quorum queues"
+    return report
+
+
+def _type(queue: Entry) -> str:
+    return str(queue["arguments"]["x-queue-type"])
+
+
+def _convert_queue(
+    queue: Entry, settings: dict[str, Any], choice: str | None, report: Report
+) -> Entry | None:
+    """Return the new queue, or None to leave it out. `settings` come from its old policies."""
+    name = label("queue", queue)
+    # RabbitMQ names amq.* queues itself, and never imports them.
+    if choice == "skip" or queue["name"].startswith("amq."):
+        report.notes.append(f"{name}: left out")
+        return None
+    queue = deepcopy(queue)
+    for key in _OBSOLETE_ARGUMENTS:
+        if queue["arguments"].pop(key, None) is not None:
+            report.notes.append(f"{name}: removed {key}; remove it from your clients too")
+    wanted = choice or ("quorum" if "ha-mode" in settings else "classic")
+    if _type(queue) != "classic" or wanted == "classic":
+        return queue
+    if lost := ", ".join(_classic_features(queue, settings)):
+        if not choice:
+            report.errors.append(
+                f"{name}: quorum queues don't support {lost}; choose --quorum, --classic or --skip"
+            )
+            return None
+        report.notes.append(f"{name}: now a quorum queue, without {lost}")
+    return _as_quorum(queue, settings)
+
+
+def _classic_features(queue: Entry, settings: dict[str, Any]) -> list[str]:
+    features = [key for key in _CLASSIC_ARGUMENTS if key in queue["arguments"]]
+    features += [key for key in ("exclusive", "auto_delete") if queue.get(key)]
+    if not queue.get("durable", True):
+        features.append("durable=false")
+    if _dead_letters_overflow(queue, settings):
+        features.append("reject-publish-dlx")
+    return features
+
+
+def _dead_letters_overflow(queue: Entry, settings: dict[str, Any]) -> bool:
+    overflow: object = queue["arguments"].get("x-overflow", settings.get("overflow"))
+    return overflow == "reject-publish-dlx"
+
+
+def _as_quorum(queue: Entry, settings: dict[str, Any]) -> Entry:
+    arguments = {key: it for key, it in queue["arguments"].items() if key not in _CLASSIC_ARGUMENTS}
+    # A classic queue redelivers forever. By default, a quorum queue gives up after 20 failures.
+    arguments |= {"x-queue-type": "quorum", "x-delivery-limit": -1}
+    if _dead_letters_overflow(queue, settings):
+        arguments["x-overflow"] = "reject-publish"
+    place = {"name": queue["name"], "vhost": queue["vhost"]}
+    return place | {"durable": True, "auto_delete": False, "arguments": arguments}
+
+
+def _compare(queue: Entry, kind: str, old: Entry, new: Entry, report: Report) -> None:
+    """Refuse a change of policy: another TTL or length limit could delete messages."""
+    if policies.current(old) != new["definition"]:
+        was, now = (repr(it["name"]) if "name" in it else "none" for it in (old, new))
+        report.errors.append(
+            f"{label('queue', queue)}: its {kind} would change from {was} to {now}; "
+            "edit their pattern or apply-to in the export"
+        )
+
+
+def _drop_bindings(report: Report) -> None:
+    """Drop bindings of skipped queues, and of exclusive ones, which an export omits."""
+    queues = {(queue["vhost"], queue["name"]) for queue in report.document["queues"]}
+    kept = []
+    for binding in report.document["bindings"]:
+        target = binding["destination"]
+        if binding["destination_type"] != "queue" or (binding["vhost"], target) in queues:
+            kept.append(binding)
+        else:
+            name = label("binding from", binding)
+            report.notes.append(f"{name}: left out, queue {target!r} is exclusive or skipped")
+    report.document["bindings"] = kept
+
+
+def _warn(old: dict[str, Any], report: Report) -> None:
+    """Note what imports cleanly but may surprise."""
+    version = str(old.get("rabbitmq_version", old.get("rabbit_version")))
+    if version.startswith("3.") and any(_type(queue) == "quorum" for queue in old["queues"]):
+        report.notes.append(
+            "your existing quorum queues now drop or dead-letter a message after 20 failures, "
+            "unless they have a delivery-limit"
+        )
+    report.notes += [
+        f"{label(parameter['component'], parameter)}: will run on both brokers after the import"
+        for parameter in old["parameters"]
+        if parameter["component"] in ("shovel", "federation-upstream")
+    ]
