@@ -15,6 +15,8 @@ from chartproof.terminal import say
 from rabbitmq_migrate import definitions, documents, values
 from rabbitmq_migrate.report import Report
 
+SECRET_BYTES = 2**20
+
 app = Typer(
     help="Convert another RabbitMQ's values and definitions for the rabbitmq-workers chart.",
     add_completion=False,
@@ -73,9 +75,11 @@ def convert_definitions(
     choices = definitions.Choices(skip or (), classic or (), quorum or ())
     release = documents.read_yaml(values_file) if values_file else {}
     report = definitions.convert(documents.read_json(file), _load(chart), release, choices)
+    text = json.dumps(report.document, separators=(",", ":"))
+    if len(text) >= SECRET_BYTES:
+        report.notes.append("the result is too big for a Secret; import it in the management UI")
     _print_findings(report)
-    # Compact, because a Secret holds only 1 MiB.
-    say(json.dumps(report.document, separators=(",", ":")))
+    say(text)
 
 
 def _load(path: Path) -> Chart:

@@ -15,7 +15,7 @@ from rabbitmq_migrate.refusals import refusals
 from rabbitmq_migrate.report import Report
 
 _CLASSIC_ARGUMENTS = ("x-queue-mode", "x-max-priority")
-_OBSOLETE_ARGUMENTS = ("x-queue-master-locator", "x-queue-version")
+_NOT_FOR_QUORUM = (*_CLASSIC_ARGUMENTS, "x-queue-master-locator", "x-queue-version")
 _IDENTITY = ("cluster_name", "internal_cluster_id", "imported_definition_hash_value")
 
 
@@ -41,7 +41,7 @@ def convert(export: Any, chart: Chart, values: dict[str, Any], choices: Choices)
     Raises InputError if the export is malformed.
     """
     old = normalized(export)
-    new = deepcopy(old) | {"queues": []}
+    new: dict[str, Any] = deepcopy(old) | {"queues": []}
     report = Report(new, policies.modernize(new))
     before, after = policies.by_kind(old), policies.by_kind(new)
     converted = 0
@@ -77,13 +77,9 @@ def _convert_queue(
     if choice == "skip" or queue["name"].startswith("amq."):
         report.notes.append(f"{name}: left out")
         return None
-    queue = deepcopy(queue)
-    for key in _OBSOLETE_ARGUMENTS:
-        if queue["arguments"].pop(key, None) is not None:
-            report.notes.append(f"{name}: removed {key}; remove it from your clients too")
     wanted = choice or ("quorum" if "ha-mode" in settings else "classic")
     if _type(queue) != "classic" or wanted == "classic":
-        return queue
+        return _without_refused_arguments(queue, report)
     if lost := ", ".join(_classic_features(queue, settings)):
         if not choice:
             report.errors.append(
@@ -92,6 +88,18 @@ def _convert_queue(
             return None
         report.notes.append(f"{name}: now a quorum queue, without {lost}")
     return _as_quorum(queue, settings)
+
+
+def _without_refused_arguments(queue: Entry, report: Report) -> Entry:
+    arguments = {}
+    for key, value in queue["arguments"].items():
+        # With a master locator, the import reports success and doesn't create the queue.
+        if key == "x-queue-master-locator" or (key, value) == ("x-queue-version", 1):
+            name = label("queue", queue)
+            report.notes.append(f"{name}: removed {key}; clients that still declare it will fail")
+        else:
+            arguments[key] = value
+    return queue | {"arguments": arguments}
 
 
 def _classic_features(queue: Entry, settings: dict[str, Any]) -> list[str]:
@@ -110,7 +118,7 @@ def _dead_letters_overflow(queue: Entry, settings: dict[str, Any]) -> bool:
 
 
 def _as_quorum(queue: Entry, settings: dict[str, Any]) -> Entry:
-    arguments = {key: it for key, it in queue["arguments"].items() if key not in _CLASSIC_ARGUMENTS}
+    arguments = {key: it for key, it in queue["arguments"].items() if key not in _NOT_FOR_QUORUM}
     # A classic queue redelivers forever. By default, a quorum queue gives up after 20 failures.
     arguments |= {"x-queue-type": "quorum", "x-delivery-limit": -1}
     if _dead_letters_overflow(queue, settings):

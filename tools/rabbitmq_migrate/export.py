@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from copy import deepcopy
 from importlib.resources import files
 from typing import Any
@@ -10,6 +11,7 @@ from jsonschema import Draft202012Validator
 
 from chartproof import yamlio
 from chartproof.errors import InputError
+from chartproof.paths import dig, each
 
 Entry = dict[str, Any]
 
@@ -21,6 +23,11 @@ def normalized(export: Any) -> dict[str, Any]:
     """
     schema = yamlio.load((files("rabbitmq_migrate") / "export.yaml").read_text("utf-8"))
     export = deepcopy(export)
+    for _, parameter in each(export, "parameters"):
+        # rabbitmqctl 3 exports the settings of an operator policy as a list of pairs.
+        if isinstance(pairs := dig(parameter, "value", "definition"), list):
+            with suppress(TypeError, ValueError):  # the schema reports it
+                parameter["value"]["definition"] = dict(pairs)
     for error in Draft202012Validator(schema).iter_errors(export):
         # Messages about types quote the value, which may hold a password.
         is_type = error.validator == "type"

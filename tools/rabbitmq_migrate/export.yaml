@@ -23,6 +23,7 @@ $defs:
     type: object
     properties:
       priority: {type: number}
+      limits: {additionalProperties: {type: integer}}
       definition: {type: object}
       arguments: {type: object, properties: {x-queue-type: {type: string}}}
     patternProperties:

@@ -16,7 +16,12 @@ from rabbitmq_migrate import policies
 from rabbitmq_migrate.export import Entry, label
 from rabbitmq_migrate.report import check
 
-_PERMIT_TRANSIENT = "deprecated_features.permit.transient_nonexcl_queues"
+# The chart refuses these for new queues, but the broker accepts them, and clients still send them.
+_TOLERATED = (
+    ("x-queue-leader-locator", "least-leaders"),
+    ("x-queue-leader-locator", "random"),
+    ("x-overflow", "reject-publish-dlx"),
+)
 _BUILT_IN = re.compile(r"amq\.(direct|fanout|headers|match|topic|rabbitmq\.(event|log|trace))")
 _KINDS = {
     "queues": "queue",
@@ -58,7 +63,7 @@ def _references(export: dict[str, Any]) -> Iterator[str]:
 
 
 def _conflicts(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
-    """Compare the export with the release's users, plugins and configuration."""
+    """Compare the export with the release's users and plugins."""
     auth = broker["auth"]
     users = {user["name"]: user for user in export["users"]}
     for name, password in (("username", "password"), ("workerUsername", "workerPassword")):
@@ -74,14 +79,6 @@ def _conflicts(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
         if plugin in ("shovel", "federation") and plugin not in plugins:
             name = label(parameter["component"], parameter)
             yield f"{name}: add rabbitmq_{plugin} to broker.plugins in --values"
-    permitted = re.search(rf"(?m)^\s*{_PERMIT_TRANSIENT}\s*=\s*true", broker["extraConfig"])
-    for queue in export["queues"]:
-        if not (queue.get("durable", True) or permitted):
-            yield (
-                f"{label('queue', queue)}: RabbitMQ 4.3 refuses non-durable queues; choose "
-                f"--quorum or --skip, or add `{_PERMIT_TRANSIENT} = true` to broker.extraConfig "
-                "in --values"
-            )
 
 
 def _has_password(user: Entry, password: str) -> bool:
@@ -114,7 +111,7 @@ def _settings(export: dict[str, Any], chart: Chart, broker: dict[str, Any]) -> I
 
 def _as_values(export: dict[str, Any]) -> Iterator[tuple[str, str, Entry]]:
     for queue in export["queues"]:
-        arguments = dict(queue["arguments"])
+        arguments = dict(it for it in queue["arguments"].items() if it not in _TOLERATED)
         entry = {"type": arguments.pop("x-queue-type"), "arguments": arguments}
         yield "queues", label("queue", queue), entry
     for exchange in export["exchanges"]:
