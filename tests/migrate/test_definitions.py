@@ -47,7 +47,8 @@ def test_a_real_export_imports_with_its_users_limits_and_routes(
         return json.loads(target.ask(f"/api/{path}")[1])
 
     old, cluster = json.loads(file.read_text()), get("cluster-name")
-    _, new, _ = migrate("definitions", file.read_text(), "--quorum=mail", "--skip=scratch")
+    _, new, findings = migrate("definitions", file.read_text(), "--quorum=mail", "--skip=scratch")
+    assert ("after 20 failures" in findings) == file.name.startswith("3")
     assert target.ask("/api/definitions", "POST", new) == (204, "")
 
     imported = get(f"definitions/{VHOST}")
@@ -161,7 +162,9 @@ def test_unconverted_queues_keep_what_the_broker_accepts(migrate: Migrate, targe
     ]
     queues = [{"name": str(i), "arguments": it} for i, it in enumerate(arguments)]
     transient = {"durable": False, "arguments": {"x-queue-version": 1}}
-    _, new, _ = migrate("definitions", export(queues=[*queues, transient]))
+    _, new, findings = migrate("definitions", export(queues=[*queues, transient]))
+    assert "removed x-queue-version" in findings
+    assert "deprecated non-durable queues" in findings
     assert target.ask("/api/definitions", "POST", new) == (204, "")
     imported = json.loads(target.ask(f"/api/queues/{VHOST}?sort=name")[1])
     assert [it["arguments"] for it in imported] == [*arguments, {"x-queue-type": "classic"}]

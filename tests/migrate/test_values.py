@@ -63,6 +63,7 @@ def test_values_can_be_nested_under_any_key(migrate: Migrate) -> None:
     [
         ("auth: {erlangCookie: hush hush}", "broker.auth.erlangCookie"),
         ("extraConfiguration: auth_ldap.dn_lookup_bind.password = hush", "broker.extraConfig"),
+        ("resources: small", "broker.resources"),
         ("replicaCount: many", "broker.replicas"),
     ],
 )

@@ -17,8 +17,8 @@ def adjust(draft: Draft, defaults: dict[str, Any]) -> None:
     """Make renamed values fit together. `defaults` are the chart's values under `broker`."""
     _login(draft, defaults["auth"])
     _objects(draft)
-    # The chart reports malformed numbers better than we could.
-    with suppress(ValueError, TypeError):
+    # The chart reports malformed values better than we could.
+    with suppress(AttributeError, ValueError, TypeError):
         _replicas(draft)
         _resources(draft, defaults)
         _volume(draft, defaults)

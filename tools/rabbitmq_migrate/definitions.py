@@ -160,6 +160,11 @@ def _warn(old: dict[str, Any], report: Report) -> None:
             "unless they have a delivery-limit"
         )
     report.notes += [
+        f"{label('queue', queue)}: RabbitMQ has deprecated non-durable queues; consider --quorum"
+        for queue in report.document["queues"]
+        if not queue.get("durable", True)
+    ]
+    report.notes += [
         f"{label(parameter['component'], parameter)}: will run on both brokers after the import"
         for parameter in old["parameters"]
         if parameter["component"] in ("shovel", "federation-upstream")

@@ -72,7 +72,7 @@ def watermark(value: object) -> str:
 
 def size(value: object) -> float:
     """Return the bytes in a Kubernetes or RabbitMQ size. Raises ValueError."""
-    found = re.fullmatch(r"([\d.]+(?:E\+?\d+)?)([KMGT]I?|)B?", str(value).upper())
+    found = re.fullmatch(r"([\d.]+(?:E\+?\d\d?)?)([KMGT]I?|)B?", str(value).upper())
     if not found:
         raise ValueError("expected a size such as 2Gi")
     return float(found[1]) * int(_UNITS[found[2]])
