@@ -241,6 +241,9 @@ broker:
     type: ClusterIP
     # -- Annotations of that Service
     annotations: {}
+    # -- Second Service name for the broker, such as that of an uninstalled broker. With TLS, add it
+    # to tls.extraNames
+    alias: ""
     # -- Node ports by port name: amqp, management, metrics, amqps, management-tls, metrics-tls or a
     # name in extraPorts. Kubernetes assigns the rest. Use 30000 to 30085, which it assigns last
     nodePorts: {}

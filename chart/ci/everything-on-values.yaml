@@ -124,6 +124,7 @@ broker:
     type: LoadBalancer
     annotations:
       example.com/internal: "true"
+    alias: old-rabbitmq
     nodePorts:
       amqp: 30072
     loadBalancerClass: example.com/internal

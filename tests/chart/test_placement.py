@@ -283,6 +283,20 @@ def test_ids_can_be_left_to_openshift(render: Render, values: Values) -> None:
     assert context["runAsNonRoot"] is True
 
 
+def test_an_alias_is_a_second_name_for_the_brokers_service(render: Render) -> None:
+    values = {**broker(service={"alias": "old-rabbitmq"}), "clusterDomain": "example.org"}
+    release = render(values)
+    assert release.get("Service", "old-rabbitmq").body["spec"] == {
+        "type": "ExternalName",
+        "externalName": f"{release.get('Service', 'broker').name}.default.svc.example.org",
+    }
+
+
+def test_an_alias_cannot_take_the_name_of_the_brokers_service(render: Render) -> None:
+    (fault,) = faults(render, {**broker(service={"alias": "mq-broker"}), "fullnameOverride": "mq"})
+    assert fault.startswith("broker.service.alias is mq-broker, but the release already has")
+
+
 def test_a_service_says_what_its_type_allows(render: Render) -> None:
     service = {
         "type": "LoadBalancer",

@@ -53,6 +53,17 @@ spec:
     - name: distribution
       port: 25672
       targetPort: distribution
+{{- with .alias }}
+---
+# Only a name in DNS: a second Service with endpoints would be scraped twice.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "rabbitmq-workers.metadata" (merge (dict "name" .) $scope) | nindent 2 }}
+spec:
+  type: ExternalName
+  externalName: {{ $.facts.broker }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
+{{- end }}
 {{- end }}
 {{- end }}
 

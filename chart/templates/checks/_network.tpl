@@ -71,6 +71,9 @@
 {{- $_ := set $names .name (toString .number) }}
 {{- end }}
 {{- with $service := .Values.broker.service }}
+{{- if has .alias (list $.facts.broker (printf "%s-nodes" $.facts.broker)) }}
+- broker.service.alias is {{ .alias }}, but the release already has a Service of that name: remove the alias
+{{- end }}
 {{- range $name, $_ := .nodePorts }}
 {{- if not (or (hasKey $names $name) (has $name (list "amqp" "management" "metrics" "amqps" "management-tls" "metrics-tls"))) }}
 - broker.service.nodePorts has {{ $name }}, and there is no port of that name, in broker.extraPorts either

@@ -1,0 +1,18 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: old-rabbitmq
+  annotations:
+    example.com/owner: orders
+  labels:
+    app.kubernetes.io/component: broker
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.1.0
+    team: orders
+spec:
+  externalName: orders-broker.default.svc.cluster.example
+  type: ExternalName
