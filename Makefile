@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up down test test-all test-code test-cluster programs lint format coverage docs site faults bench-tools bench-render bench-workers soak-workers mutate-rules
+.PHONY: help up down test test-all test-code test-cluster programs lint format coverage docs site faults bench-tools bench-render bench-move bench-workers soak-workers mutate-rules
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -98,6 +98,9 @@ bench-tools: .venv/ready ## chartproof beside helm-unittest and helm template; t
 
 bench-render: .venv/ready ## how long the chart takes to render, and those in the folders PEERS; the last line is JSON
 	$(BIN)/python -m tests.benchmarks.render $(PEERS)
+
+bench-move: .venv/ready ## workers move beside RabbitMQ's shovel; the last line is JSON
+	$(BIN)/python -m tests.benchmarks.move
 
 soak-workers: .venv/ready ## random faults for SECONDS from SEED, none with SEED=0; the last line is JSON
 	$(BIN)/python -m tests.benchmarks.soak $(or $(SECONDS),600) $(or $(SEED),1)

@@ -18,7 +18,7 @@ from workers.amqp.worker import Worker
 from workers.consume.consumer import Consumer
 from workers.consume.executor import Executor
 from workers.health import ConsumerMetrics, Metrics, ProducerMetrics
-from workers.operate import guard, redrive, verify
+from workers.operate import guard, move, redrive, verify
 from workers.produce.producer import assembled
 from workers.produce.publisher import Line
 from workers.settings import (
@@ -161,6 +161,7 @@ def _parser() -> argparse.ArgumentParser:
         command.set_defaults(run=lambda _arguments, worker=worker: worker(_settings()))
     check.add_arguments(_command(commands, check.check))
     redrive.add_arguments(_command(commands, redrive.redrive))
+    move.add_arguments(_command(commands, move.move))
     verify.add_arguments(_command(commands, verify.verify))
     guard.add_arguments(_command(commands, guard.guard))
     return parser

@@ -24,6 +24,8 @@ class Way:
     bytes_per_second: float | None = None
     cut_after: int | None = None
     """Bytes that each connection carries before it is cut, whatever they are in the midst of."""
+    hold_after: int | None = None
+    """Bytes that a connection carries before `open` is cleared, once."""
 
     def __post_init__(self) -> None:
         self.open.set()
@@ -117,6 +119,11 @@ class Relay:
                     sink.sendall(data[: way.cut_after - carried])
                     break
                 carried += len(data)
+                if way.hold_after is not None and (excess := carried - way.hold_after) > 0:
+                    sink.sendall(data[:-excess])
+                    data, way.hold_after = data[-excess:], None
+                    way.open.clear()
+                    way.open.wait()
                 sink.sendall(data)
             else:
                 way.open.wait()

@@ -31,7 +31,7 @@ def test_help_lists_the_variables_by_what_they_are_for_with_their_defaults() -> 
 
 
 @pytest.mark.parametrize(
-    "command", ["produce", "consume", "wait", "check", "redrive", "verify", "guard"]
+    "command", ["produce", "consume", "wait", "check", "redrive", "move", "verify", "guard"]
 )
 def test_a_commands_help_says_what_it_does_and_names_its_own_variables(command: str) -> None:
     shown = program.run(command, "--help").stdout

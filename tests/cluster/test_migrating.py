@@ -1,8 +1,19 @@
-"""docs/migrating/from-bitnami.md, from a broker that runs as that chart sets one up."""
+"""docs/migrating/from-bitnami.md, from a broker that runs as that chart sets one up.
+
+For a large run with ten kills, set MIGRATION_MESSAGES=100000. pytest's -s shows each step's time.
+"""
 
 from __future__ import annotations
 
+import json
+import math
+import os
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
+from time import monotonic
+from typing import Any
 
 import pytest
 from kr8s.objects import Pod
@@ -12,10 +23,13 @@ from chartproof.chart.render import render
 from chartproof.cluster.node.cluster import NodeCluster
 from chartproof.cluster.standin import is_broker
 from chartproof.cluster.up import image_references
+from tests.cluster import migrating_clients as clients
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.reader import reader
-from tests.cluster.releases import end, helm, wait_for
+from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, QUEUES, Arrival
+from tests.cluster.reader import Reader, reader
+from tests.cluster.releases import end, helm, image_of_workers, wait_for
 from tests.cluster.visitors import visitor
+from tests.pages.guide import section
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4
 
@@ -23,86 +37,139 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 PAGE = REPOSITORY / "docs/migrating/from-bitnami.md"
 NAMESPACE = "moving"
-MESSAGES = 2000
-# Names, keys and the user are those of a release `old` of bitnami/rabbitmq.
-OLD = """
+MESSAGES = int(os.environ.get("MIGRATION_MESSAGES", "4500"))
+EACH = math.ceil(MESSAGES / len(QUEUES))
+KILLS = math.ceil(MESSAGES / 10_000)
+# Names, labels, ports, keys and the user are those of a release `old` of bitnami/rabbitmq.
+MANIFESTS = """
 apiVersion: v1
 kind: Secret
 metadata: {name: old-rabbitmq}
 stringData: {rabbitmq-password: s3cret}
 ---
+{{- $labels := "{app.kubernetes.io/instance: old, app.kubernetes.io/name: rabbitmq}" }}
+{{- range $name, $address := dict "old-rabbitmq" "" "old-rabbitmq-headless" "None" }}
 apiVersion: v1
 kind: Service
-metadata: {name: old-rabbitmq}
+metadata: {name: {{ $name }}}
 spec:
-  selector: {app.kubernetes.io/instance: old}
-  ports: [{name: amqp, port: 5672}]
+  clusterIP: {{ quote $address }}
+  selector: {{ $labels }}
+  ports:
+    - {name: amqp, port: 5672, targetPort: amqp}
+    - {name: http-stats, port: 15672, targetPort: stats}
 ---
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: old-rabbitmq}
 spec:
   serviceName: old-rabbitmq-headless
-  selector: {matchLabels: {app.kubernetes.io/instance: old}}
+  selector: {matchLabels: {{ $labels }}}
   template:
-    metadata: {labels: {app.kubernetes.io/instance: old}}
+    metadata: {labels: {{ $labels }}}
     spec:
       securityContext: {runAsUser: 999, runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: rabbitmq
-          image: {{ .Values.image }}
+          image: IMAGE
+          ports: [{name: amqp, containerPort: 5672}, {name: stats, containerPort: 15672}]
           env:
             - {name: RABBITMQ_DEFAULT_USER, value: user}
             - name: RABBITMQ_DEFAULT_PASS
               valueFrom: {secretKeyRef: {name: old-rabbitmq, key: rabbitmq-password}}
-          readinessProbe: {tcpSocket: {port: 5672}}
+          readinessProbe: {tcpSocket: {port: 5672}, periodSeconds: 1}
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 """
-# A client that declares its queue as most do, and knows nothing of quorum queues.
-CLIENT = """
-import sys, pika
-host, count = sys.argv[1], int(sys.argv[2])
-login = pika.PlainCredentials("user", "s3cret")
-with pika.BlockingConnection(pika.ConnectionParameters(host, credentials=login)) as connection:
-    channel = connection.channel()
-    channel.queue_declare("orders", durable=True)
-"""
-PUBLISHES = """
-    channel.confirm_delivery()
-    for number in range(count):
-        channel.basic_publish("", "orders", str(number), pika.BasicProperties(delivery_mode=2))
-"""
-CONSUMES = """
-    for method, _, body in channel.consume("orders", auto_ack=True, inactivity_timeout=60):
-        print(body.decode())
-        if body == b"%d" % (count - 1):
-            break
-"""
+VALUES = "auth.username=user,replicaCount=1,resources.requests.cpu=100m,clustering.forceBoot=false"
 
 
 def test_messages_queues_and_users_come_along_in_order(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
     one = reader(cluster, NAMESPACE, tmp_path)
-    images = image_references(render(Chart.load(REPOSITORY / "chart")))
-    (broker,) = filter(is_broker, images)
-    old = write_chart(tmp_path / "old", {"templates/all.yaml": OLD})
-    helm(
-        HELM4, cluster, NAMESPACE, "install", "old", old.path, "--set", f"image={broker}", "--wait"
-    )
-    client = visitor(cluster, NAMESPACE, "client")
-    run(client, "old-rabbitmq", PUBLISHES)
+    (broker,) = filter(is_broker, image_references(render(Chart.load(REPOSITORY / "chart"))))
+    old = write_chart(tmp_path / "old", {"templates/all.yaml": MANIFESTS.replace("IMAGE", broker)})
+    helm(HELM4, cluster, NAMESPACE, "install", "old", old.path, "--set", VALUES, "--wait")
+    run = partial(run_in, visitor(cluster, NAMESPACE, "client"))
+    page = PAGE.read_text("utf-8")
+    page = page.replace("REGISTRY/rabbitmq-workers:TAG", image_of_workers(cluster))
+    step = partial(follow_step, one, page)
+    run(clients.fill, OLD, QUEUES, EACH)
 
-    moved, _, over = PAGE.read_text("utf-8").partition("## 4.")
-    one.types(moved)
-    assert run(client, "new-rabbitmq-workers-broker", CONSUMES) == list(map(str, range(MESSAGES)))
-    listed = "kubectl exec old-rabbitmq-0 -- rabbitmqctl --quiet list_queues name messages"
-    wait_for(lambda: "orders\t0\n" in one.runs(listed))
-    one.types(over)
-    end(one.target)
+    with ThreadPoolExecutor() as pool:
+        try:
+            traffic = pool.submit(run, clients.traffic, EACH)
+            step("1. Convert the values and definitions")
+            step("2. Install the new broker")
+            run(clients.signal, "switch")
+            run(clients.kill_moves, KILLS)
+            step(
+                "4. Move the messages",
+                lambda: run(clients.waiting, HEADLESS) < 100,
+                lambda: "progress" in one.runs("kubectl logs job/move"),
+            )
+            step(
+                "5. Switch the producers",
+                lambda: run(clients.waiting, HEADLESS) == 0,
+                lambda: has_resumed(one),
+            )
+            step("6. Wait for the last messages")
+            run(clients.signal, "stop")
+            total, arrived = traffic.result()
+            assert len({connection for _, connection, _ in arrived}) == 2
+            check(LIVE, arrived, total)
+            for queue in IDLE:
+                check(queue, run(clients.take, NEW, queue), EACH)
+
+            run(clients.fill, NEW, [LIVE], 10)
+            step("Go back", lambda: run(clients.waiting, HEADLESS) == 10)
+            check("back", run(clients.take, OLD, LIVE), 10)
+
+            step("7. Remove the old release")
+            wait_for(lambda: run(clients.address, OLD) == run(clients.address, NEW))
+            run(clients.fill, OLD, [LIVE], 10)
+            check("alias", run(clients.take, NEW, LIVE), 10)
+        finally:
+            end(one.target)  # also ends the traffic
 
 
-def run(client: Pod, host: str, what: str) -> list[str]:
-    """Have the client do something at a broker, and return the lines that it prints."""
-    done = client.exec(["python", "-c", CLIENT + what, host, str(MESSAGES)])
-    return str(done.stdout.decode()).splitlines()
+def follow_step(one: Reader, page: str, heading: str, *conditions: Callable[[], bool]) -> None:
+    """Type a section's commands, wait for the conditions, and then type its check."""
+    began = monotonic()
+    commands, _, checks = section(page, heading).partition("**Check")
+    outcomes = [*one.types(commands)]
+    for condition in conditions:
+        wait_for(condition)
+    outcomes += one.types(checks)
+    print(f"{heading}: {monotonic() - began:.0f} s", *(it.printed for it in outcomes), sep="\n")
+
+
+def has_resumed(one: Reader) -> bool:
+    """Return whether the Job's container was restarted and is at work again."""
+    count = "{.items[0].status.containerStatuses[0].restartCount}"
+    restarts = one.runs(f"kubectl get pods -l job-name=move -o jsonpath='{count}'")
+    return restarts != "0" and "connected  source=" in one.runs("kubectl logs job/move")
+
+
+def check(name: str, arrived: list[Arrival], total: int) -> None:
+    """Check that nothing is lost, each connection's order is kept, and repeats are marked."""
+    seen: set[int] = set()
+    last: dict[str, int] = {}
+    for number, connection, _ in arrived:
+        if number not in seen:
+            assert number > last.get(connection, -1)
+            last[connection] = number
+            seen.add(number)
+    assert seen == set(range(total))
+    unmarked = [number for number, _, is_marked in arrived if not is_marked]
+    assert len(unmarked) == len(set(unmarked))
+    print(f"{name}: all {total} in order, {len(arrived) - total} marked duplicates")
+
+
+def run_in(pod: Pod, function: Callable[..., object], *arguments: object) -> Any:
+    """Call one of the clients' functions in a pod."""
+    script = Path(clients.__file__).read_text("utf-8")
+    done = pod.exec(["python", "-c", script, function.__name__, json.dumps(arguments)], check=False)
+    assert done.returncode == 0, done.stderr.decode()
+    return json.loads(done.stdout)

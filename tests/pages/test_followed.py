@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import shutil
 import subprocess
@@ -11,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.pages.guide import File, follow, steps
+from tests.pages.guide import follow
 from tests.support.go_modules import HELM_UNITTEST
 from tests.support.tools import HELM4
 from tests.tools.diff.planted import names, planted
@@ -84,24 +83,3 @@ def test_the_table_of_upgrades_has_every_change_and_its_steps(
         # A step by kind, tag or version can be any.
         if not re.match(r"(minor, or )?by ", told[rule]):
             assert all(step in told[rule] for step in found), (rule, found)
-
-
-def test_coming_from_bitnamis_chart_mirrored_queues_become_quorum_queues() -> None:
-    page = (DOCS / "migrating/from-bitnami.md").read_text("utf-8")
-    script = next(it.text for it in steps(page) if isinstance(it, File) and it.name.endswith(".py"))
-    mirrored = {"x-max-priority": 10, "x-queue-mode": "lazy", "x-message-ttl": 5}
-    durable = {"name": "orders", "durable": True, "auto_delete": False, "arguments": mirrored}
-    passing = {"name": "reply", "durable": True, "auto_delete": True, "arguments": {}}
-    exported = {
-        "queues": [durable, passing],
-        "policies": [
-            {"name": "ha", "definition": {"ha-mode": "all", "ha-sync-mode": "automatic"}},
-            {"name": "both", "definition": {"ha-mode": "all", "max-length": 9}},
-        ],
-    }
-    command = [sys.executable, "-c", script]
-    said = subprocess.check_output(command, input=json.dumps(exported), text=True)
-    definitions = json.loads(said)
-    arguments = {"x-message-ttl": 5, "x-queue-type": "quorum"}
-    assert definitions["queues"] == [{**durable, "arguments": arguments}, passing]
-    assert definitions["policies"] == [{"name": "both", "definition": {"max-length": 9}}]

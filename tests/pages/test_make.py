@@ -56,7 +56,9 @@ def test_github_runs_a_command_that_there_is() -> None:
     assert make("--dry-run", *last["run"].split()[1:])
 
 
-@pytest.mark.parametrize("name", ["bench-tools", "bench-render", "bench-workers", "mutate-rules"])
+@pytest.mark.parametrize(
+    "name", ["bench-tools", "bench-render", "bench-move", "bench-workers", "mutate-rules"]
+)
 def test_a_program_is_where_make_runs_it(name: str) -> None:
     _, _, command = make("--dry-run", name).partition(" -m ")
     assert find_spec(command.split()[0])

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import logging
 import sys
 from collections import Counter
 from collections.abc import Iterator, Mapping
@@ -17,10 +16,10 @@ from pika import BasicProperties, spec
 from pika.adapters.thread_safe_connection import Channel
 from pika.exceptions import AMQPError
 
-from workers import logs
-from workers.amqp.faults import Fault, Retry, judge
+from workers.amqp.faults import Fault, judge
 from workers.amqp.session import connect
 from workers.consume.retry import RETRIES, anew
+from workers.operate import terminal
 from workers.settings import ConfigError, load_settings
 from workers.shutdown import Drain, Exit
 
@@ -176,12 +175,7 @@ def redrive(arguments: argparse.Namespace) -> Exit:
     if (arguments.max_redrives is None) != (arguments.parking is None):
         raise ConfigError("--max-redrives and --parking go together; expected both or neither")
     settings = load_settings(queue=arguments.source)
-    given = settings.model_fields_set
-    logs.set_up(
-        settings.log_level if "log_level" in given else "warning",
-        settings.log_format if "log_format" in given else "human",
-        sys.stderr,
-    )
+    terminal.log_to_stderr(settings)
     role = Redrive(arguments, settings.confirm_timeout)
     drain = Drain(settings.grace)
     drain.listen()
@@ -195,11 +189,7 @@ def redrive(arguments: argparse.Namespace) -> Exit:
         fault = judge(error)
     sys.stdout.writelines(f"{line}\n" for line in _told(role, arguments))
     if fault:
-        # A queue that is not there is a typing error, and no reason to try again.
-        is_final = fault.retry is not Retry.ALWAYS or fault.reason == "no_queue"
-        event = "refused" if is_final else "disconnected"
-        logs.event(event, logging.ERROR, reason=fault.reason, detail=fault.text)
-        return Exit.REFUSED if is_final else Exit.FAILED
+        return terminal.fail(fault)
     done = role.complete and not role.left and role.found >= set(arguments.id)
     return Exit.DRAINED if done else Exit.FAILED
 
@@ -207,7 +197,7 @@ def redrive(arguments: argparse.Namespace) -> Exit:
 def _told(role: Redrive, plan: argparse.Namespace) -> Iterator[str]:
     """Give a line for what was moved, for each reason why some were left, and each id in vain."""
     if plan.dry_run:
-        yield from _table([HEADINGS, *(_cells(letter, target) for letter, target in role.rows)])
+        yield from terminal.table([HEADINGS, *(_cells(*row) for row in role.rows)])
         count = sum(target is not None for _, target in role.rows)
         yield f"would move {count} from {plan.source}"
     else:
@@ -222,17 +212,10 @@ def _told(role: Redrive, plan: argparse.Namespace) -> Iterator[str]:
         yield f"there is no message {each}"
 
 
-def _table(cells: list[tuple[str, ...]]) -> Iterator[str]:
-    widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
-    for line in cells:
-        padded = [cell.ljust(width) for cell, width in zip(line, widths, strict=True)]
-        yield "  ".join(padded).rstrip()
-
-
 def _cells(letter: DeadLetter, target: str | None) -> tuple[str, ...]:
     age = None if letter.died_at is None else _age(time() - letter.died_at)
     cells = (letter.id, letter.reason, str(letter.deaths), age, str(letter.redrives), target)
-    return tuple(logs.printable(str(cell or NOTHING)) for cell in cells)
+    return tuple(str(cell or NOTHING) for cell in cells)
 
 
 def _age(seconds: float) -> str:

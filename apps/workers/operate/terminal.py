@@ -1,0 +1,36 @@
+"""The output of commands that people run by hand: logs on stderr, a table on stdout."""
+
+from __future__ import annotations
+
+import logging
+import sys
+from collections.abc import Iterator, Sequence
+
+from workers import logs
+from workers.amqp.faults import Fault, Retry
+from workers.settings import Settings
+from workers.shutdown import Exit
+
+
+def log_to_stderr(settings: Settings) -> None:
+    """Log in the human format, unless MQ_LOG_FORMAT is set."""
+    is_set = "log_format" in settings.model_fields_set
+    logs.set_up(settings.log_level, settings.log_format if is_set else "human", sys.stderr)
+
+
+def fail(fault: Fault) -> Exit:
+    """Log the fault that ended a command, and return its exit code."""
+    # A missing queue is a typing error, so a retry can't help.
+    is_final = fault.retry is not Retry.ALWAYS or fault.reason == "no_queue"
+    event = "refused" if is_final else "disconnected"
+    logs.event(event, logging.ERROR, reason=fault.reason, detail=fault.text)
+    return Exit.REFUSED if is_final else Exit.FAILED
+
+
+def table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
+    """Yield one line per row, with aligned columns and escaped control characters."""
+    cells = [[logs.printable(str(cell)) for cell in row] for row in rows]
+    widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
+    for line in cells:
+        padded = [cell.ljust(width) for cell, width in zip(line, widths, strict=True)]
+        yield "  ".join(padded).rstrip()
