@@ -77,6 +77,11 @@ class Link:
         self._connection.add_on_connection_unblocked_callback(self._on_unblocked)
         self.expect(lambda: self._connection.is_open)
 
+    @property
+    def version(self) -> str:
+        """The broker's version, such as 4.3.6."""
+        return str((self._connection.server_properties or {}).get("version", "0.0"))
+
     def channel(self) -> Channel:
         """Return the link's channel, or a new one if the broker has closed it."""
         self._check()

@@ -15,7 +15,9 @@ from pika.exceptions import ChannelClosedByBroker
 from workers.amqp.link import Link
 from workers.amqp.session import Unconfirmed
 from workers.amqp.verbatim import VerbatimProperties
+from workers.consume.consumer import LINGER
 from workers.message import ORIGIN, REPUBLISHED
+from workers.operate.management import Version
 
 LULL = 2.0
 """Seconds without a delivery that end a batch: messages can expire after they were counted."""
@@ -156,8 +158,12 @@ class Transfer:
         else:
             for tag in tags:
                 channel.basic_ack(tag)
-            # Unlike a closed channel, this doesn't count as a failed delivery in RabbitMQ 4.3.
-            channel.basic_nack(0, multiple=True, requeue=True)
+            if Version.parse(self._source.version).series >= (4, 3):
+                # Unlike a closed channel, this doesn't count towards the delivery limit.
+                channel.basic_nack(0, multiple=True, requeue=True)
+            else:  # A nack would send them to the back of a quorum queue.
+                self._source.wait(lambda: False, LINGER)
+                channel.close()
         queue.moved += len(tags)
         queue.marked += sum(method.redelivered for method in self._confirmed)
         queue.left -= len(tags)

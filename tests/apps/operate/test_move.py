@@ -269,13 +269,16 @@ def test_queues_that_cannot_move_stay_untouched_and_the_others_move(pair: Pair) 
     assert "\x1b" not in done.stdout + done.stderr
 
 
-def test_a_full_target_uses_up_no_delivery_limit_and_later_runs_keep_the_order(pair: Pair) -> None:
-    pair.old.declare(QUEUE, x_queue_type="quorum", x_delivery_limit=0)
+@pytest.mark.parametrize("limit", [0, pytest.param(-1, marks=pytest.mark.slow)])
+def test_a_full_target_uses_up_no_delivery_limit_and_later_runs_keep_the_order(
+    pair: Pair, limit: int
+) -> None:
+    pair.old.declare(QUEUE, x_queue_type="quorum", x_delivery_limit=limit)
     pair.new.declare(QUEUE, x_max_length=50, x_overflow="reject-publish")
     pair.fill(150)
     arrived = []
     for left in (100, 50, 0):
-        done = pair.move()
+        done = pair.move(MQ_WINDOW=40)
         assert done.stdout.endswith(f"moved 50, left {left}\n")
         assert ("rejects messages" in done.stdout) == bool(done.returncode) == bool(left)
         arrived += numbers(pair.new)
