@@ -7,6 +7,7 @@ for each confirm, and Connection doesn't say why the broker closed a channel.
 from __future__ import annotations
 
 import logging
+import re
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from time import monotonic
@@ -78,9 +79,10 @@ class Link:
         self.expect(lambda: self._connection.is_open)
 
     @property
-    def version(self) -> str:
-        """The broker's version, such as 4.3.6."""
-        return str((self._connection.server_properties or {}).get("version", "0.0"))
+    def version(self) -> tuple[int, ...]:
+        """The broker's version, such as (4, 3, 6)."""
+        text = (self._connection.server_properties or {}).get("version", "")
+        return tuple(map(int, re.findall(r"\d+", text)))
 
     def channel(self) -> Channel:
         """Return the link's channel, or a new one if the broker has closed it."""

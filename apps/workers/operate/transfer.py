@@ -17,7 +17,6 @@ from workers.amqp.session import Unconfirmed
 from workers.amqp.verbatim import VerbatimProperties
 from workers.consume.consumer import LINGER
 from workers.message import ORIGIN, REPUBLISHED
-from workers.operate.management import Version
 
 LULL = 2.0
 """Seconds without a delivery that end a batch: messages can expire after they were counted."""
@@ -158,7 +157,7 @@ class Transfer:
         else:
             for tag in tags:
                 channel.basic_ack(tag)
-            if Version.parse(self._source.version).series >= (4, 3):
+            if self._source.version >= (4, 3):
                 # Unlike a closed channel, this doesn't count towards the delivery limit.
                 channel.basic_nack(0, multiple=True, requeue=True)
             else:  # A nack would send them to the back of a quorum queue.
