@@ -21,8 +21,8 @@ from tests.support.broker import Broker
 ROUNDS = 3
 BODY = bytes(1000)
 CASES = {
-    "3 long queues": (3, 20_000, "quorum"),
-    "200 short queues": (200, 10, "classic"),
+    "3 long queues": (3, 10_000, "quorum"),
+    "100 short queues": (100, 10, "classic"),
 }
 """Queues, messages in each, and their type on the target. On the source they are classic."""
 
