@@ -9,8 +9,8 @@ import json
 import math
 import os
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from multiprocessing.pool import ThreadPool
 from pathlib import Path
 from time import monotonic
 from typing import Any
@@ -27,7 +27,7 @@ from tests.cluster import migrating_clients as clients
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, QUEUES, Arrival
 from tests.cluster.reader import Reader, reader
-from tests.cluster.releases import end, helm, image_of_workers, wait_for
+from tests.cluster.releases import PATIENCE_S, end, helm, image_of_workers, wait_for
 from tests.cluster.visitors import visitor
 from tests.pages.guide import section
 from tests.support.inline import write_chart
@@ -97,9 +97,9 @@ def test_messages_queues_and_users_come_along_in_order(
     step = partial(follow_step, one, page)
     run(clients.fill, OLD, QUEUES, EACH)
 
-    with ThreadPoolExecutor() as pool:
+    with ThreadPool(1) as pool:  # Unlike an executor, it doesn't wait for the traffic on failure.
         try:
-            traffic = pool.submit(run, clients.traffic, EACH)
+            traffic = pool.apply_async(run, (clients.traffic, EACH))
             step("1. Convert the values and definitions")
             step("2. Install the new broker")
             run(clients.signal, "switch")
@@ -116,7 +116,7 @@ def test_messages_queues_and_users_come_along_in_order(
             )
             step("6. Wait for the last messages")
             run(clients.signal, "stop")
-            total, arrived = traffic.result()
+            total, arrived = traffic.get(PATIENCE_S)
             assert len({connection for _, connection, _ in arrived}) == 2
             check(LIVE, arrived, total)
             for queue in IDLE:

@@ -69,6 +69,7 @@ run:
   workers produce: tests/pages/test_apps_page.py::test_what_is_produced_is_consumed
   workers consume: tests/pages/test_apps_page.py::test_what_is_produced_is_consumed
   workers wait: tests/pages/test_apps_page.py::test_what_is_produced_is_consumed
+  workers move: tests/apps/operate/test_move.py::test_all_queues_move_in_order_and_are_counted
   PYTHONPATH=. MQ_HANDLER=orders:handle workers consume: tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   "workers check orders:handle --body '{}'": tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   workers verify --may-not-declare --management http://broker:15672: tests/pages/test_apps_page.py::test_a_release_is_looked_at
