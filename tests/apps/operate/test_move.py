@@ -356,7 +356,7 @@ def test_errors_say_where_and_show_no_password(pair: Pair) -> None:
     for words, code, text in [
         (["--to", pair.new.url(password="s3cret")], Exit.REFUSED, pair.new.vhost),
         (["--from", "amqp://u:s3cret@127.0.0.1:2,127.0.0.1:1"], Exit.FAILED, "127.0.0.1:1/"),
-        (["--from", "http://u:s3cret@host"], Exit.MISCONFIGURED, "--from: it begins with"),
+        (["--from", "http://u:s3cret@host"], Exit.MISCONFIGURED, "--from: the scheme is not"),
         (["--to", "amqp://u@host"], Exit.MISCONFIGURED, "--to: it has no password"),
         (["--management", "http://u:s3cret@host"], Exit.MISCONFIGURED, "without a login"),
         (["--management", "http://127.0.0.1:1"], Exit.FAILED, "check --management"),
