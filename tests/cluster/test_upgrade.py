@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -71,7 +72,12 @@ def logs_of_the_guard(target: Target) -> str:
     """Return what kubectl shows of the upgrade guard, as docs/chart.md says."""
     page = (REPOSITORY / "docs/chart.md").read_text("utf-8")
     (typed,) = re.findall(r"`kubectl (logs job/.*?)`", page)
-    words = typed.replace("<fullname>", f"{target.release}-rabbitmq-workers").split()
+    return run_kubectl(target, typed.replace("<fullname>", f"{target.release}-rabbitmq-workers"))
+
+
+def run_kubectl(target: Target, arguments: str) -> str:
+    """Run kubectl in the release's namespace and return its output."""
+    words = shlex.split(arguments)
     where: Words = ["--kubeconfig", target.cluster.kubeconfig, "--namespace", target.namespace]
     return str(subprocess.check_output([kubectl(), *words, *where], text=True))
 
@@ -125,13 +131,13 @@ def test_fewer_brokers_are_refused_and_had_as_the_refusal_says_with_tls_alone(
     production: Target,
 ) -> None:
     said = refused(production, "broker.replicas=1")
-    assert "broker.replicas is 1, and there are 3 brokers" in said
+    assert "broker.replicas is 1, but there are 3 brokers" in said
     watch = Watch(production)
     old, authority = certificate(production, "tls"), certificate(production, "ca")
     fewer = "broker.replicas=1,broker.allowScaleDown=true"
     another_name = "broker.tls.extraNames[0]=rabbit.example.com"
     with loses_nothing(production):
-        for broker in re.findall(r"[\w-]+-broker-\d", said.partition(" would go")[0]):
+        for broker in re.findall(r"[\w-]+-broker-\d", said.partition(" would stop")[0]):
             take_out(watch, said, broker)
         upgrade(production, "--set", f"{fewer},{TLS_ALONE},{another_name}")
     assert certificate(production, "tls") != old
@@ -167,10 +173,26 @@ def test_an_upgrade_of_the_workers_of_an_external_broker_loses_nothing(external:
     assert "worker logs in at" in helm_test(external)
 
 
+@ONE
+def test_a_claim_grows_by_the_steps_in_the_refusal_without_a_restart(default: Target) -> None:
+    # Volumes are folders here, so only the claim's size can change.
+    storage = run_kubectl(default, "get pvc -o jsonpath={.items[0].spec.storageClassName}")
+    run_kubectl(default, f"patch storageclass {storage} --patch 'allowVolumeExpansion: true'")
+    brokers = f"get pods --selector {BROKERS} -o jsonpath={{.items[*].metadata.uid}}"
+    before = run_kubectl(default, brokers)
+    larger = "broker.persistence.size=16Gi"
+    for step in re.findall(r"`kubectl ([^`]+)`", refused(default, larger)):
+        run_kubectl(default, step)
+    upgrade(default, "--set", larger)
+    size = run_kubectl(default, "get pvc -o jsonpath={.items[*].spec.resources.requests.storage}")
+    assert size == "16Gi"
+    assert run_kubectl(default, brokers) == before
+
+
 def take_out(watch: Watch, said: str, broker: str) -> None:
     """Follow what the refusal says about one broker, to the letter."""
     api = watch.api
-    for command in re.findall(r"`kubectl exec ([^`]+)`", said):
+    for command in re.findall(r"`kubectl exec --namespace \S+ ([^`]+)`", said):
         pod, _, words = command.replace("BROKER", broker).partition(" -- ")
         (body,) = (each for each in watch.pods(BROKERS) if name(each) == pod)
         done = Pod(dict(body), api=api).exec(words.split(), container="broker", check=False)
