@@ -59,6 +59,7 @@ run:
   make soak-workers SECONDS=600 SEED=1: tests/pages/test_make.py::test_make_soak_workers_loses_nothing_in_a_few_seconds
   make faults: tests/pages/test_make.py::test_make_runs_what_is_named
   make bench-tools: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
+  make bench-move: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   make bench-workers: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   pip install ./apps: tests/pages/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
   pip install opentelemetry-distro: tests/pages/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
@@ -68,6 +69,7 @@ run:
   workers produce: tests/pages/test_apps_page.py::test_what_is_produced_is_consumed
   workers consume: tests/pages/test_apps_page.py::test_what_is_produced_is_consumed
   workers wait: tests/pages/test_apps_page.py::test_what_is_produced_is_consumed
+  workers move: tests/apps/operate/test_move.py::test_all_queues_move_in_order_and_are_counted
   PYTHONPATH=. MQ_HANDLER=orders:handle workers consume: tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   "workers check orders:handle --body '{}'": tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   workers verify --may-not-declare --management http://broker:15672: tests/pages/test_apps_page.py::test_a_release_is_looked_at
