@@ -19,6 +19,7 @@ BROKERS = ("broker", "topology_broker")
 LONGEST = (
     *("broker", "faults", "three brokers", "test_up", "test_pages", "test_keda"),
     *("test_published", "test_everything", "test_node", "test_cpu_scaling", "test_cert_manager"),
+    *("test_migrating", "test_leaders", "test_processes", "test_ready_ci"),
 )
 """Groups that wait for minutes. They start first, while other processes run the quick tests."""
 
