@@ -261,6 +261,14 @@ def test_a_policy_may_have_settings_of_a_plugin_that_is_enabled(
     assert render({"policies": {"a": policy}, "broker": {"plugins": [plugin]}}).manifests
 
 
+def test_an_argument_that_makes_the_import_skip_its_queue_is_refused(
+    render: Callable[..., Release],
+) -> None:
+    queue = {"type": "classic", "arguments": {"x-queue-master-locator": "min-masters"}}
+    (fault,) = faults(render, {"queues": {"a": queue}})
+    assert fault.endswith("use x-queue-leader-locator")
+
+
 def test_settings_of_another_series_are_left_to_it(render: Callable[..., Release]) -> None:
     mirrored = {"ha-all": {"pattern": ".*", "definition": {"ha-mode": "all"}}}
     old = {"image": {"tag": "3.13.7-management"}}

@@ -46,7 +46,6 @@ arguments:
     x-message-ttl: {most: 315360000000}
     x-overflow: [drop-head, reject-publish, reject-publish-dlx]
     x-queue-leader-locator: [client-local, balanced]
-    x-queue-master-locator: text
     x-queue-mode: [default, lazy]
     x-queue-version: {least: 2, most: 2}
     x-single-active-consumer: boolean

@@ -74,6 +74,8 @@ series, so policy keys and queue arguments are only checked for that series.
 {{- range $other, $arguments := $known.arguments }}{{ if hasKey $arguments $key }}{{ $types = append $types $other }}{{ end }}{{ end }}
 {{- if eq $key "x-queue-type" }}
 - {{ $path }} is not allowed: set queues.{{ $name }}.type instead
+{{- else if eq $key "x-queue-master-locator" }}
+- {{ $path }} is no longer supported, and RabbitMQ would not create the queue: use x-queue-leader-locator
 {{- else if has $type $types }}
 {{- include "rabbitmq-workers.checks.form" (dict "path" $path "value" $value "form" (get (get $known.arguments $type) $key)) }}
 {{- else if $types }}
