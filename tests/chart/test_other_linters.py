@@ -57,10 +57,13 @@ def values_of(case: str) -> dict[str, Any]:
 @cache
 def remarks(case: str) -> Sequence[Remark]:
     """Return what kube-score's default checks find in a case."""
+    # kube-score thinks that a Service without a selector selects every pod.
+    manifests = render(chart(), CASES[case].values).manifests
+    scorable = [str(each) for each in manifests if "type: ExternalName" not in each.text]
     command: Words = [KUBE_SCORE.path(), "score", "-", "--output-format=json"]
     done = subprocess.run(
         [*command, f"--kubernetes-version={NEWEST}"],
-        input=str(render(chart(), CASES[case].values)),
+        input="".join(scorable),
         capture_output=True,
         text=True,
         check=False,

@@ -40,8 +40,8 @@ def run(*words: str | Path, cwd: Path | None = None) -> subprocess.CompletedProc
 
 def test_it_passes_every_check_in_every_case(project: Path) -> None:
     chart = Chart.load(project / "chart")
-    found, waived, unused = judge(chart, [Case("defaults"), *chart.cases()])
-    assert (found, unused) == ([], [])
+    found, waived = judge(chart, [Case("defaults"), *chart.cases()])
+    assert found == []
     assert len(waived) >= 3
     assert len(chart.cases()) == 4
     made = document(project / "chart")
