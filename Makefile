@@ -45,7 +45,7 @@ test: lint
 endif
 
 test-all: MINUTES := 30
-test-all: lint ## every test, as CI runs them: about 40 minutes
+test-all: lint ## every test, as CI runs them: about 30 minutes
 	$(MAKE) --no-print-directory --jobs=2 test-code test-cluster
 	$(TELL_IF_LATE)
 
