@@ -14,7 +14,7 @@ metadata:
     app.kubernetes.io/version: '4.3.6'
     dashboards: main
     grafana_dashboard: '1'
-    helm.sh/chart: rabbitmq-workers-0.1.0
+    helm.sh/chart: rabbitmq-workers-0.2.0
     team: orders
 data:
   rabbitmq-workers-workers.json: |

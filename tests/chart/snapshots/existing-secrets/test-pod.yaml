@@ -12,7 +12,7 @@ metadata:
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.1.0
+    helm.sh/chart: rabbitmq-workers-0.2.0
 spec:
   activeDeadlineSeconds: 270
   automountServiceAccountToken: false
@@ -37,7 +37,7 @@ spec:
       envFrom:
         - secretRef:
             name: producer-environment
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -90,7 +90,7 @@ spec:
       envFrom:
         - secretRef:
             name: producer-environment
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -133,7 +133,7 @@ spec:
       envFrom:
         - secretRef:
             name: producer-environment
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:

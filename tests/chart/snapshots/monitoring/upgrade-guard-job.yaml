@@ -13,7 +13,7 @@ metadata:
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.1.0
+    helm.sh/chart: rabbitmq-workers-0.2.0
 spec:
   activeDeadlineSeconds: 300
   backoffLimit: 0
@@ -40,7 +40,7 @@ spec:
             - '4.3.6'
             - --ca
             - /run/secrets/broker-tls/ca.crt
-          image: rabbitmq-workers:0.1.0
+          image: rabbitmq-workers:0.2.0
           imagePullPolicy: IfNotPresent
           resources:
             limits:

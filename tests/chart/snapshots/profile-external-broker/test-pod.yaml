@@ -12,7 +12,7 @@ metadata:
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.1.0
+    helm.sh/chart: rabbitmq-workers-0.2.0
 spec:
   activeDeadlineSeconds: 270
   automountServiceAccountToken: false
@@ -32,7 +32,7 @@ spec:
               fieldPath: metadata.name
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -68,7 +68,7 @@ spec:
               fieldPath: metadata.name
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -102,7 +102,7 @@ spec:
               fieldPath: metadata.name
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:

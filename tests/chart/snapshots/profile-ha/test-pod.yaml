@@ -12,7 +12,7 @@ metadata:
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.1.0
+    helm.sh/chart: rabbitmq-workers-0.2.0
 spec:
   activeDeadlineSeconds: 270
   automountServiceAccountToken: false
@@ -34,7 +34,7 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -89,7 +89,7 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -129,7 +129,7 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:

@@ -12,7 +12,7 @@ metadata:
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.1.0
+    helm.sh/chart: rabbitmq-workers-0.2.0
 spec:
   activeDeadlineSeconds: 270
   automountServiceAccountToken: false
@@ -34,7 +34,7 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_SERVER_NAME
           value: rabbitmq.example.com
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -83,7 +83,7 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_SERVER_NAME
           value: rabbitmq.example.com
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -121,7 +121,7 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_SERVER_NAME
           value: rabbitmq.example.com
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:

@@ -12,7 +12,7 @@ metadata:
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.1.0
+    helm.sh/chart: rabbitmq-workers-0.2.0
 spec:
   activeDeadlineSeconds: 270
   automountServiceAccountToken: false
@@ -38,7 +38,7 @@ spec:
           value: /run/secrets/broker-tls/tls.crt
         - name: MQ_TLS_KEY
           value: /run/secrets/broker-tls/tls.key
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -97,7 +97,7 @@ spec:
           value: /run/secrets/broker-tls/tls.crt
         - name: MQ_TLS_KEY
           value: /run/secrets/broker-tls/tls.key
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -141,7 +141,7 @@ spec:
           value: /run/secrets/broker-tls/tls.crt
         - name: MQ_TLS_KEY
           value: /run/secrets/broker-tls/tls.key
-      image: rabbitmq-workers:0.1.0
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:

@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-backfill-7f4d6074
+  name: release-name-rabbitmq-workers-backfill-53322192
   labels:
     app.kubernetes.io/component: backfill
     app.kubernetes.io/instance: release-name
@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.1.0
+    helm.sh/chart: rabbitmq-workers-0.2.0
 spec:
   completions: 1
   parallelism: 1
@@ -40,7 +40,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-backfill
-          image: rabbitmq-workers:0.1.0
+          image: rabbitmq-workers:0.2.0
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -98,7 +98,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-backfill
-          image: rabbitmq-workers:0.1.0
+          image: rabbitmq-workers:0.2.0
           imagePullPolicy: IfNotPresent
           resources:
             limits:
