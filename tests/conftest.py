@@ -1,4 +1,4 @@
-"""Needs of the tests, and the real things they share: a broker and a cluster."""
+"""Test requirements, test order and the shared broker."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 import pytest
 from hypothesis import settings
 
-# Here and not when it is needed: while pytest rewrites a module, Python 3.11 cannot bear that
-# leftovers of kr8s are collected and told of.
+# Import early: Python 3.11 fails if leftover kr8s objects are garbage-collected and reported while
+# pytest rewrites a module.
 import chartproof.chart.fake_api  # noqa: F401
 from tests.support import needs, schedule
 
@@ -17,12 +17,12 @@ if TYPE_CHECKING:
     from tests.support.broker import Broker
 
 pytest_plugins = ["pytester"]
-# By these, pytest-xdist tells a process that it is one of its workers.
+# pytest-xdist sets these variables in its workers.
 WORKERS = ("PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "PYTEST_XDIST_TESTRUNUID")
-# No tests, and a package named workers: pytest would import it under that name.
+# Contains no tests, and pytest would import its package as `workers`.
 collect_ignore = ["benchmarks"]
 
-# The time of an example depends on what else the machine does, and says nothing of the code.
+# An example's duration depends on the machine's load, so deadlines would be flaky.
 settings.register_profile("without deadline", deadline=None)
 settings.load_profile("without deadline")
 
@@ -51,7 +51,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 @pytest.fixture(scope="session", autouse=True)
 def _nothing_is_cached() -> Iterator[None]:
-    """Have each test lint for itself: what it replaces in this process is in no digest."""
+    """Bypass cached lint results, whose keys don't cover what a test patches."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("chartproof.lint.cache.results", lambda: None)
         yield
@@ -59,7 +59,7 @@ def _nothing_is_cached() -> Iterator[None]:
 
 @pytest.fixture(scope="session", autouse=True)
 def _a_pytest_of_a_test_is_a_first_one() -> Iterator[None]:
-    """Have a pytest that a test runs report as ever, and for itself alone."""
+    """Isolate nested pytest runs, so that they report normally."""
     with pytest.MonkeyPatch.context() as patch:
         for name in WORKERS:
             patch.delenv(name, raising=False)
@@ -68,7 +68,7 @@ def _a_pytest_of_a_test_is_a_first_one() -> Iterator[None]:
 
 @pytest.fixture(scope="session")
 def broker() -> Iterator[Broker]:
-    """Give a real RabbitMQ on loopback, shared by the whole run."""
+    """Provide a real RabbitMQ on loopback, shared by the whole run."""
     from tests.support.broker import Broker
 
     with Broker() as running:

@@ -1,19 +1,19 @@
 name: Bug
-description: Something does not do what its documentation says
+description: Something doesn't work as documented
 labels: [bug]
 body:
   - type: dropdown
     id: part
     attributes:
-      label: Where
+      label: Component
       options: [chart, workers, chartproof]
     validations:
       required: true
   - type: textarea
     id: steps
     attributes:
-      label: How to see it
-      description: Commands, values and handler, as small as they still show it. No passwords, please.
+      label: Steps to reproduce
+      description: A minimal example with commands, values and handler. Remove any passwords.
       render: shell
     validations:
       required: true

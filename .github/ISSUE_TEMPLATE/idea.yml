@@ -1,11 +1,11 @@
 name: Idea
-description: Something you want to do, and cannot
+description: Suggest a feature or an improvement
 labels: [enhancement]
 body:
   - type: textarea
     id: job
     attributes:
       label: What you want to do
-      description: The task, rather than the feature. What do you do today instead?
+      description: Describe your use case and any workaround you use today.
     validations:
       required: true

@@ -12,7 +12,7 @@ jobs:
     timeout-minutes: 90
     container:
       image: debian:bookworm
-      # The tests start a Kubernetes of their own. What a machine cannot give is skipped, and said.
+      # The tests start their own Kubernetes. Tests that can't run here are reported as skipped.
       options: --privileged
     steps:
       - run: apt-get update && apt-get install --yes ca-certificates git make python3-venv

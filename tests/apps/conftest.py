@@ -1,4 +1,4 @@
-"""A queue of its own for each test, and workers that end with it."""
+"""Gives each test its own queue, and stops its workers afterwards."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 DELIVERY_LIMIT = 2
 LULL = 2.0
-"""Seconds without a message after which no more are awaited."""
+"""Stop waiting after this many seconds without a message."""
 
 
 @dataclass
@@ -33,7 +33,7 @@ class Bench:
     broker: Broker
     queue: str = field(default_factory=lambda: f"test-{uuid4().hex[:8]}")
     network: Path | None = None
-    """The network namespace of the workers, by its file, if it is not the test's own."""
+    """The path of the workers' network namespace, if it differs from the test's."""
     delivery_limit: int = DELIVERY_LIMIT
     _started: list[Running] = field(default_factory=list)
 
@@ -49,7 +49,7 @@ class Bench:
 
     def declare(self) -> None:
         """Make both queues."""
-        # As in the chart: a dead letter has all its failures counted, and may fail further.
+        # As in the chart: a dead letter keeps its failure count, and may fail again.
         self.broker.declare(self.dead, x_queue_type="quorum", x_delivery_limit=-1)
         self.broker.declare(
             self.queue,
@@ -60,7 +60,7 @@ class Bench:
         )
 
     def redeclare(self, delivery_limit: int) -> None:
-        """Make the queues anew, with another limit."""
+        """Recreate the queues with another limit."""
         self.delivery_limit = delivery_limit
         for queue in (self.queue, self.dead):
             self.broker.delete(queue)
@@ -75,7 +75,7 @@ class Bench:
             "audit": True,
             "rate": 0,
             "handler": "trial:nothing",
-            "failure_pause": 0.1,  # or tests of dead letters would wait for long
+            "failure_pause": 0.1,  # keeps dead-letter tests fast
             **variables,
         }
         running = Running(command, settings, self.network, TRIAL_SECONDS=str(seconds))
@@ -83,13 +83,13 @@ class Bench:
         return running
 
     def produce(self, count: int) -> set[str]:
-        """Publish so many messages, and return their ids."""
+        """Publish this many messages and return their ids."""
         producer = self.start("produce", count=count)
         assert producer.exit_code() == 0
         return producer.confirmed
 
     def fetch(self, queue: str) -> list[tuple[BasicProperties, bytes]]:
-        """Take all messages out of a queue: properties and bodies."""
+        """Drain a queue and return the properties and bodies."""
         fetched: list[tuple[BasicProperties, bytes]] = []
         with self.broker.channel() as channel:
             while True:
@@ -103,7 +103,7 @@ class Bench:
     def _consume(
         channel: BlockingChannel, queue: str, count: int
     ) -> Iterator[tuple[BasicProperties, bytes]]:
-        """Take so many messages, all in one go: thousands would take long one by one."""
+        """Consume this many messages in bulk, which is faster than one by one."""
         if count:
             deliveries = channel.consume(queue, inactivity_timeout=LULL)
             for method, properties, body in islice(deliveries, count):
@@ -114,7 +114,7 @@ class Bench:
             channel.cancel()
 
     def end(self) -> None:
-        """End every worker and take the queues away."""
+        """Stop all workers and delete the queues."""
         for running in self._started:
             running.end()
         for queue in (self.queue, self.dead):
@@ -123,7 +123,7 @@ class Bench:
 
 @pytest.fixture(autouse=True)
 def _handlers_and_a_log_for_each_test() -> Iterator[None]:
-    """Have the handlers on the path, and the log that a test sets up end with it."""
+    """Make the handlers importable, and reset logging after the test."""
     with pytest.MonkeyPatch.context() as patch:
         patch.syspath_prepend(program.HANDLERS)
         patch.setattr(logs, "_handler", logs._handler)
@@ -133,7 +133,7 @@ def _handlers_and_a_log_for_each_test() -> Iterator[None]:
 
 @pytest.fixture
 def bench(broker: Broker) -> Iterator[Bench]:
-    """Give a fresh queue on the real broker."""
+    """Provide a fresh queue on the real broker."""
     bench = Bench(broker)
     bench.declare()
     yield bench
@@ -141,5 +141,5 @@ def bench(broker: Broker) -> Iterator[Bench]:
 
 
 def failed_deliveries(properties: BasicProperties) -> int:
-    """Return how often the broker counted a delivery of the message as failed."""
+    """Return the broker's count of failed deliveries for a message."""
     return int((properties.headers or {}).get("x-delivery-count", 0))

@@ -1,4 +1,4 @@
-"""What the chart's tests share."""
+"""Shared fixtures for the chart tests."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def render_with(render: Callable[..., Release]) -> Callable[..., Release]:
 
 @pytest.fixture(scope="session")
 def topology_broker(chart: Chart) -> Iterator[ChartBroker]:
-    """Give a broker that was started with all that the case `topology` declares."""
+    """Provide a broker with everything that the case `topology` declares."""
     secrets = {"billing-rabbitmq": {"login": "bill", "password": "pay"}}
     with ChartBroker(render_chart(chart, load_values([TOPOLOGY])), secrets) as running:
         yield running

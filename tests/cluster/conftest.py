@@ -1,4 +1,4 @@
-"""One real cluster for all tests of this folder that leave it whole, each in its own namespace."""
+"""One real cluster, shared by the non-destructive tests. Each uses its own namespace."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ from chartproof.cluster.up import image_references
 from tests.cluster.releases import worker_image
 
 REPOSITORY = Path(__file__).parents[2]
-# Another name keeps two runs on one machine out of each other's way.
+# Use different names to isolate two runs on one machine.
 CLUSTER_NAME = os.environ.get("CHARTPROOF_CLUSTER", "tests")
-# Held by each process that uses the cluster, and while one looks whether it is the only one.
+# Locks: one held by each user of the cluster, one while checking for other users.
 USERS = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
 TURN = USERS.with_suffix(".turn")
-# Where nothing is built yet the first test of each module waits for Kubernetes, or KEDA, to be.
+# With an empty cache, a module's first test waits for Kubernetes or KEDA to build.
 BUILDING_S = 3600
 
 
@@ -41,7 +41,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 @contextmanager
 def named(name: str) -> Iterator[ClusterLayout]:
-    """Have this process, and those that it starts, take the cluster of this name for theirs."""
+    """Select the named cluster for this process and its children."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("CHARTPROOF_CLUSTER", name)
         yield cluster_layout()
@@ -49,7 +49,7 @@ def named(name: str) -> Iterator[ClusterLayout]:
 
 @pytest.fixture(scope="session")
 def cluster() -> Iterator[NodeCluster]:
-    """Give three embedded nodes that have the chart's images, shared by the processes of a run."""
+    """Provide three embedded nodes that have the chart's images, shared by the processes of a run."""
     with _users() as used:
         with locked(TURN), named(CLUSTER_NAME) as layout:
             if _alone(used):
@@ -60,7 +60,7 @@ def cluster() -> Iterator[NodeCluster]:
 
 @pytest.hookimpl(trylast=True)
 def pytest_sessionfinish() -> None:
-    """Take the cluster away with its last user; where xdist's were interrupted, it is theirs."""
+    """Remove the cluster after its last user, even if xdist's workers were interrupted."""
     with locked(TURN), named(CLUSTER_NAME) as layout, _users() as used:
         if layout.folder.exists() and _alone(used):
             NodeEngine().stop()
@@ -74,7 +74,7 @@ def _users() -> Iterator[IO[str]]:
 
 
 def _alone(used: IO[str]) -> bool:
-    """Take the cluster's file for this process alone; return whether nobody else uses it."""
+    """Try to lock the cluster exclusively, and return whether that worked."""
     try:
         fcntl.flock(used, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
@@ -83,9 +83,9 @@ def _alone(used: IO[str]) -> bool:
 
 
 def _bring_up(layout: ClusterLayout) -> None:
-    """Start the nodes, and write the values that releases need to fit on them, side by side."""
+    """Start the nodes, and write values that let several releases fit on them."""
     engine, progress = NodeEngine(nodes=3), Progress()
-    engine.stop()  # what a run left that was killed
+    engine.stop()  # clean up after a killed run
     worker = build_image("rabbitmq-workers", REPOSITORY / "apps", progress)
     release = render(Chart.load(REPOSITORY / "chart"), {})
     others = engine.images(image_references(release), progress)

@@ -1,4 +1,4 @@
-"""What the tests of pages share; the samples are projects of their own, with tests of their own."""
+"""Shared fixtures for the docs tests. The samples are separate projects with their own tests."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ collect_ignore = ["samples"]
 
 @pytest.fixture
 def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
-    """Give a clone of this repository as its maintainer has it, with a remote and a key."""
+    """Provide a maintainer's clone of this repository, with a remote and a signing key."""
     folder = tmp_path / "clone"
     git(tmp_path, "clone", "--quiet", "--bare", str(REPOSITORY), str(tmp_path / "origin.git"))
     git(tmp_path, "clone", "--quiet", str(tmp_path / "origin.git"), str(folder))
@@ -36,9 +36,9 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
 
 @pytest.fixture
 def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Give a virtual environment that finds the packages of others in this one.
+    """Provide a virtual environment that reuses this one's third-party packages.
 
-    Its pip installs what is of this repository, which takes seconds, not minutes.
+    Its pip installs only this repository's packages, which takes seconds rather than minutes.
     """
     folder = tmp_path / "venv"
     venv.create(folder)

@@ -1,4 +1,4 @@
-"""Small charts, packed: what a publisher is given."""
+"""Small packaged charts for the publishing tests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A real RabbitMQ for tests, on free ports of loopback and with no trace left behind."""
+"""A real RabbitMQ for tests. It uses free loopback ports and cleans up after itself."""
 
 from __future__ import annotations
 
@@ -30,28 +30,28 @@ from tests.support.certificates import Authority
 LOGIN = "guest"
 START_S = 180
 STOP_S = 30
-# RabbitMQ 4.3 notes its quorum queues on disk a moment late: one declared less than a second
-# before the broker is killed comes back empty, whatever was confirmed.
+# RabbitMQ 4.3 saves new quorum queues to disk with a delay. A queue declared less than a second
+# before a kill comes back empty, even if its messages were confirmed.
 REGISTERED_S = 1.5
 LOOK_S = 0.1
 LAST_LINES = 30
 SETTINGS = "/run/settings"
 SERVER_NAME = "broker.example"
-"""What its certificate is for, beside localhost."""
+"""The name in the broker's certificate, besides localhost."""
 Made = TypeVar("Made")
 EPHEMERAL_PORTS = Path("/proc/sys/net/ipv4/ip_local_port_range")
 
 
 class Broker:
-    """One broker. It listens once the constructor returns, and is gone after `close`.
+    """A broker that listens from construction until `close`.
 
-    What it is started with lies in the folder `settings`, which the broker sees as SETTINGS.
+    Its configuration is in the folder `settings`, which the broker sees as SETTINGS.
     """
 
     command: tuple[str, ...] = ("rabbitmq-server",)
     address = "127.0.0.1"
     vhost = "/"
-    """Where queues are, and where `url` leads."""
+    """The virtual host for queues and for `url`."""
 
     def __init__(self) -> None:
         self.amqp_port, self.amqps_port, self.management_port = free_ports(3)
@@ -63,7 +63,7 @@ class Broker:
         self._declared_at = 0.0
         (self._path / "home").mkdir()
         self.authority = Authority(self._path / "settings")
-        """Vouches for the broker, and for the clients that it lets in over TLS."""
+        """Signs the broker's certificate and those of its TLS clients."""
         self.authority.issue(SERVER_NAME, "localhost")
         (self._path / "settings/rabbitmq.conf").write_text(self._configuration())
         (self._path / "settings/enabled_plugins").write_text("[rabbitmq_management].\n")
@@ -110,18 +110,18 @@ class Broker:
         self._declared_at = time.monotonic()
 
     def delete(self, queue: str) -> None:
-        """Delete a queue; no error when there is none."""
+        """Delete a queue if it exists."""
         with self.channel() as channel:
             channel.queue_delete(queue)
 
     def depth(self, queue: str) -> int:
-        """Return how many messages wait in a queue, without those a consumer holds."""
+        """Count the ready messages in a queue, excluding unacknowledged ones."""
         with self.channel() as channel:
             return channel.queue_declare(queue, passive=True).method.message_count or 0
 
     @contextmanager
     def channel(self) -> Iterator[BlockingChannel]:
-        """Give a channel on a connection of its own; the broker may end while it is open."""
+        """Yield a channel on a new connection. The broker may stop while it is open."""
         parameters = pika.URLParameters(self.url())
         connection = self._inside(lambda: pika.BlockingConnection(parameters))
         try:
@@ -145,13 +145,13 @@ class Broker:
             time.sleep(LOOK_S)
 
     def serves(self) -> bool:
-        """Tell whether it says of itself that it serves clients."""
+        """Return whether the broker reports that it is ready for clients."""
         return self.ask("/api/health/checks/ready-to-serve-clients")[0] == 200
 
     def ask(
         self, path: str, method: str = "GET", body: object = None, login: str = f"{LOGIN}:{LOGIN}"
     ) -> tuple[int, str]:
-        """Return the status and text that its management gives; status 0 without an answer."""
+        """Return the management API's status and body, or status 0 if it doesn't respond."""
 
         def get() -> tuple[int, str]:
             host = HTTPConnection(self.address, self.management_port, timeout=10)
@@ -168,7 +168,7 @@ class Broker:
         return self._inside(get)
 
     def add_user(self, name: str, password: str, configure: str = "^$", others: str = ".*") -> None:
-        """Add a user with these rights in the first virtual host, or change them."""
+        """Add or update a user with these permissions in the first virtual host."""
         self._change("PUT", f"users/{name}", {"password": password, "tags": ""})
         self.permit(name, configure, others)
 
@@ -187,7 +187,7 @@ class Broker:
         self.permit(LOGIN, ".*", vhost=name)
 
     def delete_vhost(self, name: str) -> None:
-        """Delete a virtual host with all that is in it."""
+        """Delete a virtual host and its contents."""
         self._change("DELETE", f"vhosts/{name}")
 
     def disconnect(self, user: str = LOGIN) -> None:
@@ -195,22 +195,22 @@ class Broker:
         self._change("DELETE", f"connections/username/{user}")
 
     def _change(self, method: str, path: str, body: object = None) -> None:
-        # rabbitmqctl would take two seconds of the processor for the same.
+        # rabbitmqctl would need two seconds of CPU time for this.
         status, answer = self.ask(f"/api/{path}", method, body)
         assert status in (201, 204), f"{method} {path}: {status} {answer}"
 
     def stop(self) -> None:
-        """Stop it in good order; its data stays."""
+        """Stop the broker gracefully and keep its data."""
         self._end(signal.SIGTERM)
 
     def kill(self) -> None:
-        """Kill every process of it at once; its data stays."""
+        """Kill all the broker's processes and keep its data."""
         time.sleep(max(0, self._declared_at + REGISTERED_S - time.monotonic()))
         self._end(container.KILL)
 
     @property
     def pid(self) -> int:
-        """The process that stands for it; all others are below that one."""
+        """The root of the broker's process tree."""
         assert self._process is not None, "it does not run"
         return self._process.pid
 
@@ -224,17 +224,17 @@ class Broker:
         return output
 
     def close(self) -> None:
-        """End it, if it runs, and remove its data."""
+        """Stop the broker if it is running, and delete its data."""
         if self._process is not None:
             self._end(container.KILL)
         self._folder.cleanup()
 
     def _inside(self, connect: Callable[[], Made]) -> Made:
-        """Make a connection in the network that it is in."""
+        """Connect from inside the broker's network."""
         return connect()
 
     def _prepare(self) -> None:
-        """Write what else it reads; for brokers that are started in another way."""
+        """Write extra configuration. Override this to start a broker differently."""
 
     def _end(self, signal_number: int) -> None:
         assert self._process is not None, "it does not run"
@@ -284,10 +284,10 @@ log.console = true
 
 
 def free_ports(count: int) -> list[int]:
-    """Return ports of loopback that nothing uses.
+    """Return free loopback ports.
 
-    None is of those that the kernel gives to outgoing connections: a client that tries a port of
-    its own kind again and again, while the broker is down, ends up connected to itself.
+    They are outside the ephemeral range: a client that keeps retrying an ephemeral port while the
+    broker is down eventually connects to itself.
     """
     first_ephemeral = int(EPHEMERAL_PORTS.read_text().split()[0])
     found: list[int] = []

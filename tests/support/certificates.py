@@ -1,4 +1,4 @@
-"""Certificates for tests: an authority, and what it vouches for."""
+"""A certificate authority for tests."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ VALID = timedelta(days=1)
 
 
 class Authority:
-    """An authority with a folder of its own, `ca.crt` in it."""
+    """A CA that keeps `ca.crt` in its own folder."""
 
     def __init__(self, folder: Path) -> None:
         folder.mkdir(parents=True, exist_ok=True)
@@ -28,7 +28,7 @@ class Authority:
         self.ca.write_bytes(pem(builder.sign(self._key, hashes.SHA256())))
 
     def issue(self, name: str, *names: str, valid: timedelta = VALID) -> tuple[Path, Path]:
-        """Make a certificate for DNS names, and return the files of it and its private key."""
+        """Issue a certificate for DNS names, and return the certificate and key files."""
         key = ec.generate_private_key(ec.SECP256R1())
         subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         alternatives = x509.SubjectAlternativeName([x509.DNSName(each) for each in (name, *names)])

@@ -17,5 +17,5 @@ def chart(name: str) -> Chart:
 
 
 def rendering_cases(folder: Path) -> list[Case]:
-    """Give the cases of a chart but those that have to fail."""
+    """Return a chart's cases, except those that are expected to fail."""
     return [case for case in cases_of(folder) if case.expected_failure is None]

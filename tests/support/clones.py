@@ -1,4 +1,4 @@
-"""Git repositories for tests, as their authors would make them."""
+"""Git repositories for tests."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def git(folder: Path, *words: str) -> str:
 
 
 def commit(folder: Path, message: str = "Change") -> None:
-    """Make a repository of a folder, if it is none, and commit all that is in it."""
+    """Commit everything in a folder, creating the repository if needed."""
     if not (folder / ".git").exists():
         git(folder, "init", "--quiet", "--initial-branch=main")
     git(folder, "add", "--all")

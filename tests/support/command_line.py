@@ -1,4 +1,4 @@
-"""`chartproof` as it is typed: the program, or the same within a test's process."""
+"""Runs `chartproof` as a subprocess or in the test's process."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ CHARTPROOF = Path(sys.executable).with_name("chartproof")
 
 
 class Ended(NamedTuple):
-    """How a command ended and what it printed."""
+    """A command's exit code and output."""
 
     code: object
     out: str
@@ -26,7 +26,7 @@ Run = Callable[..., Ended]
 
 
 def runner(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], *first: str) -> Run:
-    """Return a function that runs `chartproof`, the `first` words before those it is given."""
+    """Return a function that runs `chartproof` with `first` before its own arguments."""
 
     def run(*words: object) -> Ended:
         monkeypatch.setattr(sys, "argv", ["chartproof", *first, *map(str, words)])

@@ -1,6 +1,6 @@
-"""Objects of kinds that Kubernetes lacks, held against the definitions of those who bring them.
+"""Validates custom resources against their upstream CRDs.
 
-The definitions come out of the projects' Go modules, which hold them as a cluster gets them.
+The CRDs come from each project's Go module.
 """
 
 from __future__ import annotations
@@ -26,22 +26,21 @@ SOURCES = {
 
 
 def is_custom(manifest: Manifest) -> bool:
-    """Tell whether an object is of a kind that a custom resource definition brings."""
+    """Return whether an object is a custom resource."""
     return manifest.body["apiVersion"].partition("/")[0] in SOURCES
 
 
 def validate(manifest: Manifest) -> None:
-    """Hold an object against its definition; fields that are not in it are faults.
+    """Validate an object against its CRD, rejecting unknown fields.
 
-    Raises jsonschema.ValidationError, or LookupError or OSError for a kind or version that there
-    is not.
+    Raises jsonschema.ValidationError, or LookupError or OSError for an unknown kind or version.
     """
     group, _, version = manifest.body["apiVersion"].partition("/")
     jsonschema.validate(manifest.body, _schemas(group, manifest.kind)[version])
 
 
 def definition(group: str, kind: str) -> dict[str, Any]:
-    """Return the definition of a kind, as a cluster gets it. Raises OSError where there is none."""
+    """Return a kind's CRD. Raises OSError if there is none."""
     module, folder = SOURCES[group]
     text = (module.folder() / folder / f"{group}_{kind.lower()}s.yaml").read_text()
     found: dict[str, Any] = yaml.load(text, yaml.CSafeLoader)
@@ -53,14 +52,14 @@ def _schemas(group: str, kind: str) -> dict[str, Schema]:
     found = {}
     for version in definition(group, kind)["spec"]["versions"]:
         schema = _closed(version["schema"]["openAPIV3Schema"])
-        # The API server knows all of the metadata, and the definition says only `object`.
+        # The API server validates metadata itself; the CRD only says `object`.
         schema["properties"]["metadata"] = {"type": "object"}
         found[version["name"]] = schema
     return found
 
 
 def _closed(schema: Any) -> Any:
-    """Refuse fields that a definition does not have: the API server would drop them silently."""
+    """Reject unknown fields, which the API server would drop silently."""
     if isinstance(schema, list):
         return [_closed(each) for each in schema]
     if not isinstance(schema, dict):
@@ -69,6 +68,6 @@ def _closed(schema: Any) -> Any:
     if isinstance(closed.get("properties"), dict) and "type" in closed:
         closed.setdefault("additionalProperties", False)
     if isinstance(pattern := closed.get("pattern"), str) and "(?i)" in pattern:
-        # Go lets flags stand anywhere, Python at the start alone.
+        # Go allows regex flags anywhere, Python only at the start.
         closed["pattern"] = "(?i)" + pattern.replace("(?i)", "")
     return closed

@@ -1,4 +1,4 @@
-"""A process that is stopped with all that it has started, as by a hypervisor that pauses it."""
+"""Freezes a process tree, like a hypervisor pausing a VM."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pathlib import Path
 
 @contextmanager
 def frozen(pid: int) -> Iterator[None]:
-    """Stop a process and its descendants; its connections stay, and nobody answers on them."""
+    """Suspend a process and its descendants. Their connections stay open but silent."""
     _send(pid, signal.SIGSTOP)
     try:
         yield

@@ -1,4 +1,4 @@
-"""Go modules: their files, and programs that are built from them once."""
+"""Downloads Go modules, and builds and caches their programs."""
 
 from __future__ import annotations
 
@@ -26,17 +26,17 @@ class GoModule:
     version: str
 
     def folder(self) -> Path:
-        """Return the module's files in Go's own cache, which are not to be written to.
+        """Return the module's folder in Go's cache. Treat it as read-only.
 
-        Raises ChartproofError when they cannot be downloaded.
+        Raises ChartproofError if the download fails.
         """
         return _folder(self)
 
     def build(self, *packages: str, files: Mapping[str, str | None] | None = None) -> Path:
-        """Return a folder with the programs of these packages of the module, built once.
+        """Build these packages once, and return the folder with the binaries.
 
-        `files` are the texts of those that are to differ, by their paths in the module; None leaves
-        one out. Raises ChartproofError with what the compiler said.
+        `files` maps paths in the module to new contents, or to None to omit the file. Raises
+        ChartproofError with the compiler's output.
         """
         files = files or {}
         inputs = (packages, sorted(files.items()), (source() / "go.mod").read_text())
@@ -69,9 +69,9 @@ def _with(folder: Path, files: Mapping[str, str | None], copy: Path) -> Path:
 
 
 def _share_dependencies(folder: Path) -> None:
-    """Give a module the nodes' versions of the libraries that both use.
+    """Pin shared dependencies to the versions that the nodes use.
 
-    Those are most of each program, and Go has compiled them already.
+    They make up most of each program, and Go has already compiled them.
     """
     nodes = json.loads(run([go(), "mod", "edit", "-json"], cwd=source()).stdout)
     edits = []
@@ -100,7 +100,7 @@ PROMETHEUS_OPERATOR = GoModule("github.com/prometheus-operator/prometheus-operat
 
 
 def kubectl() -> Path:
-    """Return kubectl, of the version of the embedded nodes; the first call builds it."""
+    """Return a kubectl that matches the embedded nodes. The first call builds it."""
     main = Path(__file__).with_name("kubectl") / "main.go"
     files = {"cmd/kubectl/main.go": main.read_text()}
     return KUBECTL.build("./cmd/kubectl", files=files) / "kubectl"

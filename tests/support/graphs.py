@@ -1,4 +1,4 @@
-"""Graphs of fixture charts, and short words for what is in them."""
+"""Helpers to build and inspect graphs of fixture charts."""
 
 from __future__ import annotations
 
@@ -41,13 +41,13 @@ def config_map(name: str, **labels: str) -> dict[str, Any]:
 
 
 def service(name: str) -> dict[str, Any]:
-    """Return a Service that leads to the pods of the component with its name."""
+    """Return a Service that selects the component of the same name."""
     spec = {"selector": {"component": name}, "ports": [{"name": "http", "port": 80}]}
     return {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name}, "spec": spec}
 
 
 def deployment(name: str, **env: str) -> dict[str, Any]:
-    """Return a Deployment of the component with its name, with these variables."""
+    """Return a Deployment for the named component, with these environment variables."""
     labels = {"component": name}
     container = {
         "name": "main",
@@ -95,6 +95,6 @@ def called(graph: Graph, key: Key) -> str:
 
 
 def titles(picture: str) -> set[str]:
-    """Return what the nodes and edges of a picture say when they are pointed at."""
+    """Return the tooltips of a picture's nodes and edges."""
     links = Xml.fromstring(picture.encode()).iter("{http://www.w3.org/2000/svg}a")  # noqa: S314 - our own
     return {link.get("{http://www.w3.org/1999/xlink}title", "") for link in links}

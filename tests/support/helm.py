@@ -1,4 +1,4 @@
-"""The real Helm CLIs, each with a home of its own."""
+"""The real Helm CLIs, each with its own home folder."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ HELMS = {"helm 3": HELM3, "helm 4": HELM4}
 
 
 def homes(folder: Path) -> Mapping[str, str]:
-    """Return the variables that have Helm keep settings, caches and logins in a folder."""
+    """Return the variables that point Helm's settings, caches and logins at a folder."""
     return {f"HELM_{kind}_HOME": str(folder / kind.lower()) for kind in ("CONFIG", "CACHE", "DATA")}
 
 
@@ -26,7 +26,7 @@ class Helm:
     home: Path
 
     def run(self, *words: str | Path) -> subprocess.CompletedProcess[str]:
-        """Run it, and return how it ended."""
+        """Run Helm and return the result."""
         return subprocess.run(
             [self.tool.path(), *words],
             env={**os.environ, **homes(self.home), "HOME": str(self.home)},
@@ -36,7 +36,7 @@ class Helm:
         )
 
     def __call__(self, *words: str | Path) -> str:
-        """Run it, expect that it succeeds, and return what it printed."""
+        """Run Helm, assert that it succeeds and return its output."""
         done = self.run(*words)
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout

@@ -1,4 +1,4 @@
-"""Charts written in a test, for what is too small for a fixture chart."""
+"""Inline charts, for tests too small to need a fixture chart."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ CHART_YAML = "apiVersion: v2\nname: shop\nversion: 1.0.0\n"
 
 
 def write_chart(folder: Path, files: Mapping[str, str]) -> Chart:
-    """Write a chart of these files, and a Chart.yaml where they have none."""
+    """Write these files as a chart, adding a Chart.yaml if it is missing."""
     for name, text in {"Chart.yaml": CHART_YAML, **files}.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
@@ -29,7 +29,7 @@ def write_chart(folder: Path, files: Mapping[str, str]) -> Chart:
 def found_in(
     rule: str, template: str, options: RenderOptions | None = None, *, values: str = ""
 ) -> list[Finding]:
-    """Return what a rule finds in the objects that a template writes, with these values.yaml."""
+    """Return a rule's findings for a template rendered with these values."""
     with TemporaryDirectory() as folder:
         files = {"templates/all.yaml": template, "values.yaml": values}
         chart = write_chart(Path(folder), files)
@@ -43,5 +43,5 @@ def found_with(rule: str, chart: Chart, *cases: dict[str, Any]) -> list[Finding]
 
 
 def messages(findings: Sequence[Finding]) -> list[str]:
-    """Return what is said."""
+    """Return the findings' messages."""
     return [finding.message for finding in findings]

@@ -1,4 +1,4 @@
-"""OpenPGP keys for tests, in a GnuPG home of their own."""
+"""OpenPGP keys for tests, in a separate GnuPG home."""
 
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ class Key:
 
     @property
     def environment(self) -> Mapping[str, str]:
-        """What makes GnuPG use it."""
+        """The environment variables that make GnuPG use this key."""
         return {"GNUPGHOME": str(self.home)}
 
 
 @contextmanager
 def new_key(passphrase: str = "", owner: str = OWNER) -> Iterator[Key]:
-    """Make a key; its agent ends with the block."""
-    # In /tmp, as the path of the agent's socket may not be longer than 107 bytes.
+    """Create a key, and stop its agent on exit."""
+    # Use /tmp because the agent's socket path is limited to 107 bytes.
     with TemporaryDirectory(prefix="gpg-", dir="/tmp") as folder:
         home = Path(folder, "home")
         home.mkdir(mode=0o700)
-        # Else passphrases are made slow to guess, and slow to use.
+        # The default passphrase hashing is deliberately slow.
         (home / "gpg-agent.conf").write_text("s2k-count 65536\n")
         key = Key(home, Path(folder, "public.gpg"), Path(folder, "secret.gpg"))
         unlock = ["--pinentry-mode", "loopback", "--passphrase", passphrase]

@@ -1,8 +1,7 @@
-"""Ends a piece of work right before its n-th step, as a kill would: nothing changes any more.
+"""Simulates a kill just before the nth step of an operation.
 
-A step is what changes something for others: a file that is opened for writing, renamed or removed,
-a folder that is made, a program that is started. Python itself tells of them, by its audit hooks,
-so that no step can be forgotten.
+A step is a side effect: writing, renaming or removing a file, creating a folder, or starting a
+program. Python's audit hooks report them, so none is missed.
 """
 
 from __future__ import annotations
@@ -18,16 +17,16 @@ _READS = {
     *("cat-file", "check-ref-format", "config", "for-each-ref", "ls-files", "ls-remote", "ls-tree"),
     *("merge-base", "rev-parse", "show", "status", "symbolic-ref"),
 }
-"""The commands of git that change nothing: a kill before one is a kill before the next step."""
+"""Read-only git commands, which don't count as steps."""
 _watching: list[Callable[[str, tuple[object, ...]], None]] = []
 
 
 class Killed(BaseException):
-    """The end; whatever would still be cleaned up is a step, and ends the same way."""
+    """The simulated kill. Cleanup steps raise it too, so they have no effect."""
 
 
 def is_killed(step: int, folder: Path, work: Callable[[], object]) -> bool:
-    """Do a piece of work until its step 0, 1, 2 ... below `folder`; tell whether it came so far."""
+    """Run until the given step (from 0) under `folder`; return whether it was reached."""
     left = step
 
     def watch(event: str, args: tuple[object, ...]) -> None:
@@ -60,5 +59,5 @@ def _is_step(event: str, args: tuple[object, ...], folder: Path) -> bool:
 
 @cache
 def _hook() -> None:
-    """Begin to listen, once: a hook stays as long as the process."""
+    """Install the audit hook once, because it can't be removed."""
     sys.addaudithook(lambda event, args: _watching[0](event, args) if _watching else None)

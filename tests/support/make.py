@@ -1,4 +1,4 @@
-"""The commands of the Makefile, with the programs of this environment."""
+"""Runs Makefile targets with this environment's programs."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ import sys
 from pathlib import Path
 
 REPOSITORY = Path(__file__).parents[2]
-# What a make tells those below it. These tests are run by `make test`, and by hand: either way the
-# make of a test is a first one, which names no folders and takes no flags over.
+# Variables that make passes to sub-makes. Without them, a test's make behaves the same under `make
+# test` as by hand: it prints no folder names and inherits no flags.
 INHERITED = (
     *("MAKELEVEL", "MAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "MAKE_TERMOUT", "MAKE_TERMERR"),
     *("ONLY", "TIER"),
@@ -19,9 +19,9 @@ INHERITED = (
 def make(
     *words: str, folder: Path = REPOSITORY, **environment: str
 ) -> subprocess.CompletedProcess[str]:
-    """Run make in a clone of this repository, and return how it ended.
+    """Run make in a clone of this repository and return the result.
 
-    The packages are those of the folder, and .venv, which make would set up first, is left alone.
+    It imports the clone's packages and skips setting up .venv.
     """
     packages = os.pathsep.join(str(folder / name) for name in ("tools", "apps"))
     own = {name: value for name, value in os.environ.items() if name not in INHERITED}

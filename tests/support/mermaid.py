@@ -10,7 +10,7 @@ from chartproof.cache import cache_dir, once
 from chartproof.shell import run
 
 MERMAID, JSDOM = "11.17.2", "29.1.1"
-# Mermaid cleans labels with a library that wants a browser's document, even to parse.
+# Mermaid's label sanitizer needs a DOM, even for parsing.
 SCRIPT = """\
 import { JSDOM } from "jsdom";
 import { readFileSync } from "node:fs";
@@ -31,9 +31,9 @@ console.log(JSON.stringify(said));
 
 
 def parsed(diagrams: Sequence[str], folder: Path) -> list[str]:
-    """Return for each diagram what Mermaid takes it for, or why it does not take it.
+    """Return each diagram's type, or its parse error.
 
-    `folder` is where a file may be written.
+    `folder` is for temporary files.
     """
     given = folder / "diagrams.json"
     given.write_text(json.dumps(list(diagrams)))

@@ -1,8 +1,7 @@
-"""What a test needs of the machine, and what becomes of it where that is missing.
+"""Test requirements, and what happens when the machine doesn't meet them.
 
-A test says `@pytest.mark.needs("cluster")`. Where the machine cannot give it, the test is
-skipped and the run ends with a plain list of what was left out and why. Under
-CHARTPROOF_REQUIRE=all (as CI sets it) the same test fails: nothing may be skipped there.
+Mark a test with `@pytest.mark.needs("cluster")`. If the requirement is missing, the test is skipped
+and the summary says why. With CHARTPROOF_REQUIRE=all, as in CI, it fails instead.
 """
 
 from __future__ import annotations
@@ -66,7 +65,7 @@ def missing_command(command: str, package: str) -> Callable[[], str | None]:
 
 
 def missing_cables() -> str | None:
-    """Say why no network namespaces with cables between them can be made here, or None."""
+    """Say why linked network namespaces cannot be created here, or None."""
     return missing_root() or (None if shutil.which("ip") else "it needs ip")
 
 
@@ -76,7 +75,7 @@ def missing_gnupg() -> str | None:
 
 
 def missing_node() -> str | None:
-    """Say why no JavaScript of npm can be run, or None."""
+    """Say why npm packages cannot run here, or None."""
     if not (shutil.which("node") and shutil.which("npm")):
         return "it needs Node.js with npm"
     said = subprocess.run(["node", "--version"], capture_output=True, text=True, check=False)
@@ -87,7 +86,7 @@ def missing_node() -> str | None:
 
 @cache
 def missing_packages() -> str | None:
-    """Say why pip can install nothing that is not here yet, or None."""
+    """Say why pip cannot install new packages, or None."""
     if not find_spec("pip"):
         return "it needs pip"
     asked = [sys.executable, "-m", "pip", "--disable-pip-version-check", "index", "versions", "pip"]
@@ -97,14 +96,14 @@ def missing_packages() -> str | None:
 
 @cache
 def missing_containers() -> str | None:
-    """Say why this user can have no containers of the kernel's own making, or None."""
+    """Say why this user cannot create namespaces, or None."""
     from chartproof.cluster.processes.check import container_fault
 
     return container_fault() if sys.platform == "linux" else f"it needs Linux, not {sys.platform}"
 
 
 def first(*checks: Callable[[], str | None]) -> Callable[[], str | None]:
-    """Join checks into one that gives the first fault."""
+    """Combine checks into one that returns the first failure."""
     return lambda: next((fault for check in checks if (fault := check())), None)
 
 
@@ -141,7 +140,7 @@ BUILT = frozenset(
         "node",
     )
 )
-"""Programs of others, built or fetched at first: what needs one is left to `make test-all`."""
+"""Third-party programs, built or fetched on first use. Their tests run only in `make test-all`."""
 
 
 def of(item: pytest.Item) -> list[str]:
@@ -150,9 +149,9 @@ def of(item: pytest.Item) -> list[str]:
 
 
 def fault(what: str) -> str | None:
-    """Say why `what` cannot be had here, or None.
+    """Say why `what` is unavailable, or None.
 
-    Raises ValueError for a need this table does not know: a typo must not pass as met.
+    Raises ValueError for an unknown requirement, so that a typo cannot pass.
     """
     if what not in NEEDS:
         raise ValueError(f"unknown need {what!r}: one of {', '.join(sorted(NEEDS))}")
@@ -160,5 +159,5 @@ def fault(what: str) -> str | None:
 
 
 def all_required() -> bool:
-    """Tell whether a missing need is a failure rather than a skip."""
+    """Return whether a missing need is a failure rather than a skip."""
     return os.environ.get(REQUIRE) == "all"

@@ -30,10 +30,10 @@ SNAPSHOTS = Path("tests/chart/snapshots")
 
 
 def make_project(pytester: pytest.Pytester) -> Path:
-    """Make a project with one plain test, and a chart with the cases `default` and `ha`.
+    """Create a project with one plain test, and a chart with the cases `default` and `ha`.
 
-    Its runs leave faulthandler alone: enabled in a process that has loaded Helm, it takes the
-    signal away by which Go learns of a nil pointer, and the next such template ends the process.
+    It disables faulthandler, which would take over the signal that Go uses to detect nil pointers.
+    Once Helm is loaded, a template with a nil pointer would then crash the process.
     """
     pytester.makeini(
         """

@@ -1,4 +1,4 @@
-"""What expressions of Prometheus's language are about."""
+"""Extracts metrics and labels from PromQL expressions."""
 
 from __future__ import annotations
 
@@ -15,19 +15,19 @@ VARIABLE = re.compile(r"\$\w+")
 
 @dataclass
 class Query:
-    """The metrics that an expression reads, and the labels that it asks of them."""
+    """The metrics and labels that an expression uses."""
 
     metrics: set[str] = field(default_factory=set)
     labels: set[str] = field(default_factory=set)
 
 
 def filled(expression: str) -> str:
-    """Return the expression of a dashboard as Prometheus gets it."""
+    """Expand Grafana's variables in a dashboard expression."""
     return VARIABLE.sub("chosen", expression.replace(DURATION, "5m"))
 
 
 def query(expression: str) -> Query:
-    """Tell what an expression is about. Raises ValueError when it is none."""
+    """Return an expression's metrics and labels. Raises ValueError if it is invalid."""
     found = Query()
 
     def visit(part: promql_parser.Expr) -> None:
@@ -42,6 +42,6 @@ def query(expression: str) -> Query:
 
 
 def variable_queries(definition: str) -> Iterator[str]:
-    """Give the selector that a variable of Grafana reads label values from."""
+    """Extract the selector that a Grafana variable reads label values from."""
     if match := re.fullmatch(r"label_values\((.+), (\w+)\)", definition):
         yield f"count by ({match[2]}) ({match[1]})"

@@ -9,14 +9,14 @@ from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 Act = Callable[[str], None]
-"""Gets `before GET /path` and `after GET /path`; what it raises ends the connection."""
+"""Called with `before GET /path` and `after GET /path`. Raising closes the connection."""
 
 _OWN = {"connection", "transfer-encoding", "content-length", "keep-alive"}
 
 
 @contextmanager
 def relay(host: str, act: Act) -> Iterator[str]:
-    """Pass requests on to `host`, one at a time, and give the relay's HOST:PORT."""
+    """Forward requests to `host` one at a time, and yield the relay's HOST:PORT."""
     turn = threading.Lock()
 
     class Handler(BaseHTTPRequestHandler):
@@ -50,7 +50,7 @@ def relay(host: str, act: Act) -> Iterator[str]:
             connection.close()
 
         def log_message(self, *_: object) -> None:
-            """Say nothing."""
+            """Suppress request logging."""
 
     for method in ("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"):
         setattr(Handler, f"do_{method}", Handler.handle_any)

@@ -1,4 +1,4 @@
-"""Real servers on loopback that charts are got from: a static web server and a registry."""
+"""Real chart servers on loopback: a static web server and a registry."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ from tests.support.words import Words
 
 START_S = 60
 NAME, PASSWORD = "publisher", "correct horse"
-# bcrypt of PASSWORD, the one kind that the registry reads.
+# PASSWORD hashed with bcrypt, the only format that the registry accepts.
 HTPASSWD = "publisher:$2b$04$abcdefghijklmnopqrstuujydOTSfIH/d5oUHpsygqV5X9xJLQc6e"
 
 
 @contextmanager
 def web_server(folder: Path) -> Iterator[str]:
-    """Give out a folder; the address ends without a slash."""
+    """Serve a folder, and yield its URL without a trailing slash."""
     (port,) = free_ports(1)
     words: Words = [CADDY.path(), "file-server", "--root", folder, "--listen", f"127.0.0.1:{port}"]
     with running(words, port, folder.parent / "web.log"):
@@ -37,9 +37,9 @@ def registry(
     auth: Mapping[str, Any] | None = None,
     certificate: tuple[Path, Path] | None = None,
 ) -> Iterator[str]:
-    """Run a registry that keeps its content in `folder`; give HOST:PORT.
+    """Run a registry that stores its data in `folder`, and yield HOST:PORT.
 
-    `certificate` are the files of one for localhost and of its key; without it there is no TLS.
+    To enable TLS, pass the certificate and key files for localhost as `certificate`.
     """
     (port,) = free_ports(1)
     settings: dict[str, Any] = {

@@ -1,4 +1,4 @@
-"""A server on loopback that gives tokens for a registry, as Docker Hub and ghcr.io have one."""
+"""A registry token server on loopback, like those of Docker Hub and ghcr.io."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ SECONDS = 300
 
 @contextmanager
 def with_tokens(folder: Path) -> Iterator[Mapping[str, Any]]:
-    """Run the server, and give the settings of a registry that takes its tokens."""
+    """Run the server, and yield the settings for a registry that accepts its tokens."""
     folder.mkdir(parents=True, exist_ok=True)
     key = ec.generate_private_key(ec.SECP256R1())
     certificate = _certificate(key)
@@ -49,11 +49,11 @@ def with_tokens(folder: Path) -> Iterator[Mapping[str, Any]]:
             self.wfile.write(body)
 
         def do_POST(self) -> None:
-            # Helm tries OAuth 2 first; at an answer of 501 it would try that for seconds.
+            # Helm tries OAuth 2 first, and would retry for seconds after a 501.
             self.send_error(404)
 
         def log_message(self, *_: object) -> None:
-            """Say nothing."""
+            """Suppress request logging."""
 
     server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
     thread = threading.Thread(target=server.serve_forever)
@@ -92,7 +92,7 @@ def _certificate(key: ec.EllipticCurvePrivateKey) -> x509.Certificate:
 def _token(
     key: ec.EllipticCurvePrivateKey, certificate: x509.Certificate, scopes: list[str]
 ) -> str:
-    """Sign a JSON Web Token for what was asked for, as the registry's documentation has it."""
+    """Sign a JSON Web Token for the requested scopes, following the registry's spec."""
     der = certificate.public_bytes(serialization.Encoding.DER)
     header = {"typ": "JWT", "alg": "ES256", "x5c": [base64.b64encode(der).decode()]}
     now = int(time.time())

@@ -1,4 +1,4 @@
-"""Command line tools that the tests hold chartproof against, built once from their Go modules."""
+"""Tools that the tests compare chartproof with, built once from their Go modules."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class GoTool:
         name = self.package.rsplit("/", 1)[-1]
 
         def build(part: Path) -> None:
-            # With the flags of the nodes' programs, Go compiles what they share only once.
+            # Use the nodes' build flags, so that Go compiles shared packages only once.
             words = [*BUILD_FLAGS, f"-ldflags={LINK_FLAGS}", f"{self.package}@{self.version}"]
             run([go(), "install", *words], env={**BUILD_ENV, "GOBIN": str(part)})
 
@@ -37,7 +37,7 @@ class GoTool:
 
 @dataclass(frozen=True)
 class DebianTool:
-    """A command of a Debian package, unpacked and not installed: Prometheus's would be started."""
+    """A command unpacked from a Debian package. Installing Prometheus would start it."""
 
     package: str
     command: str

@@ -1,4 +1,4 @@
-"""The words of a command."""
+"""The type of a command line."""
 
 from pathlib import Path
 

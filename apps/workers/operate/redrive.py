@@ -1,4 +1,4 @@
-"""The command `workers redrive`: moves dead letters back to where they can be handled."""
+"""The `workers redrive` command, which moves dead letters back to their queues."""
 
 from __future__ import annotations
 
@@ -29,27 +29,26 @@ REDRIVES = "x-redrives"
 
 @dataclass(frozen=True)
 class DeadLetter:
-    """The history of a message, from the headers that RabbitMQ gave it (docs: dlx, "Effects")."""
+    """A message's history, read from RabbitMQ's headers (docs: dlx, "Effects")."""
 
     id: str | bytes | None
     reason: str | None
-    """Of the last death: rejected, expired, maxlen or delivery_limit."""
+    """Why it was last dead-lettered: rejected, expired, maxlen or delivery_limit."""
     deaths: int
     died_at: float | None
-    """Of the last death, in seconds since 1970."""
+    """When it was last dead-lettered, as a Unix timestamp."""
     queue: str | None
-    """The queue in which it died first: where it was published to. After retries that is the queue
-    in which it died last, as the first one is where it waited."""
+    """The original queue: the first to dead-letter it, or the last if it used a retry queue."""
     exchange: str
-    """What it was published to first; empty for the default exchange, and after retries."""
+    """The original exchange. Empty for the default exchange, and after retries."""
     routing_key: str
     redrives: int
 
     @classmethod
     def of(cls, properties: BasicProperties) -> DeadLetter:
-        """Read the properties of a message. One that never died has neither reason nor queue."""
+        """Parse a message's properties. Reason and queue are None if it was never dead-lettered."""
         headers: Mapping[str, Any] = properties.headers or {}
-        # The last death comes first. A publisher may have put anything there.
+        # The newest entry comes first. Publishers can set this header to anything.
         deaths: Any = headers.get("x-death")
         listed = deaths if isinstance(deaths, list) else []
         known = [each for each in listed if isinstance(each, Mapping)]
@@ -83,34 +82,34 @@ def _seconds(value: object) -> float | None:
 
 
 LINGER = 0.5
-"""Seconds between the last answer and the close; see the consumer's."""
+"""Seconds to wait between the last ack or nack and closing, as in the consumer."""
 
 
 class Redrive:
-    """Publishes each letter again, and takes it away once that is confirmed.
+    """Republishes each dead letter, and acknowledges it once the copy is confirmed.
 
-    It gets them one by one, so what it does not want stays in its hands until the end and is then
-    given back in its order, by nacks, which from RabbitMQ 4.3 on do not count as failures. What
-    comes while it works is left alone, or a message that dies again at once would go in circles.
+    Skipped messages stay unacknowledged until the end, then are requeued in order. Since RabbitMQ
+    4.3, those nacks don't count as failures. Messages that arrive during the run are ignored, so
+    one that fails again can't cause a loop.
     """
 
     def __init__(self, plan: argparse.Namespace, confirm_timeout: float) -> None:
         self.moved: Counter[str] = Counter()
         """How many letters went to each queue."""
         self.left: Counter[str] = Counter()
-        """How many could not be moved, by the reason why."""
+        """How many could not be moved, by reason."""
         self.rows: list[tuple[DeadLetter, str | None]] = []
-        """The letters of a dry run with their targets, in the order of the queue."""
+        """A dry run's messages and their targets, in queue order."""
         self.found: set[str | bytes | None] = set()
-        """The ids of those that are, or were, there and wanted."""
+        """The ids of the matching messages seen so far."""
         self.complete = False
-        """All that the plan is about was looked at."""
+        """Whether the run finished without interruption."""
         self._plan = plan
         self._confirm_timeout = confirm_timeout
         self._answers: SimpleQueue[object] = SimpleQueue()
 
     def run(self, channel: Channel, drain: Drain) -> None:
-        """Move the letters that are there now, until told to stop. Raises what pika does."""
+        """Move the messages now in the queue, unless stopped. Propagates pika's errors."""
         channel.add_on_return_callback(lambda _, method, *__: self._answers.put(method))
         channel.confirm_delivery(lambda frame: self._answers.put(frame.method))
         remaining = None
@@ -124,7 +123,7 @@ class Redrive:
                 self.found.add(letter.id)
                 self._move(channel, method.delivery_tag, letter, properties, body)
         self.complete = not drain.requested
-        # With tag 0: all that is still unanswered on this channel.
+        # Tag 0 means every unacknowledged message on this channel.
         channel.basic_nack(0, multiple=True, requeue=True)
         sleep(LINGER)
 
@@ -149,7 +148,7 @@ class Redrive:
             channel.basic_publish("", target, body, revived, mandatory=True)
             answer = self._answers.get(timeout=self._confirm_timeout)
             if isinstance(answer, spec.Basic.Return):
-                self._answers.get(timeout=self._confirm_timeout)  # The ack of a return is no news.
+                self._answers.get(timeout=self._confirm_timeout)  # Discard the ack that follows.
                 self.left[f"there is no queue {target!r}"] += 1
             elif isinstance(answer, spec.Basic.Nack):
                 self.left[f"queue {target!r} takes no more"] += 1
@@ -195,7 +194,7 @@ def redrive(arguments: argparse.Namespace) -> Exit:
 
 
 def _told(role: Redrive, plan: argparse.Namespace) -> Iterator[str]:
-    """Give a line for what was moved, for each reason why some were left, and each id in vain."""
+    """Yield the report: what moved, why some messages stayed, and which ids were not found."""
     if plan.dry_run:
         yield from terminal.table([HEADINGS, *(_cells(*row) for row in role.rows)])
         count = sum(target is not None for _, target in role.rows)
@@ -219,7 +218,7 @@ def _cells(letter: DeadLetter, target: str | None) -> tuple[str, ...]:
 
 
 def _age(seconds: float) -> str:
-    """Write an age by its largest unit, rounded down: 3d, 5h, 12m, 7s."""
+    """Format an age in its largest unit, rounded down: 3d, 5h, 12m, 7s."""
     whole = max(0, int(seconds))
     size, unit = next((each for each in UNITS if whole >= each[0]), UNITS[-1])
     return f"{whole // size}{unit}"
@@ -232,11 +231,11 @@ def _positive(text: str) -> int:
     return number
 
 
-_positive.__name__ = "number above 0"  # argparse shows it where the text is none
+_positive.__name__ = "number above 0"  # argparse shows this name for invalid input
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
-    """Add what the command line may say."""
+    """Add the command's arguments."""
     command.add_argument("source", metavar="FROM", help="the dead-letter queue")
     command.add_argument(
         "--to", metavar="QUEUE", help="the target; default: each message's original queue"

@@ -12,14 +12,14 @@ from tests.apps.relay import Relay
 from tests.support.broker import Broker
 
 WAIT = 0.5
-"""Seconds; the most that workers wait between attempts, so that a test need not."""
+"""The workers' maximum backoff in seconds, kept short for fast tests."""
 
 DELIVERY_LIMIT = 20
 
 
 @pytest.fixture
 def bench(broker: Broker) -> Iterator[Bench]:
-    """Give a queue with RabbitMQ's own delivery limit: lost connections count towards it, too."""
+    """Provide a queue with RabbitMQ's own delivery limit: lost connections count towards it, too."""
     bench = Bench(broker, delivery_limit=DELIVERY_LIMIT)
     bench.declare()
     yield bench
@@ -28,13 +28,13 @@ def bench(broker: Broker) -> Iterator[Bench]:
 
 @pytest.fixture
 def flow(bench: Bench) -> Flow:
-    """Give producers and consumers on a queue of their own."""
+    """Provide producers and consumers on a queue of their own."""
     return Flow(bench, {"reconnect_wait": WAIT, "heartbeat": 1, "connect_timeout": 2})
 
 
 @pytest.fixture
 def relay(flow: Flow) -> Iterator[Relay]:
-    """Give a network that can fail, between the broker and all workers of the flow."""
+    """Provide a network that can fail, between the broker and all workers of the flow."""
     relay = Relay(flow.bench.broker.amqp_port)
     flow.settings["url"] = relay.url
     yield relay

@@ -1,4 +1,4 @@
-"""The profile for production, as docs/chart.md installs it; later behind policies."""
+"""The production profile, installed as in docs/chart.md, then with network policies."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ CHANGES = {
 
 @dataclass(frozen=True)
 class Lasting:
-    """What an upgrade should leave: the uid of each broker's pod, and two certificates."""
+    """What an upgrade must preserve: the broker pods' uids and two certificates."""
 
     pods: dict[str, str]
     certificate: str
@@ -57,14 +57,14 @@ class Lasting:
 
     @classmethod
     def of(cls, target: Target) -> Lasting:
-        """Look at what there is."""
+        """Read the current state."""
         pods = {name(pod): pod["metadata"]["uid"] for pod in Watch(target).pods(BROKERS)}
         return cls(pods, certificate(target, "tls"), certificate(target, "ca"))
 
 
 @pytest.fixture(scope="package")
 def typist(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Reader:
-    """Give a reader of docs/chart.md, who wants messages flowing."""
+    """Provide a reader who follows docs/chart.md, with messages flowing."""
     typist = reader(cluster, NAMESPACE, tmp_path_factory.mktemp("profile"))
     values = merge(yaml.safe_load(worker_image(cluster).read_text()), FLOWING)
     (typist.folder / "my-values.yaml").write_text(yaml.safe_dump(values))
@@ -82,13 +82,13 @@ def target(typist: Reader) -> Iterator[Target]:
 
 @pytest.fixture(scope="package")
 def neighbour(cluster: NodeCluster, target: Target) -> Pod:
-    """Give a pod of the release's namespace that has no label of it."""
+    """Provide a pod in the release's namespace without the release's labels."""
     return visitor(cluster, target.namespace, "neighbour")
 
 
 @pytest.fixture(scope="package")
 def installed(target: Target) -> Lasting:
-    """Tell what was there before the first upgrade."""
+    """Record the state before the first upgrade."""
     return Lasting.of(target)
 
 
@@ -99,7 +99,7 @@ def closed(
     installed: Lasting,
     tmp_path_factory: pytest.TempPathFactory,
 ) -> Target:
-    """Have the release close itself and change its passwords, while messages flow."""
+    """Enable network policies and rotate passwords while messages flow."""
     assert len(installed.pods) == SIZES["broker"]
     values = tmp_path_factory.mktemp("changes") / "changes.yaml"
     values.write_text(yaml.safe_dump(CHANGES))
@@ -112,7 +112,7 @@ def closed(
 
 
 def install(typist: Reader) -> None:
-    """Install the profile, its administrator's password and its certificates made up anew."""
+    """Install the profile with a newly generated admin password and certificates."""
     typist.types(section((REPOSITORY / "docs/chart.md").read_text("utf-8"), "Profiles"))
     wait_for(lambda: sizes(typist.watch) == SIZES)
 

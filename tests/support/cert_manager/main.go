@@ -1,6 +1,6 @@
-// Runs those of cert-manager's controllers that turn a Certificate into a Secret.
+// Runs the cert-manager controllers that turn a Certificate into a Secret.
 //
-// cert-manager's own command is a module apart, which no module proxy has.
+// cert-manager's own command is a separate module that no module proxy serves.
 package main
 
 import (

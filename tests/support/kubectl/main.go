@@ -1,7 +1,6 @@
-// Runs kubectl from the module that all of it is in.
+// Runs kubectl from its library module.
 //
-// Its own command is in the module of Kubernetes, which `go install` refuses and which would be
-// downloaded whole.
+// The official command is in the Kubernetes module, a large download that `go install` rejects.
 package main
 
 import (

@@ -1,4 +1,4 @@
-"""What the tests of the engines share."""
+"""Shared fixtures for the engine tests."""
 
 import io
 import time
@@ -14,7 +14,7 @@ from tests.tools.cluster.standins import StandIns
 
 @pytest.fixture
 def cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Give an empty cache."""
+    """Provide an empty cache."""
     folder = tmp_path / "cache"
     monkeypatch.setenv("CHARTPROOF_CACHE", str(folder))
     return folder
@@ -22,7 +22,7 @@ def cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.fixture
 def stand_ins(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> StandIns:
-    """Give a PATH with nothing on it but stand-ins."""
+    """Provide a PATH that contains only fake programs."""
     folder = tmp_path / "path"
     folder.mkdir()
     monkeypatch.setenv("PATH", str(folder))
@@ -31,12 +31,12 @@ def stand_ins(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> StandIns:
 
 @pytest.fixture
 def progress() -> Progress:
-    """Give a progress that writes to memory: `progress.console.file`."""
+    """Provide a progress display that writes to memory: `progress.console.file`."""
     return Progress(Console(file=io.StringIO(), width=120))
 
 
 def printed(progress: Progress) -> str:
-    """Return what that progress has written."""
+    """Return the progress display's output."""
     assert isinstance(progress.console.file, io.StringIO)
     return progress.console.file.getvalue()
 

@@ -1,4 +1,4 @@
-"""What the tests of publishing share."""
+"""Shared fixtures for the publishing tests."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,7 +12,7 @@ from tests.support.keys import Key, new_key
 
 @pytest.fixture(scope="session")
 def key() -> Iterator[Key]:
-    """Give a key without a passphrase."""
+    """Provide a key without a passphrase."""
     with new_key() as key:
         yield key
 
@@ -26,7 +26,7 @@ def signing(key: Key, monkeypatch: pytest.MonkeyPatch) -> Key:
 
 @pytest.fixture(params=HELMS)
 def helm(request: pytest.FixtureRequest, tmp_path: Path) -> Helm:
-    """Give each of the two Helm CLIs in turn."""
+    """Provide each of the two Helm CLIs in turn."""
     return Helm(HELMS[request.param], tmp_path / "helm")
 
 
@@ -38,7 +38,7 @@ def chartproof(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[st
 
 @pytest.fixture
 def _author(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Tell git who commits."""
+    """Set git's author and committer."""
     for who in ("AUTHOR", "COMMITTER"):
         monkeypatch.setenv(f"GIT_{who}_NAME", "Publisher")
         monkeypatch.setenv(f"GIT_{who}_EMAIL", "publisher@example.com")

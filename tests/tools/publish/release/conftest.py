@@ -38,7 +38,7 @@ def write(file: Path, text: str) -> None:
 
 @pytest.fixture(scope="session")
 def prepared(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Give a folder with a clone, its chart described and its snapshots approved, and `origin`."""
+    """Provide a folder with `origin` and a clone whose docs and snapshots are up to date."""
     folder = tmp_path_factory.mktemp("prepared")
     root = folder / "clone"
     for name, text in FILES.items():
@@ -61,5 +61,5 @@ def root(prepared: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Pat
 
 @pytest.fixture
 def _open_gates(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Leave out the commands of the gates."""
+    """Skip the release gates' commands."""
     monkeypatch.setattr(gates, "commands", lambda *_, **__: {})
