@@ -49,7 +49,7 @@ def named(name: str) -> Iterator[ClusterLayout]:
 
 @pytest.fixture(scope="session")
 def cluster() -> Iterator[NodeCluster]:
-    """Provide three embedded nodes that have the chart's images, shared by the processes of a run."""
+    """Provide three embedded nodes with the chart's images, shared by the processes of a run."""
     with _users() as used:
         with locked(TURN), named(CLUSTER_NAME) as layout:
             if _alone(used):

@@ -1,5 +1,5 @@
-# One fault for each rule, as short as it can be: `files` of a chart, what is wrong in one of them
-# (`was`), and what mends it (`is`). docs/rules.md shows them, and a test tries them.
+# A minimal example for each rule: the `files` of a chart, the faulty text in one of them (`was`),
+# and its fix (`is`). docs/rules.md shows them, and a test runs them.
 selector-matches-its-pods:
   files:
     templates/all.yaml: |
