@@ -18,6 +18,7 @@ from pika.exceptions import AMQPError
 
 from workers.amqp.faults import Fault, judge
 from workers.amqp.session import connect
+from workers.consume.consumer import LINGER
 from workers.consume.retry import RETRIES, anew
 from workers.operate import terminal
 from workers.settings import ConfigError, load_settings
@@ -79,10 +80,6 @@ def _seconds(value: object) -> float | None:
     if not isinstance(value, datetime):
         return None
     return (value if value.tzinfo else value.replace(tzinfo=UTC)).timestamp()
-
-
-LINGER = 0.5
-"""Seconds to wait between the last ack or nack and closing, as in the consumer."""
 
 
 class Redrive:

@@ -207,9 +207,9 @@ class Producer(Role):
             self.resume.close(self._intake.taken)
 
     def _audit(self) -> None:
-        if self._settings.audit and self.confirmed_through > self._audited:
-            self._audited = self.confirmed_through
-            logs.audit("confirmed", instance=self._instance, through=self._audited)
+        if self._settings.audit and (through := self.confirmed_through) > self._audited:
+            self._audited = through
+            logs.audit("confirmed", instance=self._instance, through=through)
 
     def _publish(self) -> None:
         """Publish what is due and fits in the window."""

@@ -25,4 +25,4 @@ def restart(*commands: str) -> None:
     """
     is_command = sys.orig_argv[1:] == sys.argv and {*sys.argv[1:2]} & {*commands}
     if is_command and os.name == "posix" and environment() != os.environ:
-        os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], environment())  # noqa: S606
+        os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], environment())  # noqa: S606 - our own command line, without a shell
