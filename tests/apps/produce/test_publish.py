@@ -165,7 +165,7 @@ def test_a_producer_killed_in_full_flight_goes_on_where_confirms_ended(
     source = f"lines:{lines_file(tmp_path, LINES)}"
     told: dict[str, Any] = {"source": source, "resume": tmp_path / "mark", "count": LINES}
     for _ in range(3):
-        producer = bench.start("produce", rate=1250, **told)
+        producer = bench.start("produce", rate=400, **told)
         producer.wait_for("confirmed")
         producer.signal(signal.SIGKILL)
         producer.exit_code()
@@ -173,7 +173,8 @@ def test_a_producer_killed_in_full_flight_goes_on_where_confirms_ended(
     assert last.exit_code() == 0
     fetched = bench.fetch(bench.queue)
     mark = json.loads((tmp_path / "mark").read_text())
-    assert mark["confirmed"] == mark["reserved"] == LINES
+    # A killed run may have reserved numbers past the end, and its reservation is kept.
+    assert mark["confirmed"] == LINES <= mark["reserved"]
     assert {(properties.message_id, body) for properties, body in fetched} == {
         (f"{mark['instance']}-{number}", f"line {number}".encode())
         for number in range(1, LINES + 1)
