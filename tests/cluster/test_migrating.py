@@ -28,7 +28,7 @@ from tests.cluster.conftest import REPOSITORY
 from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, QUEUES, Arrival
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import PATIENCE_S, end, helm, image_of_workers, wait_for
-from tests.cluster.visitors import visitor
+from tests.cluster.visitors import reached, visitor
 from tests.pages.guide import section
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4
@@ -91,7 +91,8 @@ def test_messages_queues_and_users_come_along_in_order(
     (broker,) = filter(is_broker, image_references(render(Chart.load(REPOSITORY / "chart"))))
     old = write_chart(tmp_path / "old", {"templates/all.yaml": MANIFESTS.replace("IMAGE", broker)})
     helm(HELM4, cluster, NAMESPACE, "install", "old", old.path, "--set", VALUES, "--wait")
-    run = partial(run_in, visitor(cluster, NAMESPACE, "client"))
+    client = visitor(cluster, NAMESPACE, "client")
+    run = partial(run_in, client)
     page = PAGE.read_text("utf-8")
     page = page.replace("REGISTRY/rabbitmq-workers:TAG", image_of_workers(cluster))
     step = partial(follow_step, one, page)
@@ -114,6 +115,7 @@ def test_messages_queues_and_users_come_along_in_order(
                 lambda: run(clients.waiting, HEADLESS) == 0,
                 lambda: has_resumed(one),
             )
+            assert reached(client, f"{OLD}:15672")
             step("6. Wait for the last messages")
             run(clients.signal, "stop")
             total, arrived = traffic.get(PATIENCE_S)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any
 
@@ -32,10 +31,7 @@ def convert(old: dict[str, Any], chart: Chart, source: str | None = None) -> Rep
     sources = " or ".join(drafts)
     if any(other.values != draft.values for other in others):
         raise InputError(f"these values could be for {sources}: choose one with --from")
-    names = defaultdict(list)
-    for name, why in sorted(draft.left_out.items()):
-        names[why].append(name)
-    notes = [f"{', '.join(group)}: {why}" for why, group in names.items()]
+    notes = [f"{name}: {why}" for name, why in sorted(draft.left_out.items())]
     notes += dict.fromkeys(draft.caveats)
     carried = len(draft.given) - len(draft.left_out)
     summary = f"{carried} of {len(draft.given)} values carried over from {sources}"

@@ -12,6 +12,7 @@ from contextlib import closing
 from dataclasses import replace
 from datetime import timedelta
 from time import monotonic
+from typing import Any
 from urllib.parse import quote
 
 from workers import logs
@@ -29,6 +30,9 @@ POLL = 0.5
 """Seconds between looks at empty queues, with --follow."""
 REFRESH = 5.0
 """Seconds between progress lines and, with --follow, between looks for new queues."""
+COLUMNS = "name,type,exclusive,auto_delete,arguments,effective_policy_definition"
+DEFAULT_DELIVERY_LIMIT = 20
+"""Of quorum queues, since RabbitMQ 4.0."""
 
 
 class Move:
@@ -68,7 +72,7 @@ class Move:
                     self._list(api, source.broker.vhost)
 
     def _list(self, api: Management, vhost: str) -> None:
-        query = "disable_stats=true&columns=name,type,exclusive,auto_delete"
+        query = f"disable_stats=true&columns={COLUMNS}"
         listed = api.ask(f"/api/queues/{quote(vhost, safe='')}?{query}")
         found = {each["name"]: each for each in listed}
         for name in sorted(self._names - found.keys() - self.queues.keys()):
@@ -82,6 +86,8 @@ class Move:
         self._listed, self._listed_at = [], monotonic()
         for name, each in sorted(found.items()):
             if name in self._names or not (self._names or each.get("exclusive")):
+                if name not in self.queues:
+                    _check_delivery_limit(each)
                 queue = self.queues.setdefault(name, Queue(name))
                 self._listed.append(queue)
                 if not queue.failure and (reason := _unmovable(each)):
@@ -132,6 +138,16 @@ def _unmovable(listed: Mapping[str, object]) -> str:
     if listed.get("auto_delete"):
         return "an auto-delete queue would vanish mid-move; let its consumers finish on the source"
     return ""
+
+
+def _check_delivery_limit(listed: Mapping[str, Any]) -> None:
+    """Warn if a few kills would make the source give up on a batch."""
+    argument = (listed.get("arguments") or {}).get("x-delivery-limit")
+    policy = (listed.get("effective_policy_definition") or {}).get("delivery-limit")
+    if low := [limit for limit in (argument, policy) if limit in range(DEFAULT_DELIVERY_LIMIT)]:
+        detail = "each kill counts towards it, and can drop a batch; stop with Ctrl-C or SIGTERM"
+        fields = {"queue": listed["name"], "limit": min(low), "detail": detail}
+        logs.event("low_delivery_limit", logging.WARNING, **fields)
 
 
 def _warn(queue: Queue, known: str = "") -> None:

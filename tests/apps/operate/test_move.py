@@ -285,6 +285,16 @@ def test_a_full_target_uses_up_no_delivery_limit_and_later_runs_keep_the_order(
     assert arrived == list(range(150))
 
 
+def test_a_low_delivery_limit_on_the_source_gets_a_warning(pair: Pair) -> None:
+    for limit in (3, 20, -1):
+        pair.old.declare(f"limit{limit}", x_queue_type="quorum", x_delivery_limit=limit)
+    policy = {"pattern": "^orders$", "definition": {"delivery-limit": 0}}
+    pair.old.ask(f"/api/policies/{pair.old.vhost}/low", "PUT", policy)
+    pair.old.declare(QUEUE, x_queue_type="quorum")
+    warned = re.findall(r"low_delivery_limit  queue=(\S+)  limit=(\d+)", pair.move().stderr)
+    assert warned == [("limit3", "3"), (QUEUE, "0")]
+
+
 def test_messages_for_a_target_that_is_deleted_meanwhile_stay(pair: Pair, relay: Relay) -> None:
     pair.declare()
     pair.fill(200)
