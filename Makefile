@@ -7,21 +7,26 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up down test test-all test-code test-cluster programs lint format coverage docs site faults bench-tools bench-render bench-move bench-workers soak-workers mutate-rules
+.PHONY: help up down test test-all test-code test-cluster programs lint format coverage docs screenshot site faults bench-tools bench-render bench-move bench-workers soak-workers mutate-rules
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
 
-.venv/ready: pyproject.toml apps/pyproject.toml
+.venv/runtime: pyproject.toml apps/pyproject.toml
 	$(PYTHON) -m venv --clear .venv || { apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv; }
 	$(BIN)/python -m pip install --quiet --upgrade 'pip>=25.1'
-	$(BIN)/python -m pip install --quiet --editable . --editable apps --group dev
+	$(BIN)/python -m pip install --quiet --editable . --editable apps
 	touch $@
 
-up: .venv/ready ## install the chart on a local cluster and check that no message is lost
+# A separate step, so that the first `make up` doesn't wait for linters and test tools.
+.venv/ready: .venv/runtime
+	$(BIN)/python -m pip install --quiet --group dev
+	touch $@
+
+up: .venv/runtime ## install the chart on a local cluster and check that no message is lost
 	$(BIN)/chartproof up chart --set producer.rate=100
 
-down: .venv/ready ## remove the release and the local cluster
+down: .venv/runtime ## remove the release and the local cluster
 	$(BIN)/chartproof down
 
 # GOGC: at Go's default, Helm spends a third of each render collecting garbage.
@@ -83,6 +88,9 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY; needs 
 docs: .venv/ready ## regenerate the values tables and the rule reference
 	$(BIN)/chartproof docs chart
 	$(BIN)/python -m tests.pages.rules
+
+screenshot: down ## run make up, and draw its output for the README
+	output=$$($(MAKE) --silent up) && printf %s "$$output" | $(BIN)/python -m tests.pages.screenshot
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml

@@ -148,14 +148,16 @@ def depth(demo: Reader, queue: str) -> int:
     return int(found[queue])
 
 
-def test_a_deployment_is_restarted_and_a_queue_that_nobody_wants_goes(demo: Reader) -> None:
-    assert "restarted" in demo.runs(f"kubectl rollout restart {CONSUMER}")
+def test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated(
+    demo: Reader,
+) -> None:
+    demo.runs(f"kubectl rollout restart {CONSUMER}")
+    *_, tested = demo.types(page("docs/operating.md"))
+    assert "Succeeded" in tested.printed
     assert "successfully rolled out" in demo.runs(f"kubectl rollout status {CONSUMER}")
-    queue = "test.helm-test"
-    assert depth(demo, queue) == 0
-    demo.runs(f"kubectl exec {BROKER} -- rabbitmqctl delete_queue {queue}")
-    listed = demo.runs(f"kubectl exec {BROKER} -- rabbitmqctl --quiet list_queues name")
-    assert queue not in listed.split()
+    listed = demo.runs(f"kubectl exec {BROKER} -- rabbitmqctl --quiet list_queues name consumers")
+    assert "\norders\t2\n" in listed
+    assert "test" not in listed.split()
 
 
 @pytest.mark.needs("registry")

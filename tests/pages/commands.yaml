@@ -15,6 +15,7 @@ followed:
   docs/migrating/from-helm-unittest.md: tests/pages/test_followed.py::test_coming_from_helm_unittest
   docs/migrating/from-render-chart.md: tests/pages/test_followed.py::test_coming_from_a_render_chart
   docs/migrating/converter.md: tests/pages/test_followed.py::test_converting_values_and_definitions
+  docs/operating.md: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
   docs/new.md: tests/pages/test_followed.py::test_beginning_a_chart
   docs/publishing.md#Package: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
   docs/publishing.md#Sign and verify: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
@@ -88,9 +89,9 @@ run:
   helm unittest chart: tests/pages/test_followed.py::test_coming_from_helm_unittest
   kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers redrive test.dead --dry-run: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
   kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers redrive test.dead: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
-  rabbitmqctl delete_queue: tests/cluster/test_pages.py::test_a_deployment_is_restarted_and_a_queue_that_nobody_wants_goes
-  kubectl rollout restart: tests/cluster/test_pages.py::test_a_deployment_is_restarted_and_a_queue_that_nobody_wants_goes
-  kubectl rollout: tests/cluster/test_pages.py::test_a_deployment_is_restarted_and_a_queue_that_nobody_wants_goes
+  rabbitmqctl delete_queue: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
+  kubectl rollout restart: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
+  kubectl rollout: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
   kubectl logs job/<fullname>-upgrade-guard: tests/cluster/test_upgrade.py::test_an_older_rabbitmq_is_refused_before_a_broker_is_touched
   kubectl exec <fullname>-broker-0 -- rabbitmqctl ...: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   kubectl get pods: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod

@@ -14,6 +14,7 @@ INHERITED = (
     *("MAKELEVEL", "MAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "MAKE_TERMOUT", "MAKE_TERMERR"),
     *("ONLY", "TIER"),
 )
+ALREADY_SET_UP = ("--old-file=.venv/runtime", "--old-file=.venv/ready")
 
 
 def make(
@@ -26,7 +27,7 @@ def make(
     packages = os.pathsep.join(str(folder / name) for name in ("tools", "apps"))
     own = {name: value for name, value in os.environ.items() if name not in INHERITED}
     return subprocess.run(
-        ["make", "--old-file=.venv/ready", f"BIN={Path(sys.executable).parent}", *words],
+        ["make", *ALREADY_SET_UP, f"BIN={Path(sys.executable).parent}", *words],
         cwd=folder,
         env={**own, "PYTHONPATH": packages, "NO_COLOR": "1", **environment},
         capture_output=True,

@@ -65,7 +65,7 @@ def test_a_machine_that_has_all_of_it_is_told_how_long_the_build_takes(
     check = NodeEngine().check()
 
     assert check.usable, check.reason
-    assert 200 <= check.first_start_s <= 300
+    assert 480 <= check.first_start_s <= 600
 
 
 def test_a_machine_that_is_not_linux_is_sent_to_docker(machine: pytest.MonkeyPatch) -> None:

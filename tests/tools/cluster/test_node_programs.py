@@ -35,6 +35,13 @@ def test_a_change_of_the_source_builds_anew(source: Path) -> None:
     assert programs.programs_folder() != before
 
 
+def test_the_time_left_shrinks_with_progress_and_grows_on_a_slow_machine() -> None:
+    whole, half = programs.seconds_left(), programs.PACKAGES // 2
+    assert programs.seconds_left(half, whole / 2) == pytest.approx(whole / 2, abs=1)
+    assert programs.seconds_left(half, whole * 2) == pytest.approx(whole, abs=1)
+    assert programs.seconds_left(programs.PACKAGES + 500, 600) > 0
+
+
 def test_the_go_of_this_machine_is_used_when_it_is_new_enough(stand_ins: StandIns) -> None:
     stand_ins.install("go")
     stand_ins.answer({"go env GOVERSION": (0, "go1.99.1\n")})

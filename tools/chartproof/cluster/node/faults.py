@@ -9,12 +9,11 @@ from collections.abc import Iterator
 from chartproof.cache import cache_dir
 from chartproof.cluster.engine import Check
 from chartproof.cluster.node.layout import NodeLayout
-from chartproof.cluster.node.programs import go_fault, programs_folder
+from chartproof.cluster.node.programs import go_fault, programs_folder, seconds_left
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
 
 WARM_START_S = 15
-BUILD_CPU_S = 430  # processor seconds of a build with an empty Go cache, measured
 GB = 10**9
 WARM_BYTES = 2 * GB
 COLD_BYTES = 6 * GB
@@ -31,7 +30,7 @@ def check_machine() -> Check:
     """Check whether this machine can run nodes, and report the first problem."""
     for reason, remedy in _faults():
         return Check(False, reason, remedy)
-    build_s = 0 if programs_folder().exists() else BUILD_CPU_S // (os.cpu_count() or 1)
+    build_s = 0 if programs_folder().exists() else seconds_left()
     return Check(True, "Linux, root, Debian's packages, Go", first_start_s=WARM_START_S + build_s)
 
 

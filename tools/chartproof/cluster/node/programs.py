@@ -1,10 +1,12 @@
 """The programs of a node, built from the Go module that comes with this package."""
 
 import hashlib
+import math
 import os
 import re
 import shutil
 import sys
+import time
 from collections.abc import Callable, Sequence
 from functools import partial
 from importlib.util import find_spec
@@ -21,7 +23,8 @@ LINK_FLAGS = "-s -w"
 BUILD_FLAGS = ("-trimpath", "-gcflags=all=-dwarf=false -l", "-gcflags=std=-dwarf=false")
 VERSIONED = ("k8s.io/component-base/version", "k8s.io/client-go/pkg/version")
 PACKAGES = 2600
-REPORTED = 200
+REPORTED = 100
+BUILD_CPU_S = 1000  # measured at 2 GHz, with an empty Go cache
 # GOGC: each compiler run is too short to benefit from garbage collection.
 BUILD_ENV = {"CGO_ENABLED": "0", "GOTOOLCHAIN": "local", "GOGC": "400"}
 
@@ -34,6 +37,13 @@ def programs(said: Callable[[str], None] = lambda _: None) -> Path:
 def programs_folder() -> Path:
     """Return the cache folder for the programs, keyed by their source."""
     return cache_dir() / "programs" / _digest(source())
+
+
+def seconds_left(compiled: int = 0, elapsed_s: float = 0) -> int:
+    """Estimate the rest of a build that has compiled so many packages in `elapsed_s`."""
+    # Blend in a typical build: downloads make the first packages look much slower than the rest.
+    per_package = (BUILD_CPU_S / (os.cpu_count() or 1) + elapsed_s) / (PACKAGES + compiled)
+    return round(per_package * max(PACKAGES - compiled, REPORTED))
 
 
 def source() -> Path:
@@ -96,13 +106,14 @@ def _build(said: Callable[[str], None], part: Path) -> None:
     packages = ("./kube", "./boot", "./pause")
     link = f"-ldflags={LINK_FLAGS} {_version_flags()}"
     output = f"{part}{os.sep}"  # a folder
-    compiled = 0
+    compiled, started = 0, time.monotonic()
 
     def count(line: str) -> None:
         nonlocal compiled
         compiled += not re.search(r"\s", line)  # Package paths have no spaces, and messages do.
         if compiled % REPORTED == 0:
-            said(f"{compiled} of about {PACKAGES} packages")
+            minutes = math.ceil(seconds_left(compiled, time.monotonic() - started) / 60)
+            said(f"{compiled} packages compiled, about {minutes} min left")
 
     command: list[str | Path] = [go(), "build", "-v", *BUILD_FLAGS, link, "-o", output, *packages]
     follow(command, count, cwd=source(), env=BUILD_ENV)

@@ -1,0 +1,27 @@
+"""`make screenshot`: draws the stages and the proof of `make up`, read from stdin, as an SVG."""
+
+import io
+import re
+import sys
+from pathlib import Path
+
+from rich.console import Console
+from rich.text import Text
+
+PICTURE = Path(__file__).parents[2] / "docs/images/make-up.svg"
+
+
+def draw(output: str) -> str:
+    """Return a terminal window. It leaves out the install notes, which contain local paths."""
+    stages = [line for line in output.splitlines() if line.startswith("✓")]
+    proof = output.strip().rpartition("\n\n")[2]
+    text = Text("\n".join(["$ make up", *stages, "...", proof]))
+    text.highlight_regex("✓|proven: .*", "bright_green")
+    console = Console(record=True, width=64, file=io.StringIO())
+    console.print(text)
+    # Rich's fonts would come from a third party's server.
+    return re.sub(r"@font-face \{.*?\}\s*", "", console.export_svg(title=""), flags=re.S)
+
+
+if __name__ == "__main__":
+    PICTURE.write_text(draw(sys.stdin.read()), "utf-8")
