@@ -14,6 +14,7 @@ import yaml
 from kr8s.objects import Node, PersistentVolumeClaim, Pod, Service
 
 from chartproof.cluster.node import NodeEngine
+from chartproof.cluster.node.api import Api
 from chartproof.cluster.node.cluster import NodeCluster
 from chartproof.cluster.node.images import PYTHON_BASE, python_image
 from chartproof.cluster.node.layout import cluster_layout
@@ -144,6 +145,41 @@ def test_the_kubelet_refuses_whoever_it_does_not_know(client: Pod) -> None:
     )
 
     assert "401: Unauthorized" in python(client, program)
+
+
+ENFORCE = "pod-security.kubernetes.io/enforce"
+PRIVILEGED = {"labels": {ENFORCE: "privileged"}}
+VOLUME = {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}}
+ANY_NODE = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "Exists"}]}
+LOCAL = {**VOLUME, "nodeAffinity": {"required": {"nodeSelectorTerms": [ANY_NODE]}}}
+
+
+@pytest.mark.parametrize(
+    ("kind", "url", "body"),
+    [
+        ("Namespace", "namespaces/new", {"metadata": PRIVILEGED}),
+        ("Namespace", "namespaces/default", {"metadata": PRIVILEGED}),
+        ("Namespace", "namespaces/default/status", {"metadata": PRIVILEGED}),
+        ("Namespace", "namespaces/new", {"metadata": {"labels": {f"{ENFORCE}-version": "v1.0"}}}),
+        ("PersistentVolume", "persistentvolumes/a", {"spec": VOLUME | {"hostPath": {"path": "/"}}}),
+        ("PersistentVolume", "persistentvolumes/a", {"spec": LOCAL | {"local": {"path": "/dev"}}}),
+        ("APIService", "apiservices/v1.", {"spec": {"service": {"namespace": "a", "name": "a"}}}),
+    ],
+)
+def test_not_even_an_administrator_can_bypass_pod_security(
+    cluster: NodeCluster, kind: str, url: str, body: dict[str, Any]
+) -> None:
+    version = "apiregistration.k8s.io/v1" if kind == "APIService" else "v1"
+    metadata = {"name": url.split("/")[1], **body.get("metadata", {})}
+    response = Api(cluster.kubeconfig)._request(
+        "PATCH",
+        f"/{'api' if version == 'v1' else 'apis'}/{version}/{url}",
+        params={"fieldManager": "test", "force": "true", "dryRun": "All"},
+        headers={"Content-Type": "application/apply-patch+yaml"},
+        json={**body, "apiVersion": version, "kind": kind, "metadata": metadata},
+    )
+
+    assert "denied request: the node engine" in response.text
 
 
 def test_a_non_root_pod_writes_to_its_volume_as_its_group(api: kr8s.Api) -> None:

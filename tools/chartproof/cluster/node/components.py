@@ -8,7 +8,7 @@ from chartproof.cluster.node.layout import API_PORT, SERVICES, ClusterLayout, No
 PROGRAMS = "/opt/kube"
 KUBE = f"{PROGRAMS}/kube"
 PKI = f"{CONFIG}/pki"
-VOLUMES = "/var/lib/volumes"
+VOLUMES = "/var/lib/volumes"  # also in host-policy.yaml
 ETCD = "127.0.0.1:2379"
 
 
@@ -102,6 +102,7 @@ def _apiserver(node: NodeLayout) -> list[str]:
         *("--authorization-mode", "Node,RBAC"),
         *("--enable-admission-plugins", "NodeRestriction"),
         *("--admission-control-config-file", f"{CONFIG}/admission.yaml"),
+        *("--feature-gates", "ManifestBasedAdmissionControlConfig=true"),  # default from 1.37
         *("--service-cluster-ip-range", SERVICES),
         *("--service-account-issuer", "https://kubernetes.default.svc"),
         *("--service-account-key-file", f"{PKI}/service-account.pub"),

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Mapping
+from importlib import resources
 from typing import Any
 
 import yaml
@@ -25,6 +26,8 @@ def config_files(cluster: ClusterLayout, node: NodeLayout) -> Mapping[str, str]:
     if node.control_plane:
         files["Corefile"] = corefile(node)
         files["admission.yaml"] = yaml.safe_dump(admission())
+        policy = resources.files(__package__) / "host-policy.yaml"
+        files[f"policies/{policy.name}"] = policy.read_text()
     return files
 
 
@@ -59,17 +62,25 @@ def kubelet(cluster: ClusterLayout, node: NodeLayout) -> dict[str, Any]:
 
 
 def admission() -> dict[str, Any]:
-    """Enforce PodSecurity "restricted" by default: root on a node is root on this machine."""
+    """Enforce PodSecurity "restricted", and load the policy that keeps charts from evading it."""
     defaults = {"enforce": "restricted", "enforce-version": "latest"}
     pod_security = {
         "apiVersion": "pod-security.admission.config.k8s.io/v1",
         "kind": "PodSecurityConfiguration",
         "defaults": defaults,
     }
+    policies = {
+        "apiVersion": "apiserver.config.k8s.io/v1",
+        "kind": "ValidatingAdmissionPolicyConfiguration",
+        "staticManifestsDir": f"{CONFIG}/policies",
+    }
     return {
         "apiVersion": "apiserver.config.k8s.io/v1",
         "kind": "AdmissionConfiguration",
-        "plugins": [{"name": "PodSecurity", "configuration": pod_security}],
+        "plugins": [
+            {"name": "PodSecurity", "configuration": pod_security},
+            {"name": "ValidatingAdmissionPolicy", "configuration": policies},
+        ],
     }
 
 

@@ -125,8 +125,8 @@ def _launch(
 def _write_config(cluster: ClusterLayout, node: NodeLayout) -> None:
     """Rewrite the node's configuration. Worker nodes get only their own keys."""
     remove(node.config)
-    (node.config / "cni").mkdir(parents=True)
     for name, text in config_files(cluster, node).items():
+        (node.config / name).parent.mkdir(parents=True, exist_ok=True)
         (node.config / name).write_text(text)
     users = {name: name for name in (USERS if node.control_plane else NODE_USERS)}
     for name, user in {**users, "kubelet": f"{node.name}-kubelet"}.items():
