@@ -25,8 +25,6 @@
   it saves time, and a pod by itself has no selector
 "chartproof.lint.rules.text_is_filled_in.check: manifest.kind != 'Secret' and (not _SUSPECT.search(manifest.text)) -> False":
   it saves time, and what is not in the text of an object is in none of its fields
-"chartproof.lint.rules.value_is_read._judged: flags and _shows_with(flags, probe, path) -> _shows_with(flags, probe, path)":
-  it saves renders, and with no flag to switch on the output is the one that showed nothing
 "chartproof.lint.rules.name_fits_its_limits._suspects: Finding.at(it, ('metadata', 'name'), f'another {it.kind} ... -> a warning":
   whoever calls it makes a warning of it in any case
 "chartproof.kubernetes.references._at: kind in (CONFIG_MAP, SECRET) -> True":

@@ -137,6 +137,8 @@ def crashes(
                 del pending[path]
             elif budget.spend() and not probe.is_broken and (error := probe.crash(path, value)):
                 del pending[path]
+                if isinstance(default, bool) and probe.crash(path, bool(value)) == error:
+                    description = str(bool(value)).lower()  # a valid value crashes too
                 template, line = template_errors.place(error, chart)
                 problem = template_errors.message(error)
                 yield Finding(

@@ -146,7 +146,7 @@ def test_a_value_that_a_subchart_names_is_not_reported_dead(tmp_path: Path) -> N
         },
     )
     typo, size = found_with(READ, chart)
-    assert (size.field, size.message) == ("db.size", "no case shows what db.size does")
+    assert (size.field, size.message) == ("db.size", "db.size has no effect in any case")
     assert (typo.field, typo.severity) == ("db.sice", Severity.WARNING)
 
 
@@ -160,7 +160,7 @@ def test_a_value_taken_off_a_variable_is_not_reported_dead_beside_others_read(
     values = "web: {mode: plain, size: 2, sice: 2}\n"
     chart = write_chart(tmp_path, {"values.yaml": values, "templates/all.yaml": template})
     typo, size = found_with(READ, chart)
-    assert (size.field, size.message) == ("web.size", "no case shows what web.size does")
+    assert (size.field, size.message) == ("web.size", "web.size has no effect in any case")
     assert (typo.field, typo.severity) == ("web.sice", Severity.WARNING)
 
 

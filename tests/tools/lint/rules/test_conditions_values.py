@@ -60,7 +60,29 @@ def test_flags_are_switched_on_in_the_first_case(tmp_path: Path) -> None:
     values = "enabled: false\nmode: one\ntext: hello\n"
     chart = write_chart(tmp_path, {"templates/all.yaml": OUTPUT + template, "values.yaml": values})
     (told,) = (it for it in found_with(READ, chart, {}, {"mode": "two"}) if it.field == "text")
-    assert told.message == "no case uses text: none enables enabled"
+    assert told.message == "no case uses text: add one with enabled=true"
+
+
+@pytest.mark.parametrize(
+    ("flag", "advice"), [("enabled", "db.enabled=true"), ("on_", "debug=true,db.on_=true")]
+)
+def test_other_flags_are_suggested_only_if_enabled_is_not_enough(
+    tmp_path: Path, flag: str, advice: str
+) -> None:
+    template = "{{ if .Values.db." + flag + " }}{{ .Values.db.host }}{{ end }}"
+    values = f"debug: false\ndb: {{{flag}: false, host: a}}"
+    chart = write_chart(tmp_path, {"templates/a.yaml": template, "values.yaml": values})
+    assert f"no case uses db.host: add one with {advice}" in messages(found_with(READ, chart))
+
+
+@pytest.mark.parametrize(
+    ("action", "cause"), [(".Values.no.such", "true"), ("ternary 1 2 .Values.a", "a map")]
+)
+def test_a_flags_type_is_blamed_only_if_true_works(tmp_path: Path, action: str, cause: str) -> None:
+    template = "{{ if .Values.a }}{{ " + action + " }}{{ end }}"
+    chart = write_chart(tmp_path, {"templates/a.yaml": template, "values.yaml": "a: false"})
+    (finding,) = found_with("wrong-type-is-refused", chart)
+    assert finding.message.startswith(cause)
 
 
 def test_a_flag_that_cannot_be_switched_on_shows_nothing(tmp_path: Path) -> None:
@@ -133,7 +155,7 @@ def test_an_empty_map_is_read_by_what_is_looked_for_in_it(tmp_path: Path) -> Non
     template = "{{ range .Values.c.items }}{{ . }}{{ end }}"
     files = {"templates/a.yaml": f"{OUTPUT}  a: b\n{template}", "values.yaml": "c: {}\nd: {}\n"}
     assert messages(found_with(READ, write_chart(tmp_path, files))) == [
-        "no case shows what c does",
+        "c has no effect in any case",
         "no template reads d: changing it changes no output",
     ]
 

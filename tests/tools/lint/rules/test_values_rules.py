@@ -75,14 +75,14 @@ def test_values_that_nothing_reads_are_distinguished_from_those_that_no_case_use
                 *((7, "legacy.labels"), (8, "legacy.timeout")),
             )
         ),
-        (11, Severity.NOTE, "no case shows what mode does"),
-        (14, Severity.NOTE, "no case uses ingress.host: none enables ingress.enabled"),
+        (11, Severity.NOTE, "mode has no effect in any case"),
+        (14, Severity.NOTE, "no case uses ingress.host: add one with ingress.enabled=true"),
         (
             15,
             Severity.WARNING,
             "no template reads ingress.hots: changing it changes no output",
         ),
-        (19, Severity.NOTE, "no case shows what proxy.headers.forwarded does"),
+        (19, Severity.NOTE, "proxy.headers.forwarded has no effect in any case"),
     ]
 
 

@@ -10,8 +10,9 @@ only then gets a note: no case uses it, so snapshots and other rules never see i
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from functools import cache, partial
 
 from chartproof.chart.values import paths, with_value
 from chartproof.lint.findings import Finding, Severity
@@ -20,6 +21,9 @@ from chartproof.lint.study import Study
 from chartproof.paths import FieldPath, dig, dotted
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
+
+Flags = tuple[FieldPath, ...]
+_SWITCHES = ("enabled", "enable", "create")
 
 
 def check_chart(study: Study) -> Iterator[Finding]:
@@ -42,22 +46,28 @@ def check_chart(study: Study) -> Iterator[Finding]:
             unread.append(path)
     in_order = (probes[cases.index(case)] for case in study.cases)
     if first := next((probe for probe in in_order if probe.lines is not None), None):
-        yield from (_judged(study, first, path, read) for path in leaves if path in unread)
+        with_flags = cache(partial(_with_flags, first))  # neighboring values share their flags
+        yield from (_judged(study, with_flags, path, read) for path in leaves if path in unread)
     yield from budget.report()
 
 
-def _judged(study: Study, probe: Probe, path: FieldPath, read: set[FieldPath]) -> Finding:
+def _judged(
+    study: Study, with_flags: Callable[[Flags], Probe], path: FieldPath, read: set[FieldPath]
+) -> Finding:
     """Report a value as dead, or as merely unused by the cases."""
     name = dotted(path)
-    flags = list(_flags_off(study, path))
-    if flags and _shows_with(flags, probe, path):
-        message = f"no case uses {name}: none enables {' or '.join(map(dotted, flags))}"
-    elif _is_mentioned(study, path, read):
-        message = f"no case shows what {name} does"
-    else:
-        dead = f"no template reads {name}: changing it changes no output"
-        return study.finding(path, dead, Severity.WARNING)
-    return study.finding(path, message, Severity.NOTE)
+    nearby = tuple(_flags_off(study, path))
+    # Try the usual names first, to avoid suggesting an unrelated flag such as hostNetwork.
+    switches = tuple(flag for flag in nearby if flag[-1] in _SWITCHES)
+    for flags in filter(None, dict.fromkeys([switches, nearby])):
+        if with_flags(flags).has_effect(path):
+            sets = ",".join(f"{dotted(flag)}=true" for flag in flags)
+            message = f"no case uses {name}: add one with {sets}"
+            return study.finding(path, message, Severity.NOTE)
+    if _is_mentioned(study, path, read):
+        return study.finding(path, f"{name} has no effect in any case", Severity.NOTE)
+    dead = f"no template reads {name}: changing it changes no output"
+    return study.finding(path, dead, Severity.WARNING)
 
 
 def _flags_off(study: Study, path: FieldPath) -> Iterator[FieldPath]:
@@ -68,12 +78,12 @@ def _flags_off(study: Study, path: FieldPath) -> Iterator[FieldPath]:
                 yield (*path[:depth], key)
 
 
-def _shows_with(flags: list[FieldPath], probe: Probe, path: FieldPath) -> bool:
-    """Return whether the value has an effect once `flags` are enabled."""
+def _with_flags(probe: Probe, flags: Flags) -> Probe:
+    """Return the probe with `flags` enabled."""
     values = probe.values
     for flag in flags:
         values = with_value(values, flag, True)
-    return replace(probe, values=values).has_effect(path)
+    return replace(probe, values=values)
 
 
 def _is_mentioned(study: Study, path: FieldPath, read: set[FieldPath]) -> bool:
