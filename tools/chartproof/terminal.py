@@ -19,3 +19,8 @@ def say(text: object, *, nl: bool = True, err: bool = False) -> None:
     stream = sys.stderr if err else sys.stdout
     stream.write(legible(str(text)) + ("\n" if nl else ""))
     stream.flush()
+
+
+def counted(count: int, noun: str) -> str:
+    """Format a count with its noun: `1 case`, `2 cases`."""
+    return f"{count:,} {noun}{'' if count == 1 else 's'}"

@@ -134,6 +134,18 @@ def test_strict_lint_fails_on_warnings_but_not_on_notes(run: Run) -> None:
     assert run("lint", NOTES, "--strict").code == 0
 
 
+def test_lint_shortens_only_findings_that_do_not_fail_the_run(run: Run) -> None:
+    six_warnings = CHARTS / "rules/value-is-read/bad"
+    short = run("lint", six_warnings).out
+    assert short.count("no template reads") == 3
+    assert "... and 3 more warnings from value-is-read\n" in short
+    assert "Use --all" in short
+    for option in ("--all", "--strict"):
+        full = run("lint", six_warnings, option).out
+        assert full.count("no template reads") == 6
+        assert full.splitlines()[-1] == short.splitlines()[-1]
+
+
 def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:
     ended = run("lint", "--explain", "service-selects-pods")
     assert ended.code == 0

@@ -190,16 +190,16 @@ def test_a_report_counts_what_is_waived() -> None:
     assert stream.getvalue() == "0 errors, 0 warnings, 0 notes, 2 waived in 1 case: ha\n"
 
 
-def test_a_finding_that_is_about_no_case_names_none() -> None:
-    assert "[reference-names-an-object]\n" in report([replace(FINDING, cases=())], "ha")
-
-
 def test_a_report_has_colours_on_a_terminal() -> None:
     assert "\x1b[1;31merror" in report([FINDING], "ha", terminal=True)
 
 
-def test_a_finding_of_every_case_does_not_list_them() -> None:
-    assert "[reference-names-an-object]\n" in report([FINDING], "ha")
+@pytest.mark.parametrize(
+    ("cases", "shown"),
+    [("", ""), ("abc", ", in a, b, c"), ("abcd", ", in all cases but e"), ("abcde", "")],
+)
+def test_a_finding_names_its_cases_briefly(cases: str, shown: str) -> None:
+    assert f"-object]{shown}\n" in report([replace(FINDING, cases=tuple(cases))], *"abcde")
 
 
 def test_an_api_that_a_chart_chooses_by_its_cluster_is_not_deprecated(tmp_path: Path) -> None:

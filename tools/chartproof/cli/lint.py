@@ -48,6 +48,7 @@ Explain = Annotated[
 ]
 Output = Annotated[OutputFormat, typer.Option("--output", "-o", help="Report format.")]
 NoCache = Annotated[bool, typer.Option("--no-cache", help="Don't read or write the cache.")]
+All = Annotated[bool, typer.Option("--all", help="List every warning and note, not just a few.")]
 Strict = Annotated[bool, typer.Option("--strict", help="Fail on warnings too.")]
 
 
@@ -57,8 +58,9 @@ def lint(
     deep: Deep = False,
     output: Output = OutputFormat.TEXT,
     strict: Strict = False,
+    show_all: All = False,
     no_cache: NoCache = False,
-    explain: Explain = None,  # noqa: ARG001 - its callback has done its work
+    explain: Explain = None,  # noqa: ARG001 - handled by its callback
 ) -> None:
     """Lint a chart with the given values, or with its defaults and every case."""
     from chartproof.lint.cache import cached_judge
@@ -70,10 +72,11 @@ def lint(
     cases = asked.cases()
     check = judge if no_cache else cached_judge
     findings, waived = check(asked.chart, cases, deep=deep, is_whole=not asked.has_values)
+    failing = {Severity.ERROR, Severity.WARNING} if strict else {Severity.ERROR}
     if output is OutputFormat.TEXT:
-        print_report(findings, [case.name for case in cases], waived)
+        in_full = set(Severity) if show_all else failing
+        print_report(findings, [case.name for case in cases], waived, in_full=in_full)
     else:
         say(FORMATS[output](findings, waived))
-    failing = {Severity.ERROR, Severity.WARNING} if strict else {Severity.ERROR}
     if any(finding.severity in failing for finding in findings):
         raise typer.Exit(1)

@@ -15,7 +15,7 @@ from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level, is_digest
 from chartproof.diff.judge import Verdict
 from chartproof.diff.schema_comparison import cut
-from chartproof.terminal import legible
+from chartproof.terminal import counted, legible
 from chartproof.testing.snapshots.difference import NEW, OLD, PATH, Line, difference
 
 _STYLES = {Level.MAJOR: "bold red", Level.MINOR: "yellow", Level.PATCH: "cyan", Level.NONE: ""}
@@ -32,9 +32,8 @@ def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
     def say(line: str, style: str = "") -> None:
         console.print(Text(legible(line), style), highlight=False)
 
-    count = len(verdict.cases)
     listed = f": {', '.join(verdict.cases)}" if verdict.cases else ""
-    say(f"{_names(verdict)}, {count} case{'' if count == 1 else 's'}{listed}")
+    say(f"{_names(verdict)}, {counted(len(verdict.cases), 'case')}{listed}")
     for change in verdict.changes:
         step = (f"{change.level!s:5}  ", _STYLES[change.level])
         place, message = legible(_place(change)), legible(change.message)
@@ -194,7 +193,7 @@ def _short(field: FieldChange) -> str:
         if isinstance(field.old, list):
             return name + ", ".join(cut(f"{it.mark}{it.text}") for it in lines)
         gone, come = (sum(it.mark == mark for it in lines) for mark in (OLD, NEW))
-        return f"{name}{gone} line{'' if gone == 1 else 's'} removed, {come} added"
+        return f"{name}{counted(gone, 'line')} removed, {come} added"
     sides = (
         f'"{it[:8]}..."' if is_digest(it) else cut(_value(it)) for it in (field.old, field.new)
     )

@@ -13,6 +13,7 @@ from chartproof.kubernetes.selectors import POLICIES, is_empty
 from chartproof.lint.findings import Finding, Severity, sort_key
 from chartproof.lint.rules import RULES
 from chartproof.paths import dig, fields
+from chartproof.terminal import counted
 
 _SCALED = {"Deployment", "StatefulSet", "ReplicaSet", "ReplicationController"}
 _MANY = 4
@@ -95,8 +96,7 @@ def _note(manifest: Manifest) -> str:
         return f"{first} …" if others else first
     if manifest.kind in _SCALED:
         replicas = dig(manifest.body, "spec", "replicas")
-        count = replicas if isinstance(replicas, int) else 1
-        return f"{count} pod{'' if count == 1 else 's'}"
+        return counted(replicas if isinstance(replicas, int) else 1, "pod")
     if manifest.kind in POLICIES:
         is_of_all = is_empty(fields(manifest.body, "spec", POLICIES[manifest.kind]))
         return "every pod" if is_of_all else ""

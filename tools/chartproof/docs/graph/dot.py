@@ -10,6 +10,7 @@ from chartproof.errors import ChartproofError
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.report_formats import NOT_XML
 from chartproof.shell import run
+from chartproof.terminal import counted
 
 _FONT = 'fontname="Helvetica,Arial,sans-serif"'
 _PLAIN = "#57606a"
@@ -52,8 +53,7 @@ def _heading(graph: Graph) -> str:
     objects = sum(len(node.members) or 1 for node in graph.nodes if node.is_rendered)
     faults = Counter(str(fault.severity) for fault in graph.faults)
     counts = [
-        f"{count} {noun}{'' if count == 1 else 's'}"
-        for noun, count in (("object", objects), *sorted(faults.items()))
+        counted(count, noun) for noun, count in (("object", objects), *sorted(faults.items()))
     ]
     return f"<b>{_text(graph.name)}</b>: {', '.join(counts)}"
 

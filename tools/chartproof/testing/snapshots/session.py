@@ -13,6 +13,7 @@ import pytest
 
 from chartproof.chart.cases import Case
 from chartproof.chart.config.file import cases_of
+from chartproof.terminal import counted
 from chartproof.testing.snapshots import settings
 from chartproof.testing.snapshots.files import Texts
 from chartproof.threads import THREADS
@@ -72,9 +73,5 @@ def summary(reports: Sequence[pytest.TestReport]) -> Iterator[str]:
     properties = [it for report in reports for it in report.user_properties]
     yield from (f"{name}: {value}" for name, value in properties if name in (DELETED, KEPT))
     if approved := [int(str(value)) for name, value in properties if name == APPROVED]:
-        cases, snapshots = _count(len(approved), "case"), _count(sum(approved), "snapshot")
+        cases, snapshots = counted(len(approved), "case"), counted(sum(approved), "snapshot")
         yield f"chartproof: {cases}, {snapshots} as approved"
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number:,} {noun}{'' if number == 1 else 's'}"
