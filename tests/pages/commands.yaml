@@ -81,7 +81,6 @@ run:
   helm test --logs: tests/cluster/production/test_profile.py::test_helm_3_tests_it_behind_policies_and_kubectl_has_the_lines
   helm create: tests/pages/test_words_of_helm.py::test_a_chart_that_helm_begins_has_no_fault
   helm dependency build: tests/pages/test_words_of_helm.py::test_a_chart_that_lacks_what_it_depends_on_is_whole_once_helm_has_built_it
-  helm dependency update: tests/tools/publish/test_consumers.py::test_charts_of_a_registry_are_used_and_its_versions_found
   helm pull --untar: tests/pages/test_words_of_helm.py::test_the_profiles_are_beside_the_templates_of_a_chart_that_was_pulled
   helm push: tests/tools/publish/test_registry.py::test_what_is_pushed_is_what_helm_pushes_of_the_same_file
   helm verify: tests/tools/publish/test_provenance.py::test_what_is_signed_is_verified_by_both_helms_and_by_chartproof
@@ -90,14 +89,12 @@ run:
   kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers redrive test.dead: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
   rabbitmqctl delete_queue: tests/cluster/test_pages.py::test_a_deployment_is_restarted_and_a_queue_that_nobody_wants_goes
   kubectl rollout restart: tests/cluster/test_pages.py::test_a_deployment_is_restarted_and_a_queue_that_nobody_wants_goes
-  kubectl rollout: tests/cluster/test_pages.py::test_a_deployment_is_restarted_and_a_queue_that_nobody_wants_goes
   kubectl logs job/<fullname>-upgrade-guard: tests/cluster/test_upgrade.py::test_an_older_rabbitmq_is_refused_before_a_broker_is_touched
   kubectl exec <fullname>-broker-0 -- rabbitmqctl ...: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   kubectl get pods: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   kubectl describe pod: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   kubectl logs --previous: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   kubectl logs --all-containers: tests/cluster/production/test_profile.py::test_helm_3_tests_it_behind_policies_and_kubectl_has_the_lines
-  kubectl logs -c: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   rabbitmqctl cluster_status: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   rabbitmq-diagnostics memory_breakdown: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   rabbitmqctl list_connections name user connected_at: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod

@@ -38,4 +38,6 @@ def test_every_id_can_be_explained_at_the_command_line(capsys: pytest.CaptureFix
     for one in EXPLAINED.values():
         with pytest.raises(typer.Exit):
             explain(one.id)
-        assert capsys.readouterr().out == f"{one.id}\n\n{one.documentation}\n"
+        text, _, example = capsys.readouterr().out.partition("\nExample (")
+        assert text == f"{one.id}\n\n{one.documentation}\n"
+        assert ("\n- " in example or "\n+ " in example) == (one.id in RULES)

@@ -22,13 +22,13 @@ def explain(rule: str | None) -> None:
     """Print a rule's documentation and exit. Raises InputError for an unknown rule."""
     if rule is None:
         return
-    from chartproof.lint.explanations import EXPLAINED
+    from chartproof.lint.explanations import EXPLAINED, explanation
 
     if rule not in EXPLAINED:
         near = nearest(rule, EXPLAINED)
         hint = f"did you mean {near}?" if near else f"choose from: {', '.join(EXPLAINED)}"
         raise InputError(f"no rule {rule!r}; {hint}")
-    say(f"{rule}\n\n{EXPLAINED[rule].documentation}")
+    say(explanation(rule))
     raise typer.Exit
 
 
@@ -43,7 +43,7 @@ Explain = Annotated[
         metavar="RULE",
         is_eager=True,
         callback=explain,
-        help="Explain a rule and exit.",
+        help="Explain a rule, with an example, and exit.",
     ),
 ]
 Output = Annotated[OutputFormat, typer.Option("--output", "-o", help="Report format.")]

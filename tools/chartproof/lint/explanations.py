@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from difflib import ndiff
+from importlib.resources import files
+from typing import Any
 
+from chartproof import yamlio
 from chartproof.lint.findings import Severity
 from chartproof.lint.rules import RULES, Documented
 from chartproof.lint.waivers import UNUSED
+from chartproof.paths import fields
 
 VALUES_ARE_ACCEPTED = Documented(
     "values-are-accepted",
@@ -62,3 +67,20 @@ EXPLAINED: Mapping[str, Documented] = {
     )
 }
 """All rules and built-in checks, by id."""
+
+
+def examples() -> dict[str, Any]:
+    """Return the contents of examples.yaml, by rule id."""
+    return fields(yamlio.load(files(__package__).joinpath("examples.yaml").read_text("utf-8")))
+
+
+def explanation(rule: str) -> str:
+    """Return a rule's documentation and example. Raises KeyError for an unknown id."""
+    lines = [rule, "", EXPLAINED[rule].documentation]
+    if example := examples().get(rule):
+        lines += ["", "Example (- is the mistake, + the fix):"]
+        for name, text in example["files"].items():
+            fixed = text.replace(example["was"], example["is"])
+            diff = ndiff(text.splitlines(), fixed.splitlines())
+            lines += ["", f"  # {name}", *(line for line in diff if not line.startswith("?"))]
+    return "\n".join(lines)

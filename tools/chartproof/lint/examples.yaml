@@ -1,5 +1,6 @@
 # A minimal example for each rule: the `files` of a chart, the faulty text in one of them (`was`),
-# and its fix (`is`). docs/rules.md shows them, and a test runs them.
+# and its fix (`is`). `chartproof lint --explain` shows them, and a test runs them.
+# `fixed_values` are values that the fixed chart requires.
 selector-matches-its-pods:
   files:
     templates/all.yaml: |
@@ -452,7 +453,7 @@ text-is-filled-in:
         host: {{ printf "www.%s" .Values.domain }}
   was: "{{ printf \"www.%s\" .Values.domain }}"
   is: "{{ printf \"www.%s\" (required \"domain must be given\" .Values.domain) }}"
-  mended_with: {domain: example.com}
+  fixed_values: {domain: example.com}
 yaml-key-is-unique:
   files:
     values.yaml: |
