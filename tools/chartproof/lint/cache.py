@@ -36,26 +36,27 @@ def cached_judge(chart: Chart, cases: Sequence[Case], **options: bool) -> Report
     folder = results()
     if folder is None:
         return judge(chart, cases, **options)
-    file, key = folder / _digest(chart.path.absolute()), _key(chart, cases, options)
+    file, inputs = folder / _digest(chart.path.absolute()), _inputs(chart, cases)
+    key = _digest(inputs, options, _program())
     with suppress(OSError, ValueError):  # a missing or partly written file is a miss
         cached_key, kept, waived = json.loads(file.read_bytes())
         if cached_key == key:
             return Report([*map(_finding, kept)], [Waived(_finding(it), why) for it, why in waived])
     report = judge(chart, cases, **options)
-    if key == _key(chart, cases, options):  # no file was edited in the meantime
+    if inputs == _inputs(chart, cases):  # no file was edited in the meantime
         with suppress(OSError):
             folder.mkdir(exist_ok=True)
             file.write_text(json.dumps([key, *report], default=asdict))
     return report
 
 
-def _key(chart: Chart, cases: Sequence[Case], options: object) -> str:
+def _inputs(chart: Chart, cases: Sequence[Case]) -> str:
     # Some rules read the files on disk, which Helm normalizes when it loads the chart.
     files = [chart.path / FILE, *map(chart.locate, chart.contents)]
     files += [file for case in cases for file in case.files]
     on_disk = [file.read_bytes() for file in sorted(files) if file.is_file()]
     loaded = sorted(chart.contents.items()), [case.values for case in cases]
-    return _digest(chart.path, cases, options, loaded, on_disk, _program())
+    return _digest(chart.path, cases, loaded, on_disk)
 
 
 def _program() -> list[object]:
