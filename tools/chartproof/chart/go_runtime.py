@@ -12,11 +12,6 @@ TUNING = {"GOGC": "off", "GOMEMLIMIT": "120MiB"}
 """Collect garbage only at this memory limit. A higher limit isn't faster."""
 
 
-def environment() -> dict[str, str]:
-    """Return the current environment with `TUNING`, unless the user has set either variable."""
-    return {**os.environ, **(TUNING if TUNING.keys().isdisjoint(os.environ) else {})}
-
-
 def restart(*commands: str) -> None:
     """Re-execute the process with `TUNING` if it is running one of `commands`.
 
@@ -24,5 +19,5 @@ def restart(*commands: str) -> None:
     was called from another program, or if either variable is already set.
     """
     is_command = sys.orig_argv[1:] == sys.argv and {*sys.argv[1:2]} & {*commands}
-    if is_command and os.name == "posix" and environment() != os.environ:
-        os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], environment())  # noqa: S606 - our own command line, without a shell
+    if is_command and os.name == "posix" and TUNING.keys().isdisjoint(os.environ):
+        os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], os.environ | TUNING)  # noqa: S606 - our own command line, without a shell

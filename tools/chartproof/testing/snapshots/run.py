@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import shlex
-import subprocess
-import sys
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 import pytest
 
-from chartproof.chart import go_runtime
 from chartproof.chart.config.file import case_of
 from chartproof.errors import InputError
 from chartproof.testing.snapshots import settings
@@ -40,10 +37,11 @@ def run(
         words.append("--snapshot-update")
     if workers:
         words.append(f"--numprocesses={workers}")
-    env = go_runtime.environment() | {settings.UPDATE_COMMAND: shlex.join(again)}
-    # Use a subprocess, because pytest warns about plugins that are already imported.
-    ended = subprocess.run([sys.executable, "-m", "pytest", *words], env=env, check=False)
-    return _EXIT.get(ended.returncode, 2)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv(settings.UPDATE_COMMAND, shlex.join(again))
+        patch.syspath_prepend(Path.cwd())  # as `python -m pytest` does, for a project's plugins
+        # Snapshot tests have no assert statements to rewrite.
+        return _EXIT.get(pytest.main([*words, "--assert=plain"]), 2)
 
 
 def _nodes(folder: Path, names: Sequence[str]) -> Iterator[str]:
