@@ -23,9 +23,8 @@ from rich.table import Table
 
 from chartproof.docs.tables.markdown import shown_default
 from chartproof.docs.tables.read import read
-from chartproof.docs.tables.value import Value, as_json
+from chartproof.docs.tables.value import Value, as_json, bitnami_name
 from chartproof.errors import ChartproofError
-from chartproof.paths import plain
 from tests.tools.docs.peers import helm_docs_rows, readme_generator_tables
 
 HELM_DOCS, README_GENERATOR = "helm-docs", "readme-generator"
@@ -88,7 +87,7 @@ def compared(chart: Path) -> Iterator[Outcome]:
 def outcome(chart: Path, tool: str, theirs: Mapping[str, Row], values: list[Value]) -> Outcome:
     """Compare the rows of a tool with ours; a list that only we tell as one row is left out."""
     write = as_helm_docs if tool == HELM_DOCS else as_readme_generator
-    ours = {plain(value.path): write(value) for value in values}
+    ours = {bitnami_name(value.path): write(value) for value in values}
     lists = {name for name in ours if not _LISTED.search(name)}
     kept = {name: row for name, row in theirs.items() if _of_list(name) not in lists}
     others = {

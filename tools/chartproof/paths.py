@@ -97,21 +97,10 @@ def pointer_of(path: Sequence[str | int]) -> str:
 
 
 def written(path: FieldPath) -> str:
-    """Format a path for display: `spec.containers[web].image`."""
+    """Format a path for messages and reports: `spec.containers[web].image`, `data[app.conf]`."""
     return "".join(map(_step, path)).removeprefix(".")
 
 
 def _step(step: str | int) -> str:
     is_plain = type(step) is str and "." not in step and "/" not in step
     return f".{step}" if is_plain else f"[{step}]"
-
-
-def plain(path: FieldPath) -> str:
-    """Write a path without quotes, as Bitnami's readme-generator does: `a.list[0]`."""
-    steps = (f"[{step}]" if isinstance(step, int) else f".{step}" for step in path)
-    return "".join(steps).removeprefix(".")
-
-
-def dotted(path: FieldPath) -> str:
-    """Format a path for `--set`."""
-    return ".".join(str(step).replace(".", "\\.") for step in path)

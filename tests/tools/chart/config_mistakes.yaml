@@ -59,23 +59,23 @@
         values:
           image.tag: "7.0"
   said: |-
-    4: cases.ha.values.image.tag: is one key with a dot in it; write set: [image.tag=7.0], or nested maps
+    4: cases.ha.values[image.tag]: is one key with a dot in it; write set: [image.tag=7.0], or nested maps
 - file: |
     cases: {ha: {values: [ci/tls-values.yaml, {tls.on: true}]}}
   said: |-
-    1: cases.ha.values[1].tls.on: is one key with a dot in it; write set: [tls.on=true], or nested maps
+    1: cases.ha.values[1][tls.on]: is one key with a dot in it; write set: [tls.on=true], or nested maps
 - file: |
     cases: {size: {matrix: {values: {one: {"hosts[0].port": 80}}}}}
   said: |-
-    1: cases.size.matrix.values.one.hosts[0].port: is one key with a dot in it; write set: ["hosts[0].port=80"], or nested maps
+    1: cases.size.matrix.values.one[hosts[0].port]: is one key with a dot in it; write set: ["hosts[0].port=80"], or nested maps
 - file: |
     cases: {ha: {values: {pod.labels: {a: b}}}}
   said: |-
-    1: cases.ha.values.pod.labels: is one key with a dot in it; write nested maps
+    1: cases.ha.values[pod.labels]: is one key with a dot in it; write nested maps
 - file: |
     cases: {ha: {values: {image.tag: "7"}}}
   said: |-
-    1: cases.ha.values.image.tag: is one key with a dot in it; write nested maps
+    1: cases.ha.values[image.tag]: is one key with a dot in it; write nested maps
 - file: |
     cases: {"x*": {}}
   said: |-

@@ -5,8 +5,7 @@ from pathlib import Path
 import pytest
 
 from chartproof.docs.tables.read import read
-from chartproof.docs.tables.value import Value
-from chartproof.paths import plain
+from chartproof.docs.tables.value import Value, bitnami_name
 from tests.benchmarks.documentation import (
     as_helm_docs,
     as_readme_generator,
@@ -28,7 +27,7 @@ def values_of(chart: Path) -> list[Value]:
 @pytest.mark.parametrize("chart", [CHARTS / "comments-of-helm-docs", OURS], ids=lambda it: it.name)
 def test_helm_docs_says_the_same_of_its_comments(chart: Path, tmp_path: Path) -> None:
     theirs = by_helm_docs(chart, tmp_path)
-    ours = {plain(value.path): as_helm_docs(value) for value in values_of(chart)}
+    ours = {bitnami_name(value.path): as_helm_docs(value) for value in values_of(chart)}
     assert len(theirs) > 15
     for name, (*rest, description) in theirs.items():
         if not description and " --" in ours[name][-1]:
@@ -40,7 +39,7 @@ def test_helm_docs_says_the_same_of_its_comments(chart: Path, tmp_path: Path) ->
 def test_readme_generator_says_the_same_of_its_comments(tmp_path: Path) -> None:
     chart = CHARTS / "comments-of-bitnami"
     theirs = by_readme_generator(chart, tmp_path)
-    ours = {plain(value.path): as_readme_generator(value) for value in values_of(chart)}
+    ours = {bitnami_name(value.path): as_readme_generator(value) for value in values_of(chart)}
     assert list(ours) == list(theirs)
     # It shows a text without its quotes.
     assert {name: [part.replace('"', "") for part in row] for name, row in ours.items()} == {

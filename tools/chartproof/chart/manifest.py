@@ -15,7 +15,7 @@ from chartproof import yamlio
 from chartproof.chart import source_map
 from chartproof.chart.chart import Chart
 from chartproof.errors import ChartproofError
-from chartproof.paths import FieldPath, dig, fields
+from chartproof.paths import FieldPath, Item, dig, fields, written
 
 HOOK = "helm.sh/hook"
 _PLAIN_KIND = re.compile(r"^kind:[ \t]*([A-Za-z]+)[ \t]*$", re.MULTILINE)
@@ -153,12 +153,11 @@ class Manifest:
 
     def field_name(self, path: FieldPath) -> str:
         """Format `path` for display, using the names of list items if they have any."""
-        written = ""
-        node: Any = self.body
-        for step in path:
-            node = dig(node, step)
-            written += f"[{dig(node, 'name') or step}]" if isinstance(step, int) else f".{step}"
-        return written.removeprefix(".")
+        named = list(path)
+        for depth, step in enumerate(path):
+            if isinstance(step, int):
+                named[depth] = Item(dig(self.body, *path[: depth + 1], "name") or step)
+        return written(tuple(named))
 
     def __str__(self) -> str:
         return f"---\n# Source: {self.source}\n{self.text}\n"

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from chartproof.chart.chart import Chart
 from chartproof.chart.values_schema import known_keys
 from chartproof.errors import nearest
+from chartproof.paths import Item, written
 
 _CHART = re.compile(r"^(?P<chart>[\w.-]+):$")
 _FAULT = re.compile(r"^(?P<indent> *)- at '(?P<pointer>[^']*)': (?P<problem>.*)$")
@@ -75,13 +76,11 @@ def _lines(fault: _Fault, chart: Chart) -> Iterator[str]:
 
 
 def _place(fault: _Fault, chart: Chart, *keys: str) -> str:
-    """Format an error's location as a `--set` path."""
+    """Format an error's location in the values."""
     prefix = () if fault.chart in ("", chart.name) else (fault.chart,)
-    path = ""
-    for part in (*prefix, *fault.pointer, *keys):
-        step = part.replace("~1", "/").replace("~0", "~")
-        path += f"[{step}]" if step.isdigit() else f".{step}"
-    return f"values at {path.removeprefix('.')}" if path else "values"
+    steps = (it.replace("~1", "/").replace("~0", "~") for it in (*prefix, *fault.pointer, *keys))
+    path = tuple(Item(step) if step.isdigit() else step for step in steps)
+    return f"values at {written(path)}" if path else "values"
 
 
 def _hint(key: str, known: list[str]) -> str:

@@ -114,7 +114,7 @@ def _of_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list[Chan
 
 def _is_told(change: Change, told: set[str]) -> bool:
     is_narrow = change.rule in ("value-refused", "value-narrowed", "value-required")
-    return is_narrow and any(change.field == it or change.field.startswith(f"{it}.") for it in told)
+    return is_narrow and any(f"{change.field}.".startswith((f"{it}.", f"{it}[")) for it in told)
 
 
 def _tried(old: Chart, new: Chart, case: Case) -> Upgrade | Change | Left:

@@ -15,7 +15,7 @@ from chartproof.diff.restarts import image_step
 from chartproof.diff.schema import subcharts
 from chartproof.diff.trial import Outcome, outcome, refuses
 from chartproof.diff.upgrade import Upgrade
-from chartproof.paths import FieldPath, dig, dotted
+from chartproof.paths import FieldPath, dig, written
 
 Given = tuple[FieldPath, Any]
 """A path and its value."""
@@ -98,8 +98,8 @@ def _gone(
     else:
         message = "is now rejected" if found is Outcome.REFUSED else "is now ignored"
         if near := new_name((path, default), offers):
-            rule, message = "value-renamed", f"{message}, probably renamed to {dotted(near)}"
-    yield Change(rule, level, VALUES, message, dotted(path), (change,))
+            rule, message = "value-renamed", f"{message}, probably renamed to {written(near)}"
+    yield Change(rule, level, VALUES, message, written(path), (change,))
 
 
 def new_name(gone: Given, offers: Sequence[Given]) -> FieldPath | None:
@@ -135,7 +135,7 @@ def _changed(change: FieldChange, upgrades: Sequence[Upgrade]) -> Change:
     is_retyped = "a map" in kinds and None not in sides
     if is_retyped and (not upgrades or any(refuses(it, path, change.old) for it in upgrades)):
         message = f"is {kinds[1]} instead of {kinds[0]}"
-        return Change("value-retyped", Level.MAJOR, VALUES, message, dotted(path), (change,))
+        return Change("value-retyped", Level.MAJOR, VALUES, message, written(path), (change,))
     # Effects on objects are reported separately.
     level, key = Level.MINOR, str(path[-1])
     if key.lower().startswith("digest"):  # A digest just follows its tag.
@@ -144,7 +144,7 @@ def _changed(change: FieldChange, upgrades: Sequence[Upgrade]) -> Change:
         old, new = (f":{side}" if key == "tag" else str(side) for side in sides)
         level = min(level, image_step(old, new)[0])
     message = "has a new default"
-    return Change("default-changes", level, VALUES, message, dotted(path), (change,))
+    return Change("default-changes", level, VALUES, message, written(path), (change,))
 
 
 def ignored_values(upgrade: Upgrade) -> Iterator[Change]:
@@ -159,4 +159,4 @@ def ignored_values(upgrade: Upgrade) -> Iterator[Change]:
         if outcome(upgrade, path, value) is Outcome.IGNORED:
             fields = (FieldChange(path, value, MISSING),)
             message = "is now ignored"
-            yield Change("value-removed", Level.MAJOR, VALUES, message, dotted(path), fields)
+            yield Change("value-removed", Level.MAJOR, VALUES, message, written(path), fields)

@@ -15,7 +15,7 @@ from chartproof.chart.values import merge, paths, with_value
 from chartproof.chart.values_schema import refuses
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.study import Study
-from chartproof.paths import FieldPath, dig, dotted
+from chartproof.paths import FieldPath, dig, written
 
 BUDGET = 5_000_000
 """The characters that each rule may have Helm read, which takes about a second.
@@ -29,7 +29,7 @@ class Budget:
 
     def __init__(self, study: Study) -> None:
         templates = sum(map(len, study.chart.templates.values()))
-        values = sum(len(dotted(path)) for path, _ in paths(study.chart.own_values))
+        values = sum(len(written(path)) for path, _ in paths(study.chart.own_values))
         self._limit = math.inf if study.is_deep else BUDGET // max(templates + values, 1)
         self._asked = 0
 
@@ -142,9 +142,9 @@ def crashes(
                 template, line = template_errors.place(error, chart)
                 problem = template_errors.message(error)
                 yield Finding(
-                    f"{description} for {dotted(path)} breaks the template: {problem}",
+                    f"{description} for {written(path)} breaks the template: {problem}",
                     severity,
-                    field=dotted(path),
+                    field=written(path),
                     template=template,
                     line=line,
                     cases=(case.name,),

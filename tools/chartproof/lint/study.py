@@ -9,7 +9,7 @@ from chartproof import yamlio
 from chartproof.chart import Chart
 from chartproof.chart.cases import Case
 from chartproof.lint.findings import Finding, Severity
-from chartproof.paths import FieldPath, dotted
+from chartproof.paths import FieldPath, written
 
 
 @dataclass(frozen=True)
@@ -42,7 +42,7 @@ class Study:
         return Finding(
             message,
             severity,
-            field=dotted(path),
+            field=written(path),
             template=str(self.chart.path / "values.yaml"),
             line=yamlio.line_of(self.values_text, path),
             hint=hint,

@@ -109,7 +109,7 @@ def test_names_labels_and_keys_that_kubernetes_refuses_are_found() -> None:
     ] == [
         (4, "metadata.name", ["no", "'-'", "last"]),
         (6, "metadata.labels.app", ["at", "both", "ends"]),
-        (7, "metadata.labels.example.com/a/b", ["at", "both", "ends"]),
+        (7, "metadata.labels[example.com/a/b]", ["at", "both", "ends"]),
         (8, "metadata.labels.version", ["63", "are", "allowed"]),
         (13, "metadata.name", ["at", "both", "ends"]),
         (15, "metadata.annotations.-note", ["at", "both", "ends"]),

@@ -147,7 +147,7 @@ def test_a_name_that_others_make_is_noted_with_the_value_that_gives_it() -> None
         "ClusterIssuer letters belongs to the cluster",
         "Secret default-made-elsewhere is named by the values (byTemplate)",
         "Role extension-apiserver-authentication-reader belongs to kube-system",
-        "Secret listed-elsewhere is named by the values (listed.0.secret)",
+        "Secret listed-elsewhere is named by the values (listed[0].secret)",
         "ServiceAccount release-name-daemon-collector may be created by the operator of Collector "
         "release-name-daemon",
     ]
@@ -193,7 +193,7 @@ def test_urls_that_lead_nowhere_are_found() -> None:
         (60, "ConfigMap/urls", "data.scheme"),
         (61, "ConfigMap/urls", "data.qualified"),
         (62, "ConfigMap/urls", "data.node"),
-        (63, "ConfigMap/urls", "data.config.ini"),
+        (63, "ConfigMap/urls", "data[config.ini]"),
         (76, "Pod/environment", "spec.containers[main].env[MQ_URL].value"),
         (78, "Pod/environment", "spec.containers[main].env[CACHE_HOST].value"),
         (80, "Pod/environment", "spec.containers[main].env[BROKER_HOST].value"),
@@ -201,15 +201,15 @@ def test_urls_that_lead_nowhere_are_found() -> None:
         (86, "Pod/environment", "spec.containers[main].args[0]"),
         (87, "Pod/environment", "spec.containers[main].args[1]"),
         (94, "ConfigMap/file", "data.BROKER_HOST"),
-        (96, "ConfigMap/file", "data.app.yaml"),
-        (99, "ConfigMap/file", "data.app.conf"),
+        (96, "ConfigMap/file", "data[app.yaml]"),
+        (99, "ConfigMap/file", "data[app.conf]"),
         (110, "ScaledObject/release-name", "spec.triggers[0].metadata.host"),
         (118, "Service/alias", "spec.externalName"),
-        (125, "ConfigMap/scripts", "data.beside.toml"),
-        (128, "ConfigMap/scripts", "data.before.yaml"),
-        (131, "ConfigMap/scripts", "data.connect.sh"),
-        (133, "ConfigMap/scripts", "data.device.sh"),
-        (135, "ConfigMap/scripts", "data.options.sh"),
+        (125, "ConfigMap/scripts", "data[beside.toml]"),
+        (128, "ConfigMap/scripts", "data[before.yaml]"),
+        (131, "ConfigMap/scripts", "data[connect.sh]"),
+        (133, "ConfigMap/scripts", "data[device.sh]"),
+        (135, "ConfigMap/scripts", "data[options.sh]"),
     ]
     assert findings[0].hint == "release-name-broker"
     assert findings[4].hint == "release-name-broker-nodes"

@@ -162,7 +162,7 @@ def test_secrets_in_the_open_are_found_and_never_shown() -> None:
         ("data.DB_PASSWORD", "DB_PASSWORD"),
         ("data.apiKey", "apiKey"),
         ("data.url", "URL"),
-        ("data.app.yaml", "client_secret in line 4"),
+        ("data[app.yaml]", "client_secret in line 4"),
         ("spec.containers[main].env[GITHUB_TOKEN].value", "GITHUB_TOKEN"),
     ]
     assert not any("hidden" in str(finding) for finding in findings)
@@ -172,11 +172,11 @@ def test_immutable_fields_that_follow_the_version_are_found() -> None:
     findings = found("immutable-field-carries-no-version", "immutable-field-carries-no-version/bad")
     assert [told(finding) for finding in findings] == [
         (6, "StatefulSet/store", "spec.serviceName"),
-        (10, "StatefulSet/store", "spec.selector.matchLabels.helm.sh/chart"),
+        (10, "StatefulSet/store", "spec.selector.matchLabels[helm.sh/chart]"),
         (
             24,
             "StatefulSet/store",
-            "spec.volumeClaimTemplates[0].metadata.labels.app.kubernetes.io/version",
+            "spec.volumeClaimTemplates[0].metadata.labels[app.kubernetes.io/version]",
         ),
         (38, "Job/migrate", "spec.template.spec.containers[main].image"),
     ]

@@ -11,9 +11,8 @@ from pathlib import Path
 
 from chartproof.docs.tables.markdown import tables
 from chartproof.docs.tables.read import Read
-from chartproof.docs.tables.value import Value, written
+from chartproof.docs.tables.value import Value, bitnami_name, helm_docs_name
 from chartproof.errors import InputError, nearest
-from chartproof.paths import plain
 
 BEGIN, END = "<!-- chartproof:values -->", "<!-- chartproof:end -->"
 
@@ -134,5 +133,5 @@ def _chosen(slot: _Slot, values: Sequence[Value], file: Path) -> list[Value]:
 def _names(value: Value) -> Iterator[str]:
     """Yield the names of a value and its parents."""
     for length in range(1, len(value.path) + 1):
-        yield written(value.path[:length])
-        yield plain(value.path[:length])
+        yield helm_docs_name(value.path[:length])
+        yield bitnami_name(value.path[:length])

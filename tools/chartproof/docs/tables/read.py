@@ -9,9 +9,9 @@ from yaml.nodes import MappingNode, Node, SequenceNode
 from chartproof import yamlio
 from chartproof.docs.tables import bitnami, helm_docs
 from chartproof.docs.tables.comments import Comments, Note, Problem
-from chartproof.docs.tables.value import Value, type_of, written
+from chartproof.docs.tables.value import Value, bitnami_name, helm_docs_name, type_of
 from chartproof.errors import nearest
-from chartproof.paths import FieldPath, plain
+from chartproof.paths import FieldPath
 
 _SHOWN = 60
 
@@ -93,13 +93,15 @@ class _Reader:
 
     def _note(self, place: _Place) -> Note:
         """Return a value's note, from the comment above it or one that names it."""
-        self._known |= {plain(place.path), written(place.path)}
+        self._known |= {bitnami_name(place.path), helm_docs_name(place.path)}
         is_item = isinstance(place.path[-1], int)
         block = self._comments.above(place.line, place.column, is_item=is_item)
         if block and not helm_docs.has_text(block):
             block = [*self._comments.before(place.line - len(block), place.column), *block]
         above = helm_docs.note_of(block, place.line - len(block) + 1)
-        named = self._named.get(written(place.path)) or self._tags.notes.get(plain(place.path))
+        named = self._named.get(helm_docs_name(place.path)) or self._tags.notes.get(
+            bitnami_name(place.path)
+        )
         if above and named and not above.description and not above.is_ignored:
             said = {part: it for part, it in vars(named).items() if it}
             return replace(above, **said)
@@ -115,7 +117,7 @@ class _Reader:
         line = place.line + 1
         self._found.append(Value(place.path, line, place.value, *told))
         if not note.description:
-            self._problems.append(Problem(line, f"{written(place.path)} has no description"))
+            self._problems.append(Problem(line, f"{helm_docs_name(place.path)} has no description"))
 
     def _strays(self) -> Iterator[Problem]:
         """Yield descriptions that aren't attached to a value."""
@@ -144,5 +146,5 @@ def _below(place: _Place) -> Iterator[_Place]:
 
 def _names_below(place: _Place) -> Iterator[str]:
     for one in _below(place):
-        yield from (plain(one.path), written(one.path))
+        yield from (bitnami_name(one.path), helm_docs_name(one.path))
         yield from _names_below(one)

@@ -36,7 +36,7 @@ class Value:
     @property
     def name(self) -> str:
         """Its path as helm-docs writes it."""
-        return written(self.path)
+        return helm_docs_name(self.path)
 
     @property
     def anchor(self) -> str:
@@ -45,7 +45,7 @@ class Value:
         return "".join(it if it.isalnum() or it in "-_." else "-" for it in words)
 
 
-def written(path: FieldPath) -> str:
+def helm_docs_name(path: FieldPath) -> str:
     """Write a path as helm-docs does: `a.list[0]."key.with.dots"`."""
     text = ""
     for step in path:
@@ -54,6 +54,12 @@ def written(path: FieldPath) -> str:
         else:
             text += f'."{step}"' if "." in step or " " in step else f".{step}"
     return text.removeprefix(".")
+
+
+def bitnami_name(path: FieldPath) -> str:
+    """Write a path as Bitnami's readme-generator does: `a.list[0].key.with.dots`."""
+    steps = (f"[{step}]" if isinstance(step, int) else f".{step}" for step in path)
+    return "".join(steps).removeprefix(".")
 
 
 def type_of(value: Any) -> str:

@@ -18,7 +18,7 @@ from chartproof.chart.values_schema import Schema, is_known, known_keys
 from chartproof.errors import nearest
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.study import Study
-from chartproof.paths import FieldPath, dotted, fields
+from chartproof.paths import FieldPath, fields, written
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
@@ -53,11 +53,11 @@ def _sorted_out(study: Study, schema: Schema) -> tuple[list[Finding], list[Findi
             known = (
                 set(known_keys(schema, at[:-1])) - fields(study.chart.own_values, *at[:-1]).keys()
             )
-            message = f"values.schema.json does not describe {dotted(at)}"
+            message = f"values.schema.json does not describe {written(at)}"
             hint = nearest(str(at[-1]), known)
             only_in_values.append(study.finding(at, message, Severity.WARNING, hint=hint))
         elif not _is_commented(study, str(at[-1])):
-            message = f"values.schema.json describes {dotted(at)}, which values.yaml does not have"
+            message = f"values.schema.json describes {written(at)}, which values.yaml does not have"
             only_in_schema.append(study.finding(at, message, Severity.NOTE))
     return only_in_schema, only_in_values, described
 

@@ -18,7 +18,7 @@ from chartproof.chart.values import paths, with_value
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.probe import Budget, Probe
 from chartproof.lint.study import Study
-from chartproof.paths import FieldPath, dig, dotted
+from chartproof.paths import FieldPath, dig, written
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
@@ -55,13 +55,13 @@ def _judged(
     study: Study, with_flags: Callable[[Flags], Probe], path: FieldPath, read: set[FieldPath]
 ) -> Finding:
     """Report a value as dead, or as merely unused by the cases."""
-    name = dotted(path)
+    name = written(path)
     nearby = tuple(_flags_off(study, path))
     # Try the usual names first, to avoid suggesting an unrelated flag such as hostNetwork.
     switches = tuple(flag for flag in nearby if flag[-1] in _SWITCHES)
     for flags in filter(None, dict.fromkeys([switches, nearby])):
         if with_flags(flags).has_effect(path):
-            sets = ",".join(f"{dotted(flag)}=true" for flag in flags)
+            sets = ",".join(f"{written(flag)}=true" for flag in flags)
             message = f"no case uses {name}: add one with {sets}"
             return study.finding(path, message, Severity.NOTE)
     if _is_mentioned(study, path, read):

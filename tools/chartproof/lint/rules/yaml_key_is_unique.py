@@ -13,6 +13,7 @@ from pathlib import Path
 from chartproof.chart.release import Release
 from chartproof.lint.findings import Finding
 from chartproof.lint.study import Study
+from chartproof.paths import written
 from chartproof.yamlio import Repeated, repeated_keys, text_of
 
 _FILES = ("/values.yaml", "/Chart.yaml")
@@ -46,7 +47,7 @@ def _in_output(text: str) -> list[Repeated]:
 def _in_file(file: Path, repeated: Repeated) -> Finding:
     return Finding(
         f"{_message(repeated.path[-1])}, first in line {repeated.first}",
-        field=".".join(map(str, repeated.path)),
+        field=written(repeated.path),
         template=str(file),
         line=repeated.line,
     )
