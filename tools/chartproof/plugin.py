@@ -6,6 +6,7 @@ configured. Helm loads on the first render.
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
@@ -19,7 +20,7 @@ from chartproof.testing.snapshots import settings
 if TYPE_CHECKING:
     from chartproof.chart import Chart
     from chartproof.chart.release import Release
-    from chartproof.testing.snapshots.collect import CaseFile, CasesFolder
+    from chartproof.testing.snapshots.collect import CaseFile
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -44,10 +45,12 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return collection_path in [settings.snapshots(config, chart) for chart in charts] or None
 
 
-def pytest_collect_directory(path: Path, parent: pytest.Collector) -> CasesFolder | None:
+def pytest_collect_directory(path: Path, parent: pytest.Collector) -> pytest.Directory | None:
     """Collect the cases in a configured chart's ci/ folder."""
     if path.name != settings.CASES or path.parent not in settings.charts(parent.config):
-        return None
+        # `chartproof test` runs no code of the chart, but pytest would import an __init__.py.
+        is_command = settings.UPDATE_COMMAND in os.environ
+        return pytest.Dir.from_parent(parent, path=path) if is_command else None
     from chartproof.testing.snapshots.collect import CasesFolder
 
     return CasesFolder.from_parent(parent, path=path)

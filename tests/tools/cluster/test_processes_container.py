@@ -12,7 +12,7 @@ from uuid import uuid4
 import pytest
 
 from chartproof.cluster.processes import container
-from chartproof.cluster.processes.check import remedy
+from chartproof.cluster.processes.check import container_fault, remedy
 from chartproof.cluster.processes.container import NOT_RUN, Container, Mount
 from chartproof.cluster.processes.images import local_image
 from tests.tools.cluster.conftest import wait_for
@@ -142,3 +142,11 @@ def test_a_machine_that_forbids_containers_says_how_to_change_that() -> None:
     said = subprocess.run(command, capture_output=True, text=True, check=True).stdout
     assert said.startswith("Check(usable=False, reason='rootless containers do not work: ")
     assert "remedy='sysctl user.max_user_namespaces=10000 (as root)'" in said
+
+
+def test_no_module_is_imported_from_the_current_folder(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "pickle.py").write_text("raise SystemExit('imported from a chart')")
+    monkeypatch.chdir(tmp_path)
+    assert container_fault() is None

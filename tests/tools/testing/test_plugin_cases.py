@@ -171,6 +171,22 @@ def test_the_command_needs_no_settings_for_pytest() -> None:
     assert "run: chartproof test 'my chart' --update --snapshots=approved" in checked.stdout
 
 
+def test_the_command_runs_no_code_of_the_chart() -> None:
+    for folder in (".", "chart", "chart/ci"):
+        for module in ("pytest", "helm_python", "conftest", "__init__", "test_it"):
+            write(f"{folder}/{module}.py", "open('harmed', 'w').close()")
+    write("chart/.helmignore", ".pytest_cache")
+    Path("chart/.pytest_cache/v/cache").mkdir(parents=True)
+    Path("chart/.pytest_cache/v/cache/nodeids").symlink_to(Path("harmed").absolute())
+    write(
+        "chart/pytest.ini",
+        "[pytest]\npythonpath = .\naddopts = --junitxml=harmed\nlog_file = harmed",
+    )
+
+    assert run("chart", "--update").returncode == 0
+    assert not Path("harmed").exists()
+
+
 def test_wrong_input_of_the_command_is_one_line(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -93,7 +93,7 @@ def inside(folder: Path, path: str) -> Path:
 def start(container: Container, output: IO[bytes] | int) -> subprocess.Popen[bytes]:
     """Start a container, sending its stdout and stderr to `output`."""
     process = subprocess.Popen(
-        [sys.executable, "-m", __name__],
+        [sys.executable, "-P", "-m", __name__],
         stdin=subprocess.PIPE,
         stdout=output,
         stderr=subprocess.STDOUT,

@@ -131,7 +131,7 @@ class ProcessesEngine:
             raise ChartproofError(f"{self._folder}: another chartproof is starting here")
         with lock, (self._folder / "supervisor.log").open("wb") as log:
             process = subprocess.Popen(
-                [sys.executable, "-m", supervisor.__name__, str(self._folder)],
+                [sys.executable, "-P", "-m", supervisor.__name__, str(self._folder)],
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=subprocess.STDOUT,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import pytest
 
@@ -13,6 +14,13 @@ from chartproof.errors import InputError
 from chartproof.testing.snapshots import settings
 
 _EXIT: Mapping[int, int] = {pytest.ExitCode.OK: 0, pytest.ExitCode.TESTS_FAILED: 1}
+# A chart may be untrusted, and could use these to run code or to overwrite files.
+_SAFE = (
+    "--noconftest",
+    "--override-ini=addopts=",
+    "--override-ini=pythonpath=",
+    "--override-ini=log_file=",
+)
 
 
 def run(
@@ -25,7 +33,7 @@ def run(
 ) -> int:
     """Run pytest on the given cases, or all of them, and return an exit code.
 
-    Any pytest.ini or pyproject.toml still applies. Raises InputError.
+    The project's pytest settings apply, but none of its Python code runs. Raises InputError.
     """
     chart = shlex.quote(str(folder.absolute()))  # the option is a space-separated list
     words = [*_nodes(folder, cases), f"--override-ini={settings.CHARTS}={chart}"]
@@ -37,11 +45,11 @@ def run(
         words.append("--snapshot-update")
     if workers:
         words.append(f"--numprocesses={workers}")
-    with pytest.MonkeyPatch.context() as patch:
+    with pytest.MonkeyPatch.context() as patch, TemporaryDirectory() as cache:
+        words.append(f"--override-ini=cache_dir={cache}")  # the chart's could contain symlinks
         patch.setenv(settings.UPDATE_COMMAND, shlex.join(again))
-        patch.syspath_prepend(Path.cwd())  # as `python -m pytest` does, for a project's plugins
         # Snapshot tests have no assert statements to rewrite.
-        return _EXIT.get(pytest.main([*words, "--assert=plain"]), 2)
+        return _EXIT.get(pytest.main([*words, *_SAFE, "--assert=plain"]), 2)
 
 
 def _nodes(folder: Path, names: Sequence[str]) -> Iterator[str]:
