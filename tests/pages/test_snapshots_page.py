@@ -27,4 +27,4 @@ def test_its_commands_find_all_as_approved(tmp_path: Path) -> None:
     page = "".join(f"```console\n$ {it}\n```\n" for it in typed)
     for outcome in follow(page, folder, ""):
         assert outcome.code == 0, outcome.printed
-        assert re.search(r"\d+ passed|as approved", outcome.printed), outcome.printed
+        assert re.search(r"\d+ passed|snapshots unchanged", outcome.printed), outcome.printed

@@ -6,12 +6,12 @@ import re
 import sys
 
 # Control characters other than tab and newline, and bidirectional overrides.
-_OBEYED = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
+_CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 
 
 def legible(text: str) -> str:
     r"""Escape control characters: ESC becomes `\x1b`."""
-    return _OBEYED.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
+    return _CONTROL.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
 
 
 def say(text: object, *, nl: bool = True, err: bool = False) -> None:

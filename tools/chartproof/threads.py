@@ -12,7 +12,7 @@ Result = TypeVar("Result")
 THREADS = 2
 
 
-def side_by_side(work: Callable[[Item], Result], items: Sequence[Item]) -> list[Result]:
+def parallel_map(work: Callable[[Item], Result], items: Sequence[Item]) -> list[Result]:
     """Map `work` over `items` in two threads. Helm releases the GIL while it renders."""
     with ThreadPoolExecutor(THREADS) as pool:
         return list(pool.map(work, items))

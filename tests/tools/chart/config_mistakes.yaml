@@ -83,7 +83,7 @@
 - file: |
     cases: {ha: {matrix: {masks: []}}}
   said: |-
-    1: cases.ha.matrix.masks: unknown key, known here: values, set, release, namespace, kubeVersion, apiVersions, upgrade, objects, expectFailure
+    1: cases.ha.matrix.masks: unknown key, expected one of: values, set, release, namespace, kubeVersion, apiVersions, upgrade, objects, expectFailure
 - file: |
     cases: {ha: {matrix: {values: [{a: 1}]}}}
   said: |-

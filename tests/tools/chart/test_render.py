@@ -298,7 +298,7 @@ SCHEMA_FAULTS = [
     ({"broker": {"replica": 3}}, "values at broker.replica: unknown key, did you mean replicas?"),
     (
         {"broker": {"x": 3}},
-        "values at broker.x: unknown key, known here: replicas, kind, url, plugins",
+        "values at broker.x: unknown key, expected one of: replicas, kind, url, plugins",
     ),
     ({"brokr": {}}, "values at brokr: unknown key, did you mean broker?"),
     (

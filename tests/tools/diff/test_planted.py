@@ -21,4 +21,4 @@ def test_no_change_is_found_between_a_chart_and_itself(name: str, tmp_path: Path
     upgrade = planted(name)
     verdict = replace(upgrade, new=upgrade.old).judged(tmp_path)
     assert (str(verdict.level), verdict.changes) == ("none", [])
-    assert verdict.is_told_by_version
+    assert verdict.is_bump_enough

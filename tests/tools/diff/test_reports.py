@@ -51,7 +51,7 @@ def test_json_tells_the_cases_that_were_left_out(tmp_path: Path) -> None:
     report = json.loads(json_of(planted("in-one-case").judged(tmp_path)))
     assert report["cases"] == ["defaults", "plain", "tls"]
     assert report["leftOut"] == [
-        {"case": "color", "reason": "values at color: unknown key, known here: tag, tls"}
+        {"case": "color", "reason": "values at color: unknown key, expected one of: tag, tls"}
     ]
 
 

@@ -131,7 +131,7 @@ def test_a_case_without_snapshots_fails_until_an_update_writes_them(
     )
     approved = pytester.runpytest()
     approved.assert_outcomes(passed=3)
-    approved.stdout.fnmatch_lines(["chartproof: 2 cases, 6 snapshots as approved"])
+    approved.stdout.fnmatch_lines(["chartproof: 2 cases, 6 snapshots unchanged"])
 
 
 def test_a_changed_value_fails_with_its_path_and_old_and_new(pytester: pytest.Pytester) -> None:
@@ -168,7 +168,7 @@ def test_only_the_change_is_written_by_an_update(pytester: pytest.Pytester) -> N
     Path("conftest.py").unlink()
     result = pytester.runpytest("--snapshot-update")
     result.stdout.fnmatch_lines(
-        ["1 snapshot updated.", "chartproof: 1 case, 3 snapshots as approved"]
+        ["1 snapshot updated.", "chartproof: 1 case, 3 snapshots unchanged"]
     )
     assert service.stat().st_mtime == long_ago
 
@@ -196,9 +196,7 @@ def test_an_object_that_vanishes_fails_until_an_update_deletes_its_snapshot(
         kept.stdout.fnmatch_lines([unused])
     mended = pytester.runpytest("-n2", "--snapshot-update")
     mended.assert_outcomes(passed=3)
-    mended.stdout.fnmatch_lines(
-        [f"deleted {unused}", "chartproof: 1 case, 3 snapshots as approved"]
-    )
+    mended.stdout.fnmatch_lines([f"deleted {unused}", "chartproof: 1 case, 3 snapshots unchanged"])
     assert sorted(path.name for path in (SNAPSHOTS / "ha").iterdir()) == [
         "README.md",
         "notes.txt",
@@ -242,7 +240,7 @@ def test_a_selection_takes_no_other_snapshot_for_unused(pytester: pytest.Pyteste
     for args in (["-k", "ha-values"], ["-k", "not ha-values"], ["chart/ci/ha-values.yaml"]):
         result = pytester.runpytest(*args, "--snapshot-update")
         assert result.ret == pytest.ExitCode.OK
-        result.stdout.fnmatch_lines(["chartproof: 1 case, 3 snapshots as approved"])
+        result.stdout.fnmatch_lines(["chartproof: 1 case, 3 snapshots unchanged"])
         assert sorted(SNAPSHOTS.rglob("*")) == before
 
 

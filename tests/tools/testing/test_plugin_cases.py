@@ -167,7 +167,7 @@ def test_the_command_needs_no_settings_for_pytest() -> None:
     assert [folder.name for folder in Path("approved").iterdir()] == ["given-upgrade"]
     checked = run("my chart", "--snapshots", "approved")
     assert checked.returncode == 1
-    assert "chartproof: 1 case, 1 snapshot as approved" in checked.stdout
+    assert "chartproof: 1 case, 1 snapshot unchanged" in checked.stdout
     assert "run: chartproof test 'my chart' --update --snapshots=approved" in checked.stdout
 
 

@@ -86,4 +86,4 @@ def _place(fault: _Fault, chart: Chart, *keys: str) -> str:
 def _hint(key: str, known: list[str]) -> str:
     if near := nearest(key, known):
         return f", did you mean {near}?"
-    return f", known here: {', '.join(known)}" if 0 < len(known) <= _LISTED else ""
+    return f", expected one of: {', '.join(known)}" if 0 < len(known) <= _LISTED else ""

@@ -136,7 +136,7 @@ def set_values(values: Mapping[str, Any], given: Given) -> dict[str, Any]:
     can't update an existing list.
     """
     if isinstance(given, Text):
-        return _laid(values, given.path, given.text)
+        return _set_path(values, given.path, given.text)
     is_plain = isinstance(given, str)
     expression = given if isinstance(given, str) else given.expression
     parse = helm_sdk.parse_set if is_plain else helm_sdk.parse_set_string
@@ -144,13 +144,13 @@ def set_values(values: Mapping[str, Any], given: Given) -> dict[str, Any]:
         parse(expression)
         for assignment in _ASSIGNMENT.finditer(expression):
             value = parse(f"value={assignment['value']}")["value"]
-            values = _laid(values, assignment["path"], value)
+            values = _set_path(values, assignment["path"], value)
     except (helm_sdk.SdkError, TypeError) as error:
         raise InputError(f"--set{'' if is_plain else '-string'} {expression}: {error}") from error
     return dict(values)
 
 
-def _laid(values: Mapping[str, Any], path: str, value: Any) -> dict[str, Any]:
+def _set_path(values: Mapping[str, Any], path: str, value: Any) -> dict[str, Any]:
     """Set the value at `path`. Like Helm, ignore an empty path."""
     steps = _steps(path)
     return dict(_assigned(values, steps, value) if steps else values)

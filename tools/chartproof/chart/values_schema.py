@@ -32,10 +32,10 @@ def closed(schema: Any) -> Any:
         return [closed(item) for item in schema]
     if not isinstance(schema, dict):
         return schema
-    return {key: closed(item) for key, item in schema.items() if not _leads_out(key, item)}
+    return {key: closed(item) for key, item in schema.items() if not _is_external(key, item)}
 
 
-def _leads_out(key: str, value: Any) -> bool:
+def _is_external(key: str, value: Any) -> bool:
     is_reference = key in ("$ref", "$dynamicRef", "$schema") and isinstance(value, str)
     return is_reference and not _INNER.match(value)
 

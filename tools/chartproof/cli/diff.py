@@ -62,5 +62,5 @@ def diff(
         else:
             write = json_of if output is Report.JSON else markdown_of
             say(write(verdict), nl=output is Report.JSON)
-    if strict and not verdict.is_told_by_version:
+    if strict and not verdict.is_bump_enough:
         raise typer.Exit(1)

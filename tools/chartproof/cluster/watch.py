@@ -28,7 +28,7 @@ def connect(kubeconfig: Path, context: str | None) -> kr8s.Api:
     """Connect to an API server. Raises ChartproofError if it doesn't respond."""
     try:
         with warnings.catch_warnings():
-            # kr8s warns of every Kubernetes newer than the last it was tested with.
+            # kr8s warns about every Kubernetes newer than the last it was tested with.
             warnings.simplefilter("ignore", UserWarning)
             # Without a namespace kr8s asks the file for its current context, which may have none.
             api: kr8s.Api = kr8s.api(
@@ -44,7 +44,7 @@ def connect(kubeconfig: Path, context: str | None) -> kr8s.Api:
 
 
 def _forget_keys(api: kr8s.Api) -> None:
-    """Delete the copies of embedded keys that kr8s leaves in the folder for temporary files."""
+    """Delete the copies of embedded keys that kr8s leaves in the temporary folder."""
     auth = api.auth
     for file in (auth.client_key_file, auth.client_cert_file, auth.server_ca_file):
         if file and Path(str(file)).parent == Path(tempfile.gettempdir()):
@@ -95,7 +95,7 @@ class Watch:
     def last_lines(self, pod: Object) -> Iterator[str]:
         """Yield the last log lines of each unready container, from its last run if it crashed."""
         for status in container_statuses(pod):
-            if _content(status) or not _ever_started(status):
+            if _is_healthy(status) or not _ever_started(status):
                 continue
             options = {"tail_lines": LAST_LINES, "previous": "waiting" in status["state"]}
             try:
@@ -151,7 +151,7 @@ def state(pod: Object) -> str:
             reason = status["state"].get(at, {}).get("reason")
             if reason not in (None, "Completed", "PodInitializing"):
                 return str(reason)
-        if "running" in status["state"] and not _content(status):
+        if "running" in status["state"] and not _is_healthy(status):
             return f"{status['name']} not ready"
     return str(pod["status"].get("phase", "Unknown"))
 
@@ -162,7 +162,7 @@ def container_statuses(pod: Object) -> list[Any]:
     return [*status.get("initContainerStatuses", []), *status.get("containerStatuses", [])]
 
 
-def _content(status: Any) -> bool:
+def _is_healthy(status: Any) -> bool:
     """Return whether a container is ready, or an init container done."""
     return bool(status["ready"]) or status["state"].get("terminated", {}).get("exitCode") == 0
 

@@ -21,7 +21,7 @@ from chartproof.diff.upgrade import Upgrade, installed, upgrade
 from chartproof.diff.values import ignored_values, value_changes
 from chartproof.errors import ChartproofError, InputError
 from chartproof.semver import Version
-from chartproof.threads import side_by_side
+from chartproof.threads import parallel_map
 
 OF_RELEASE: Sequence[Callable[[Upgrade], Iterator[Change]]] = (
     *(refusals, losses, volumes, scale, addresses, images, restarts, hooks, definitions, objects),
@@ -35,7 +35,7 @@ TRIALS = 6
 
 
 @dataclass(frozen=True)
-class Left:
+class Skipped:
     """A case that could not be compared, and why."""
 
     case: str
@@ -50,7 +50,7 @@ class Verdict:
     new: Chart
     changes: Sequence[Change]
     cases: Sequence[str]
-    left: Sequence[Left] = ()
+    left: Sequence[Skipped] = ()
 
     @property
     def level(self) -> Level:
@@ -66,7 +66,7 @@ class Verdict:
         return needed_version(version, self.level) if version else None
 
     @property
-    def is_told_by_version(self) -> bool:
+    def is_bump_enough(self) -> bool:
         """Whether the version bump is large enough."""
         version, needed = Version.read(self.new.version), self.needed
         return bool(version and needed and version.numbers >= needed.numbers)
@@ -86,12 +86,12 @@ def judge(old: Chart, new: Chart, wanted: Wanted | None = None) -> Verdict:
                 f"{chart.path / 'charts'}: lacks {names}: run helm dependency build {path}"
             )
     upgrades: list[Upgrade] = []
-    left: list[Left] = []
+    left: list[Skipped] = []
     found: list[tuple[str, list[Change]]] = []
     cases = cases_of_both(old, new, wanted or Wanted())
-    outcomes = side_by_side(partial(_tried, old, new), cases)
+    outcomes = parallel_map(partial(_tried, old, new), cases)
     for case, outcome in zip(cases, outcomes, strict=True):
-        if isinstance(outcome, Left):
+        if isinstance(outcome, Skipped):
             left.append(outcome)
         elif isinstance(outcome, Change):
             found.append((case.name, [outcome]))
@@ -117,12 +117,12 @@ def _is_told(change: Change, told: set[str]) -> bool:
     return is_narrow and any(f"{change.field}.".startswith((f"{it}.", f"{it}[")) for it in told)
 
 
-def _tried(old: Chart, new: Chart, case: Case) -> Upgrade | Change | Left:
+def _tried(old: Chart, new: Chart, case: Case) -> Upgrade | Change | Skipped:
     """Render a case with both charts, or say which of them fails."""
     try:
         before = installed(old, case)
     except ChartproofError as error:
-        return Left(case.name, _told(error, old))
+        return Skipped(case.name, _told(error, old))
     try:
         return upgrade(before, new, case)
     except ChartproofError as error:

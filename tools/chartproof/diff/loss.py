@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from chartproof.diff.change import Change, Level
-from chartproof.diff.pairing import Pair, Thing
+from chartproof.diff.pairing import Pair, Resource
 from chartproof.diff.restarts import TEMPLATE
 from chartproof.diff.upgrade import Upgrade
 from chartproof.paths import dig, each
@@ -49,67 +49,67 @@ LOSSES = {
 def losses(upgrade: Upgrade) -> Iterator[Change]:
     """Yield the objects that are deleted, renamed or replaced by another kind."""
     new_kinds = {it.manifest.name: it.kind for it in upgrade.objects.added if it.kind in _WORKLOADS}
-    hooks = {thing.label for thing in upgrade.hooks.added}
-    for thing in upgrade.objects.removed:
-        becomes = new_kinds.get(thing.manifest.name)
-        level, effect = _loss(thing)
-        if thing.kind in _WORKLOADS and becomes:
-            message = f"becomes {becomes}/{thing.manifest.name}: {effect}, and new pods start"
-            yield Change("kind-changes", Level.MAJOR, thing.label, message)
-        elif thing.label in hooks:
-            yield Change("object-becomes-hook", Level.MINOR, thing.label, "becomes a hook")
-        elif _is_kept(thing):
+    hooks = {resource.label for resource in upgrade.hooks.added}
+    for resource in upgrade.objects.removed:
+        becomes = new_kinds.get(resource.manifest.name)
+        level, effect = _loss(resource)
+        if resource.kind in _WORKLOADS and becomes:
+            message = f"becomes {becomes}/{resource.manifest.name}: {effect}, and new pods start"
+            yield Change("kind-changes", Level.MAJOR, resource.label, message)
+        elif resource.label in hooks:
+            yield Change("object-becomes-hook", Level.MINOR, resource.label, "becomes a hook")
+        elif _is_kept(resource):
             message = "leaves the release but stays in the cluster: resource-policy keep"
-            yield Change("object-left-behind", Level.MINOR, thing.label, message)
+            yield Change("object-left-behind", Level.MINOR, resource.label, message)
         else:
             message = f"is deleted: {effect}" if effect else "is deleted"
-            yield Change("object-deleted", level, thing.label, message)
+            yield Change("object-deleted", level, resource.label, message)
     for pair in upgrade.objects.renamed:
         yield _renamed(pair)
 
 
-def _is_kept(thing: Thing) -> bool:
+def _is_kept(resource: Resource) -> bool:
     """Return whether Helm keeps an object instead of deleting it."""
-    return str(thing.manifest.annotations.get("helm.sh/resource-policy", "")).lower() == "keep"
+    return str(resource.manifest.annotations.get("helm.sh/resource-policy", "")).lower() == "keep"
 
 
 def _renamed(pair: Pair) -> Change:
-    thing, new = pair
-    has_same_name = thing.label == new.label
+    resource, new = pair
+    has_same_name = resource.label == new.label
     to = f"moves to namespace {new.key.namespace}" if has_same_name else f"is renamed {new.label}"
-    if _is_kept(thing):
+    if _is_kept(resource):
         message = f"{to}, and the old one stays in the cluster: resource-policy keep"
-        return Change("object-left-behind", Level.MAJOR, thing.label, message)
-    level, effect = _loss(thing)
+        return Change("object-left-behind", Level.MAJOR, resource.label, message)
+    level, effect = _loss(resource)
     message = f"{to}: {effect}" if effect else to
-    if thing.kind == "Job":
+    if resource.kind == "Job":
         level, message = Level.PATCH, f"runs again, as {new.label}"
-    elif thing.kind in ("ConfigMap", "Secret") and _follows(thing, new):
+    elif resource.kind in ("ConfigMap", "Secret") and _follows(resource, new):
         level = Level.PATCH
         message = f"is now {new.label}: its name includes a checksum or version"
     fields = tuple(it for it in pair.own_changes if it.path != ("metadata", "name"))
-    return Change("object-renamed", level, thing.label, message, fields=fields)
+    return Change("object-renamed", level, resource.label, message, fields=fields)
 
 
-def _follows(old: Thing, new: Thing) -> bool:
+def _follows(old: Resource, new: Resource) -> bool:
     """Return whether two names differ only in a checksum or version suffix."""
     (stem, _, end), (other, _, other_end) = (it.manifest.name.rpartition("-") for it in (old, new))
     return stem == other != "" and all(any(map(str.isdigit, it)) for it in (end, other_end))
 
 
-def _loss(thing: Thing) -> Loss:
+def _loss(resource: Resource) -> Loss:
     """Rate the deletion of an object, including a StatefulSet's claims."""
-    is_custom = "." in thing.key.group and not thing.key.group.endswith(".k8s.io")
+    is_custom = "." in resource.key.group and not resource.key.group.endswith(".k8s.io")
     custom = Loss(Level.MAJOR, "its operator removes the resources behind it")
-    level, effect = LOSSES.get(thing.kind, custom if is_custom else Loss(Level.MINOR, ""))
-    if claims := _claim_names(thing):
-        policy = dig(thing.body, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted")
+    level, effect = LOSSES.get(resource.kind, custom if is_custom else Loss(Level.MINOR, ""))
+    if claims := _claim_names(resource):
+        policy = dig(resource.body, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted")
         then = "are deleted with their data" if policy == "Delete" else "are left unused"
         effect = f"{effect}, and its claims {claims} {then}"
     return Loss(level, effect)
 
 
-def _claim_names(workload: Thing) -> str:
+def _claim_names(workload: Resource) -> str:
     """List a StatefulSet's claims, with `*` for the pod's ordinal."""
     name = workload.manifest.name
     templates = each(workload.body, "spec", "volumeClaimTemplates")
@@ -128,7 +128,7 @@ def volumes(upgrade: Upgrade) -> Iterator[Change]:
                 yield Change("volume-exchanged", Level.MAJOR, label, message, f"volumes[{name}]")
 
 
-def _claims(workload: Thing) -> dict[str, str]:
+def _claims(workload: Resource) -> dict[str, str]:
     """Return a workload's claim names, by volume name."""
     path = TEMPLATE.get(workload.kind, ())
     if workload.kind == "CronJob":

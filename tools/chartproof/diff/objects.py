@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level
-from chartproof.diff.pairing import Pair, Thing, quantity
+from chartproof.diff.pairing import Pair, Resource, quantity
 from chartproof.diff.restarts import TEMPLATE
 from chartproof.diff.upgrade import Upgrade
 from chartproof.kubernetes.immutable import deletes_itself, is_immutable
@@ -31,8 +31,7 @@ def immutable_fields(pair: Pair) -> Iterator[Change]:
         elif growth < 0:
             yield _refused(pair, change, "a claim cannot shrink, so the upgrade fails")
         elif is_immutable(pair.old.manifest, change) or _is_sealed(pair, change):
-            how = "is immutable, so the upgrade fails"
-            yield _refused(pair, change, how)
+            yield _refused(pair, change, "is immutable, so the upgrade fails")
 
 
 def _refused(pair: Pair, change: FieldChange, message: str) -> Change:
@@ -64,8 +63,8 @@ def _growth(pair: Pair, change: FieldChange) -> int:
 
 def objects(upgrade: Upgrade) -> Iterator[Change]:
     """Yield new objects, and in-place changes that no other check reports."""
-    for thing in upgrade.objects.added:
-        yield Change("object-added", Level.MINOR, thing.label, "is new")
+    for resource in upgrade.objects.added:
+        yield Change("object-added", Level.MINOR, resource.label, "is new")
     for pair in upgrade.objects.same:
         old, new = (side.manifest.api_version for side in pair)
         if old != new:
@@ -95,11 +94,11 @@ def _changed(pair: Pair) -> Iterator[Change]:
 
 def hooks(upgrade: Upgrade) -> Iterator[Change]:
     """Yield added, removed and changed hooks. Tests are at most a patch."""
-    for thing in upgrade.hooks.added:
-        yield Change("hook-added", _level(thing), thing.label, f"runs at {_events(thing)}")
-    for thing in upgrade.hooks.removed:
-        message = f"no longer runs at {_events(thing)}"
-        yield Change("hook-removed", _level(thing), thing.label, message)
+    for resource in upgrade.hooks.added:
+        yield Change("hook-added", _level(resource), resource.label, f"runs at {_events(resource)}")
+    for resource in upgrade.hooks.removed:
+        message = f"no longer runs at {_events(resource)}"
+        yield Change("hook-removed", _level(resource), resource.label, message)
     for pair in upgrade.hooks.same:
         before, after = (_events(side) for side in pair)
         if before != after:
@@ -110,9 +109,9 @@ def hooks(upgrade: Upgrade) -> Iterator[Change]:
             yield Change("hook-changes", Level.PATCH, pair.old.label, message, fields=fields)
 
 
-def _events(thing: Thing) -> str:
-    return ", ".join(sorted(thing.manifest.hook_events))
+def _events(resource: Resource) -> str:
+    return ", ".join(sorted(resource.manifest.hook_events))
 
 
-def _level(thing: Thing) -> Level:
-    return Level.PATCH if _TESTS.issuperset(thing.manifest.hook_events) else Level.MINOR
+def _level(resource: Resource) -> Level:
+    return Level.PATCH if _TESTS.issuperset(resource.manifest.hook_events) else Level.MINOR

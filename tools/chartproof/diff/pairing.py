@@ -45,7 +45,7 @@ class Key(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Thing:
+class Resource:
     """An object of a release, with its random fields masked."""
 
     manifest: Manifest
@@ -54,7 +54,7 @@ class Thing:
     @cached_property
     def body(self) -> Any:
         """The object, with a Secret's stringData merged into data. Raises ManifestError."""
-        return with_texts_as_data(masked(self.manifest, self.masks))
+        return with_string_data_merged(masked(self.manifest, self.masks))
 
     @property
     def kind(self) -> str:
@@ -79,10 +79,10 @@ class Thing:
 class Pair:
     """One object in both releases. Unpacks to (old, new)."""
 
-    old: Thing
-    new: Thing
+    old: Resource
+    new: Resource
 
-    def __iter__(self) -> Iterator[Thing]:
+    def __iter__(self) -> Iterator[Resource]:
         yield from (self.old, self.new)
 
     @cached_property
@@ -110,8 +110,8 @@ class Pairing:
 
     same: tuple[Pair, ...]
     renamed: tuple[Pair, ...]
-    removed: tuple[Thing, ...]
-    added: tuple[Thing, ...]
+    removed: tuple[Resource, ...]
+    added: tuple[Resource, ...]
 
 
 def quantity(text: Any) -> Decimal | None:
@@ -129,7 +129,7 @@ def _is_same_quantity(change: FieldChange) -> bool:
     return quantity(change.old) == quantity(change.new) is not None
 
 
-def with_texts_as_data(body: Mapping[str, Any]) -> Mapping[str, Any]:
+def with_string_data_merged(body: Mapping[str, Any]) -> Mapping[str, Any]:
     """Merge a Secret's `stringData` into `data`, as the API server does."""
     texts = body.get("stringData")
     if body.get("kind") != "Secret" or not isinstance(texts, dict):
@@ -139,23 +139,23 @@ def with_texts_as_data(body: Mapping[str, Any]) -> Mapping[str, Any]:
     return {**{key: it for key, it in body.items() if key != "stringData"}, "data": data}
 
 
-def pair(old: Sequence[Thing], new: Sequence[Thing], *, may_be_renamed: bool) -> Pairing:
+def pair(old: Sequence[Resource], new: Sequence[Resource], *, may_be_renamed: bool) -> Pairing:
     """Pair objects, optionally detecting renames. Raises ManifestError."""
-    before, after = ({thing.key: thing for thing in side} for side in (old, new))
-    same = tuple(Pair(thing, after[key]) for key, thing in before.items() if key in after)
+    before, after = ({resource.key: resource for resource in side} for side in (old, new))
+    same = tuple(Pair(resource, after[key]) for key, resource in before.items() if key in after)
     removed = [it for key, it in before.items() if key not in after and not it.has_random_name]
     added = [it for key, it in after.items() if key not in before and not it.has_random_name]
     renamed = tuple(_renamed(removed, added)) if may_be_renamed else ()
-    paired = {id(thing) for both in renamed for thing in both}
+    paired = {id(resource) for both in renamed for resource in both}
     return Pairing(
         same,
         renamed,
-        tuple(thing for thing in removed if id(thing) not in paired),
-        tuple(thing for thing in added if id(thing) not in paired),
+        tuple(resource for resource in removed if id(resource) not in paired),
+        tuple(resource for resource in added if id(resource) not in paired),
     )
 
 
-def _renamed(removed: Sequence[Thing], added: Sequence[Thing]) -> Iterator[Pair]:
+def _renamed(removed: Sequence[Resource], added: Sequence[Resource]) -> Iterator[Pair]:
     """Yield likely renames within each kind, most similar first."""
     offers = [
         (ratio, Pair(one, other))
@@ -171,14 +171,14 @@ def _renamed(removed: Sequence[Thing], added: Sequence[Thing]) -> Iterator[Pair]
             yield offer
 
 
-def _likeness(one: Thing, other: Thing) -> float:
+def _likeness(one: Resource, other: Resource) -> float:
     """Return the similarity of two objects from 0 to 1, ignoring names and metadata."""
-    ours, theirs = (_without_name(thing).splitlines() for thing in (one, other))
+    ours, theirs = (_without_name(resource).splitlines() for resource in (one, other))
     return SequenceMatcher(None, ours, theirs, autojunk=False).ratio()
 
 
-def _without_name(thing: Thing) -> str:
+def _without_name(resource: Resource) -> str:
     """Dump an object without its name, which also appears in selectors and claims."""
-    written = masked(thing.manifest, thing.masks)
+    written = masked(resource.manifest, resource.masks)
     body = {key: value for key, value in written.items() if key != "metadata"}
-    return yamlio.dump_sorted(body).replace(thing.manifest.name, "NAME")
+    return yamlio.dump_sorted(body).replace(resource.manifest.name, "NAME")

@@ -59,7 +59,7 @@ def json_of(verdict: Verdict) -> str:
         "level": str(verdict.level),
         "isRefused": verdict.is_refused,
         "neededVersion": None if verdict.needed is None else str(verdict.needed),
-        "isToldByVersion": verdict.is_told_by_version,
+        "isToldByVersion": verdict.is_bump_enough,
         "cases": list(verdict.cases),
         "leftOut": [{"case": left.case, "reason": left.reason} for left in verdict.left],
         "changes": [
@@ -173,7 +173,7 @@ def _conclusion(verdict: Verdict) -> Iterator[str]:
     elif verdict.needed is None:
         yield f"version {verdict.old.version}: not SemVer, so the bump cannot be checked"
     else:
-        size = "high enough" if verdict.is_told_by_version else "too low"
+        size = "high enough" if verdict.is_bump_enough else "too low"
         yield f"version {version} is {size}: the changes need {verdict.needed} or newer"
 
 

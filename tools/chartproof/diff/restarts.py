@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level, step
-from chartproof.diff.pairing import Pair, Thing
+from chartproof.diff.pairing import Pair, Resource
 from chartproof.diff.upgrade import Upgrade
 from chartproof.kubernetes.references import Reference, references
 from chartproof.paths import Item, dig, each
@@ -68,7 +68,7 @@ def _changed_configuration(upgrade: Upgrade) -> dict[Target, bool]:
     }
 
 
-def _replaced(workload: Thing) -> tuple[str, str]:
+def _replaced(workload: Resource) -> tuple[str, str]:
     """Return the rule and message for how a workload's pods are replaced."""
     kind, later = workload.kind, "pods-follow-later"
     field = "strategy" if kind == "Deployment" else "updateStrategy"

@@ -12,7 +12,7 @@ from chartproof.chart.cases import Case, Mask
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
-from chartproof.diff.pairing import Pairing, Thing, pair, with_texts_as_data
+from chartproof.diff.pairing import Pairing, Resource, pair, with_string_data_merged
 from chartproof.errors import ChartproofError
 from chartproof.testing.masks import masked
 from chartproof.testing.nondeterminism import random_values
@@ -57,7 +57,7 @@ class Upgrade:
 
     def _paired(self, before: Release, *, are_hooks: bool) -> Pairing:
         old, new = (
-            [Thing(it, self.masks) for it in side.manifests if it.is_hook is are_hooks]
+            [Resource(it, self.masks) for it in side.manifests if it.is_hook is are_hooks]
             for side in (before, self.new)
         )
         return pair(old, new, may_be_renamed=not are_hooks)
@@ -105,4 +105,4 @@ def _in_cluster(release: Release) -> Sequence[str]:
 def _as_held(manifest: Manifest) -> dict[str, Any]:
     """Return an object as the API server would."""
     metadata = {"namespace": manifest.namespace, **manifest.metadata}
-    return {**with_texts_as_data(manifest.body), "metadata": metadata}
+    return {**with_string_data_merged(manifest.body), "metadata": metadata}

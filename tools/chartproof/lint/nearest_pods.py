@@ -45,7 +45,7 @@ def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) 
         carried, near = f"{label}={best.labels[label]}", nearest(str(wanted[label]), values)
     else:
         carried, near = f"no {label}", nearest(label, best.labels)
-    reason = f"it wants {label}={wanted[label]}, the pods of {who} carry {carried}"
+    reason = f"it requires {label}={wanted[label]}, but the pods of {who} have {carried}"
     miss = Miss(reason, Severity.ERROR if near and len(missed) == 1 else certainty)
     # A near miss is a typo, even if it starts with a custom resource's name.
     is_misspelt = near and label in best.labels

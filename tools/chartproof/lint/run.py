@@ -25,7 +25,7 @@ from chartproof.lint.findings import Finding, Severity, across_cases, sort_key
 from chartproof.lint.rules import RULES
 from chartproof.lint.study import Study
 from chartproof.lint.waivers import Waived, apply, check_rules, stale, waivers_of
-from chartproof.threads import side_by_side
+from chartproof.threads import parallel_map
 
 _DEPRECATED = " is deprecated in v"
 """Left to api-is-served, which accounts for `.Capabilities` checks."""
@@ -62,15 +62,15 @@ def lint(chart: Chart, cases: Sequence[Case], *, deep: bool = False) -> list[Fin
     `deep` removes the limit on probing values. Raises InputError for invalid options or files.
     """
     documents: dict[Manifest, Manifest] = {}
-    outcomes = side_by_side(lambda case: _render(chart, case, documents), cases)
-    found = zip(cases, side_by_side(_check, outcomes), strict=True)
+    outcomes = parallel_map(lambda case: _render(chart, case, documents), cases)
+    found = zip(cases, parallel_map(_check, outcomes), strict=True)
     findings = [_soften_defaults(finding, cases) for finding in across_cases(found)]
 
     regular = [it for it in outcomes if it.case.expected_failure is None]
-    by_helm = side_by_side(lambda it: [*_helm_lint(chart, it)], _covering(regular))
+    by_helm = parallel_map(lambda it: [*_helm_lint(chart, it)], _covering(regular))
     sizes = {it.case.name: len(str(it.result)) for it in regular if isinstance(it.result, Release)}
     study = Study(with_fake_keys(chart), [it.case for it in regular], deep, sizes)
-    by_rules = side_by_side(lambda rule: [*rule.findings_of_chart(study)], [*RULES.values()])
+    by_rules = parallel_map(lambda rule: [*rule.findings_of_chart(study)], [*RULES.values()])
     chart_wide = dict.fromkeys(chain(*by_helm, *by_rules))
     everywhere = tuple(case.name for case in study.cases)
     findings += [replace(it, cases=it.cases or everywhere) for it in chart_wide]

@@ -114,7 +114,7 @@ def stale(unused: Sequence[Waiver], findings: Sequence[Finding], file: Path) -> 
     for waiver in unused:
         there = [finding for finding in findings if finding.rule == waiver.rule]
         if not all(finding.template for finding in there):
-            continue  # the rule skipped some checks
+            continue
         limits = f" with {waiver}" if there else " any more"
         yield Finding(
             f"unused waiver: {waiver.rule} finds nothing{limits}",

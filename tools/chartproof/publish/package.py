@@ -116,7 +116,7 @@ def given_time() -> int | None:
     return int(given) if given else None
 
 
-def hold_committed(folder: Path, *paths: str, otherwise: str = "") -> None:
+def check_committed(folder: Path, *paths: str, otherwise: str = "") -> None:
     """Raise InputError if a folder or `paths` have uncommitted changes.
 
     Submodules are skipped, because git would run programs from their settings.
@@ -152,7 +152,7 @@ def _stage(chart: Path, copy: Path, allow_dirty: bool) -> None:
     if top and not allow_dirty:
         linked = {file.resolve() for file in own if file.is_symlink()}
         inside = sorted(str(path) for path in linked if path.is_relative_to(top))
-        hold_committed(chart, *inside, otherwise=", or pass --allow-dirty")
+        check_committed(chart, *inside, otherwise=", or pass --allow-dirty")
     for file in own:
         _copy(file, copy / file.relative_to(folder), known)
 

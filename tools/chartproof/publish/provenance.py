@@ -81,7 +81,7 @@ def verify(archive: Path, keyring: Path | None = None) -> Verified:
     if not keys.is_file():
         command = f"gpg --export > {shlex.quote(str(keys))}"
         raise InputError(f"--keyring {keys}: no such file; run: {command}")
-    digest = hold_digest(archive)
+    digest = check_digest(archive)
     try:
         return Verified(digest, helm_sdk.verify(archive, keys)["signed_by"])
     except helm_sdk.SdkError as error:
@@ -93,7 +93,7 @@ def verify(archive: Path, keyring: Path | None = None) -> Verified:
         raise ChartproofError(f"{archive}: {said}") from error
 
 
-def hold_digest(archive: Path) -> str:
+def check_digest(archive: Path) -> str:
     """Return an archive's digest. Raises ChartproofError unless its provenance file lists it.
 
     This doesn't check the signature.

@@ -48,6 +48,6 @@ says: |
   major  Service/web: is deleted: its name stops resolving
          in tls
   skip   case color: the old chart rejects it
-         values at color: unknown key, known here: tag, tls
+         values at color: unknown key, expected one of: tag, tls
   verdict: major (1 major)
   version 2.0.0 is high enough: the changes need 2.0.0 or newer

@@ -46,7 +46,7 @@ def test_a_name_is_the_value_s_where_it_follows_the_value(
         assert finding.severity is Severity.ERROR
     else:
         assert finding.severity is Severity.NOTE
-        assert f"is named by the values ({given_by})" in finding.message
+        assert f"comes from the values ({given_by})" in finding.message
 
 
 @pytest.mark.parametrize("values", ["login: ''", "login: '{{ print }}'"], ids=["text", "template"])

@@ -185,7 +185,7 @@ def test_a_value_that_may_not_change_does_not_hide_the_one_that_gives_a_name() -
     guarded = '{{ if ne .Values.mode "theirs" }}{{ fail "unknown mode" }}{{ end }}'
     finding = of_name(f"{guarded}{{{{ .Values.login }}}}", "{mode: theirs, login: theirs}")
     assert finding.message == (
-        "Secret theirs is named by the values (login): it must exist before the release"
+        "Secret theirs comes from the values (login): it must exist before you install"
     )
 
 
@@ -203,8 +203,8 @@ def test_each_of_two_names_is_traced_to_its_value() -> None:
     template = f"{pod}---\n{OUTPUT}  sum: {{{{ cat .Values.a .Values.b | sha256sum }}}}\n"
     found = found_in(NAMED, template, values="{a: theirs, b: ours}")
     assert [it.message.partition(": it must")[0] for it in found] == [
-        "Secret theirs is named by the values (a)",
-        "Secret ours is named by the values (b)",
+        "Secret theirs comes from the values (a)",
+        "Secret ours comes from the values (b)",
     ]
 
 

@@ -234,7 +234,7 @@ def test_an_expression_that_the_pods_do_not_fit_is_reported_with_the_values_it_l
     expression: str, told: str
 ) -> None:
     found = found_in("selector-matches-its-pods", DEPLOYMENT.replace("EXPRESSION", expression))
-    said = f"the selector asks for {told}, which the pods' labels do not match"
+    said = f"the selector requires {told}, which the pods' labels do not match"
     assert messages(found) == [said]
 
 

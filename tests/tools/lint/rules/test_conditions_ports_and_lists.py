@@ -187,8 +187,8 @@ def test_a_peer_that_can_only_be_of_the_release_is_a_warning_and_any_other_a_not
     (own,), (other,) = of_peer(OF_RELEASE), of_peer(OF_OTHERS)
     assert (own[0], other[0]) == ("warning", "note")
     assert other[1] == (
-        "the peer selects no pod of the release: it wants app=prometheus, "
-        "the pods of Pod/web carry app=web"
+        "the peer selects no pod of the release: it requires app=prometheus, but "
+        "the pods of Pod/web have app=web"
     )
 
 
@@ -260,7 +260,7 @@ def test_pods_of_another_namespace_are_kept_apart_by_no_term_for_the_own() -> No
     assert of_term(OTHERS, others=database) == []
     moved = IN_ANOTHER_NAMESPACE.replace("web", "db")
     (message,) = of_term(OTHERS, others=moved)
-    assert message.startswith("the term selects no pod of the release: it wants app=db")
+    assert message.startswith("the term selects no pod of the release: it requires app=db")
 
 
 @pytest.mark.parametrize(

@@ -54,7 +54,7 @@ def test_selectors_that_miss_their_own_pods_are_found() -> None:
     )
     app = "spec.selector.matchLabels.app"
     assert told(other_value) == (8, "Deployment/other-value", app)
-    assert other_value.message == "the selector asks for app=web, but the pods carry app=wbe"
+    assert other_value.message == "the selector requires app=web, but the pods have app=wbe"
     assert told(other_label) == (
         26,
         "StatefulSet/other-label",
@@ -62,7 +62,7 @@ def test_selectors_that_miss_their_own_pods_are_found() -> None:
     )
     assert other_label.hint == "componnet"
     assert told(no_labels) == (43, "DaemonSet/no-labels", app)
-    assert no_labels.message.endswith("but the pods carry no such label")
+    assert no_labels.message.endswith("but the pods have no such label")
 
 
 def test_services_that_select_nothing_are_found_with_what_is_in_the_way() -> None:
@@ -74,11 +74,12 @@ def test_services_that_select_nothing_are_found_with_what_is_in_the_way() -> Non
         (65, "Service/pod-of-no-stateful-set", "spec.selector"),
     ]
     assert [finding.message.partition(": ")[2] for finding in findings] == [
-        "it wants app=wbe, the pods of Deployment/release-name-web carry app=web",
-        "it wants release=release-name, the pods of Deployment/release-name-web carry no release",
+        "it requires app=wbe, but the pods of Deployment/release-name-web have app=web",
+        "it requires release=release-name, but "
+        "the pods of Deployment/release-name-web have no release",
         "there are no pods in namespace elsewhere",
-        "it wants statefulset.kubernetes.io/pod-name=release-name-web-0, "
-        "the pods of Deployment/release-name-web carry no statefulset.kubernetes.io/pod-name",
+        "it requires statefulset.kubernetes.io/pod-name=release-name-web-0, but "
+        "the pods of Deployment/release-name-web have no statefulset.kubernetes.io/pod-name",
     ]
 
 
@@ -139,15 +140,15 @@ def test_references_to_objects_that_are_not_rendered_are_found() -> None:
 def test_a_name_that_others_make_is_noted_with_the_value_that_gives_it() -> None:
     notes = found("reference-names-an-object", "reference-names-an-object/good")
     assert {note.severity for note in notes} == {Severity.NOTE}
-    assert [note.message.removesuffix(": it must exist before the release") for note in notes] == [
-        "Secret made-elsewhere is named by the values (existingSecret)",
+    assert [note.message.removesuffix(": it must exist before you install") for note in notes] == [
+        "Secret made-elsewhere comes from the values (existingSecret)",
         "StorageClass fast belongs to the cluster",
         "ServiceAccount prometheus belongs to monitoring",
         "IngressClass nginx belongs to the cluster",
         "ClusterIssuer letters belongs to the cluster",
-        "Secret default-made-elsewhere is named by the values (byTemplate)",
+        "Secret default-made-elsewhere comes from the values (byTemplate)",
         "Role extension-apiserver-authentication-reader belongs to kube-system",
-        "Secret listed-elsewhere is named by the values (listed[0].secret)",
+        "Secret listed-elsewhere comes from the values (listed[0].secret)",
         "ServiceAccount release-name-daemon-collector may be created by the operator of Collector "
         "release-name-daemon",
     ]
@@ -222,7 +223,7 @@ def test_urls_that_lead_nowhere_are_found() -> None:
 def test_a_host_that_values_or_an_operator_give_is_noted() -> None:
     by_values, by_operator = found("url-names-a-service", "url-names-a-service/good")
     assert {by_values.severity, by_operator.severity} == {Severity.NOTE}
-    assert by_values.message.startswith("host outside is given by the values (externalBroker.url)")
+    assert by_values.message.startswith("host outside comes from the values (externalBroker.url)")
     assert by_operator.message == (
         "Service release-name-db-rw may be created by the operator of Database release-name-db"
     )

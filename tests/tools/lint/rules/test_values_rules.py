@@ -60,9 +60,7 @@ def test_a_key_given_twice_is_found_in_values_cases_chart_yaml_and_output() -> N
         ("values.yaml", 7, "labels"),
     ]
     (port,) = (finding for finding in findings if finding.field == "web.port")
-    assert (
-        port.message == "key 'port' is given twice, and only the last one counts, first in line 4"
-    )
+    assert port.message == "duplicate key 'port' overrides the earlier one on line 4"
 
 
 def test_values_that_nothing_reads_are_distinguished_from_those_that_no_case_uses() -> None:

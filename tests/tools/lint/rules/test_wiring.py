@@ -63,7 +63,7 @@ def test_stateful_sets_whose_pods_get_no_names_are_found() -> None:
         ("StatefulSet/release-name-apart", Severity.WARNING),
         ("StatefulSet/release-name-open", Severity.WARNING),
     ]
-    assert "asks for app=open, which the pods do not carry" in findings[0].message
+    assert "requires app=open, which the pods do not have" in findings[0].message
     assert "is not headless" in findings[1].message
 
 
@@ -75,7 +75,7 @@ def test_policies_about_no_pod_are_found_with_what_is_in_the_way() -> None:
         (48, "NetworkPolicy/elsewhere", "spec.podSelector"),
     ]
     assert [finding.message.partition(": ")[2] for finding in findings] == [
-        "it wants app=wbe, the pods of Deployment/release-name-web carry app=web",
+        "it requires app=wbe, but the pods of Deployment/release-name-web have app=web",
         "the pods of Deployment/release-name-web don't satisfy its matchExpressions",
         "there are no pods in namespace elsewhere",
     ]
@@ -252,8 +252,9 @@ def test_rules_that_spread_no_pods_are_found_with_what_is_in_the_way() -> None:
     findings = found("spread-counts-its-own-pods", "spread-counts-its-own-pods/bad")
     who = "the pods of Deployment/release-name-web"
     assert [finding.message for finding in findings] == [
-        f"the constraint does not count its own pods: it wants app=wbe, {who} carry app=web",
-        f"the term selects no pod of the release: it wants component=web, {who} carry no component",
+        f"the constraint does not count its own pods: it requires app=wbe, but {who} have app=web",
+        f"the term selects no pod of the release: it requires component=web, but "
+        f"{who} have no component",
         f"the term selects no pod of the release: {who} don't satisfy its matchExpressions",
     ]
     assert {finding.severity for finding in findings} == {Severity.WARNING}

@@ -50,7 +50,7 @@ class Node:
         for key, node in entries.items():
             if key not in known:
                 near = nearest(key, known)
-                hint = f"did you mean {near}?" if near else f"known here: {', '.join(known)}"
+                hint = f"did you mean {near}?" if near else f"expected one of: {', '.join(known)}"
                 raise node.fault(f"unknown key, {hint}")
         return entries
 

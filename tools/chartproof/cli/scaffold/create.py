@@ -59,7 +59,7 @@ def create(folder: Path, kind: Kind = Kind.WEB) -> list[Path]:
 
 def _check_name(name: str) -> None:
     """Raise InputError unless Helm accepts `name` for a chart, and Kubernetes for a Service."""
-    near = _mended(name)
+    near = _nearest_valid(name)
     hint = f"; did you mean {near}?" if near and near != name else ""
     if not _NAME.fullmatch(name):
         raise InputError(
@@ -70,7 +70,7 @@ def _check_name(name: str) -> None:
         raise InputError(f"{name!r} has {len(name)} characters, but the limit is {_LONGEST}{hint}")
 
 
-def _mended(name: str) -> str:
+def _nearest_valid(name: str) -> str:
     """Return the nearest valid name, or "" if there is none."""
     words = re.sub(r"[^a-z0-9]+", "-", re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "-", name).lower())
     return re.sub(r"^[^a-z]+", "", words)[:_LONGEST].strip("-")

@@ -43,7 +43,7 @@ def components(cluster: ClusterLayout, node: NodeLayout) -> list[Component]:
         *("--data-dir", "/var/lib/etcd"),
         *("--listen-client-urls", f"http://{ETCD}"),
         *("--advertise-client-urls", f"http://{ETCD}"),
-        # A cluster for tests need not outlive a power cut.
+        # A cluster for tests doesn't need to survive a power failure.
         "--unsafe-no-fsync",
     ]
     scheduler = [KUBE, "scheduler", *_own_kubeconfig("scheduler")]

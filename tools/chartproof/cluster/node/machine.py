@@ -21,7 +21,7 @@ from chartproof.errors import ChartproofError
 from chartproof.shell import run
 
 # Deleted on stop: a killed node's leftovers would delay the next kubelet by a minute.
-FLEETING = ("upper", "work", "root", "containerd", "kubelet")
+EPHEMERAL = ("upper", "work", "root", "containerd", "kubelet")
 NODE_USERS = ("proxy", "policies")
 USERS = ("controller-manager", "scheduler", *NODE_USERS, "dns", "storage")
 IPTABLES = ("iptables", "iptables-save", "iptables-restore")
@@ -30,7 +30,7 @@ ENVIRONMENT = {
     "HOME": "/root",
     "GOGC": "300",  # At Go's default, these small heaps are collected constantly.
 }
-ENDING_S = 15
+STOP_S = 15
 LAUNCH_S = 5
 
 
@@ -42,12 +42,12 @@ def switch_on(
     listener: socket.socket | None,
 ) -> None:
     """Start a node on the shared root file system `lower`. Its API server uses `listener`."""
-    for name in (*FLEETING, "etcd"):
+    for name in (*EPHEMERAL, "etcd"):
         (node.folder / name).mkdir(parents=True, exist_ok=True)
     node.logs.mkdir(exist_ok=True)
     cluster.volumes.mkdir(exist_ok=True)
     _write_config(cluster, node)
-    _furnish(node)
+    _add_system_files(node)
     description = node.folder / "boot.json"
     description.write_text(json.dumps(boot_file(cluster, node, str(lower), str(programs))))
     network.connect(cluster, node)
@@ -58,15 +58,15 @@ def switch_on(
 def switch_off(node: NodeLayout) -> None:
     """Kill a node and delete its state, except its configuration and etcd data.
 
-    Raises ChartproofError if a process survives for ENDING_S seconds.
+    Raises ChartproofError if a process survives for STOP_S seconds.
     """
-    deadline = time.monotonic() + ENDING_S
+    deadline = time.monotonic() + STOP_S
     while not _ended(node):
         if time.monotonic() > deadline:
-            raise ChartproofError(f"{node.name}: its processes did not exit within {ENDING_S} s")
+            raise ChartproofError(f"{node.name}: its processes did not exit within {STOP_S} s")
         time.sleep(0.05)
     network.disconnect(node)
-    for name in FLEETING:
+    for name in EPHEMERAL:
         remove(node.folder / name)
 
 
@@ -100,10 +100,10 @@ def containerd_unready_reason(node: NodeLayout) -> str | None:
 def _launch(
     node: NodeLayout, boot: Path, description: Path, listener: socket.socket | None
 ) -> None:
-    command = ["setsid", "--fork"]  # Ctrl-C at the terminal is not meant for the node
+    command = ["setsid", "--fork"]  # so that Ctrl-C does not stop the node
     # nsenter, not `ip netns exec`: that one mounts another /sys, which has no cgroups in it.
     command += ["nsenter", f"--net=/run/netns/{node.namespace}"]
-    # When the first process of a process namespace dies, the kernel ends all others with it.
+    # When a PID namespace's first process dies, the kernel kills the others.
     command += ["unshare", "--mount", "--pid", "--fork", "--kill-child"]
     command += [str(boot), str(description)]
     with (node.logs / "boot.log").open("ab") as log:
@@ -140,7 +140,7 @@ def _write_config(cluster: ClusterLayout, node: NodeLayout) -> None:
         shutil.copy(cluster.pki / file, node.config / "pki")
 
 
-def _furnish(node: NodeLayout) -> None:
+def _add_system_files(node: NodeLayout) -> None:
     """Add the system files that Debian's packages don't provide."""
     etc, programs = node.folder / "upper/etc", node.folder / "upper/usr/local/sbin"
     etc.mkdir()

@@ -38,7 +38,7 @@ def container_fault() -> str | None:
     image = local_image()
     trial = Container(["true"], image.mounts, image.env)
     with container.start(trial, subprocess.PIPE) as process:
-        assert process.stdout  # noqa: S101 - what PIPE means
+        assert process.stdout  # noqa: S101 - it is a pipe
         said = process.stdout.read().decode(errors="replace").strip()
     return None if process.returncode == 0 else said.removeprefix("chartproof: ")
 

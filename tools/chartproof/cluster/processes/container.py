@@ -99,7 +99,7 @@ def start(container: Container, output: IO[bytes] | int) -> subprocess.Popen[byt
         stderr=subprocess.STDOUT,
         start_new_session=True,
     )
-    assert process.stdin  # noqa: S101 - what PIPE means
+    assert process.stdin  # noqa: S101 - it is a pipe
     pickle.dump(container, process.stdin)
     process.stdin.flush()
     return process

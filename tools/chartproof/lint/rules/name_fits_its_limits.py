@@ -22,7 +22,7 @@ from chartproof.kubernetes.names import faults, faults_of_pod
 from chartproof.kubernetes.pods import pods
 from chartproof.lint.findings import Finding, Severity, across_cases
 from chartproof.lint.study import Study
-from chartproof.threads import side_by_side
+from chartproof.threads import parallel_map
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
@@ -43,7 +43,7 @@ def check(release: Release) -> Iterator[Finding]:
 def check_chart(study: Study) -> Iterator[Finding]:
     """Find what a long release name breaks."""
     documents: dict[Manifest, Manifest] = {}
-    found = side_by_side(lambda case: _with_long_name(study, case, documents), study.cases)
+    found = parallel_map(lambda case: _with_long_name(study, case, documents), study.cases)
     for finding in across_cases(zip(study.cases, found, strict=True)):
         yield replace(finding, severity=Severity.WARNING)
 

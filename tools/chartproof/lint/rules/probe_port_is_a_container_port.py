@@ -49,7 +49,7 @@ def check(release: Release) -> Iterator[Finding]:
                     yield Finding.at(
                         pod.owner,
                         path,
-                        f"the probe asks for port {port!r}; declared: {declared}",
+                        f"the probe uses port {port!r}; declared: {declared}",
                         hint=nearest(str(port), names),
                         severity=Severity.ERROR if isinstance(port, str) else Severity.WARNING,
                     )

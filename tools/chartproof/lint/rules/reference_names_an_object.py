@@ -83,7 +83,7 @@ def _missing(release: Release, reference: Reference, value: str | None) -> Findi
 def _maker(release: Release, reference: Reference, value: str | None) -> str | None:
     """Say who creates the object, or None if the chart should. `value` supplies its name."""
     if value:
-        return f"is named by the values ({value}): it must exist before the release"
+        return f"comes from the values ({value}): it must exist before you install"
     if source := maker_of(release, reference.name, reference.kind):
         return f"may be created by the operator of {source.kind} {source.name}"
     if release.options.release in reference.name:
@@ -92,5 +92,5 @@ def _maker(release: Release, reference: Reference, value: str | None) -> str | N
     near = own | {release.options.namespace, ""}
     if reference.kind in SHARED or reference.namespace not in near:
         owner = reference.namespace or "the cluster"
-        return f"belongs to {owner}: it must exist before the release"
+        return f"belongs to {owner}: it must exist before you install"
     return None

@@ -31,12 +31,12 @@ def check(release: Release) -> Iterator[Finding]:
             yield Finding.at(
                 pod.owner,
                 (*_LABELS, label),
-                f"the selector asks for {label}={selector[label]}, but the pods carry {carried}",
+                f"the selector requires {label}={selector[label]}, but the pods have {carried}",
                 hint=None if is_other else nearest(label, pod.labels),
             )
         for at, expression in broken(fields(pod.owner.body, *_SELECTOR), pod.labels):
             yield Finding.at(
                 pod.owner,
                 (*_SELECTOR, *at),
-                f"the selector asks for {expression}, which the pods' labels do not match",
+                f"the selector requires {expression}, which the pods' labels do not match",
             )

@@ -32,7 +32,7 @@ def check(release: Release) -> Iterator[Finding]:
         if not is_headless(service):
             fault = "is not headless (clusterIP: None)"
         elif missed := pod.lacks(selector):
-            fault = f"asks for {missed[0]}={selector[missed[0]]}, which the pods do not carry"
+            fault = f"requires {missed[0]}={selector[missed[0]]}, which the pods do not have"
         else:
             continue
         yield Finding.at(

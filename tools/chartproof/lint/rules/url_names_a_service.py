@@ -54,7 +54,7 @@ def _missing(release: Release, address: Address, near: str | None) -> Finding:
         return Finding.at(
             address.manifest,
             address.path,
-            f"host {address.host} is given by the values ({value}) and is not in the release",
+            f"host {address.host} comes from the values ({value}) and is not in the release",
             severity=Severity.NOTE,
         )
     if source := maker_of(release, address.host.partition(".")[0]):

@@ -46,7 +46,7 @@ def _in_output(text: str) -> list[Repeated]:
 
 def _in_file(file: Path, repeated: Repeated) -> Finding:
     return Finding(
-        f"{_message(repeated.path[-1])}, first in line {repeated.first}",
+        f"{_message(repeated.path[-1])} on line {repeated.first}",
         field=written(repeated.path),
         template=str(file),
         line=repeated.line,
@@ -54,4 +54,4 @@ def _in_file(file: Path, repeated: Repeated) -> Finding:
 
 
 def _message(key: str | int) -> str:
-    return f"key {key!r} is given twice, and only the last one counts"
+    return f"duplicate key {key!r} overrides the earlier one"

@@ -16,8 +16,8 @@ from chartproof.docs.tables.build import README
 from chartproof.docs.tables.page import has_tables
 from chartproof.errors import ChartproofError, InputError
 from chartproof.git import Git
-from chartproof.publish.package import Package, hold_committed, package
-from chartproof.publish.provenance import hold_digest, provenance_of, sign
+from chartproof.publish.package import Package, check_committed, package
+from chartproof.publish.provenance import check_digest, provenance_of, sign
 from chartproof.publish.release import gates
 from chartproof.publish.release.gates import Outcome
 from chartproof.publish.release.prepare import prepare
@@ -144,7 +144,7 @@ def release(
 def _make_commit(release: Release, say: Say) -> str | None:
     """Return a release commit without moving the branch, or None if a gate fails."""
     settings, version = release.settings, release.version
-    hold_committed(release.clone.folder)
+    check_committed(release.clone.folder)
     tags = release.clone.git("tag", "--list", settings.tag_of(release.name, "*"), "--merged")
     released = settings.versions(release.name, tags.split())
     last = max(released, default=None)
@@ -193,7 +193,7 @@ def _make_archive(release: Release, commit: str, signing: Signing | None, say: S
 
 def _is_signed(archive: Path) -> bool:
     try:
-        return provenance_of(archive).is_file() and bool(hold_digest(archive))
+        return provenance_of(archive).is_file() and bool(check_digest(archive))
     except ChartproofError:
         return False
 

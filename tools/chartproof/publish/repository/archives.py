@@ -11,7 +11,7 @@ from typing import Any
 from chartproof.chart import helm_sdk
 from chartproof.chart.archive import unpacked
 from chartproof.errors import ChartproofError, InputError
-from chartproof.publish.provenance import archive_at, hold_digest, provenance_of
+from chartproof.publish.provenance import archive_at, check_digest, provenance_of
 
 
 @dataclass(frozen=True)
@@ -95,5 +95,5 @@ def _read(path: Path) -> Archive:
             f"{path}: contains {archive}, so Helm expects it to be named {archive.file}"
         )
     if archive.provenance is not None:
-        hold_digest(path)
+        check_digest(path)
     return archive

@@ -13,7 +13,7 @@ from chartproof.chart.render import ValuesError, render_files
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.coverage import probes
 from chartproof.testing.coverage.branches import Branch, branches
-from chartproof.threads import side_by_side
+from chartproof.threads import parallel_map
 
 
 @dataclass(frozen=True)
@@ -54,8 +54,8 @@ def measure(chart: Chart, cases: Sequence[Case]) -> Coverage:
     search = _Search(chart)
     if len(cases) > 1:
         cases = [it for it in cases if it.values or it.expected_failure or search.accepts(it)]
-    side_by_side(search.by_marks, cases)
-    side_by_side(search.by_failures, cases)
+    parallel_map(search.by_marks, cases)
+    parallel_map(search.by_failures, cases)
     return Coverage(chart, search.branches, search.taken)
 
 

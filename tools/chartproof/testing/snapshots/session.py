@@ -21,7 +21,7 @@ from chartproof.threads import THREADS
 if TYPE_CHECKING:
     from chartproof.chart import Chart
 
-APPROVED = "snapshots as approved"
+APPROVED = "snapshots unchanged"
 DELETED, KEPT = "deleted unused snapshot", "unused snapshot"
 _CHARTS = pytest.StashKey[dict[Path, "ChartSession"]]()
 
@@ -74,4 +74,4 @@ def summary(reports: Sequence[pytest.TestReport]) -> Iterator[str]:
     yield from (f"{name}: {value}" for name, value in properties if name in (DELETED, KEPT))
     if approved := [int(str(value)) for name, value in properties if name == APPROVED]:
         cases, snapshots = counted(len(approved), "case"), counted(sum(approved), "snapshot")
-        yield f"chartproof: {cases}, {snapshots} as approved"
+        yield f"chartproof: {cases}, {snapshots} unchanged"
