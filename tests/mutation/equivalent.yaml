@@ -5,7 +5,7 @@
   it saves time, and below a mount of unknown files no path is looked at
 "chartproof.lint.rules.api_is_served._gone_after: now.version == versions()[-1] or api in schemas_for(versions()[-1]).kinds -> api in schemas_for(versions()[-1]).kinds":
   it saves reading schemas, and an API that the newest version was just seen to have is not gone
-"chartproof.kubernetes.backends.is_backend: reference.kind == SERVICE and reference.manifest.kind in BACKENDS -> reference.kind == SERVICE":
+"chartproof.kubernetes.references.is_backend: reference.kind == SERVICE and reference.manifest.kind in BACKENDS -> reference.kind == SERVICE":
   the only other kind that names a Service, StatefulSet, has no port beside the name
 "chartproof.lint.rules.hook_finds_what_it_needs.check: not release.hooks -> False":
   it saves time, and without hooks everything is made at once

@@ -137,6 +137,12 @@ class Chart:
         asked = (metadata or {}).get("dependencies") or []
         return {one["alias"]: one["name"] for one in asked if one.get("alias")}
 
+    @property
+    def subcharts(self) -> dict[str, str]:
+        """The names of the subcharts in Chart.yaml, by their keys in the values."""
+        dependencies = self.metadata.get("dependencies") or []
+        return {it.get("alias") or it["name"]: it["name"] for it in dependencies}
+
     @cached_property
     def missing_dependencies(self) -> list[str]:
         """The subcharts that are listed in Chart.yaml but missing from charts/."""

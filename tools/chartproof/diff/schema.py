@@ -21,7 +21,7 @@ _RULES = {REFUSED: "value-refused", REQUIRED: "value-required"}
 
 def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
     """Compare the schemas of two charts and their subcharts. Raises InputError for a bad schema."""
-    shared = subcharts(old).items() & subcharts(new).items()
+    shared = old.subcharts.items() & new.subcharts.items()
     for above, name in [((), new.name), *(((key,), name) for key, name in sorted(shared))]:
         before, after = _schema(old, name if above else old.name), _schema(new, name)
         if before == after:
@@ -59,12 +59,6 @@ def _schema(chart: Chart, name: str) -> Mapping[str, Any] | None:
         at = f"{chart.path}: values.schema.json of {name}: invalid JSON schema at {error.json_path}"
         raise InputError(f"{at}: {error.message}") from error
     return schema
-
-
-def subcharts(chart: Chart) -> dict[str, str]:
-    """Map each subchart's values key to its name."""
-    asked = chart.metadata.get("dependencies") or []
-    return {str(one.get("alias") or one["name"]): str(one["name"]) for one in asked}
 
 
 def definitions(upgrade: Upgrade) -> Iterator[Change]:

@@ -93,7 +93,7 @@ def installed(old: Chart, case: Case) -> Release:
 
 
 def _looks_up(chart: Chart) -> bool:
-    return any("lookup" in text for name, text in chart.files.items() if "/templates/" in name)
+    return any("lookup" in text for text in chart.templates.values())
 
 
 def _in_cluster(release: Release) -> Sequence[str]:

@@ -12,7 +12,6 @@ from chartproof.chart.values_schema import is_known
 from chartproof.comparison import MISSING, FieldChange, changes, maps
 from chartproof.diff.change import VALUES, Change, Level
 from chartproof.diff.restarts import image_step
-from chartproof.diff.schema import subcharts
 from chartproof.diff.trial import Outcome, outcome, refuses
 from chartproof.diff.upgrade import Upgrade
 from chartproof.paths import FieldPath, dig, written
@@ -48,7 +47,7 @@ def value_changes(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> Iterat
 def _own(chart: Chart) -> Mapping[str, Any]:
     """Return the defaults without the copies of `global` that Helm gives to each subchart."""
     values = dict(chart.values)
-    for key in subcharts(chart):
+    for key in chart.subcharts:
         inner = values.get(key)
         if isinstance(inner, Mapping):
             values[key] = {name: it for name, it in inner.items() if name != "global"}
@@ -77,7 +76,7 @@ def _outcome(
 def _is_named(chart: Chart, keys: FieldPath) -> bool:
     """Return whether any template contains this dotted path."""
     named = re.compile(rf"\.{re.escape('.'.join(map(str, keys)))}\b")
-    return any("/templates/" in name and named.search(text) for name, text in chart.files.items())
+    return any(map(named.search, chart.templates.values()))
 
 
 def _gone(

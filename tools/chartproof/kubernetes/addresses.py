@@ -1,4 +1,4 @@
-"""Hosts and ports in environments, arguments, ConfigMaps and Secrets."""
+"""Hosts and ports in environments, arguments, ConfigMaps and Secrets, and their Services."""
 
 from __future__ import annotations
 
@@ -113,6 +113,28 @@ def addresses(release: Release) -> Iterator[Address]:
             yield Address(manifest, path, "it", qualified["host"], None, False)
         for setting in _SETTING.finditer(rest):
             yield Address(manifest, path, "it", setting["host"], _beside(rest, setting), False)
+
+
+def is_own(release: Release, name: str) -> bool:
+    """Return whether `name` starts with the release name."""
+    return f"{name}-".startswith(f"{release.options.release}-")
+
+
+def service_of(release: Release, address: Address) -> tuple[str, str] | None:
+    """Return the (namespace, name) of the host's Service, or None for an external host."""
+    here, parts = address.manifest.namespace, address.host.split(".")
+    if len(parts) == 1:
+        is_other = address.host == "localhost" or address.host.isdecimal()
+        return None if is_other else (here, address.host)
+    if len(parts) == 2 and is_own(release, parts[1]):
+        return here, parts[1]  # a pod of a headless Service: pod.service
+    if len(parts) > 3 and parts[3] == "svc":
+        parts = parts[1:]  # the same: pod.service.namespace.svc
+    namespaces = {service.namespace for service in release.of_kind("Service")} | {here}
+    is_near = parts[1] in namespaces or is_own(release, parts[0])
+    if is_near and (len(parts) == 2 or parts[2] == "svc"):
+        return parts[1], parts[0]
+    return None
 
 
 def _beside(text: str, setting: re.Match[str]) -> int | None:

@@ -21,6 +21,11 @@ TEMPLATE: dict[str, FieldPath] = {
         ("spec", "template"),
     ),
 }
+HANDLERS = (
+    *(("startupProbe",), ("livenessProbe",), ("readinessProbe",)),
+    *(("lifecycle", "postStart"), ("lifecycle", "preStop")),
+)
+"""The paths of a container's probes and lifecycle handlers."""
 # "Well-Known Labels, Annotations and Taints" of the Kubernetes documentation; `*` is the owner.
 _ADDED = {
     "StatefulSet": {

@@ -10,11 +10,20 @@ from chartproof.chart.kinds import place_of_named
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release, once
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.reference_fields import CONFIG_MAP, IN_OBJECTS, IN_PODS, SECRET, Place
+from chartproof.kubernetes.reference_fields import (
+    BACKENDS,
+    CONFIG_MAP,
+    IN_OBJECTS,
+    IN_PODS,
+    SECRET,
+    SERVICE,
+    Place,
+)
 from chartproof.kubernetes.scope import place_of
 from chartproof.paths import FieldPath, dig, each
 
 _PEOPLE = {"User", "Group"}
+_HTTPS = 443
 
 
 @dataclass(frozen=True)
@@ -59,6 +68,23 @@ def find(release: Release, reference: Reference) -> Manifest | None:
         if (manifest.name, place_of(manifest)) == (reference.name, reference.namespace):
             return manifest
     return None
+
+
+def is_backend(reference: Reference) -> bool:
+    """Return whether a reference names a Service to send requests to."""
+    return reference.kind == SERVICE and reference.manifest.kind in BACKENDS
+
+
+def asked_port(reference: Reference) -> tuple[FieldPath, Any]:
+    """Return the path and value of a backend's port. The value is None if unset."""
+    backend = reference.path[:-1]
+    port = dig(reference.manifest.body, *backend, "port")
+    if isinstance(port, dict):
+        field = "name" if "name" in port else "number"
+        return (*backend, "port", field), port.get(field)
+    if port is None and reference.manifest.kind.endswith(("WebhookConfiguration", "APIService")):
+        return reference.path, _HTTPS
+    return (*backend, "port"), port
 
 
 def _at(manifest: Manifest, place: Place, above: FieldPath = ()) -> Iterator[Reference]:

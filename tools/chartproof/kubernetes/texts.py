@@ -9,21 +9,11 @@ from collections.abc import Iterator
 
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
-from chartproof.kubernetes.pods import Pod, pods
+from chartproof.kubernetes.pods import HANDLERS, Pod, pods
 from chartproof.paths import FieldPath, dig, each, fields
 
 _DATA = re.compile(r"(?<!\S)\S{2000,}")
-_COMMANDS: tuple[FieldPath, ...] = (
-    ("command",),
-    ("args",),
-    *(
-        (*caller, "exec", "command")
-        for caller in (
-            *(("startupProbe",), ("livenessProbe",), ("readinessProbe",)),
-            *(("lifecycle", "postStart"), ("lifecycle", "preStop")),
-        )
-    ),
-)
+_COMMANDS = (("command",), ("args",), *((*handler, "exec", "command") for handler in HANDLERS))
 
 
 def texts(release: Release) -> Iterator[tuple[Manifest, FieldPath]]:

@@ -36,6 +36,11 @@ def files(release: Release, pod: Pod, volume: dict[str, Any]) -> set[str] | None
     return None if None in found else {path for paths in found for path in paths or ()}
 
 
+def has_path(paths: set[str], wanted: str) -> bool:
+    """Return whether `wanted` is one of a volume's files, or a folder that contains one."""
+    return any(path == wanted or path.startswith(f"{wanted}/") for path in paths)
+
+
 def _files(release: Release, pod: Pod, source: dict[str, Any]) -> set[str] | None:
     for kind, field in ((CONFIG_MAP, "configMap"), (SECRET, "secret")):
         if picked := fields(source, field):

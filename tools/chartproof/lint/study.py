@@ -29,12 +29,6 @@ class Study:
         """The source of values.yaml."""
         return self.chart.files.get(f"{self.chart.name}/values.yaml", "")
 
-    @property
-    def subcharts(self) -> dict[str, str]:
-        """The names of the subcharts, by their keys in values.yaml."""
-        dependencies = self.chart.metadata.get("dependencies") or []
-        return {one.get("alias") or one["name"]: one["name"] for one in dependencies}
-
     def finding(
         self, path: FieldPath, message: str, severity: Severity, hint: str | None = None
     ) -> Finding:

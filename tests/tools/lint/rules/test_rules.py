@@ -36,13 +36,12 @@ def paths(body: object, above: FieldPath = ()) -> Iterator[FieldPath]:
 def test_a_rule_has_a_bad_and_a_good_chart_and_a_documentation(rule: str) -> None:
     assert rule in FIXTURES
     assert len(RULES[rule].documentation.splitlines()) > 2
-    assert found(rule, f"{rule}/bad")
-    assert [finding for finding in found(rule, f"{rule}/good") if finding.severity != "note"] == []
-
-
-@pytest.mark.parametrize("rule", RULES)
-def test_a_finding_names_its_rule_and_file(rule: str) -> None:
-    for finding in found(rule, f"{rule}/bad"):
+    bad, good = found(rule, f"{rule}/bad"), found(rule, f"{rule}/good")
+    assert bad
+    assert [finding for finding in good if finding.severity != "note"] == []
+    severities = {finding.severity for finding in (*bad, *good)}
+    assert {RULES[rule].severities[0]} <= severities <= set(RULES[rule].severities)
+    for finding in bad:
         assert finding.rule == rule
         assert Path(finding.template).is_file()
         assert Path(finding.template).is_relative_to(CHARTS / "rules" / rule / "bad")

@@ -8,13 +8,11 @@ from typing import Any
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.docs.graph.model import Key, key_of
-from chartproof.kubernetes.addresses import Address, addresses
-from chartproof.kubernetes.backends import asked_port, is_backend
-from chartproof.kubernetes.hosts import is_own, service_of
+from chartproof.kubernetes.addresses import Address, addresses, is_own, service_of
 from chartproof.kubernetes.monitors import ENDPOINTS, chosen, in_sight
 from chartproof.kubernetes.pods import Pod, selected
 from chartproof.kubernetes.reference_fields import SERVICE
-from chartproof.kubernetes.references import Reference, references
+from chartproof.kubernetes.references import Reference, asked_port, is_backend, references
 from chartproof.kubernetes.scope import is_everywhere
 from chartproof.kubernetes.selectors import POLICIES, governed, is_empty
 from chartproof.kubernetes.services import is_alias

@@ -11,8 +11,7 @@ from collections.abc import Iterator
 
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.backends import asked_port, is_backend
-from chartproof.kubernetes.references import find, references
+from chartproof.kubernetes.references import asked_port, find, is_backend, references
 from chartproof.kubernetes.services import described, is_alias, ports
 from chartproof.lint.findings import Finding
 

@@ -12,7 +12,7 @@ from typing import Any
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods
-from chartproof.kubernetes.volumes import files, mounts, volumes
+from chartproof.kubernetes.volumes import files, has_path, mounts, volumes
 from chartproof.lint.findings import Finding
 from chartproof.paths import FieldPath
 
@@ -41,7 +41,7 @@ def _check_sub_path(
     there = files(release, pod, volume)
     if not wanted or there is None:
         return
-    if not any(file == wanted or file.startswith(f"{wanted}/") for file in there):
+    if not has_path(there, wanted):
         yield Finding.at(
             pod.owner,
             (*at, "subPath"),

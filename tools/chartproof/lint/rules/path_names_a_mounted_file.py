@@ -17,7 +17,7 @@ from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.texts import text_at, texts_of
-from chartproof.kubernetes.volumes import files, volumes
+from chartproof.kubernetes.volumes import files, has_path, volumes
 from chartproof.lint.findings import Finding
 from chartproof.paths import FieldPath, dig, each
 
@@ -55,7 +55,7 @@ def _check(
             point = _mount_point(match["path"], mounted)
             known = mounted.get(point)
             wanted = match["path"][len(point) + 1 :]
-            if not known or _is_there(wanted, known):
+            if not known or has_path(known, wanted):
                 continue
             name = dig(pod.owner.body, *container, "name")
             yield Finding.at(
@@ -70,7 +70,3 @@ def _check(
 def _mount_point(path: str, mounted: dict[str, set[str] | None]) -> str:
     """Return the innermost mount point that contains a path, or ""."""
     return max((it for it in mounted if path.startswith(f"{it}/")), key=len, default="")
-
-
-def _is_there(wanted: str, known: set[str]) -> bool:
-    return any(file == wanted or file.startswith(f"{wanted}/") for file in known)

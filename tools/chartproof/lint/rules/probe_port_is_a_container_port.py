@@ -15,20 +15,12 @@ from typing import Any
 
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.pods import Pod, pods
+from chartproof.kubernetes.pods import HANDLERS, Pod, pods
 from chartproof.kubernetes.ports import is_configured
 from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, each, fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
-
-_CALLERS = (
-    ("startupProbe",),
-    ("livenessProbe",),
-    ("readinessProbe",),
-    ("lifecycle", "postStart"),
-    ("lifecycle", "preStop"),
-)
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -57,7 +49,7 @@ def check(release: Release) -> Iterator[Finding]:
 
 def _probed(pod: Pod, container: FieldPath) -> Iterator[tuple[FieldPath, str | int]]:
     """Yield the path and port of every probe and handler of a container that calls its own pod."""
-    for caller in _CALLERS:
+    for caller in HANDLERS:
         for way in ("httpGet", "tcpSocket", "grpc"):
             call: dict[str, Any] = fields(pod.owner.body, *container, *caller, way)
             port = call.get("port")

@@ -66,7 +66,7 @@ def _keys(
     study: Study, schema: Schema, path: FieldPath, values: Mapping[str, Any]
 ) -> Iterator[tuple[FieldPath, bool, bool]]:
     """Yield (path, is in the schema, is in the values) for every key."""
-    subcharts = set() if path else study.subcharts
+    subcharts = set() if path else study.chart.subcharts
     for key, value in values.items():
         at = (*path, key)
         if key in subcharts or at in _OF_PARENTS:

@@ -19,8 +19,7 @@ from collections.abc import Iterator
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.addresses import Address, addresses
-from chartproof.kubernetes.hosts import is_own, service_of
+from chartproof.kubernetes.addresses import Address, addresses, is_own, service_of
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.scope import is_everywhere
 from chartproof.kubernetes.services import described, is_alias, reachable

@@ -95,8 +95,8 @@ def _is_mentioned(study: Study, path: FieldPath, read: set[FieldPath]) -> bool:
     is_beside_one_read = any(other[:-1] == path[:-1] for other in read)
     sources = study.chart.templates
     places = [(path, [*sources.values()])]
-    if path[0] in study.subcharts:
-        folder = f"{study.chart.name}/charts/{study.subcharts[str(path[0])]}/"
+    if path[0] in study.chart.subcharts:
+        folder = f"{study.chart.name}/charts/{study.chart.subcharts[str(path[0])]}/"
         places.append((path[1:], [sources[it] for it in sources if it.startswith(folder)]))
     is_empty = dig(study.chart.own_values, *path) in ({}, [])
     for own, templates in places:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from functools import lru_cache
 from typing import NamedTuple
 
 from chartproof.chart.cases import Mask
@@ -40,7 +39,6 @@ class Identity(NamedTuple):
         )
 
 
-@lru_cache(maxsize=256)
 def file_names(identities: tuple[Identity, ...]) -> tuple[str, ...]:
     """Return each object's file name without the suffix, such as `broker-statefulset`.
 

@@ -14,7 +14,6 @@ from typing import Any
 
 _FIRST = {key: rank for rank, key in enumerate(("apiVersion", "kind", "metadata", "name"))}
 _INDENT = "  "
-_SHORT = 64
 _PLAIN = re.compile(r"(?:--?[a-z]|[\w./])[\w./@+=~%$,()-]*(?:(?: +|:+)[\w./@+=~%$,()-]+)*")
 _WORDS = frozenset({"null", "true", "false", "yes", "no", "on", "off", "y", "n"})
 # Whatever any version of YAML reads as a number, a date or a time, and version numbers too.
@@ -86,7 +85,7 @@ def _block_indicators(text: str) -> str:
 def scalar(value: Any) -> str:
     """Serialize a value on one line."""
     if isinstance(value, str):
-        return _word(value) if len(value) <= _SHORT else _string(value)
+        return _string(value)
     if value is None:
         return "null"
     if isinstance(value, bool):
@@ -95,16 +94,13 @@ def scalar(value: Any) -> str:
     return str(value).replace("inf", ".inf").replace("nan", ".nan")
 
 
+@lru_cache(maxsize=4096)  # the same strings recur in many objects
 def _string(text: str) -> str:
     if _PLAIN.fullmatch(text) and text.lower() not in _WORDS and not _NUMERIC.fullmatch(text):
         return text
     if text.isprintable():
         return "'" + text.replace("'", "''") + "'"
     return '"' + "".join(map(_escaped, text)) + '"'
-
-
-_word = lru_cache(maxsize=4096)(_string)
-"""A cache for short strings, which recur in many objects."""
 
 
 def _escaped(character: str) -> str:
