@@ -1,7 +1,5 @@
 """The rooms of chartproof in layers: `python -m tests.tools.layers` draws them, as Mermaid."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What is made once, and shared between processes."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import signal

@@ -1,7 +1,5 @@
 """chartproof is made of rooms, and whoever knows one need not know those below it."""
 
-from __future__ import annotations
-
 from graphlib import TopologicalSorter
 
 from tests.tools.layers import LAYERS, SOURCE, graph, imports, room_of

@@ -1,7 +1,5 @@
 """A trial tells which test notices a mutant, and which mutants nobody notices."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Versions are parsed strictly for releases, and as leniently as Helm does elsewhere."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof.errors import InputError

@@ -1,7 +1,5 @@
 """What a chart, a registry or a program says reaches a terminal as text, and without passwords."""
 
-from __future__ import annotations
-
 from io import StringIO
 
 import pytest

@@ -1,7 +1,5 @@
 """YAML is read as Kubernetes reads it, and written so that it is read back."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof import yamlio

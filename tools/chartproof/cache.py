@@ -1,7 +1,5 @@
 """The cache folder, and the locks that let processes share it."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

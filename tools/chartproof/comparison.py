@@ -1,7 +1,5 @@
 """Differences between two trees of maps and lists, such as objects or values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """User-facing errors and "did you mean" suggestions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from difflib import get_close_matches

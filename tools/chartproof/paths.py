@@ -1,7 +1,5 @@
 """Paths to fields, and accessors that tolerate missing or malformed data."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Terminal output that is safe for untrusted text from charts and registries."""
 
-from __future__ import annotations
-
 import re
 import sys
 

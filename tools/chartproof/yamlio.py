@@ -1,7 +1,5 @@
 """YAML with Kubernetes' rules for scalars, built on libyaml."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path

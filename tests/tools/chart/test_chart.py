@@ -1,7 +1,5 @@
 """A chart is read once; what cannot be read is told by its place."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

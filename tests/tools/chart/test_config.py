@@ -1,7 +1,5 @@
 """chartproof.yaml: the cases it makes, and how each mistake in it is told."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`lookup` finds the objects that are given, as it would in a cluster that has them."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Whatever a schema refers to, nothing is fetched from the network or read from the disk."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Iterator

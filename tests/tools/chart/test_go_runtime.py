@@ -1,7 +1,5 @@
 """`chartproof lint` starts anew with settings for Go, and nothing else ever does."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """The facts about the SDK that chartproof's engine is built on, and that a release may change."""
 
-from __future__ import annotations
-
 import os
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path

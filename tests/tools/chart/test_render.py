@@ -1,7 +1,5 @@
 """A render is what `helm template` of Helm 4 prints, and its objects can be found by name."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 from pathlib import Path

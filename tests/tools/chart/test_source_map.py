@@ -1,7 +1,5 @@
 """Which line of a template is said to have written a field."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Values are merged as Helm merges them, and faults in them are told by their place."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Validating objects against the Kubernetes schemas."""
 
-from __future__ import annotations
-
 import math
 from importlib.machinery import ModuleSpec
 from typing import Any

@@ -1,7 +1,5 @@
 """Cached results are what lint found, and anything that may change them makes it lint again."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Whatever id a finding has, there is a text that explains it."""
 
-from __future__ import annotations
-
 import pytest
 import typer
 

@@ -1,7 +1,5 @@
 """Lint renders keys, certificates and hashes that are made already."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Lint joins Helm's own checks, the render and the rules, over every case of a chart."""
 
-from __future__ import annotations
-
 import io
 import shutil
 from dataclasses import replace

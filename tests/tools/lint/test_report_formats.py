@@ -1,7 +1,5 @@
 """Other programs read what lint writes."""
 
-from __future__ import annotations
-
 import json
 from xml.etree import ElementTree as Xml
 

@@ -1,7 +1,5 @@
 """Waivers set aside what they are about and nothing else, and are told when they have no use."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable

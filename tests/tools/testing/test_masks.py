@@ -1,7 +1,5 @@
 """Masks: which values of which objects a snapshot leaves out."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

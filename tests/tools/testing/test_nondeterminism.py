@@ -1,7 +1,5 @@
 """Random output is found by two renders, with the mask that hides it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The pytest plugin, seen from a project that uses it: what is collected, said and written."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

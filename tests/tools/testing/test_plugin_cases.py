@@ -1,7 +1,5 @@
 """The cases of chartproof.yaml in pytest: what is collected, said and written."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A difference shows old and new with their path, and the template line they come from."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from textwrap import dedent
 

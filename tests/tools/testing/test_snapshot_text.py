@@ -1,7 +1,5 @@
 """Every object of a release has a file of its own, with a name that says what is in it."""
 
-from __future__ import annotations
-
 from itertools import permutations
 from pathlib import Path
 from textwrap import dedent

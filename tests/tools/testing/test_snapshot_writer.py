@@ -1,7 +1,5 @@
 """What is written as YAML reads back as what it was, and reads well."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

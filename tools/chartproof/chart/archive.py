@@ -1,7 +1,5 @@
 """In-memory chart archives."""
 
-from __future__ import annotations
-
 import io
 import re
 import tarfile

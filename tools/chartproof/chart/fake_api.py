@@ -4,8 +4,6 @@ Each lookup makes two requests. GET /api/v1 or /apis/<group>/<version> lists the
 plurals. GET .../namespaces/<namespace>/<plural>[/<name>] returns a list or one object.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import threading

@@ -3,8 +3,6 @@
 Go reads the environment that the process started with, so changing os.environ has no effect.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 

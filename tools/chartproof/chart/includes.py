@@ -4,8 +4,6 @@ Any string literal that matches a definition's name counts as an include, as do 
 `printf` patterns. A definition extends to the next one in its file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Which kinds are namespaced and which are cluster-scoped."""
 
-from __future__ import annotations
-
 SHARED = {
     "ClusterIssuer",
     "ClusterTriggerAuthentication",

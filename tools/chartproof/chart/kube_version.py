@@ -1,7 +1,5 @@
 """Kubernetes versions and version constraints, evaluated by Helm itself."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from chartproof.chart import helm_sdk

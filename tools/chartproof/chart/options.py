@@ -1,7 +1,5 @@
 """Render options."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

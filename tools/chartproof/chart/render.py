@@ -1,7 +1,5 @@
 """Rendering a chart into a release."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Mapping

@@ -4,8 +4,6 @@ Helm has no source maps, so this is a heuristic. A template line is a candidate 
 appear in the rendered line, in order. The candidate whose preceding lines match best wins.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """A lexer for the `{{ ... }}` actions of Go templates."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import NamedTuple

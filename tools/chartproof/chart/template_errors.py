@@ -1,7 +1,5 @@
 """Readable messages for Helm's template errors."""
 
-from __future__ import annotations
-
 import re
 
 from chartproof.chart import helm_sdk

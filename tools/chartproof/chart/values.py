@@ -4,8 +4,6 @@ Numbers in files reach templates as floats, so 1000000 prints as 1e+06 without `
 `--set` are integers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Looking up values in values.schema.json."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

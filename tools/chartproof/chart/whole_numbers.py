@@ -4,8 +4,6 @@ The SDK takes values as JSON, which makes every number a float64. We add a templ
 and converts them back.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Hosts and ports in environments, arguments, ConfigMaps and Secrets, and their Services."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

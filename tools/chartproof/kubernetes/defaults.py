@@ -3,8 +3,6 @@
 Source: pkg/apis/{core,apps,batch,rbac,scheduling,storage}/v1/defaults.go in Kubernetes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Detecting plaintext secrets."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Objects that controllers and programs create at runtime."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ Helm runs an event's hooks one at a time, ordered by weight, name and kind (pkg/
 After the last one, it deletes those with the `hook-succeeded` policy.
 """
 
-from __future__ import annotations
-
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.render import INSTALL_ORDER
 

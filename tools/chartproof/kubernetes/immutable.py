@@ -5,8 +5,6 @@ pkg/apis/{apps,batch,core,rbac,scheduling,storage,networking,node}/validation an
 apiextensions-apiserver.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Duplicates in lists that Kubernetes treats as maps (`x-kubernetes-list-map-keys`)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

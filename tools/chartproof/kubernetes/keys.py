@@ -1,7 +1,5 @@
 """The keys of ConfigMaps and Secrets."""
 
-from __future__ import annotations
-
 from chartproof.chart.manifest import Manifest
 from chartproof.paths import fields
 

@@ -1,7 +1,5 @@
 """The targets of Prometheus monitors."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any

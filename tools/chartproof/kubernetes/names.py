@@ -4,8 +4,6 @@ Sources: "Object Names and IDs" and "Labels and Selectors" of the Kubernetes doc
 apimachinery's pkg/util/validation.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

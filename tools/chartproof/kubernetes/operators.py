@@ -1,7 +1,5 @@
 """Objects that operators create for a release's custom resources."""
 
-from __future__ import annotations
-
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.kubernetes.reference_fields import SECRET

@@ -3,8 +3,6 @@
 Source: "Pod Security Standards" in the Kubernetes documentation, for Linux pods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

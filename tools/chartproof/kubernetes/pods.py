@@ -1,7 +1,5 @@
 """A release's pods and pod templates."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Declared and undeclared container ports."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

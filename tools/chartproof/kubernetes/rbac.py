@@ -1,7 +1,5 @@
 """What a release's roles allow its programs to create at runtime."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

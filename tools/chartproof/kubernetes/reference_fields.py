@@ -4,8 +4,6 @@ Sources: the Kubernetes API reference, KEDA v1alpha1, Prometheus Operator v1, ce
 Gateway API v1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any

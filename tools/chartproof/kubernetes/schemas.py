@@ -3,8 +3,6 @@
 That package is slow to import, so we only read its files: 2 MB per version, on first use.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re

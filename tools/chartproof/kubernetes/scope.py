@@ -1,7 +1,5 @@
 """API groups, namespaces, and the objects that every cluster has."""
 
-from __future__ import annotations
-
 from chartproof.chart.kinds import place_of_named
 from chartproof.chart.manifest import Manifest
 

@@ -1,7 +1,5 @@
 """Label selectors, and the pods that they select."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Choosing the Kubernetes schemas for a release."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from chartproof.chart import kube_version

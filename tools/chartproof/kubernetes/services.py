@@ -1,7 +1,5 @@
 """The Services of a release and their ports."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from chartproof.chart.manifest import Manifest

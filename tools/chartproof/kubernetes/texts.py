@@ -1,7 +1,5 @@
 """Strings that programs read: environment variables, arguments and configuration data."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import re

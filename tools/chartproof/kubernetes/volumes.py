@@ -1,7 +1,5 @@
 """A pod's volumes, and the files that ConfigMaps and Secrets put in them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

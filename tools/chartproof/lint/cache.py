@@ -1,7 +1,5 @@
 """The last lint result of each chart, valid while a digest of its inputs is unchanged."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Documentation for every finding id, including the checks that aren't rule modules."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from difflib import ndiff
 from importlib.resources import files

@@ -3,8 +3,6 @@
 Lint renders a chart hundreds of times, and Helm takes up to a second per key or hash.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import replace

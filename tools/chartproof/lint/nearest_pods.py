@@ -1,7 +1,5 @@
 """Explaining why a selector matches no pod."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any

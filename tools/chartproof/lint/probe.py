@@ -1,7 +1,5 @@
 """Probing a chart: change one value, render again, and see what happens."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Machine-readable lint reports."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence

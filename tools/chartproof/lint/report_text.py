@@ -1,7 +1,5 @@
 """The text report: findings grouped by severity and rule, with details indented below each."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
 

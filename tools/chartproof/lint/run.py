@@ -1,7 +1,5 @@
 """Linting a chart: render every case, then run the rules and `helm lint`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, MutableMapping, Sequence
 from dataclasses import replace
 from itertools import chain

@@ -1,7 +1,5 @@
 """The input of rules that check a whole chart."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 

@@ -5,8 +5,6 @@ To trace it, we append a marker to each candidate value, render again, and look 
 A default that builds a name from the release name with `tpl` counts as the chart's own.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

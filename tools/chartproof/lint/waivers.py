@@ -1,7 +1,5 @@
 """Waivers: findings that a chart's maintainer accepts, with a reason."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Masking fields in snapshots."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from typing import Any

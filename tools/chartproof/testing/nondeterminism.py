@@ -1,7 +1,5 @@
 """Detecting random output by rendering twice, and suggesting masks for it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from os.path import commonprefix

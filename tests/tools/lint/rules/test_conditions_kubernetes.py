@@ -1,7 +1,5 @@
 """Conditions of the rules about Kubernetes' own limits that no fixture chart shows."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof.chart.options import RenderOptions

@@ -1,7 +1,5 @@
 """Who makes the object that a name stands for: the chart, the values, or somebody else."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof.lint.findings import Finding, Severity

@@ -1,7 +1,5 @@
 """Conditions of the rules that hold a name, a path or a value against what is there."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Conditions about what others make: controllers, operators, programs, and Kubernetes itself."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof.lint.findings import Severity

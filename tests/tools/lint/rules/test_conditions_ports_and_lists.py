@@ -1,7 +1,5 @@
 """Conditions of the rules on policies, listeners, spreading and lists that no fixture shows."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.inline import found_in, messages

@@ -1,7 +1,5 @@
 """Conditions of the rules about values that no fixture chart shows."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

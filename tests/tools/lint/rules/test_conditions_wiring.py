@@ -1,7 +1,5 @@
 """Conditions of the wiring rules that no fixture chart shows."""
 
-from __future__ import annotations
-
 import base64
 import json
 

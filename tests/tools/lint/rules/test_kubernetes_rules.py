@@ -1,7 +1,5 @@
 """What Kubernetes itself asks of objects, by version."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof.chart.options import RenderOptions

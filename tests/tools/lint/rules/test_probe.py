@@ -1,7 +1,5 @@
 """Probing values: what is tried, in which order, and what counts as an effect."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Each rule finds every fault of its bad chart, where it is, and none in its good one."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """docs/rules.md is up to date, and the examples of `lint --explain` are correct."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

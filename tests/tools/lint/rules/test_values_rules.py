@@ -1,7 +1,5 @@
 """Values that are missing, doubled, dead or of another shape than templates think."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What the rules of the wiring find in their bad charts, and how they tell it."""
 
-from __future__ import annotations
-
 from chartproof.lint.findings import Severity
 from tests.support.findings import found, told
 

@@ -1,7 +1,5 @@
 """The branches of a template are what its actions decide about."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof.chart.template import actions

@@ -1,7 +1,5 @@
 """`chartproof coverage` tells what no case takes, and fails where that is too much."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A branch counts as taken when a render of Helm takes it, and only then."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from importlib import import_module
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Coverage as it is written for people and for tools."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Loading chartproof.yaml."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

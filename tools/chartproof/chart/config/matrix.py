@@ -1,7 +1,5 @@
 """Expanding a case's matrix into all its combinations."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

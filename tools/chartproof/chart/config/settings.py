@@ -1,7 +1,5 @@
 """The settings of a case in chartproof.yaml."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping

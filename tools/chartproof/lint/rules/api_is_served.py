@@ -8,8 +8,6 @@ Versions come from the installed schemas, and custom resources are skipped.
 only groups and versions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -5,8 +5,6 @@ or `name`. Gateway API routes, webhooks and APIServices use a number, and the la
 to 443. Missing Services are reported by reference-names-an-object.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

@@ -8,8 +8,6 @@ passphrase, secret, token or ...key, and for URLs with a password. It ignores re
 `$(PASSWORD)` and `/run/secrets/token`. Because it relies on names, it only warns.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

@@ -5,8 +5,6 @@ resource limits all refer to containers by name. With a wrong name, there is not
 the pod is rejected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -5,8 +5,6 @@ rejects a pod that reuses one. The workload then has no pods. Duplicates within 
 reported by item-is-listed-once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

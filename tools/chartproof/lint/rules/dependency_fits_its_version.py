@@ -6,8 +6,6 @@ warning without one. It also warns if Chart.lock lacks a matching version of a d
 makes `helm dependency build` fail. Run `helm dependency update` to fix either.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 from typing import Any

@@ -9,8 +9,6 @@ and roles. Post-delete hooks can't use the release's objects, and regular worklo
 later hooks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.manifest import Manifest

@@ -9,8 +9,6 @@ The rule renders the chart again with different versions and compares these fiel
 and Jobs with `ttlSecondsAfterFinished`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

@@ -8,8 +8,6 @@ Port names must be unique too, and a Service with several ports must name them a
 their keys come from the Kubernetes schemas.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -5,8 +5,6 @@ Service's labels, not its pods' labels, and refers to the port by name, not numb
 monitors that watch kube-system or only other namespaces.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from chartproof.chart.manifest import Manifest

@@ -4,8 +4,6 @@ Kubernetes rejects a pod that mounts an undefined volume. It accepts a `subPath`
 the ConfigMap or Secret, but the program then finds an empty folder instead of its file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -7,8 +7,6 @@ The rule also renders every case with a 53-character release name, the longest t
 Names must still fit, and must stay unique after truncation.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, MutableMapping
 from dataclasses import replace

@@ -7,8 +7,6 @@ the value with `with`, `default` or `dig`, or reject it with `required`, `fail` 
 The rule sets each value, including maps, to null and renders the cases again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.lint.findings import Finding, Severity

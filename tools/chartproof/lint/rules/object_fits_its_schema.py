@@ -5,8 +5,6 @@ types such as a number in an environment variable. It uses `--kube-version` or H
 custom resources, and works offline.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

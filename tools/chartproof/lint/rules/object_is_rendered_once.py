@@ -5,8 +5,6 @@ with a fixed name, or two templates that produce the same name. Hooks for differ
 count as duplicates. Neither does a hook that `hook-succeeded` deletes before the rest is installed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 

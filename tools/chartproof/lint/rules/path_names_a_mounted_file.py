@@ -7,8 +7,6 @@ The rule checks paths in commands, arguments, probes and variables against mount
 rendered. It skips paths with wildcards or variables.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

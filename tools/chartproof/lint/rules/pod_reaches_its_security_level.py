@@ -5,8 +5,6 @@ and only the events show why. If the chart renders such a namespace, each violat
 Otherwise, a pod below `restricted` gets a note with its level and what blocks the next one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

@@ -11,8 +11,6 @@ It is also a note if the pods may be created at runtime: a role in the release c
 no label looks misspelled, or a label names a rendered custom resource.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -8,8 +8,6 @@ port number can still work, so it is a warning, unless it appears in an argument
 file. `egress` ports are checked if the destination pods are in the release.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -8,8 +8,6 @@ reported if the container declares no ports, or if the number appears in an argu
 config file or the probe's own values. Probes of other hosts are skipped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

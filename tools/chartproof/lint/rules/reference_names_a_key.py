@@ -5,8 +5,6 @@ and `tls.crt` and `tls.key` in Ingress and Gateway TLS Secrets. Objects that are
 left to reference-names-an-object.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

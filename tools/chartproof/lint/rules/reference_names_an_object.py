@@ -28,8 +28,6 @@ These don't have to be rendered:
 - a Secret named in the configuration of a program that is allowed to create Secrets
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.kinds import SHARED

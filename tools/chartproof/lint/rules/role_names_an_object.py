@@ -8,8 +8,6 @@ Leases, Endpoints, kinds that a role in the release can create, names from the v
 that operators or controllers create.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -5,8 +5,6 @@ If `sectionName` or `port` matches no listener, the route doesn't attach: its st
 reference-names-an-object.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

@@ -8,8 +8,6 @@ The rule skips empty maps, values that parent charts use (`enabled`, `tags`, `gl
 without a schema.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -7,8 +7,6 @@ intended, so the rule only warns, when a value decodes twice to eight or more pr
 It skips cryptographic keys, which are often base64 already.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ Kubernetes rejects a Deployment, StatefulSet, DaemonSet or ReplicaSet whose pod 
 selector's labels. Define the labels in a named template and include it in both places.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

@@ -5,8 +5,6 @@ counts both sets, and `kubectl rollout` shows the wrong ones. Give each workload
 such as `app.kubernetes.io/component`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import permutations
 

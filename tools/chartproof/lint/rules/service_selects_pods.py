@@ -7,8 +7,6 @@ This is only a note if the pods may be created at runtime: a role in the release
 no label looks misspelled, or a label names a rendered custom resource.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

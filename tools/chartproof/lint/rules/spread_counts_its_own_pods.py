@@ -5,8 +5,6 @@ does a `podAntiAffinity` that matches no pod in the release. No event reports th
 warnings, because the selector may target another release.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

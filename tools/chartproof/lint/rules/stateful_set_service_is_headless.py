@@ -5,8 +5,6 @@ find each other. These names exist only if `clusterIP` is None and the selector 
 warning, because not every StatefulSet needs them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release

@@ -5,8 +5,6 @@ usually a typo, so it is a warning, unless it appears in an argument, a variable
 value called targetPort.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

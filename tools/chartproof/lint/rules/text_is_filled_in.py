@@ -7,8 +7,6 @@ It also warns if a whole number from the values appears in a string as `1e+06`. 
 in values files as floats, so pipe large ones through `int64`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -12,8 +12,6 @@ A missing host is only a note if it comes from the values, or is named after a r
 resource whose operator may create the Service.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.manifest import Manifest

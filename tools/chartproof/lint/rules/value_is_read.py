@@ -7,8 +7,6 @@ If a value has no effect, the rule retries with the neighboring flags enabled. A
 only then gets a note: no case uses it, so snapshots and other rules never see its output.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

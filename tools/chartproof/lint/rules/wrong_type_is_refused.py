@@ -7,8 +7,6 @@ values.schema.json to fix this.
 The rule replaces each value with another type and renders the cases again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ Helm silently uses the last one, so editing the first has no effect. Other tools
 reject the object at install time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The branches of a template."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ where a template can reach it. An inserted `fail` works anywhere, but detects on
 render. We use marks first, then failures for the remaining branches.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,5 @@
 """Coverage as text, JSON and LCOV."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Mapping
 

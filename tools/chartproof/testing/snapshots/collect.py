@@ -1,7 +1,5 @@
 """Pytest collectors for a chart's ci/ folder and chartproof.yaml."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Comparing a case's output with its snapshots, using syrupy."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Readable diffs between a snapshot and new output."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from difflib import SequenceMatcher

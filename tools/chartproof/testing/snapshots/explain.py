@@ -1,7 +1,5 @@
 """Explaining why a case doesn't match its snapshots."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Running a chart's snapshot tests without any pytest configuration."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path

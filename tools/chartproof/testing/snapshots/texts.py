@@ -1,7 +1,5 @@
 """Rendering a case into snapshot files."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping
 from functools import lru_cache

@@ -5,8 +5,6 @@ Multiline strings use block style, whereas PyYAML quotes a whole config file on 
 contains a tab or a trailing space. There is no folding, and there are no aliases.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Faults of wiring, planted one at a time into sound charts, are found where they are."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Mapping
 from pathlib import Path
