@@ -1,4 +1,4 @@
-"""Go's garbage collector settings. With the defaults, it takes a third of Helm's time.
+"""Go's garbage collector settings. They save 2 of 11 s when linting this repository's chart.
 
 Go reads the environment that the process started with, so changing os.environ has no effect.
 """

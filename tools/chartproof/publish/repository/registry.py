@@ -1,7 +1,7 @@
 """A minimal client for the OCI distribution API 1.1, with Docker's token authentication.
 
 Helm's SDK can't read a manifest's layers or push Artifact Hub's file. oras-py 0.2 can, but it has
-no identity tokens and reads responses of any size.
+no identity tokens or timeouts, reads responses of any size, and retries errors for two minutes.
 """
 
 import hashlib
