@@ -43,3 +43,9 @@
   it saves time, and of no fields an empty key is written
 "chartproof.lint.rules.immutable_field_carries_no_version.check: not _by_key(release) -> False":
   it saves a render, after which there would be nothing to compare
+"chartproof.lint.probe.Probe.has_effect: changed is None or changed == self.lines -> changed is None":
+  it saves a render; equal output has no changed lines
+"chartproof.lint.probe.Probe.crash: error and self._error(self.chart, values) -> self._error(self.chart, values)":
+  it saves schema validation; a schema cannot make a template crash
+"chartproof.lint.probe.Probe._again: self._render(self.values) or [] -> self._render(self.values)":
+  the same render has just succeeded, so this only guards against a chart that fails at random

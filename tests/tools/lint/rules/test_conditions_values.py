@@ -112,6 +112,17 @@ def test_a_value_that_a_template_names_is_not_called_dead_beside_one_that_shows(
     ]
 
 
+def test_a_subcharts_value_is_not_read_by_its_parents_namesake(tmp_path: Path) -> None:
+    files = {
+        "Chart.yaml": CHART_YAML + "dependencies: [{name: db, version: 1.x}]",
+        "charts/db/Chart.yaml": CHART_YAML.replace("shop", "db"),
+        "templates/a.yaml": "{{ .Values.port }}",
+        "values.yaml": "{port: 1, db: {port: 2}}",
+    }
+    (finding,) = found_with(READ, write_chart(tmp_path, files))
+    assert finding.message.startswith("no template reads db.port")
+
+
 def test_a_text_in_place_of_a_list_is_reported_as_such(tmp_path: Path) -> None:
     template = OUTPUT + "  a: {{ first .Values.hosts }}\n"
     chart = write_chart(tmp_path, {"templates/all.yaml": template, "values.yaml": "hosts: [one]\n"})
