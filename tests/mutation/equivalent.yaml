@@ -5,7 +5,7 @@
   it saves time, and below a mount of unknown files no path is looked at
 "chartproof.lint.rules.api_is_served._gone_after: now.version == versions()[-1] or api in schemas_for(versions()[-1]).kinds -> api in schemas_for(versions()[-1]).kinds":
   it saves reading schemas, and an API that the newest version was just seen to have is not gone
-"chartproof.kubernetes.backends.is_backend: reference.kind == SERVICE and reference.manifest.kind in BACKENDS -> reference.kind == SERVICE":
+"chartproof.kubernetes.references.is_backend: reference.kind == SERVICE and reference.manifest.kind in BACKENDS -> reference.kind == SERVICE":
   the only other kind that names a Service, StatefulSet, has no port beside the name
 "chartproof.lint.rules.hook_finds_what_it_needs.check: not release.hooks -> False":
   it saves time, and without hooks everything is made at once
@@ -25,8 +25,6 @@
   it saves time, and a pod by itself has no selector
 "chartproof.lint.rules.text_is_filled_in.check: manifest.kind != 'Secret' and (not _SUSPECT.search(manifest.text)) -> False":
   it saves time, and what is not in the text of an object is in none of its fields
-"chartproof.lint.rules.value_is_read._judged: flags and _shows_with(flags, probe, path) -> _shows_with(flags, probe, path)":
-  it saves renders, and with no flag to switch on the output is the one that showed nothing
 "chartproof.lint.rules.name_fits_its_limits._suspects: Finding.at(it, ('metadata', 'name'), f'another {it.kind} ... -> a warning":
   whoever calls it makes a warning of it in any case
 "chartproof.kubernetes.references._at: kind in (CONFIG_MAP, SECRET) -> True":
@@ -45,3 +43,9 @@
   it saves time, and of no fields an empty key is written
 "chartproof.lint.rules.immutable_field_carries_no_version.check: not _by_key(release) -> False":
   it saves a render, after which there would be nothing to compare
+"chartproof.lint.probe.Probe.has_effect: changed is None or changed == self.lines -> changed is None":
+  it saves a render; equal output has no changed lines
+"chartproof.lint.probe.Probe.crash: error and self._error(self.chart, values) -> self._error(self.chart, values)":
+  it saves schema validation; a schema cannot make a template crash
+"chartproof.lint.probe.Probe._again: self._render(self.values) or [] -> self._render(self.values)":
+  the same render has just succeeded, so this only guards against a chart that fails at random

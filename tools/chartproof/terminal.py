@@ -1,17 +1,15 @@
 """Terminal output that is safe for untrusted text from charts and registries."""
 
-from __future__ import annotations
-
 import re
 import sys
 
 # Control characters other than tab and newline, and bidirectional overrides.
-_OBEYED = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
+_CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 
 
 def legible(text: str) -> str:
     r"""Escape control characters: ESC becomes `\x1b`."""
-    return _OBEYED.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
+    return _CONTROL.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
 
 
 def say(text: object, *, nl: bool = True, err: bool = False) -> None:
@@ -19,3 +17,8 @@ def say(text: object, *, nl: bool = True, err: bool = False) -> None:
     stream = sys.stderr if err else sys.stdout
     stream.write(legible(str(text)) + ("\n" if nl else ""))
     stream.flush()
+
+
+def counted(count: int, noun: str) -> str:
+    """Format a count with its noun: `1 case`, `2 cases`."""
+    return f"{count:,} {noun}{'' if count == 1 else 's'}"

@@ -1,7 +1,5 @@
 """A render is what `helm template` of Helm 4 prints, and its objects can be found by name."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 from pathlib import Path
@@ -298,7 +296,7 @@ SCHEMA_FAULTS = [
     ({"broker": {"replica": 3}}, "values at broker.replica: unknown key, did you mean replicas?"),
     (
         {"broker": {"x": 3}},
-        "values at broker.x: unknown key, known here: replicas, kind, url, plugins",
+        "values at broker.x: unknown key, expected one of: replicas, kind, url, plugins",
     ),
     ({"brokr": {}}, "values at brokr: unknown key, did you mean broker?"),
     (

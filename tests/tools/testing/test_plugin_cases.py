@@ -1,7 +1,5 @@
 """The cases of chartproof.yaml in pytest: what is collected, said and written."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 
@@ -167,8 +165,24 @@ def test_the_command_needs_no_settings_for_pytest() -> None:
     assert [folder.name for folder in Path("approved").iterdir()] == ["given-upgrade"]
     checked = run("my chart", "--snapshots", "approved")
     assert checked.returncode == 1
-    assert "chartproof: 1 case, 1 snapshot as approved" in checked.stdout
+    assert "chartproof: 1 case, 1 snapshot unchanged" in checked.stdout
     assert "run: chartproof test 'my chart' --update --snapshots=approved" in checked.stdout
+
+
+def test_the_command_runs_no_code_of_the_chart() -> None:
+    for folder in (".", "chart", "chart/ci"):
+        for module in ("pytest", "helm_python", "conftest", "__init__", "test_it"):
+            write(f"{folder}/{module}.py", "open('harmed', 'w').close()")
+    write("chart/.helmignore", ".pytest_cache")
+    Path("chart/.pytest_cache/v/cache").mkdir(parents=True)
+    Path("chart/.pytest_cache/v/cache/nodeids").symlink_to(Path("harmed").absolute())
+    write(
+        "chart/pytest.ini",
+        "[pytest]\npythonpath = .\naddopts = --junitxml=harmed\nlog_file = harmed",
+    )
+
+    assert run("chart", "--update").returncode == 0
+    assert not Path("harmed").exists()
 
 
 def test_wrong_input_of_the_command_is_one_line(

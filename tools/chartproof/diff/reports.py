@@ -15,7 +15,7 @@ from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level, is_digest
 from chartproof.diff.judge import Verdict
 from chartproof.diff.schema_comparison import cut
-from chartproof.terminal import legible
+from chartproof.terminal import counted, legible
 from chartproof.testing.snapshots.difference import NEW, OLD, PATH, Line, difference
 
 _STYLES = {Level.MAJOR: "bold red", Level.MINOR: "yellow", Level.PATCH: "cyan", Level.NONE: ""}
@@ -32,9 +32,8 @@ def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
     def say(line: str, style: str = "") -> None:
         console.print(Text(legible(line), style), highlight=False)
 
-    count = len(verdict.cases)
     listed = f": {', '.join(verdict.cases)}" if verdict.cases else ""
-    say(f"{_names(verdict)}, {count} case{'' if count == 1 else 's'}{listed}")
+    say(f"{_names(verdict)}, {counted(len(verdict.cases), 'case')}{listed}")
     for change in verdict.changes:
         step = (f"{change.level!s:5}  ", _STYLES[change.level])
         place, message = legible(_place(change)), legible(change.message)
@@ -60,7 +59,7 @@ def json_of(verdict: Verdict) -> str:
         "level": str(verdict.level),
         "isRefused": verdict.is_refused,
         "neededVersion": None if verdict.needed is None else str(verdict.needed),
-        "isToldByVersion": verdict.is_told_by_version,
+        "isToldByVersion": verdict.is_bump_enough,
         "cases": list(verdict.cases),
         "leftOut": [{"case": left.case, "reason": left.reason} for left in verdict.left],
         "changes": [
@@ -174,7 +173,7 @@ def _conclusion(verdict: Verdict) -> Iterator[str]:
     elif verdict.needed is None:
         yield f"version {verdict.old.version}: not SemVer, so the bump cannot be checked"
     else:
-        size = "high enough" if verdict.is_told_by_version else "too low"
+        size = "high enough" if verdict.is_bump_enough else "too low"
         yield f"version {version} is {size}: the changes need {verdict.needed} or newer"
 
 
@@ -194,7 +193,7 @@ def _short(field: FieldChange) -> str:
         if isinstance(field.old, list):
             return name + ", ".join(cut(f"{it.mark}{it.text}") for it in lines)
         gone, come = (sum(it.mark == mark for it in lines) for mark in (OLD, NEW))
-        return f"{name}{gone} line{'' if gone == 1 else 's'} removed, {come} added"
+        return f"{name}{counted(gone, 'line')} removed, {come} added"
     sides = (
         f'"{it[:8]}..."' if is_digest(it) else cut(_value(it)) for it in (field.old, field.new)
     )

@@ -12,7 +12,7 @@ from chartproof.diff.change import VALUES, Change, Level
 from chartproof.diff.schema_comparison import REFUSED, REQUIRED, narrowings
 from chartproof.diff.upgrade import Upgrade
 from chartproof.errors import InputError
-from chartproof.paths import dotted, each, fields
+from chartproof.paths import Item, each, fields, written
 
 _DEFINITION = "CustomResourceDefinition"
 _BY_HAND = "Helm never upgrades crds/, so apply it yourself"
@@ -21,18 +21,18 @@ _RULES = {REFUSED: "value-refused", REQUIRED: "value-required"}
 
 def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
     """Compare the schemas of two charts and their subcharts. Raises InputError for a bad schema."""
-    shared = subcharts(old).items() & subcharts(new).items()
+    shared = old.subcharts.items() & new.subcharts.items()
     for above, name in [((), new.name), *(((key,), name) for key, name in sorted(shared))]:
         before, after = _schema(old, name if above else old.name), _schema(new, name)
         if before == after:
             continue
         if before is None:
             message = "the new schema may reject existing values"
-            yield Change("schema-added", Level.MAJOR, VALUES, message, dotted(above))
+            yield Change("schema-added", Level.MAJOR, VALUES, message, written(above))
             continue
         if after is None:
             message = "the schema is removed, so any value is accepted"
-            yield Change("schema-removed", Level.MINOR, VALUES, message, dotted(above))
+            yield Change("schema-removed", Level.MINOR, VALUES, message, written(above))
             continue
         given = fields(old.values, *above), fields(new.values, *above)
         for found in narrowings(before, after, given):
@@ -40,12 +40,12 @@ def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
             if not found.is_sure:
                 rule, level = "schema-changes", Level.MINOR
             default = ", and has no default" if found.keyword == REQUIRED else ""
-            path = dotted((*above, *found.path))
+            path = written((*above, *found.path))
             yield Change(rule, level, VALUES, f"{found.refusal()}{default}", path)
         for found in narrowings(after, before, given[::-1]):
             # New keys are already reported as added values.
             if found.keyword != REFUSED and found.is_sure:
-                path = dotted((*above, *found.path))
+                path = written((*above, *found.path))
                 yield Change("value-widened", Level.MINOR, VALUES, found.permission(), path)
 
 
@@ -59,12 +59,6 @@ def _schema(chart: Chart, name: str) -> Mapping[str, Any] | None:
         at = f"{chart.path}: values.schema.json of {name}: invalid JSON schema at {error.json_path}"
         raise InputError(f"{at}: {error.message}") from error
     return schema
-
-
-def subcharts(chart: Chart) -> dict[str, str]:
-    """Map each subchart's values key to its name."""
-    asked = chart.metadata.get("dependencies") or []
-    return {str(one.get("alias") or one["name"]): str(one["name"]) for one in asked}
 
 
 def definitions(upgrade: Upgrade) -> Iterator[Change]:
@@ -98,7 +92,7 @@ def _narrowed(label: str, old: Any, new: Any) -> Iterator[Change]:
             continue
         wide, narrow = (fields(it, "schema", "openAPIV3Schema") for it in (version, after[name]))
         for found in narrowings(wide, narrow):
-            path = ".".join((f"versions[{name}]", *map(str, found.path)))
+            path = written(("versions", Item(name), *found.path))
             level = Level.MAJOR if found.is_sure else Level.MINOR
             yield Change("definition-narrowed", level, label, found.refusal(), path)
 

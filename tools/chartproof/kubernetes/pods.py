@@ -1,7 +1,5 @@
 """A release's pods and pod templates."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -21,6 +19,11 @@ TEMPLATE: dict[str, FieldPath] = {
         ("spec", "template"),
     ),
 }
+HANDLERS = (
+    *(("startupProbe",), ("livenessProbe",), ("readinessProbe",)),
+    *(("lifecycle", "postStart"), ("lifecycle", "preStop")),
+)
+"""The paths of a container's probes and lifecycle handlers."""
 # "Well-Known Labels, Annotations and Taints" of the Kubernetes documentation; `*` is the owner.
 _ADDED = {
     "StatefulSet": {

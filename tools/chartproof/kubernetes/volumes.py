@@ -1,7 +1,5 @@
 """A pod's volumes, and the files that ConfigMaps and Secrets put in them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 
@@ -34,6 +32,11 @@ def files(release: Release, pod: Pod, volume: dict[str, Any]) -> set[str] | None
     sources = [source for _, source in each(volume, "projected", "sources")]
     found = [_files(release, pod, source) for source in sources or [volume]]
     return None if None in found else {path for paths in found for path in paths or ()}
+
+
+def has_path(paths: set[str], wanted: str) -> bool:
+    """Return whether `wanted` is one of a volume's files, or a folder that contains one."""
+    return any(path == wanted or path.startswith(f"{wanted}/") for path in paths)
 
 
 def _files(release: Release, pod: Pod, source: dict[str, Any]) -> set[str] | None:

@@ -1,7 +1,5 @@
 """The input of rules that check a whole chart."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
@@ -9,7 +7,7 @@ from chartproof import yamlio
 from chartproof.chart import Chart
 from chartproof.chart.cases import Case
 from chartproof.lint.findings import Finding, Severity
-from chartproof.paths import FieldPath, dotted
+from chartproof.paths import FieldPath, written
 
 
 @dataclass(frozen=True)
@@ -29,12 +27,6 @@ class Study:
         """The source of values.yaml."""
         return self.chart.files.get(f"{self.chart.name}/values.yaml", "")
 
-    @property
-    def subcharts(self) -> dict[str, str]:
-        """The names of the subcharts, by their keys in values.yaml."""
-        dependencies = self.chart.metadata.get("dependencies") or []
-        return {one.get("alias") or one["name"]: one["name"] for one in dependencies}
-
     def finding(
         self, path: FieldPath, message: str, severity: Severity, hint: str | None = None
     ) -> Finding:
@@ -42,7 +34,7 @@ class Study:
         return Finding(
             message,
             severity,
-            field=dotted(path),
+            field=written(path),
             template=str(self.chart.path / "values.yaml"),
             line=yamlio.line_of(self.values_text, path),
             hint=hint,

@@ -5,8 +5,6 @@ To trace it, we append a marker to each candidate value, render again, and look 
 A default that builds a name from the release name with `tpl` counts as the chart's own.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
@@ -18,7 +16,7 @@ from chartproof.chart.render import render
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.texts import text_at
-from chartproof.paths import FieldPath, dig, dotted, leaves
+from chartproof.paths import FieldPath, dig, leaves, written
 
 Mention = tuple[Manifest, FieldPath, str]
 """An object, one of its fields, and a name in that field."""
@@ -41,7 +39,7 @@ def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
         if at not in own:
             at = _trace(release, mention, own) if own else None
         if at and not (dig(release.values, *at) is None and release.options.release in mention[2]):
-            origins[mention] = dotted(at)
+            origins[mention] = written(at)
     return origins
 
 

@@ -1,7 +1,5 @@
 """Waivers: findings that a chart's maintainer accepts, with a reason."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
@@ -114,7 +112,7 @@ def stale(unused: Sequence[Waiver], findings: Sequence[Finding], file: Path) -> 
     for waiver in unused:
         there = [finding for finding in findings if finding.rule == waiver.rule]
         if not all(finding.template for finding in there):
-            continue  # the rule skipped some checks
+            continue
         limits = f" with {waiver}" if there else " any more"
         yield Finding(
             f"unused waiver: {waiver.rule} finds nothing{limits}",

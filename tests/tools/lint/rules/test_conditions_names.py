@@ -1,7 +1,5 @@
 """Who makes the object that a name stands for: the chart, the values, or somebody else."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof.lint.findings import Finding, Severity
@@ -32,8 +30,8 @@ def of_name(name: str, values: str = "", *others: str) -> list[Finding]:
         ("{{ .Values.login }}", "login: theirs", "login"),
         ("{{ .Values.login }}-db", "login: theirs-db", None),
         ("{{ .Values.login }}-db", "{login: theirs, note: theirs-db}", None),
-        ("{{ index .Values.logins 1 }}", "logins: [ours, theirs]", "logins.1"),
-        ("{{ (index .Values.logins 0).name }}", "logins: [{name: theirs}]", "logins.0.name"),
+        ("{{ index .Values.logins 1 }}", "logins: [ours, theirs]", "logins[1]"),
+        ("{{ (index .Values.logins 0).name }}", "logins: [{name: theirs}]", "logins[0].name"),
         ("{{ tpl .Values.login . }}", "login: '{{ .Release.Namespace }}-db'", "login"),
         ("theirs", "login: theirs", None),
     ],
@@ -46,7 +44,7 @@ def test_a_name_is_the_value_s_where_it_follows_the_value(
         assert finding.severity is Severity.ERROR
     else:
         assert finding.severity is Severity.NOTE
-        assert f"is named by the values ({given_by})" in finding.message
+        assert f"comes from the values ({given_by})" in finding.message
 
 
 @pytest.mark.parametrize("values", ["login: ''", "login: '{{ print }}'"], ids=["text", "template"])

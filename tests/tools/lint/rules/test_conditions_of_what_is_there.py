@@ -1,7 +1,5 @@
 """Conditions of the rules that hold a name, a path or a value against what is there."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest
@@ -146,7 +144,7 @@ def test_a_value_that_a_subchart_names_is_not_reported_dead(tmp_path: Path) -> N
         },
     )
     typo, size = found_with(READ, chart)
-    assert (size.field, size.message) == ("db.size", "no case shows what db.size does")
+    assert (size.field, size.message) == ("db.size", "db.size has no effect in any case")
     assert (typo.field, typo.severity) == ("db.sice", Severity.WARNING)
 
 
@@ -160,7 +158,7 @@ def test_a_value_taken_off_a_variable_is_not_reported_dead_beside_others_read(
     values = "web: {mode: plain, size: 2, sice: 2}\n"
     chart = write_chart(tmp_path, {"values.yaml": values, "templates/all.yaml": template})
     typo, size = found_with(READ, chart)
-    assert (size.field, size.message) == ("web.size", "no case shows what web.size does")
+    assert (size.field, size.message) == ("web.size", "web.size has no effect in any case")
     assert (typo.field, typo.severity) == ("web.sice", Severity.WARNING)
 
 
@@ -185,7 +183,7 @@ def test_a_value_that_may_not_change_does_not_hide_the_one_that_gives_a_name() -
     guarded = '{{ if ne .Values.mode "theirs" }}{{ fail "unknown mode" }}{{ end }}'
     finding = of_name(f"{guarded}{{{{ .Values.login }}}}", "{mode: theirs, login: theirs}")
     assert finding.message == (
-        "Secret theirs is named by the values (login): it must exist before the release"
+        "Secret theirs comes from the values (login): it must exist before you install"
     )
 
 
@@ -203,8 +201,8 @@ def test_each_of_two_names_is_traced_to_its_value() -> None:
     template = f"{pod}---\n{OUTPUT}  sum: {{{{ cat .Values.a .Values.b | sha256sum }}}}\n"
     found = found_in(NAMED, template, values="{a: theirs, b: ours}")
     assert [it.message.partition(": it must")[0] for it in found] == [
-        "Secret theirs is named by the values (a)",
-        "Secret ours is named by the values (b)",
+        "Secret theirs comes from the values (a)",
+        "Secret ours comes from the values (b)",
     ]
 
 

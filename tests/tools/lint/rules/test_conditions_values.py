@@ -1,7 +1,5 @@
 """Conditions of the rules about values that no fixture chart shows."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 
@@ -60,7 +58,29 @@ def test_flags_are_switched_on_in_the_first_case(tmp_path: Path) -> None:
     values = "enabled: false\nmode: one\ntext: hello\n"
     chart = write_chart(tmp_path, {"templates/all.yaml": OUTPUT + template, "values.yaml": values})
     (told,) = (it for it in found_with(READ, chart, {}, {"mode": "two"}) if it.field == "text")
-    assert told.message == "no case uses text: none enables enabled"
+    assert told.message == "no case uses text: add one with enabled=true"
+
+
+@pytest.mark.parametrize(
+    ("flag", "advice"), [("enabled", "db.enabled=true"), ("on_", "debug=true,db.on_=true")]
+)
+def test_other_flags_are_suggested_only_if_enabled_is_not_enough(
+    tmp_path: Path, flag: str, advice: str
+) -> None:
+    template = "{{ if .Values.db." + flag + " }}{{ .Values.db.host }}{{ end }}"
+    values = f"debug: false\ndb: {{{flag}: false, host: a}}"
+    chart = write_chart(tmp_path, {"templates/a.yaml": template, "values.yaml": values})
+    assert f"no case uses db.host: add one with {advice}" in messages(found_with(READ, chart))
+
+
+@pytest.mark.parametrize(
+    ("action", "cause"), [(".Values.no.such", "true"), ("ternary 1 2 .Values.a", "a map")]
+)
+def test_a_flags_type_is_blamed_only_if_true_works(tmp_path: Path, action: str, cause: str) -> None:
+    template = "{{ if .Values.a }}{{ " + action + " }}{{ end }}"
+    chart = write_chart(tmp_path, {"templates/a.yaml": template, "values.yaml": "a: false"})
+    (finding,) = found_with("wrong-type-is-refused", chart)
+    assert finding.message.startswith(cause)
 
 
 def test_a_flag_that_cannot_be_switched_on_shows_nothing(tmp_path: Path) -> None:
@@ -90,6 +110,17 @@ def test_a_value_that_a_template_names_is_not_called_dead_beside_one_that_shows(
         ("web.host", Severity.NOTE),
         ("web.other", Severity.WARNING),
     ]
+
+
+def test_a_subcharts_value_is_not_read_by_its_parents_namesake(tmp_path: Path) -> None:
+    files = {
+        "Chart.yaml": CHART_YAML + "dependencies: [{name: db, version: 1.x}]",
+        "charts/db/Chart.yaml": CHART_YAML.replace("shop", "db"),
+        "templates/a.yaml": "{{ .Values.port }}",
+        "values.yaml": "{port: 1, db: {port: 2}}",
+    }
+    (finding,) = found_with(READ, write_chart(tmp_path, files))
+    assert finding.message.startswith("no template reads db.port")
 
 
 def test_a_text_in_place_of_a_list_is_reported_as_such(tmp_path: Path) -> None:
@@ -133,7 +164,7 @@ def test_an_empty_map_is_read_by_what_is_looked_for_in_it(tmp_path: Path) -> Non
     template = "{{ range .Values.c.items }}{{ . }}{{ end }}"
     files = {"templates/a.yaml": f"{OUTPUT}  a: b\n{template}", "values.yaml": "c: {}\nd: {}\n"}
     assert messages(found_with(READ, write_chart(tmp_path, files))) == [
-        "no case shows what c does",
+        "c has no effect in any case",
         "no template reads d: changing it changes no output",
     ]
 

@@ -1,7 +1,5 @@
 """Values that are missing, doubled, dead or of another shape than templates think."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 
@@ -60,9 +58,7 @@ def test_a_key_given_twice_is_found_in_values_cases_chart_yaml_and_output() -> N
         ("values.yaml", 7, "labels"),
     ]
     (port,) = (finding for finding in findings if finding.field == "web.port")
-    assert (
-        port.message == "key 'port' is given twice, and only the last one counts, first in line 4"
-    )
+    assert port.message == "duplicate key 'port' overrides the earlier one on line 4"
 
 
 def test_values_that_nothing_reads_are_distinguished_from_those_that_no_case_uses() -> None:
@@ -75,14 +71,14 @@ def test_values_that_nothing_reads_are_distinguished_from_those_that_no_case_use
                 *((7, "legacy.labels"), (8, "legacy.timeout")),
             )
         ),
-        (11, Severity.NOTE, "no case shows what mode does"),
-        (14, Severity.NOTE, "no case uses ingress.host: none enables ingress.enabled"),
+        (11, Severity.NOTE, "mode has no effect in any case"),
+        (14, Severity.NOTE, "no case uses ingress.host: add one with ingress.enabled=true"),
         (
             15,
             Severity.WARNING,
             "no template reads ingress.hots: changing it changes no output",
         ),
-        (19, Severity.NOTE, "no case shows what proxy.headers.forwarded does"),
+        (19, Severity.NOTE, "proxy.headers.forwarded has no effect in any case"),
     ]
 
 

@@ -1,7 +1,5 @@
 """What the rules of the wiring find in their bad charts, and how they tell it."""
 
-from __future__ import annotations
-
 from chartproof.lint.findings import Severity
 from tests.support.findings import found, told
 
@@ -63,7 +61,7 @@ def test_stateful_sets_whose_pods_get_no_names_are_found() -> None:
         ("StatefulSet/release-name-apart", Severity.WARNING),
         ("StatefulSet/release-name-open", Severity.WARNING),
     ]
-    assert "asks for app=open, which the pods do not carry" in findings[0].message
+    assert "requires app=open, which the pods do not have" in findings[0].message
     assert "is not headless" in findings[1].message
 
 
@@ -75,7 +73,7 @@ def test_policies_about_no_pod_are_found_with_what_is_in_the_way() -> None:
         (48, "NetworkPolicy/elsewhere", "spec.podSelector"),
     ]
     assert [finding.message.partition(": ")[2] for finding in findings] == [
-        "it wants app=wbe, the pods of Deployment/release-name-web carry app=web",
+        "it requires app=wbe, but the pods of Deployment/release-name-web have app=web",
         "the pods of Deployment/release-name-web don't satisfy its matchExpressions",
         "there are no pods in namespace elsewhere",
     ]
@@ -162,7 +160,7 @@ def test_secrets_in_the_open_are_found_and_never_shown() -> None:
         ("data.DB_PASSWORD", "DB_PASSWORD"),
         ("data.apiKey", "apiKey"),
         ("data.url", "URL"),
-        ("data.app.yaml", "client_secret in line 4"),
+        ("data[app.yaml]", "client_secret in line 4"),
         ("spec.containers[main].env[GITHUB_TOKEN].value", "GITHUB_TOKEN"),
     ]
     assert not any("hidden" in str(finding) for finding in findings)
@@ -172,11 +170,11 @@ def test_immutable_fields_that_follow_the_version_are_found() -> None:
     findings = found("immutable-field-carries-no-version", "immutable-field-carries-no-version/bad")
     assert [told(finding) for finding in findings] == [
         (6, "StatefulSet/store", "spec.serviceName"),
-        (10, "StatefulSet/store", "spec.selector.matchLabels.helm.sh/chart"),
+        (10, "StatefulSet/store", "spec.selector.matchLabels[helm.sh/chart]"),
         (
             24,
             "StatefulSet/store",
-            "spec.volumeClaimTemplates[0].metadata.labels.app.kubernetes.io/version",
+            "spec.volumeClaimTemplates[0].metadata.labels[app.kubernetes.io/version]",
         ),
         (38, "Job/migrate", "spec.template.spec.containers[main].image"),
     ]
@@ -252,8 +250,9 @@ def test_rules_that_spread_no_pods_are_found_with_what_is_in_the_way() -> None:
     findings = found("spread-counts-its-own-pods", "spread-counts-its-own-pods/bad")
     who = "the pods of Deployment/release-name-web"
     assert [finding.message for finding in findings] == [
-        f"the constraint does not count its own pods: it wants app=wbe, {who} carry app=web",
-        f"the term selects no pod of the release: it wants component=web, {who} carry no component",
+        f"the constraint does not count its own pods: it requires app=wbe, but {who} have app=web",
+        f"the term selects no pod of the release: it requires component=web, but "
+        f"{who} have no component",
         f"the term selects no pod of the release: {who} don't satisfy its matchExpressions",
     ]
     assert {finding.severity for finding in findings} == {Severity.WARNING}

@@ -93,13 +93,13 @@ def inside(folder: Path, path: str) -> Path:
 def start(container: Container, output: IO[bytes] | int) -> subprocess.Popen[bytes]:
     """Start a container, sending its stdout and stderr to `output`."""
     process = subprocess.Popen(
-        [sys.executable, "-m", __name__],
+        [sys.executable, "-P", "-m", __name__],
         stdin=subprocess.PIPE,
         stdout=output,
         stderr=subprocess.STDOUT,
         start_new_session=True,
     )
-    assert process.stdin  # noqa: S101 - what PIPE means
+    assert process.stdin  # noqa: S101 - it is a pipe
     pickle.dump(container, process.stdin)
     process.stdin.flush()
     return process

@@ -5,14 +5,11 @@ or `name`. Gateway API routes, webhooks and APIServices use a number, and the la
 to 443. Missing Services are reported by reference-names-an-object.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.backends import asked_port, is_backend
-from chartproof.kubernetes.references import find, references
+from chartproof.kubernetes.references import asked_port, find, is_backend, references
 from chartproof.kubernetes.services import described, is_alias, ports
 from chartproof.lint.findings import Finding
 

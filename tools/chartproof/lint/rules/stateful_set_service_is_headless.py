@@ -5,8 +5,6 @@ find each other. These names exist only if `clusterIP` is None and the selector 
 warning, because not every StatefulSet needs them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.release import Release
@@ -32,7 +30,7 @@ def check(release: Release) -> Iterator[Finding]:
         if not is_headless(service):
             fault = "is not headless (clusterIP: None)"
         elif missed := pod.lacks(selector):
-            fault = f"asks for {missed[0]}={selector[missed[0]]}, which the pods do not carry"
+            fault = f"requires {missed[0]}={selector[missed[0]]}, which the pods do not have"
         else:
             continue
         yield Finding.at(

@@ -12,15 +12,12 @@ A missing host is only a note if it comes from the values, or is named after a r
 resource whose operator may create the Service.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.addresses import Address, addresses
-from chartproof.kubernetes.hosts import is_own, service_of
+from chartproof.kubernetes.addresses import Address, addresses, is_own, service_of
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.scope import is_everywhere
 from chartproof.kubernetes.services import described, is_alias, reachable
@@ -54,7 +51,7 @@ def _missing(release: Release, address: Address, near: str | None) -> Finding:
         return Finding.at(
             address.manifest,
             address.path,
-            f"host {address.host} is given by the values ({value}) and is not in the release",
+            f"host {address.host} comes from the values ({value}) and is not in the release",
             severity=Severity.NOTE,
         )
     if source := maker_of(release, address.host.partition(".")[0]):

@@ -4,8 +4,6 @@ Helm silently uses the last one, so editing the first has no effect. Other tools
 reject the object at install time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
@@ -13,6 +11,7 @@ from pathlib import Path
 from chartproof.chart.release import Release
 from chartproof.lint.findings import Finding
 from chartproof.lint.study import Study
+from chartproof.paths import written
 from chartproof.yamlio import Repeated, repeated_keys, text_of
 
 _FILES = ("/values.yaml", "/Chart.yaml")
@@ -45,12 +44,12 @@ def _in_output(text: str) -> list[Repeated]:
 
 def _in_file(file: Path, repeated: Repeated) -> Finding:
     return Finding(
-        f"{_message(repeated.path[-1])}, first in line {repeated.first}",
-        field=".".join(map(str, repeated.path)),
+        f"{_message(repeated.path[-1])} on line {repeated.first}",
+        field=written(repeated.path),
         template=str(file),
         line=repeated.line,
     )
 
 
 def _message(key: str | int) -> str:
-    return f"key {key!r} is given twice, and only the last one counts"
+    return f"duplicate key {key!r} overrides the earlier one"

@@ -1,21 +1,24 @@
 """Running a chart's snapshot tests without any pytest configuration."""
 
-from __future__ import annotations
-
 import shlex
-import subprocess
-import sys
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import pytest
 
-from chartproof.chart import go_runtime
 from chartproof.chart.config.file import case_of
 from chartproof.errors import InputError
 from chartproof.testing.snapshots import settings
 
 _EXIT: Mapping[int, int] = {pytest.ExitCode.OK: 0, pytest.ExitCode.TESTS_FAILED: 1}
+# A chart may be untrusted, and could use these to run code or to overwrite files.
+_SAFE = (
+    "--noconftest",
+    "--override-ini=addopts=",
+    "--override-ini=pythonpath=",
+    "--override-ini=log_file=",
+)
 
 
 def run(
@@ -28,7 +31,7 @@ def run(
 ) -> int:
     """Run pytest on the given cases, or all of them, and return an exit code.
 
-    Any pytest.ini or pyproject.toml still applies. Raises InputError.
+    The project's pytest settings apply, but none of its Python code runs. Raises InputError.
     """
     chart = shlex.quote(str(folder.absolute()))  # the option is a space-separated list
     words = [*_nodes(folder, cases), f"--override-ini={settings.CHARTS}={chart}"]
@@ -40,10 +43,11 @@ def run(
         words.append("--snapshot-update")
     if workers:
         words.append(f"--numprocesses={workers}")
-    env = go_runtime.environment() | {settings.UPDATE_COMMAND: shlex.join(again)}
-    # Use a subprocess, because pytest warns about plugins that are already imported.
-    ended = subprocess.run([sys.executable, "-m", "pytest", *words], env=env, check=False)
-    return _EXIT.get(ended.returncode, 2)
+    with pytest.MonkeyPatch.context() as patch, TemporaryDirectory() as cache:
+        words.append(f"--override-ini=cache_dir={cache}")  # the chart's could contain symlinks
+        patch.setenv(settings.UPDATE_COMMAND, shlex.join(again))
+        # Snapshot tests have no assert statements to rewrite.
+        return _EXIT.get(pytest.main([*words, *_SAFE, "--assert=plain"]), 2)
 
 
 def _nodes(folder: Path, names: Sequence[str]) -> Iterator[str]:
