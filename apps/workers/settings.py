@@ -281,8 +281,6 @@ def _secrets(folder: str | None) -> dict[str, str]:
     """
     if not folder:
         return {}
-    if not Path(folder).is_dir():
-        raise ConfigError(f"{SECRETS_DIR}={folder}: there is no such folder")
     found = {}
     for field in IN_FILES:
         file = Path(folder) / _name(field)
@@ -294,6 +292,8 @@ def _secrets(folder: str | None) -> dict[str, str]:
             raise ConfigError(f"{file}: it is not UTF-8") from None
         except OSError as error:
             raise ConfigError(f"{file}: {error.strerror}") from None
+    if not Path(folder).is_dir():  # Last, because it raises OSError for an unreadable path.
+        raise ConfigError(f"{SECRETS_DIR}={folder}: there is no such folder")
     return {field: text for field, text in found.items() if text}
 
 

@@ -243,6 +243,12 @@ def test_a_file_that_cannot_be_used_is_a_fault_without_its_content(
     assert PASSWORD not in str(caught.value)
 
 
+def test_an_unreadable_secrets_folder_is_a_config_error(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MQ_SECRETS_DIR", "/" + "x" * 300)  # Permissions wouldn't stop root.
+    with pytest.raises(ConfigError, match="File name too long"):
+        load_settings()
+
+
 def test_a_folder_that_is_not_there_is_a_fault(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:

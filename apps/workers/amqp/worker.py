@@ -61,6 +61,7 @@ class Worker:
             self._broker = settings.broker.at(host)
             session = Session(settings, host, self._role, self._tick)
         except ConfigError as error:
+            self._rota.renew()  # No other host can help, so back off now.
             return Fault("misconfigured", str(error), Retry.FOR_A_WHILE), 0.0
         except OSError as error:
             return faults.judge(error), 0.0
