@@ -221,16 +221,6 @@ def _age(seconds: float) -> str:
     return f"{whole // size}{unit}"
 
 
-def _positive(text: str) -> int:
-    number = int(text)
-    if number < 1:
-        raise ValueError
-    return number
-
-
-_positive.__name__ = "number above 0"  # argparse shows this name for invalid input
-
-
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the command's arguments."""
     command.add_argument("source", metavar="FROM", help="the dead-letter queue")
@@ -240,7 +230,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument(
         "--limit",
         metavar="N",
-        type=_positive,
+        type=terminal.positive(int),
         default=0,
         help="move at most N messages; default: all",
     )
@@ -250,7 +240,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument(
         "--max-redrives",
         metavar="N",
-        type=_positive,
+        type=terminal.positive(int),
         help="send messages that were already redriven N times to --parking",
     )
     command.add_argument("--parking", metavar="QUEUE", help="the queue for those messages")

@@ -1,15 +1,30 @@
-"""The output of commands that people run by hand: logs on stderr, a table on stdout."""
+"""Arguments and output of the commands that people run by hand."""
 
 from __future__ import annotations
 
+import argparse
 import logging
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from math import inf
 
 from workers import logs
 from workers.amqp.faults import Fault, Retry
 from workers.settings import Settings
 from workers.shutdown import Exit
+
+
+def positive(kind: type[float]) -> Callable[[str], float]:
+    """Return an argparse type for a finite int or float above 0."""
+
+    def parse(text: str) -> float:
+        with suppress(ValueError):
+            if 0 < kind(text) < inf:
+                return kind(text)
+        raise argparse.ArgumentTypeError(f"{text}: expected a positive {kind.__name__}")
+
+    return parse
 
 
 def log_to_stderr(settings: Settings) -> None:

@@ -6,14 +6,13 @@ import argparse
 import inspect
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import suppress
-from math import inf
 from pathlib import Path
 from typing import Any
 
 from workers import dedup, handlers, loader, logs
 from workers.handlers import AnyHandler, takes_batches
 from workers.message import Message
+from workers.operate.terminal import positive
 from workers.produce import source
 from workers.produce.source import Origin
 from workers.settings import ConfigError, Settings
@@ -220,22 +219,12 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     )
     giver = command.add_argument_group("trying a source")
     giver.add_argument(
-        "--count", metavar="N", type=_positive(int), default=0, help="show its first N messages"
+        "--count", metavar="N", type=positive(int), default=0, help="show its first N messages"
     )
     command.add_argument(
         "--timeout",
         metavar="SECONDS",
-        type=_positive(float),
+        type=positive(float),
         default=SECONDS,
         help="how long a handler may run, or a source may block (default %(default)g)",
     )
-
-
-def _positive(kind: type[float]) -> Callable[[str], float]:
-    def parse(text: str) -> float:
-        with suppress(ValueError):
-            if 0 < kind(text) < inf:
-                return kind(text)
-        raise argparse.ArgumentTypeError(f"{text}: expected a positive {kind.__name__}")
-
-    return parse

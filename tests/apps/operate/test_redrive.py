@@ -232,7 +232,7 @@ def test_an_empty_queue_is_done_at_once_and_one_that_is_not_there_refused(bench:
 @pytest.mark.parametrize(
     ("arguments", "fault"),
     [
-        (["--limit", "0"], "argument --limit: invalid number above 0 value: '0'"),
+        (["--limit", "0"], "argument --limit: 0: expected a positive int"),
         (["--max-redrives", "3"], "--max-redrives and --parking go together"),
     ],
 )
