@@ -1,4 +1,4 @@
-# The same commands as `make lint`, from the environment that `make` sets up: no tool of its own to download.
+# Runs the checks of `make lint` from .venv, so pre-commit downloads nothing.
 repos:
   - repo: local
     hooks:

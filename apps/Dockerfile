@@ -2,14 +2,14 @@
 ARG PYTHON_IMAGE=docker.io/library/python:3.13-slim
 
 FROM ${PYTHON_IMAGE} AS build
-# Where pip finds packages, if not in its usual place.
+# Set these to use a package mirror.
 ARG PIP_INDEX_URL
 ARG PIP_EXTRA_INDEX_URL
 ARG PIP_TRUSTED_HOST
 COPY pyproject.toml rabbitmq_workers.py /source/
 COPY workers /source/workers
-# Nothing can be compiled on the read-only root file system, so do it here. By hash, because image
-# builders may round the files' times, which makes ordinary bytecode stale.
+# Compile now, because the root file system is read-only at runtime. Validate bytecode by hash,
+# because image builders may round file timestamps.
 RUN python3 -m venv /opt/workers \
  && /opt/workers/bin/python3 -m pip install --no-compile --no-cache-dir --disable-pip-version-check /source \
  && /opt/workers/bin/python3 -m pip uninstall --yes pip \
@@ -17,12 +17,12 @@ RUN python3 -m venv /opt/workers \
 
 FROM ${PYTHON_IMAGE}
 LABEL org.opencontainers.image.title="rabbitmq-workers" \
-      org.opencontainers.image.description="A RabbitMQ producer and consumer that lose no message" \
+      org.opencontainers.image.description="A RabbitMQ producer and consumer with at-least-once delivery" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /opt/workers /opt/workers
 # The official image has no bytecode for the standard library: compile what a worker imports.
 RUN /opt/workers/bin/workers --help > /dev/null
-# Your own handlers are found in /app.
+# Put your handlers in /app.
 ENV PATH=/opt/workers/bin:$PATH PYTHONPATH=/app
 WORKDIR /app
 USER 10001:10001

@@ -27,18 +27,18 @@ def main() -> None:
     try:
         import signal
 
-        # Process 1 of a container gets no signal that it has no handler for. A worker takes SIGTERM
-        # for itself once it has loaded all that it needs.
+        # In a container, PID 1 ignores signals that have no handler. The worker replaces this one
+        # after startup.
         signal.signal(signal.SIGTERM, lambda *_: os._exit(128 + signal.SIGTERM))
         from workers.cli import main as run
     except Exception as error:
-        for module, path in _beside():
+        for module, path in _user_modules():
             if module in sys.stdlib_module_names or module in NEEDED:
                 _refuse(module, path, f" ({error})")
         raise
-    for module, path in _beside():
+    for module, path in _user_modules():
         file = getattr(sys.modules.get(module), "__file__", None) or ""
-        # Only what took the place of one of Python's own: what the worker needs may well be there.
+        # Check only the standard library: our dependencies may be installed on PYTHONPATH.
         if module in sys.stdlib_module_names and file.startswith(path):
             _refuse(module, path)
     run()
@@ -51,15 +51,15 @@ def _refuse(module: str, path: str, why: str = "") -> None:
     sys.exit(2)
 
 
-def _beside() -> list[tuple[str, str]]:
-    """Return name and path of each module on PYTHONPATH, without pathlib, which may be hidden."""
-    # Some tools put Python's own folder there.
+def _user_modules() -> list[tuple[str, str]]:
+    """List the name and path of each module on PYTHONPATH. Avoids pathlib: it may be shadowed."""
+    # Some tools put the standard library on PYTHONPATH.
     own = {os.path.dirname(os.path.abspath(file)) for file in (__file__, os.__file__)}  # noqa: PTH100, PTH120
     found = []
     for folder in os.environ.get("PYTHONPATH", "").split(os.pathsep):
         if folder not in own and os.path.isdir(folder):  # noqa: PTH112
             names = sorted(os.listdir(folder))  # noqa: PTH208
-            # Those that were imported first: others may be there and do no harm.
+            # List imported modules first, since the others may be harmless.
             names.sort(key=lambda each: each.removesuffix(".py") not in sys.modules)
             found += [(name.removesuffix(".py"), os.path.join(folder, name)) for name in names]  # noqa: PTH118
     return found

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: rabbitmq-workers
-description: RabbitMQ with a producer and a consumer in one release, wired so that no message is lost
+description: RabbitMQ, producers and consumers in one release, with at-least-once delivery
 type: application
 version: 0.2.0
 # The RabbitMQ release; the broker's image tag follows it.

@@ -7,7 +7,7 @@ global:
   # -- Image pull Secrets added to imagePullSecrets: names, or a list of `name: SECRET`
   imagePullSecrets: []
 
-# -- Override the chart name in the app.kubernetes.io/name label
+# -- Override the chart name in object names and the app.kubernetes.io/name label
 nameOverride: ""
 # -- Prefix of every object's name; derived from the release and chart names if empty
 fullnameOverride: ""
@@ -288,7 +288,7 @@ broker:
   readinessProbe:
     periodSeconds: 5
     timeoutSeconds: 5
-  # -- Liveness probe, which checks that the AMQP port is open. RabbitMQ advises against one,
+  # -- Liveness probe of the AMQP port; disabled if empty. RabbitMQ advises against one,
   # because killing a busy broker only adds to its load
   livenessProbe: {}
   # -- Seconds a broker has to stop: half to wait for a quorum without it, a quarter to hand over
@@ -356,7 +356,7 @@ externalBroker:
   secretKeys:
     # -- Key of the full URL
     url: MQ_URL
-    # -- Key of the user
+    # -- Key of the username
     username: username
     # -- Key of the password
     password: password
@@ -413,7 +413,7 @@ producer:
   replicas: 1
   # -- Messages per second per pod; 0 for as fast as the broker confirms
   rate: 1
-  # -- What to publish: counter (the tutorial's messages), lines:/PATH (each line of a file) or
+  # -- What to publish: counter (Hello World messages), lines:/PATH (each line of a file) or
   # module:function (your code). A finite source starts over unless you use resume or a Job
   source: counter
   # -- Python code of the source's module, such as --set-file producer.sourceCode=orders.py for the

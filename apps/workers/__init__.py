@@ -1,4 +1,4 @@
-"""A RabbitMQ producer and consumer that lose no message.
+"""A RabbitMQ producer and consumer with at-least-once delivery.
 
 Write a Handler, BatchHandler, Source or Dedup, and test it with `workers.testing`.
 """

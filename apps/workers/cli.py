@@ -1,4 +1,4 @@
-"""The command `workers`."""
+"""The `workers` command."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ def wait(settings: Settings) -> Exit:
     waiter = Waiter()
     drain = Drain(settings.grace, after=settings.wait_timeout)
     drain.listen()
-    # A rollout waits for this, and should not wait another half minute once the broker is up.
+    # Keep the backoff short, because a rollout is waiting.
     eager = settings.model_copy(update={"reconnect_wait": min(settings.reconnect_wait, 3.0)})
     Worker(eager, waiter, drain, Metrics(), settings.wait_timeout).run()
     logs.event("found" if waiter.found else "gave_up", queue=settings.queue)

@@ -49,7 +49,7 @@ class Recent:
 
 
 def load(spec: str) -> Dedup:
-    """Import what MQ_DEDUP names, and call it. Raises ConfigError when it is not usable."""
+    """Import and create the store in MQ_DEDUP. Raises ConfigError if it is invalid."""
     made = loader.load(VARIABLE, spec)
     dedup = loader.call(VARIABLE, spec, made)
     for name in METHODS:
@@ -60,7 +60,7 @@ def load(spec: str) -> Dedup:
 
 
 def _fault(method: Any) -> str | None:
-    """Say why a method of a store cannot be used."""
+    """Return why a store's method is invalid, or None."""
     if not callable(method):
         return "is missing; expected seen(message_id) and add(message_id)"
     if inspect.iscoroutinefunction(method):

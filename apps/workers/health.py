@@ -58,7 +58,7 @@ class Status:
 
     @property
     def unready(self) -> str | None:
-        """Why no messages move."""
+        """Why messages can't flow, or None."""
         if self.draining:
             return "draining"
         if not self.connected:
@@ -103,19 +103,19 @@ def serve(port: int | None, status: Status, registry: CollectorRegistry) -> int:
         def do_GET(self) -> None:
             match self.path.partition("?")[0]:
                 case "/livez":
-                    self._tell(status.stuck)
+                    self._probe(status.stuck)
                 case "/readyz":
-                    self._tell(status.unready)
+                    self._probe(status.unready)
                 case "/metrics":
-                    told = generate_latest(registry) + generate_latest(REGISTRY)
-                    self._answer(200, told, CONTENT_TYPE_LATEST)
+                    metrics = generate_latest(registry) + generate_latest(REGISTRY)
+                    self._answer(200, metrics, CONTENT_TYPE_LATEST)
                 case _:
-                    self._answer(404, b"there are /livez, /readyz and /metrics\n")
+                    self._answer(404, b"not found; try /livez, /readyz or /metrics\n")
 
         def do_HEAD(self) -> None:  # for `wget --spider`
             self.do_GET()
 
-        def _tell(self, fault: str | None) -> None:
+        def _probe(self, fault: str | None) -> None:
             self._answer(503 if fault else 200, f"{fault or 'ok'}\n".encode())
 
         def _answer(self, code: int, body: bytes, content_type: str = "text/plain") -> None:
@@ -164,11 +164,11 @@ class Metrics:
         """The state behind the probes."""
         self.registry = CollectorRegistry()
         self.sessions_ended = self._counter(
-            "sessions_ended_total", "Connections that ended with a fault", "reason"
+            "sessions_ended_total", "Connections that ended with an error", "reason"
         )
         self.gauge("connected", "1 while a session is open", lambda: status.connected)
         self.gauge("blocked", "1 while the broker blocks publishers", lambda: status.blocked)
-        self.gauge("ready", "1 while messages can move", lambda: status.unready is None)
+        self.gauge("ready", "1 while messages can flow", lambda: status.unready is None)
 
     def gauge(self, name: str, text: str, value: Callable[[], float]) -> None:
         """Register a gauge that calls `value` at each scrape."""
@@ -182,13 +182,13 @@ class Metrics:
 
 
 class ProducerMetrics(Metrics):
-    """What a producer counts."""
+    """A producer's metrics."""
 
     def __init__(self) -> None:
         super().__init__()
         self.published = self._counter("published_total", "Messages sent, including resends")
         self.expected = self._counter(
-            "expected_published_total", "Messages that MQ_RATE has asked for; 0 without a rate"
+            "expected_published_total", "Messages expected at MQ_RATE; 0 without a limit"
         )
         self.republished = self._counter("republished_total", "Messages sent again")
         self.confirmed = self._counter("confirmed_total", "Messages the broker confirmed")
@@ -200,20 +200,20 @@ class ProducerMetrics(Metrics):
             "reason",
         )
         self.confirm_seconds = self._histogram(
-            "confirm_seconds", "From publish to confirm, of the oldest message of each confirm"
+            "confirm_seconds", "Confirm latency, for the oldest message in each confirm"
         )
 
 
 class ConsumerMetrics(Metrics):
-    """What a consumer counts."""
+    """A consumer's metrics."""
 
     def __init__(self) -> None:
         super().__init__()
         self.consumed = self._counter("consumed_total", "Messages by result", "result")
-        self.redelivered = self._counter("redelivered_total", "Deliveries that were not the first")
+        self.redelivered = self._counter("redelivered_total", "Redelivered messages")
         self.duplicates = self._counter("duplicates_total", "Duplicates that were skipped")
         self.retried = self._counter("retried_total", "Messages sent to the retry queue")
-        self.stale = self._counter("stale_acks_total", "Results that outlived their connection")
+        self.stale = self._counter("stale_acks_total", "Messages finished after a disconnect")
         self.handler_seconds = self._histogram("handler_seconds", "How long a handler ran")
         self._results: dict[Result, Counter] = {Result.DUPLICATE: self.duplicates}
         for result in set(Result) - {Result.DUPLICATE}:

@@ -114,7 +114,7 @@ def raised_at(error: BaseException) -> str:
 
 
 def _import_fault(module_name: str, error: BaseException) -> str:
-    """Say why a module cannot be imported."""
+    """Explain why a module cannot be imported."""
     if not isinstance(error, ModuleNotFoundError):
         text = error.msg if isinstance(error, SyntaxError) else error
         return f"its module raised {type(error).__name__}: {text}{raised_at(error)}"

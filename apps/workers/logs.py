@@ -60,12 +60,12 @@ def set_up(level: str, form: str, stream: TextIO | None = None) -> None:
     _handler.setLevel(level.upper())
     _handler.setFormatter(JsonFormatter() if form == "json" else HumanFormatter())
     logging.basicConfig(level=level.upper(), handlers=[_handler], force=True)
-    # What pika reports reaches the log as events; its own lines repeat them with its internals.
+    # We already log pika's errors as events, so its own lines would only add noise.
     logging.getLogger("pika").setLevel("INFO" if level == "debug" else "CRITICAL")
 
 
 def _fields(record: logging.LogRecord) -> dict[str, Any]:
-    # Formatted in the thread that logs, so that its trace is the current one.
+    # This runs in the thread that logs, so the current trace is the right one.
     context = current_trace()
     given = getattr(record, "fields", {})
     fields: dict[str, Any] = {
@@ -78,7 +78,7 @@ def _fields(record: logging.LogRecord) -> dict[str, Any]:
 
 
 class JsonFormatter(logging.Formatter):
-    """A record as one JSON object; its traceback, if any, is a field."""
+    """Formats a record as one JSON object, including any traceback."""
 
     def format(self, record: logging.LogRecord) -> str:
         """Return the line."""
@@ -94,7 +94,7 @@ class JsonFormatter(logging.Formatter):
 
 
 class HumanFormatter(logging.Formatter):
-    """A record for a person at a terminal."""
+    """Formats a record for reading in a terminal."""
 
     def format(self, record: logging.LogRecord) -> str:
         """Return the line, and the traceback below it."""
@@ -114,7 +114,7 @@ def printable(text: str) -> str:
 
 def audit(name: str, **fields: Any) -> None:
     """Write a line for MQ_AUDIT, as JSON in every log format."""
-    # Not through logging, which swallows a failed write: then the ack must not go out either.
+    # Bypass logging, which swallows write errors. If this fails, the ack must not be sent.
     output = _output or sys.stdout
     output.write(json.dumps({"event": name, **fields}) + "\n")
     output.flush()

@@ -14,9 +14,9 @@ from pika.exceptions import UnsupportedAMQPFieldException
 from workers.tracing import TraceContext
 
 REPUBLISHED = "x-republished"
-"""The header of a message that was published before, with the same id."""
+"""The header that marks a message as published before, with the same id."""
 ORIGIN = "x-origin"
-"""The header that keeps the exchange and the routing key of a message that is published again."""
+"""The header with a republished message's original exchange and routing key."""
 AUDIT_ID = "x-audit-id"
 """The header with the audit's id, for a message whose source set its own id."""
 
@@ -65,7 +65,7 @@ class Message:
 
     @property
     def content_type(self) -> str | None:
-        """The MIME type that the publisher gave, if any."""
+        """The MIME type that the publisher set, if any."""
         return _text(self.properties.content_type)
 
     @property
@@ -80,7 +80,7 @@ class Message:
 
     @property
     def trace(self) -> TraceContext | None:
-        """The trace that it belongs to, from its header traceparent; None without one."""
+        """The trace context from the `traceparent` header, or None."""
         return TraceContext.of(self.headers)
 
     def __repr__(self) -> str:
@@ -135,7 +135,7 @@ class Publishing:
     correlation_id: str | None = None
     """Matches a reply to its request."""
     priority: int | None = None
-    """Higher ones come first. How many levels there are depends on the queue and on RabbitMQ."""
+    """Higher priorities are delivered first. The range depends on the queue type and version."""
     expiration: float | None = None
     """Seconds that it may wait in a queue; then it is dropped, or dead-lettered."""
 
@@ -159,7 +159,7 @@ class BadMessageError(ValueError):
 
 
 class Outgoing(NamedTuple):
-    """A message on its way, as pika publishes it."""
+    """A message that is ready to publish."""
 
     body: bytes
     properties: BasicProperties
@@ -231,7 +231,7 @@ def _check(given: Publishing) -> None:
     for name in given.headers:
         if not isinstance(name, str):
             raise BadMessageError(f"the header {name!r} is not a str")
-        check_text("name of a header", name)
+        check_text("header name", name)
     try:
         properties = BasicProperties(headers=dict(given.headers))
         size = len(b"".join(properties.encode()))
@@ -241,7 +241,7 @@ def _check(given: Publishing) -> None:
             f"AMQP can't encode a header of type {type(value).__name__}: {value!r}"
         ) from None
     except Exception as error:
-        raise BadMessageError(f"the headers cannot be written: {error}") from None
+        raise BadMessageError(f"the headers cannot be encoded: {error}") from None
     if size > LARGEST_HEADERS:
         raise BadMessageError(f"the headers take {size} bytes; expected at most {LARGEST_HEADERS}")
 

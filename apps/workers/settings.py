@@ -157,20 +157,19 @@ class Settings(BaseModel):
         ge=0,
         le=65535,
         description="port of /livez, /readyz and /metrics; 0: any free one; default: 8080, or any"
-        " free one where that is taken",
+        " free one if that is taken",
     )
     log_level: Literal["debug", "info", "warning", "error"] = Field(
         "info", description="debug, info, warning or error"
     )
     log_format: Literal["json", "human"] = Field("json", description="json or human")
     name: str = Field(
-        default_factory=socket.gethostname, description="the connection's name; default: the host's"
+        default_factory=socket.gethostname, description="connection name; default: the hostname"
     )
     app_id: str = Field("workers", max_length=255, description="the app_id of each message")
     trace: bool = Field(
         False,
-        description="give each message a W3C trace context, name it in log lines, and make spans"
-        " where opentelemetry is installed",
+        description="add a W3C trace context to messages and logs, and create OpenTelemetry spans",
     )
     audit: bool = Field(False, description="log which message ids were confirmed and handled")
 
@@ -182,7 +181,7 @@ class Settings(BaseModel):
 
     @property
     def batch_size(self) -> int:
-        """How many messages a batch has at most."""
+        """The maximum batch size."""
         return self.batch or max(1, self.prefetch // 2)
 
     @property
@@ -202,8 +201,8 @@ SECRETS = {"MQ_URL", "MQ_PASSWORD"}
 SECRETS_DIR = "MQ_SECRETS_DIR"
 GROUPS = {
     "url": "the broker",
-    "tls_ca": "TLS, for an address that begins with amqps://",
-    "queue": "the work",
+    "tls_ca": "TLS, for amqps:// URLs",
+    "queue": "queue and limits",
     "rate": "workers produce",
     "prefetch": "workers consume",
     "grace": "every command",
@@ -323,7 +322,7 @@ def _name(location: object) -> str:
 
 
 def _unknown_names(environ: Mapping[str, str]) -> Iterator[str]:
-    """Find misspelt variables, but not those that Kubernetes sets for a Service called mq-*."""
+    """Find misspelled variables, but not those that Kubernetes sets for a Service called mq-*."""
     known = variables()
     services = tuple(
         name.removesuffix("SERVICE_HOST") for name in environ if name.endswith("_SERVICE_HOST")
@@ -331,7 +330,7 @@ def _unknown_names(environ: Mapping[str, str]) -> Iterator[str]:
     for name in sorted(environ):
         if name.startswith(PREFIX) and name not in known and not name.startswith(services):
             nearest = difflib.get_close_matches(name, known, n=1)
-            hint = f"did you mean {nearest[0]}?" if nearest else f"known are {', '.join(known)}"
+            hint = f"did you mean {nearest[0]}?" if nearest else f"choose from {', '.join(known)}"
             yield f"{name}: there is no such variable; {hint}"
 
 
@@ -349,7 +348,7 @@ def _unusable_together(settings: Settings) -> Iterator[str]:
     """Yield errors that involve several fields."""
     broker = settings.broker
     if not broker.username:
-        yield f"MQ_URL: it names no user; expected {SHAPE}, or MQ_USERNAME"
+        yield f"MQ_URL: it has no username; expected {SHAPE}, or MQ_USERNAME"
     if not broker.password:
         yield f"MQ_URL: it has no password; expected {SHAPE}, or MQ_PASSWORD"
     given = [name for name in settings.model_fields_set if name.startswith("tls_")]
@@ -363,11 +362,11 @@ def _unusable_together(settings: Settings) -> Iterator[str]:
         yield "MQ_POOL=processes: not supported on Windows; expected threads"
     if settings.batch and settings.batch > settings.prefetch:
         yield (
-            f"MQ_BATCH={settings.batch}: no more than MQ_PREFETCH={settings.prefetch} messages"
-            " come before one is acknowledged; expected at most that many"
+            f"MQ_BATCH={settings.batch}: larger than MQ_PREFETCH={settings.prefetch}, so a batch"
+            " could never fill; lower it or raise MQ_PREFETCH"
         )
     if settings.retry_queue == settings.queue:
         yield (
-            f"MQ_RETRY_QUEUE={settings.retry_queue}: it is the queue of MQ_CH; expected one that"
-            " dead-letters to it"
+            f"MQ_RETRY_QUEUE={settings.retry_queue}: it is the same queue as MQ_CH; expected one"
+            " that dead-letters to it"
         )

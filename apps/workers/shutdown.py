@@ -18,10 +18,10 @@ class Exit(IntEnum):
 
     meaning: str
 
-    DRAINED = 0, "nothing was left in flight; or the wait succeeded"
-    FAILED = 1, "a bug in the worker or its source; or the wait timed out"
+    DRAINED = 0, "success; no messages were left in flight"
+    FAILED = 1, "the command, its source or a check failed, or `wait` timed out"
     MISCONFIGURED = 2, "the command line, a variable or the handler is invalid"
-    REFUSED = 3, "the broker refused the login or the work, and a retry cannot help"
+    REFUSED = 3, "the broker refused the login or an operation, and a retry cannot help"
     UNDRAINED = 4, "the grace period or a second signal ended the worker with work in flight"
 
     def __new__(cls, code: int, meaning: str) -> Exit:
@@ -53,7 +53,7 @@ class Drain:
 
     @property
     def requested(self) -> bool:
-        """Nothing new should be taken."""
+        """True once the worker should stop taking messages."""
         return self._asked_at is not None and monotonic() >= self._asked_at
 
     @property
@@ -86,7 +86,7 @@ _forked = False
 
 
 def own(descriptor: int) -> None:
-    """Keep a socket from forks, where it would outlive the worker."""
+    """Stop forks from inheriting a socket, which could then outlive the worker."""
     _descriptors.add(descriptor)
 
 

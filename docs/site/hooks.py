@@ -1,4 +1,4 @@
-"""Build the site from the pages where they are, so the same links work on GitHub."""
+"""Build the site without moving the pages, so the same links work on GitHub."""
 
 import re
 from pathlib import Path
@@ -25,7 +25,7 @@ def on_config(config):
 
 
 def on_files(files, config):
-    """Add every file that links lead to. MkDocs reports the missing ones."""
+    """Add every linked file. MkDocs reports the missing ones."""
     todo = [ROOT / "README.md"]
     while todo:
         path = todo.pop().resolve()

@@ -48,7 +48,7 @@ class Bench:
         return self.broker.depth(self.dead)
 
     def declare(self) -> None:
-        """Make both queues."""
+        """Declare both queues."""
         # As in the chart: a dead letter keeps its failure count, and may fail again.
         self.broker.declare(self.dead, x_queue_type="quorum", x_delivery_limit=-1)
         self.broker.declare(

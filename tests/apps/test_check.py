@@ -27,12 +27,12 @@ class Checked:
     [
         (
             "trial:nothing",
-            "MQ_HANDLER=trial:nothing is a handler: a call gets one message"
+            "MQ_HANDLER=trial:nothing is a handler: each call gets one message"
             " (trial.py: def nothing(_message: Message) -> None:)",
         ),
         (
             "trial:add_up",
-            "MQ_HANDLER=trial:add_up is a batch handler: a call gets up to MQ_BATCH messages"
+            "MQ_HANDLER=trial:add_up is a batch handler: each call gets up to MQ_BATCH messages"
             " (trial.py: def add_up(messages: list[Message]) -> None:)",
         ),
         (
@@ -152,7 +152,7 @@ def test_a_handler_that_runs_too_long_is_interrupted() -> None:
 
 def test_one_that_cannot_be_interrupted_is_left_behind() -> None:
     checked = Checked("trial:stuck_in_c", "--body", "3!", "--timeout", "0.3")
-    assert checked.lines[1:] == ["it still runs after 0.6 s, and cannot be interrupted"]
+    assert checked.lines[1:] == ["it is still running after 0.6 s, and cannot be interrupted"]
     assert checked.code == 1
 
 
@@ -188,7 +188,7 @@ def test_of_a_long_body_only_the_beginning_is_shown(tmp_path: Path) -> None:
     [
         ("sources:gives_a_number", 2, "message 3: int is not a message; expected bytes, str or"),
         ("sources:breaks_later", 1, "message 2: the source raised ValueError: row 2 is spoilt ("),
-        ("sources:slow_and_tidy", 1, "message 2: it did not come within 1.5 s"),
+        ("sources:slow_and_tidy", 1, "message 2: the source timed out after 1.5 s"),
         ("sources:large", 1, "message 2: the body has 17000000 bytes; expected at most 16777216"),
     ],
 )

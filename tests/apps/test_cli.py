@@ -59,7 +59,7 @@ def test_faults_of_the_settings_are_all_that_is_printed() -> None:
     assert result.returncode == Exit.MISCONFIGURED
     assert result.stdout == ""
     assert result.stderr.splitlines() == [
-        f"MQ_ZZZ: there is no such variable; known are {', '.join(variables())}",
+        f"MQ_ZZZ: there is no such variable; choose from {', '.join(variables())}",
         "MQ_CH is not set; expected the queue's name",
     ]
 

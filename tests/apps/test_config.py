@@ -43,22 +43,25 @@ FAULTS = [
     (
         "MQ_BATCH",
         "101",
-        "no more than MQ_PREFETCH=100 messages come before one is acknowledged;"
-        " expected at most that many",
+        "larger than MQ_PREFETCH=100, so a batch could never fill; lower it or raise MQ_PREFETCH",
     ),
     ("MQ_BATCH_WAIT", "0", "it should be greater than 0"),
     ("MQ_HANDLER_TIMEOUT", "0", "it should be greater than 0"),
     ("MQ_CONNECT_TIMEOUT", "0", "it should be greater than 0"),
     ("MQ_RECONNECT_WAIT", "inf", "it should be a finite number"),
     ("MQ_RETRY_LIMIT", "-1", "it should be greater than or equal to 0"),
-    ("MQ_RETRY_QUEUE", "test", "it is the queue of MQ_CH; expected one that dead-letters to it"),
+    (
+        "MQ_RETRY_QUEUE",
+        "test",
+        "it is the same queue as MQ_CH; expected one that dead-letters to it",
+    ),
     ("MQ_LOG_LEVEL", "inof", "it should be 'debug', 'info', 'warning' or 'error'"),
 ]
 ESCAPED = f"in a password write / ? # @ as %2F %3F %23 %40; {SHAPE}"
 URL_FAULTS = [
     (f"anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
     (f"http://anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
-    ("amqp:///shop", f"it names no host; {SHAPE}"),
+    ("amqp:///shop", f"the host is missing; {SHAPE}"),
     (f"amqp://anna:{PASSWORD}#1@broker", f"invalid port number; {ESCAPED}"),
     (f"amqp://anna:{PASSWORD}/1@broker", f"invalid port number; {ESCAPED}"),
     (f"amqp://anna:{PASSWORD}@broker:56720000", f"invalid port number; {ESCAPED}"),
@@ -67,18 +70,18 @@ URL_FAULTS = [
     (f"amqp://anna:{PASSWORD}@a,[b]:5672", f"invalid IPv6 address; {ESCAPED}"),
     (
         "amqp://anna:1?1@broker",
-        "it has more than a virtual host; in a password write / ? # @ as %2F %3F %23 %40,"
-        f" and set options by MQ_ variables; {SHAPE}",
+        "it has a query or fragment; in a password write / ? # @ as %2F %3F %23 %40,"
+        f" and set options with MQ_ variables; {SHAPE}",
     ),
     (
         f"amqp://anna:{PASSWORD}@a,anna:{PASSWORD}@b",
-        f"the login comes once, before the first host; {SHAPE}",
+        f"only the first host can have a login; {SHAPE}",
     ),
     (
         f"amqp://anna:{PASSWORD}@broker/a/b",
-        f"the path is more than a virtual host; write / in its name as %2F; {SHAPE}",
+        f"the virtual host contains a slash; write / as %2F; {SHAPE}",
     ),
-    (f"amqp://:{PASSWORD}@broker", f"it names no user; {SHAPE}, or MQ_USERNAME"),
+    (f"amqp://:{PASSWORD}@broker", f"it has no username; {SHAPE}, or MQ_USERNAME"),
     ("amqp://anna@broker", f"it has no password; {SHAPE}, or MQ_PASSWORD"),
 ]
 NAME_FAULTS = [
@@ -116,7 +119,7 @@ def test_all_faults_are_told_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_a_name_like_no_other_gets_the_list_of_names(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MQ_ZZZ", "1")
-    with pytest.raises(ConfigError, match=r"MQ_ZZZ: .*known are MQ_URL, .*MQ_AUDIT"):
+    with pytest.raises(ConfigError, match=r"MQ_ZZZ: .*choose from MQ_URL, .*MQ_AUDIT"):
         load_settings()
 
 
@@ -228,7 +231,7 @@ def test_settings_are_renewed_from_the_files_and_from_nothing_else(
 @pytest.mark.parametrize(
     ("content", "fault"),
     [
-        (b"amqp://anna:s3cret@broker/a/b", "MQ_URL: the path is more than a virtual host"),
+        (b"amqp://anna:s3cret@broker/a/b", "MQ_URL: the virtual host contains a slash"),
         (b"amqp://\xff", "MQ_URL: it is not UTF-8"),
     ],
 )
@@ -291,14 +294,13 @@ def test_files_for_tls_that_are_of_no_use_are_named(
     other = authority.issue("other")[1]
     assert tls_faults(monkeypatch, ca=gone) == [f"MQ_TLS_CA={gone}: No such file or directory"]
     assert tls_faults(monkeypatch, ca=key) == [
-        f"MQ_TLS_CA={key}: no certificate in PEM; expected -----BEGIN CERTIFICATE-----"
+        f"MQ_TLS_CA={key}: not a PEM certificate; expected -----BEGIN CERTIFICATE-----"
     ]
     assert tls_faults(monkeypatch, ca=authority.ca, key=key) == [
-        f"MQ_TLS_KEY={key}: it needs MQ_TLS_CERT, the certificate that it belongs to"
+        f"MQ_TLS_KEY={key}: it needs MQ_TLS_CERT, the matching certificate"
     ]
     assert tls_faults(monkeypatch, cert=certificate, key=other) == [
-        f"MQ_TLS_CERT={certificate}: "
-        "no certificate in PEM, or not the one that the private key belongs to"
+        f"MQ_TLS_CERT={certificate}: not a PEM certificate, or it doesn't match the private key"
     ]
 
 

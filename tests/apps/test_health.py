@@ -57,7 +57,7 @@ def test_the_server_answers_what_the_status_says(status: Status) -> None:
     status.blocked = True
     assert ask(port, "/readyz") == (503, "blocked by the broker\n")
     assert ask(port, "/metrics")[0] == 200
-    assert ask(port, "/") == (404, "there are /livez, /readyz and /metrics\n")
+    assert ask(port, "/") == (404, "not found; try /livez, /readyz or /metrics\n")
     with closing(HTTPConnection("127.0.0.1", port)) as connection:
         connection.request("HEAD", "/livez")
         assert connection.getresponse().status == 200

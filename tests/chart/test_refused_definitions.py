@@ -297,7 +297,7 @@ def test_a_broker_serves_without_what_it_refuses_and_helm_test_says_what(
     assert "delayed-by" in said
     assert "ha-mode" in said
     assert "skipped user crm" in said
-    assert "runs without rabbitmq_delayed_message_exchange" in said
+    assert "is missing rabbitmq_delayed_message_exchange" in said
     # A refused policy takes neither the queues with it nor their limits.
     queues = json.loads(broker.ctl("--formatter=json", "list_queues", "name", "policy"))
     assert {"name": "test", "policy": "test"} in queues

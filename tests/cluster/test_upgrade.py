@@ -152,7 +152,7 @@ def test_an_upgrade_of_one_broker_loses_nothing(default: Target) -> None:
     with loses_nothing(default):
         upgrade(default)
     said = helm_test(default)
-    assert "worker may declare nothing" in said
+    assert "worker cannot declare queues" in said
     assert "all brokers have joined the cluster" in said
 
 
@@ -161,7 +161,7 @@ def test_an_older_rabbitmq_is_refused_before_a_broker_is_touched(default: Target
     watch = Watch(default)
     before = [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)]
     said = refused(default, "broker.image.tag=4.2.10-management")
-    assert "4.3.6 runs, and 4.2.10 is older: RabbitMQ can't be downgraded" in said
+    assert "4.2.10 is older than the running 4.3.6: RabbitMQ can't be downgraded" in said
     assert [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)] == before
     assert "RabbitMQ can't be downgraded" in logs_of_the_guard(default)
 
@@ -170,7 +170,7 @@ def test_an_older_rabbitmq_is_refused_before_a_broker_is_touched(default: Target
 def test_an_upgrade_of_the_workers_of_an_external_broker_loses_nothing(external: Target) -> None:
     with loses_nothing(external):
         upgrade(external)
-    assert "worker logs in at" in helm_test(external)
+    assert "worker can log in to" in helm_test(external)
 
 
 @ONE

@@ -1,6 +1,6 @@
-# How the commands of the pages are tried; test_every_command.py holds this against the pages.
+# Which test runs each command in the docs. test_every_command.py checks that none is missing.
 
-# Pages, or the sections of the second level of one, of which a test takes every step in order.
+# Pages, or their `##` sections, that a test follows step by step.
 followed:
   README.md#I keep Helm charts: tests/pages/test_readme.py::test_a_chart_is_created_and_checked_by_what_pip_installs
   docs/examples/existing-chart/README.md: tests/pages/test_examples.py::test_snapshots_are_added_to_an_existing_chart
@@ -30,7 +30,7 @@ followed:
   docs/workers.md#Batches: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
   docs/workers.md#Duplicates: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
 
-# Commands that a test of their own runs; names in capitals and the like are filled in there.
+# Single commands. The test fills in placeholders such as NAME.
 run:
   chartproof lint --explain ID: tests/tools/cli/test_cli.py::test_lint_explains_a_rule_without_a_chart
   chartproof graph chart --case default --output svg > docs/images/graph.svg: tests/tools/docs/graph/test_command.py::test_the_pictures_of_the_documentation_show_what_the_command_draws

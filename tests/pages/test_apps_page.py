@@ -118,4 +118,4 @@ def test_a_release_is_looked_at(
     command = typed("workers guard").replace("http://broker:15672", management)
     guarded = run(command.replace("/run/secrets/rabbitmq", str(tmp_path)), tmp_path)
     assert guarded.code == 0, guarded.printed
-    assert "may be replaced by" in guarded.printed
+    assert "can be upgraded to" in guarded.printed

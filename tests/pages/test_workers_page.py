@@ -95,11 +95,11 @@ def test_its_handler_writes_into_a_database_from_many_threads(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    with closing(sqlite3.connect("books.db", isolation_level=None)) as books:
-        books.execute("create table orders (id text primary key, body blob)")
+    with closing(sqlite3.connect("orders.db", isolation_level=None)) as database:
+        database.execute("create table orders (id text primary key, body blob)")
         handle = run(written()["ledger.py"])["handle"]
         assert consume(handle, [f"{n}" for n in range(50)], threads=4).acked
-        assert books.execute("select count(*) from orders").fetchone() == (50,)
+        assert database.execute("select count(*) from orders").fetchone() == (50,)
 
 
 def written() -> dict[str, str]:

@@ -86,13 +86,13 @@ class Broker:
         self.close()
 
     def url(self, user: str = LOGIN, password: str = LOGIN, vhost: str | None = None) -> str:
-        """Return the address of the broker for MQ_URL."""
+        """Return the broker's URL for MQ_URL."""
         vhost = self.vhost if vhost is None else vhost
         login = f"{quote(user, safe='')}:{quote(password, safe='')}"
         return f"amqp://{login}@{self.address}:{self.amqp_port}/{quote(vhost, safe='')}"
 
     def tls(self) -> dict[str, Any]:
-        """Return the settings of a worker that talks to it over TLS."""
+        """Return the worker settings for a TLS connection."""
         certificate, key = self.authority.issue("worker")
         return {
             "url": f"amqps://{LOGIN}:{LOGIN}@{self.address}:{self.amqps_port}",
@@ -132,7 +132,7 @@ class Broker:
 
     def start(self) -> None:
         """Start it and wait until it serves clients. Fails with the end of its log."""
-        assert self._process is None, "it runs already"
+        assert self._process is None, "the broker is already running"
         with self.log.open("ab") as log:
             self._process = container.start(self._container(*self.command), log)
         end = time.monotonic() + START_S
@@ -211,7 +211,7 @@ class Broker:
     @property
     def pid(self) -> int:
         """The root of the broker's process tree."""
-        assert self._process is not None, "it does not run"
+        assert self._process is not None, "the broker is not running"
         return self._process.pid
 
     def ctl(self, *words: str) -> str:
@@ -237,7 +237,7 @@ class Broker:
         """Write extra configuration. Override this to start a broker differently."""
 
     def _end(self, signal_number: int) -> None:
-        assert self._process is not None, "it does not run"
+        assert self._process is not None, "the broker is not running"
         with self._process as process:
             self._process = None
             process.send_signal(signal_number)

@@ -1,4 +1,4 @@
-"""The fixture charts, each named by what it shows."""
+"""The fixture charts, each named after what it tests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a rule finds in its fixture charts."""
+"""Runs a lint rule on its fixture charts."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def found(
     values: dict[str, object] | None = None,
     options: RenderOptions | None = None,
 ) -> list[Finding]:
-    """Return what a rule finds in a fixture chart, in the order of the template's lines."""
+    """Return a rule's findings in a fixture chart, sorted by line."""
     tried = chart(f"rules/{name}")
     found = list(RULES[rule].findings(render(tried, values, options)))
     found += RULES[rule].findings_of_chart(Study(tried, [Case("defaults"), *tried.cases()]))
@@ -25,5 +25,5 @@ def found(
 
 
 def told(finding: Finding) -> tuple[int | None, str, str]:
-    """Return line, object without the release's name, and field."""
+    """Return the line, the object without its release prefix, and the field."""
     return finding.line, finding.object.replace("release-name-", ""), finding.field

@@ -56,7 +56,7 @@ class GoModule:
 
 
 def _with(folder: Path, files: Mapping[str, str | None], copy: Path) -> Path:
-    """Copy a module and change files in it: Go's own cache must stay as it is."""
+    """Patch a copy of a module, because Go's cache is read-only."""
     shutil.copytree(folder, copy, copy_function=shutil.copyfile, dirs_exist_ok=True)
     for path, text in files.items():
         target = copy / path

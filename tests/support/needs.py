@@ -21,7 +21,7 @@ OLDEST_NODE = 20
 
 
 def missing_root() -> str | None:
-    """Say why work that needs root cannot be done here, or None."""
+    """Return why root access is unavailable, or None."""
     if sys.platform != "linux":
         return f"it needs Linux, this is {sys.platform}"
     if os.geteuid() != 0:
@@ -30,21 +30,21 @@ def missing_root() -> str | None:
 
 
 def missing_go() -> str | None:
-    """Say why nothing can be built with Go, or None."""
+    """Return why Go is unavailable, or None."""
     if shutil.which("go") or find_spec("pip"):
         return None
     return "it needs Go or pip to fetch it"
 
 
 def missing_debian() -> str | None:
-    """Say why no Debian root file system can be made here, or None."""
+    """Return why a Debian root file system cannot be built, or None."""
     if shutil.which("apt-get"):
         return None
     return "it needs apt-get for RabbitMQ"
 
 
 def missing_package(name: str) -> Callable[[], str | None]:
-    """Make a check that says why a Debian package cannot be unpacked here, or None."""
+    """Return a check that a Debian package can be unpacked."""
 
     def missing() -> str | None:
         if shutil.which("apt-get") and shutil.which("dpkg-deb"):
@@ -55,7 +55,7 @@ def missing_package(name: str) -> Callable[[], str | None]:
 
 
 def missing_command(command: str, package: str) -> Callable[[], str | None]:
-    """Make a check that says why a Debian package cannot be installed here, or None."""
+    """Return a check that a Debian package can be installed."""
 
     def missing() -> str | None:
         can_install = shutil.which("apt-get") and os.geteuid() == 0
@@ -65,17 +65,17 @@ def missing_command(command: str, package: str) -> Callable[[], str | None]:
 
 
 def missing_cables() -> str | None:
-    """Say why linked network namespaces cannot be created here, or None."""
+    """Return why linked network namespaces cannot be created here, or None."""
     return missing_root() or (None if shutil.which("ip") else "it needs ip")
 
 
 def missing_gnupg() -> str | None:
-    """Say why nothing can be signed here, or None."""
+    """Return why GnuPG is unavailable, or None."""
     return None if shutil.which("gpg") and shutil.which("gpg-agent") else "it needs GnuPG"
 
 
 def missing_node() -> str | None:
-    """Say why npm packages cannot run here, or None."""
+    """Return why npm packages cannot run here, or None."""
     if not (shutil.which("node") and shutil.which("npm")):
         return "it needs Node.js with npm"
     said = subprocess.run(["node", "--version"], capture_output=True, text=True, check=False)
@@ -86,7 +86,7 @@ def missing_node() -> str | None:
 
 @cache
 def missing_packages() -> str | None:
-    """Say why pip cannot install new packages, or None."""
+    """Return why pip cannot install new packages, or None."""
     if not find_spec("pip"):
         return "it needs pip"
     asked = [sys.executable, "-m", "pip", "--disable-pip-version-check", "index", "versions", "pip"]
@@ -96,7 +96,7 @@ def missing_packages() -> str | None:
 
 @cache
 def missing_containers() -> str | None:
-    """Say why this user cannot create namespaces, or None."""
+    """Return why this user cannot create namespaces, or None."""
     from chartproof.cluster.processes.check import container_fault
 
     return container_fault() if sys.platform == "linux" else f"it needs Linux, not {sys.platform}"
@@ -144,12 +144,12 @@ BUILT = frozenset(
 
 
 def of(item: pytest.Item) -> list[str]:
-    """Return what a test says it needs."""
+    """Return a test's requirements."""
     return [what for marker in item.iter_markers("needs") for what in marker.args]
 
 
 def fault(what: str) -> str | None:
-    """Say why `what` is unavailable, or None.
+    """Return why `what` is unavailable, or None.
 
     Raises ValueError for an unknown requirement, so that a typo cannot pass.
     """

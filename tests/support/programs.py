@@ -16,9 +16,9 @@ from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, kubectl
 
 
 def keda() -> Path:
-    """Return the folder of KEDA's operator and adapter, with no scaler but RabbitMQ's.
+    """Return the folder of KEDA's operator and adapter, built with only the RabbitMQ scaler.
 
-    The clients of the other scalers would double the time to build it.
+    The other scalers would double the build time.
     """
     scalers = (KEDA.folder() / "pkg" / "scalers").glob("*_scaler.go")
     others = [file.name for file in scalers if file.name != "rabbitmq_scaler.go"]
@@ -43,7 +43,7 @@ def cert_manager() -> Path:
 def build(tier: str) -> None:
     """Build what a tier needs: "not slow", or "" for all tests. Raises ChartproofError."""
     if needs.fault("cluster"):
-        return  # Its tests say why.
+        return  # The cluster tests report the reason.
     kubernetes()
     if not tier:
         for program in (kubectl, keda, metrics_server, cert_manager):

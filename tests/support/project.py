@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import helm_python  # noqa: F401 - pytester unloads what its runs load: this cannot be loaded twice
+import helm_python  # noqa: F401 - can't be imported twice, so keep pytester from unloading it
 import pytest
 
 import chartproof.testing.snapshots.collect

@@ -1,4 +1,4 @@
-"""Which tests share a process of pytest-xdist, and in which order they start."""
+"""Groups and orders tests for pytest-xdist."""
 
 from __future__ import annotations
 

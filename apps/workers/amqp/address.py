@@ -18,13 +18,13 @@ ESCAPED = "in a password write / ? # @ as %2F %3F %23 %40"
 
 @dataclass(frozen=True)
 class Host:
-    """One broker's name or IP address, an IPv6 one without its brackets, and its port."""
+    """A broker's hostname or IP address, and its port. IPv6 addresses have no brackets."""
 
     name: str
     port: int
 
     def __str__(self) -> str:
-        """Write it as a URL does."""
+        """Return host:port, as in a URL."""
         return f"[{self.name}]:{self.port}" if ":" in self.name else f"{self.name}:{self.port}"
 
 
@@ -39,18 +39,18 @@ class Address:
     password: str | None = field(repr=False)
 
     def at(self, host: Host) -> str:
-        """Name one of its brokers and the virtual host, for logs."""
+        """Return host:port/vhost, for logs."""
         return f"{host}/{self.vhost.removeprefix('/')}"
 
 
 def parse_address(url: str) -> Address:
     """Parse an AMQP URL with comma-separated hosts. Raises ValueError, without the login."""
     login, at, rest = url.rpartition("@")
-    if "@" not in login:  # A comma separates hosts, and is a plain character of a login.
+    if "@" not in login:  # Commas separate hosts, except in the username or password.
         url = f"{login.replace(',', '%2C')}{at}{rest}"
     try:
         parsed = MultiHostUrl(url)
-    except ValidationError as error:  # whose own text has the URL in it
+    except ValidationError as error:  # Its message would reveal the password.
         reason = error.errors()[0]["msg"].rpartition(", ")[2]
         raise ValueError(f"{reason}; {ESCAPED}; expected {SHAPE}") from None
     hosts = parsed.hosts()
@@ -58,13 +58,13 @@ def parse_address(url: str) -> Address:
     if parsed.scheme not in PORTS:
         fault = "the scheme is not amqp:// or amqps://"
     elif not hosts:
-        fault = "it names no host"
+        fault = "the host is missing"
     elif parsed.query or parsed.fragment:
-        fault = f"it has more than a virtual host; {ESCAPED}, and set options by MQ_ variables"
+        fault = f"it has a query or fragment; {ESCAPED}, and set options with MQ_ variables"
     elif any(host["username"] or host["password"] for host in hosts[1:]):
-        fault = "the login comes once, before the first host"
+        fault = "only the first host can have a login"
     elif "/" in path:
-        fault = "the path is more than a virtual host; write / in its name as %2F"
+        fault = "the virtual host contains a slash; write / as %2F"
     else:
         return Address(
             hosts=tuple(_host(each, PORTS[parsed.scheme]) for each in hosts),
@@ -137,14 +137,14 @@ class TlsFiles:
         unreadable = [(name, why) for name, path in vars(self).items() if (why := _fault(path))]
         yield from unreadable
         if self.key and not self.cert:
-            yield "key", "it needs MQ_TLS_CERT, the certificate that it belongs to"
+            yield "key", "it needs MQ_TLS_CERT, the matching certificate"
         if unreadable:
             return
-        # OpenSSL does not say which file it means: each is tried by itself.
+        # OpenSSL errors don't name the file, so try each separately.
         if not TlsFiles(self.ca).loads():
-            yield "ca", "no certificate in PEM; expected -----BEGIN CERTIFICATE-----"
+            yield "ca", "not a PEM certificate; expected -----BEGIN CERTIFICATE-----"
         elif self.cert and not self.loads():
-            yield "cert", "no certificate in PEM, or not the one that the private key belongs to"
+            yield "cert", "not a PEM certificate, or it doesn't match the private key"
 
     def loads(self) -> bool:
         """Return True if OpenSSL accepts the files."""
@@ -156,7 +156,7 @@ class TlsFiles:
 
 
 def _fault(path: Path | None) -> str | None:
-    """Say why a file cannot be read, or None."""
+    """Return why a file cannot be read, or None."""
     try:
         if path:
             path.read_bytes()

@@ -6,7 +6,7 @@ from pika import SelectConnection
 
 
 def hang_up(connection: SelectConnection) -> None:
-    """Close the socket of a peer that does not answer `close`; the close callback then comes.
+    """Close the socket of a peer that doesn't answer `close`. This triggers the close callback.
 
     Without it the socket would stay open until pika misses enough heartbeats.
     """

@@ -122,7 +122,7 @@ class Backoff:
     _ceiling: float = field(init=False, default=0.0)
 
     def delay(self, lasted: float = 0.0) -> float:
-        """Return the seconds to wait after an attempt that held for `lasted` seconds."""
+        """Return the seconds to wait after a connection that stayed up for `lasted` seconds."""
         if lasted >= self.stable:
             self._ceiling = 0.0
         self._ceiling = min(self.cap, self._ceiling * 2 or self.base)

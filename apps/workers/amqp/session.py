@@ -28,7 +28,7 @@ TICK = 0.1
 CLOSE_WITHIN = 2.0
 """Seconds that the broker has to answer a close; a dead peer never does."""
 ADDRESSES = 3
-"""A host's addresses share the connect timeout; this many get a turn."""
+"""A host's addresses share the connect timeout; there is time to try this many."""
 
 
 OnFrame = Callable[[Any], None]
@@ -50,7 +50,7 @@ class Role:
         """Do periodic work. Called every TICK seconds, also between sessions."""
 
     def drain(self) -> None:
-        """Take nothing new, finish what is in flight, then `session.close()`. May be repeated."""
+        """Finish in-flight messages, take no new ones, then close the session. Idempotent."""
 
     def end(self) -> None:
         """Clean up after a session. Its in-flight messages are unsettled."""
@@ -89,7 +89,7 @@ class Session:
         self._role = role
         self._on_tick = on_tick
         self.queue = settings.queue
-        """Its name, or NO_QUEUE; it exists once the role begins."""
+        """The queue's name, or NO_QUEUE. The role starts only if the queue exists."""
         self._broker = settings.broker.at(host)
         self._fault: Fault | None = None
         self._closing = False
@@ -109,7 +109,7 @@ class Session:
 
     @property
     def open(self) -> bool:
-        """The channel can be used."""
+        """True if the channel is usable."""
         return self.channel.is_open and not self._closing
 
     def run(self) -> Fault | None:
@@ -140,11 +140,11 @@ class Session:
         self._connection.channel(on_open_callback=on_open)
 
     def call_later(self, seconds: float, callback: Callable[[], None]) -> None:
-        """Call back on the I/O thread, unless the session is over by then."""
+        """Run a callback on the I/O thread after a delay, unless the session ends first."""
         self._loop.call_later(seconds, callback)
 
     def call_threadsafe(self, callback: Callable[[], None]) -> None:
-        """Call back on the I/O thread soon; the only method for other threads."""
+        """Schedule a callback on the I/O thread. This is the only thread-safe method."""
         self._loop.add_callback_threadsafe(callback)
 
     def _on_late(self) -> None:
@@ -154,7 +154,7 @@ class Session:
             self.close(Fault("connect_timeout", text), within=0.0)
 
     def _on_open(self, connection: Any) -> None:
-        self._stage = "the opening of a channel"
+        self._stage = "the channel request"
         connection.add_on_connection_blocked_callback(self._on_blocked)
         connection.add_on_connection_unblocked_callback(self._on_unblocked)
         connection.channel(on_open_callback=self._on_channel)
@@ -230,7 +230,7 @@ def connection_parameters(settings: Settings, host: Host) -> pika.ConnectionPara
 
 
 def connect(settings: Settings) -> pika.Connection:
-    """Log in at the first host that answers. Raises the last host's AMQPError or OSError."""
+    """Log in to the first host that answers. Raises the last host's AMQPError or OSError."""
     *others, last = settings.broker.hosts
     for host in others:
         with suppress(AMQPError, OSError):
@@ -239,7 +239,7 @@ def connect(settings: Settings) -> pika.Connection:
 
 
 def log_in(settings: Settings, host: Host) -> pika.Connection:
-    """Log in at one host. Raises AMQPError or OSError."""
+    """Log in to one host. Raises AMQPError or OSError."""
     try:
         return pika.Connection(connection_parameters(settings, host))
     except ValueError as error:

@@ -31,7 +31,7 @@ class Worker:
         self._refused_since: float | None = None
         self._rota = Rota()
         self._broker: str | None = None
-        """The one that was tried last, for logs."""
+        """The last broker tried, for logs."""
 
     def run(self) -> Exit:
         """Work and reconnect until the role finishes or the broker refuses for good."""
@@ -44,11 +44,11 @@ class Worker:
                 return self._end()
             self._metrics.sessions_ended.labels(fault.reason).inc()
             if self._is_final(fault, fresh=lasted >= backoff.stable):
-                logs.event("refused", logging.ERROR, **self._told(fault))
+                logs.event("refused", logging.ERROR, **self._fields(fault))
                 return Exit.REFUSED
             delay = backoff.delay(lasted) if self._rota.over else 0.0
             retry_in = round(delay, 2)
-            logs.event("disconnected", logging.WARNING, **self._told(fault), retry_in=retry_in)
+            logs.event("disconnected", logging.WARNING, **self._fields(fault), retry_in=retry_in)
             self._pause(delay)
             if self._over:
                 return self._end()
@@ -74,10 +74,10 @@ class Worker:
 
     @property
     def _over(self) -> bool:
-        """Nothing is left to do, or no time to do it in."""
+        """True once draining has finished or timed out."""
         return self._drain.expired or (self._drain.requested and not self._role.in_flight)
 
-    def _told(self, fault: Fault) -> dict[str, Any]:
+    def _fields(self, fault: Fault) -> dict[str, Any]:
         return {"reason": fault.reason, "detail": fault.text, "broker": self._broker}
 
     def _tick(self, session: Session) -> None:

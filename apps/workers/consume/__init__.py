@@ -1,1 +1,1 @@
-"""What `workers consume` does with messages."""
+"""Consuming: handlers, acknowledgements and retries."""

@@ -25,7 +25,7 @@ class OpenTags:
 
     def __init__(self) -> None:
         self.handled = 0
-        """How many wait for their ack."""
+        """How many deliveries are ready to acknowledge."""
         self._open: dict[int, bool] = {}
 
     def add(self, tag: int) -> None:
@@ -81,7 +81,7 @@ class Acks:
 
     @property
     def session(self) -> Session | None:
-        """The session to answer on, while it is open."""
+        """The current session, or None if it is closed."""
         session = self._session
         return session if session is not None and session.open else None
 
@@ -92,11 +92,11 @@ class Acks:
 
     @property
     def due(self) -> bool:
-        """Enough is handled for an ack to go out."""
+        """True if a batch of acks is ready to send."""
         return self._tags.handled >= self.ack_every
 
     def begin(self, session: Session) -> None:
-        """Answer on a new session, whose tags begin again at 1."""
+        """Switch to a new session. Delivery tags restart at 1."""
         self._session = session
         self._tags = OpenTags()
 
@@ -119,7 +119,7 @@ class Acks:
             if self._audits and result is Result.HANDLED:
                 self._unaudited.append(message)
             if session is None or origin is not session:
-                # Its tag names another message by now; the broker delivers this one again.
+                # The tag belongs to a closed channel. The broker will redeliver the message.
                 self._metrics.stale.inc()
             elif result is Result.HANDLED:
                 self._tags.handle(tag)
@@ -192,7 +192,7 @@ def audit_handled(messages: list[Message]) -> None:
 def ranges(messages: Iterable[Message]) -> dict[str, list[list[int]]]:
     """Compress ids of the form `<instance>-<sequence>` into `[first, last]` runs by instance.
 
-    Other ids are left out. An id that comes twice is in two runs.
+    Other ids are left out. A duplicate id appears in two runs.
     """
     sequences: defaultdict[str, list[int]] = defaultdict(list)
     for each in messages:

@@ -51,8 +51,8 @@ class Consumer(Role):
         """Deliveries beyond the limit, kept in case one before them fails."""
         self._poison = PoisonWatch(settings.prefetch)
         self._draining = False
-        metrics.gauge("in_hand", "Messages at the handlers", lambda: executor.in_hand)
-        metrics.gauge("paused", "1 while failures make it pause", lambda: bool(self._pause.until))
+        metrics.gauge("in_hand", "Messages passed to handlers", lambda: executor.in_hand)
+        metrics.gauge("paused", "1 while paused after failures", lambda: bool(self._pause.until))
         metrics.gauge("threads", "Handlers that can run at the same time", lambda: executor.size)
 
     @property

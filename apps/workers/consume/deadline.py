@@ -37,7 +37,7 @@ def too_late(seconds: float | None) -> HandlerTimeout:
 
 
 class Deadline:
-    """The time that one thread's handler may take, in seconds."""
+    """The timeout of one thread's handler, in seconds."""
 
     def __init__(self, seconds: float) -> None:
         self._seconds = seconds
@@ -60,7 +60,7 @@ class Deadline:
                 finally:
                     self._finish()
             except HandlerTimeout:
-                # It may have come while the thread was on its way out of the handler.
+                # The timeout may have interrupted the `finally` block.
                 self._finish()
                 if not returned:
                     raise too_late(self._seconds) from None
@@ -167,7 +167,7 @@ class Completion:
         return now - begun if stuck else None
 
     def close(self) -> None:
-        """End the loop, if there is one."""
+        """Stop the loop, if there is one."""
         self._closed = True
         if self._loop:
             self._loop.call_soon_threadsafe(self._loop.stop)

@@ -63,7 +63,7 @@ class Executor:
         self._deadlines: list[Deadline] = []
         self._processes: list[Process] = []
         self._completion = Completion(settings.handler_timeout, self._make_room)
-        self._handlers = self._made(self.size)
+        self._handlers = self._wrap_handlers(self.size)
 
     def start(self, on_finished: Callable[[], None], enough: int = 1) -> None:
         """Start the threads.
@@ -118,7 +118,7 @@ class Executor:
         for _ in self._threads:
             self._waiting.put(None)
         self._completion.close()
-        for process in self._processes:  # All at once: each takes its time to end.
+        for process in self._processes:  # Signal them all first, so they exit in parallel.
             process.hang_up()
         for process in self._processes:
             process.close()
@@ -176,9 +176,9 @@ class Executor:
         more = min(calls, MOST_AWAITED) - self.size
         if more > 0:
             self.size += more
-            self._start(self._made(more))
+            self._start(self._wrap_handlers(more))
 
-    def _made(self, count: int) -> list[Callable[[Any], object]]:
+    def _wrap_handlers(self, count: int) -> list[Callable[[Any], object]]:
         """Return `count` wrapped handlers, each with its own deadline or process."""
         settings = self._settings
         if settings.pool == "processes":
@@ -213,7 +213,7 @@ class Process:
         self._start()
 
     def wait_until_ready(self) -> None:
-        """Wait until the handler is loaded. Raises ConfigError when it cannot be."""
+        """Wait until the handler is loaded. Raises ConfigError if that fails."""
         try:
             fault: ConfigError | None = self._connection.recv()
         except (EOFError, OSError):
@@ -269,7 +269,7 @@ class Process:
     def _start(self) -> None:
         self._socket, theirs = socket.socketpair()
         for each in (self._socket, theirs):
-            each.setblocking(True)  # even where a handler's module has set a default timeout
+            each.setblocking(True)  # even if a handler's module has set a default timeout
         with theirs:
             # -P keeps the working directory off the path, as it is with threads.
             script = f"from {__name__} import serve; serve({theirs.fileno()})"
@@ -321,24 +321,24 @@ def serve(descriptor: int) -> None:
             messages = list(given) if isinstance(given, list) else [given]
             errors = failures(handler, given)
             connection.send(
-                {n: _told(errors[each]) for n, each in enumerate(messages) if each in errors}
+                {n: _picklable(errors[each]) for n, each in enumerate(messages) if each in errors}
             )
 
 
 def _end_with_worker(descriptor: int) -> None:
     """Kill this process group once the worker is gone."""
     watch = select.poll()
-    watch.register(descriptor, 0)  # only for the end of the connection
+    watch.register(descriptor, 0)  # only report a hangup
     watch.poll()
     time.sleep(LEAVE_WITHIN)
     os.killpg(0, signal.SIGKILL)
 
 
-def _told(error: BaseException) -> Exception:
+def _picklable(error: BaseException) -> Exception:
     """Convert an error for the worker, which may not be able to unpickle its class."""
     text = logs.text(error)
     if isinstance(error, Reject):
         return Reject(text)
-    told = HandlerError(f"{type(error).__name__}: {text}")
-    told.add_note("".join(traceback.format_exception(error)))
-    return told
+    wrapped = HandlerError(f"{type(error).__name__}: {text}")
+    wrapped.add_note("".join(traceback.format_exception(error)))
+    return wrapped

@@ -19,7 +19,7 @@ IN_A_ROW = 10
 """Consecutive failures that start a pause: half of RabbitMQ's default delivery limit."""
 FIRST_PAUSE = 0.1
 FAILED_DELIVERIES = "x-delivery-count"
-"""The header in which a quorum queue says how many deliveries failed."""
+"""The header with a quorum queue's count of failed deliveries."""
 
 
 class Prefetch:
@@ -136,7 +136,7 @@ class PoisonWatch:
 
     @property
     def due(self) -> bool:
-        """The next message should be taken alone."""
+        """True while messages should be fetched one at a time."""
         return self._left > 0
 
     def look_at(self, message: Message) -> None:

@@ -46,7 +46,7 @@ class Outcome(NamedTuple):
     delivery: Delivery
     result: Result
     seconds: float = 0.0
-    """Its share of the time that the handler took."""
+    """The handler's duration, divided by the batch size."""
     error: BaseException | None = None
 
 
@@ -71,7 +71,7 @@ def judge(
     except BaseException as error:  # Even sys.exit() in the store must not end this thread.
         errors = dict.fromkeys(messages, error)
     return [
-        (_told(errors[each], each), errors[each])
+        (_classify(errors[each], each), errors[each])
         if each in errors
         else (Result.DUPLICATE if each in known else Result.HANDLED, None)
         for each in messages
@@ -82,7 +82,7 @@ def failures(
     handler: Callable[[Any], object], given: Message | list[Message]
 ) -> Mapping[Message, BaseException]:
     """Call a handler and return its errors by message. Never raises."""
-    messages = list(given) if isinstance(given, list) else [given]  # It may change its own list.
+    messages = list(given) if isinstance(given, list) else [given]  # Handlers may mutate it.
     try:
         handler(given)
     except SomeFailed as some:
@@ -90,8 +90,8 @@ def failures(
             return {given: some}
         if some.errors.keys() <= set(messages):
             return {message: _raised(each) for message, each in some.errors.items()}
-        strangers = ValueError("SomeFailed names messages that are not in the batch")
-        return dict.fromkeys(messages, strangers)
+        unknown = ValueError("SomeFailed names messages that are not in the batch")
+        return dict.fromkeys(messages, unknown)
     except BaseException as error:  # sys.exit() too
         return dict.fromkeys(messages, error)
     return {}
@@ -105,23 +105,23 @@ def _raised(given: object) -> BaseException:
 
 
 def _is_known(message: Message, dedup: Dedup) -> bool:
-    """Look up only redelivered or republished messages: no others can be duplicates."""
+    """Return True for a redelivered or republished message that the store has seen."""
     return bool(message.id and message.repeated and dedup.seen(message.id))
 
 
-def _told(error: BaseException, message: Message) -> Result:
+def _classify(error: BaseException, message: Message) -> Result:
     """Log and classify a handler's error. Never raises."""
-    told: dict[str, Any] = {}
+    fields: dict[str, Any] = {}
     with suppress(BaseException):  # The handler may have modified the message.
-        told = logs.about(message)
+        fields = logs.about(message)
     text = logs.text(error)
     match error:
         case Reject():
-            logs.event("rejected", logging.WARNING, **told, reason=text)
+            logs.event("rejected", logging.WARNING, **fields, reason=text)
             return Result.REJECTED
         case HandlerTimeout():
-            logs.event("timeout", logging.ERROR, error=error, **told, detail=text)
+            logs.event("timeout", logging.ERROR, error=error, **fields, detail=text)
             return Result.TIMEOUT
     detail = text if isinstance(error, HandlerError) else f"{type(error).__name__}: {text}"
-    logs.event("failed", logging.ERROR, error=error, **told, detail=detail)
+    logs.event("failed", logging.ERROR, error=error, **fields, detail=detail)
     return Result.FAILED

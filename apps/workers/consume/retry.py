@@ -55,7 +55,7 @@ class RetryQueue:
         self, name: str, limit: int, send: Send, on_decided: Callable[[int, bool], None]
     ) -> None:
         self.pending: set[Sending] = set()
-        """The messages on their way there."""
+        """Retries that are waiting for a confirm."""
         self._name = name
         self._limit = limit
         self._send = send
@@ -67,9 +67,11 @@ class RetryQueue:
         try:
             done = retries(message)
             more = {RETRIES: done + 1, REPUBLISHED: True}
-            properties = anew(message.properties, more, message.exchange, message.routing_key)
+            properties = reset_properties(
+                message.properties, more, message.exchange, message.routing_key
+            )
             size = len(b"".join(properties.encode()))
-        except Exception as error:  # Foreign properties can make pika raise anything.
+        except Exception as error:  # Other clients' properties can make pika raise anything.
             return f"its properties cannot be published again: {error}"
         if done >= self._limit:
             return f"it has had {done} retries"
@@ -106,7 +108,7 @@ def retries(message: Message) -> int:
     return count if isinstance(count, int) else 0
 
 
-def anew(
+def reset_properties(
     properties: BasicProperties, more: Mapping[str, Any], exchange: str = "", routing_key: str = ""
 ) -> BasicProperties:
     """Return the properties for republishing a message, with its origin and `more` headers.
@@ -137,24 +139,24 @@ def inspect_queue(session: Session) -> None:
 
     def ask(argument: str, value: str) -> None:
         def declare(channel: Channel) -> None:
-            channel.add_on_close_callback(tell)
+            channel.add_on_close_callback(on_close)
             channel.queue_declare(queue, durable=True, arguments={argument: value})
 
         session.open_channel(declare)
 
-    def tell(_channel: Channel, error: Any) -> None:
-        said = str(error)
-        current = CURRENT.search(said)
-        if "current is 'stream'" in said:
-            why = f"{queue!r} is a stream, which keeps what is handled; expected a quorum queue"
+    def on_close(_channel: Channel, error: Any) -> None:
+        reply = str(error)
+        current = CURRENT.search(reply)
+        if "current is 'stream'" in reply:
+            why = f"{queue!r} is a stream, which workers can't consume; expected a quorum queue"
             session.close(Fault("stream", why, Retry.NEVER))
-        elif "'auto_delete'" in said:
+        elif "'auto_delete'" in reply:
             detail = (
                 f"queue {queue!r} and its messages are deleted with its last consumer: declare it"
                 " without auto_delete"
             )
             logs.event("auto_delete", logging.WARNING, queue=queue, detail=detail)
-        elif DEAD_LETTER_KEY in said and "current is none" in said:
+        elif DEAD_LETTER_KEY in reply and "current is none" in reply:
             _warn(
                 queue,
                 "it has no x-dead-letter-exchange. Declare it with one, or set a policy with"
@@ -172,13 +174,13 @@ def _look_for(session: Session, argument: str, name: str) -> None:
     """Warn if the dead-letter exchange or queue doesn't exist."""
 
     def ask(channel: Channel) -> None:
-        channel.add_on_close_callback(tell)
+        channel.add_on_close_callback(on_close)
         if argument == DEAD_LETTER_KEY:
             channel.queue_declare(name, passive=True)
         else:
             channel.exchange_declare(name, passive=True)
 
-    def tell(_channel: Channel, error: Any) -> None:
+    def on_close(_channel: Channel, error: Any) -> None:
         if "NOT_FOUND" in str(error):
             _warn(session.queue, f"its {argument} names {name!r}, which doesn't exist. Declare it")
 

@@ -33,8 +33,8 @@ SOURCES: Mapping[Series, tuple[Series, ...]] = {
     (4, 2): ((4, 1), (4, 0), (3, 13)),
     (4, 3): ((4, 2),),
 }
-"""By series, the series that can be upgraded to it in place."""
-NO_WAY = "no release that this guard knows can be upgraded to it"
+"""Maps each release series to those that can upgrade to it in place."""
+NO_WAY = "there is no known upgrade path"
 ENABLE = "run `rabbitmqctl enable_feature_flag all` in a broker's pod"
 METADATA = "khepri_db"
 """The flag of the Khepri store. Enabled in 3.13 it blocks upgrades; 4.3 requires it."""
@@ -57,7 +57,7 @@ class Version:
         return cls((int(major), int(minor)), int(patch) if patch else None)
 
     def __str__(self) -> str:
-        """Write it as RabbitMQ does."""
+        """Format it like 4.3.6."""
         patch = "" if self.patch is None else f".{self.patch}"
         return f"{named(self.series)}{patch}"
 
@@ -83,7 +83,7 @@ class Cluster:
 
 
 def named(series: Series) -> str:
-    """Write a series as RabbitMQ does."""
+    """Format a series like 4.3."""
     return f"{series[0]}.{series[1]}"
 
 
@@ -106,7 +106,7 @@ def guard(arguments: argparse.Namespace) -> Exit:
     try:
         cluster = patiently(lambda: read_cluster(management), end, UnansweredError)
     except NoHostError as error:
-        print(f"upgrade guard: nothing runs yet that {target} could harm ({error})")
+        print(f"upgrade guard: no brokers yet, so {target} is safe to install ({error})")
         return Exit.DRAINED
     except UnansweredError as error:
         return _refuse(
@@ -121,13 +121,13 @@ def guard(arguments: argparse.Namespace) -> Exit:
     if reasons := list(refusals(cluster, target)):
         return _refuse(*reasons)
     running = ", ".join(sorted({str(version) for version in cluster.versions.values()}))
-    print(f"upgrade guard: {running} may be replaced by {target}")
+    print(f"upgrade guard: {running} can be upgraded to {target}")
     return Exit.DRAINED
 
 
 def _refuse(*reasons: str) -> Exit:
     lines = "\n".join(f"- {reason}" for reason in reasons)
-    print(f"upgrade guard: the brokers are left as they are\n{lines}")
+    print(f"upgrade guard: upgrade refused; the brokers are unchanged\n{lines}")
     return Exit.FAILED
 
 
@@ -143,7 +143,7 @@ def read_cluster(management: Management) -> Cluster:
         down=tuple(node["name"] for node in nodes if not node.get("running")),
         flags=tuple(_flag(flag) for flag in flags),
         alarms=tuple(
-            f"{what} of {node['name']}"
+            f"{what} alarm on {node['name']}"
             for node in running
             for key, what in ALARMS.items()
             if node.get(key)
@@ -185,38 +185,38 @@ def route(running: Series, target: Series) -> tuple[Series, ...]:
 def _jump(running: Version, target: Version) -> Iterator[str]:
     if target.series < running.series:
         yield (
-            f"{running} runs, and {target} is older: RabbitMQ can't be downgraded. "
+            f"{target} is older than the running {running}: RabbitMQ can't be downgraded. "
             f"Set broker.image.tag to {running} or newer"
         )
     elif target.series not in SOURCES:
         if target.series != (running.series[0], running.series[1] + 1):
             yield (
-                f"{running} runs, and {target} is newer than what this chart knows: "
+                f"this chart doesn't know if {running} can be upgraded to {target}: "
                 "read https://www.rabbitmq.com/docs/upgrade, and if it allows the jump "
                 "set broker.upgradeGuard.enabled to false"
             )
     elif running.series not in SOURCES[target.series]:
         steps = [named(step) for step in route(running.series, target.series)]
         way = f"upgrade to {', then to '.join(steps)}" if steps else NO_WAY
-        yield f"{running} runs, and cannot be upgraded to {target} in one step: {way}"
+        yield f"{running} cannot be upgraded to {target} in one step: {way}"
 
 
 def _state(cluster: Cluster) -> Iterator[str]:
     """Yield the health problems to fix before an upgrade."""
     if cluster.down:
         yield (
-            f"{' and '.join(cluster.down)} does not run: a queue may lose its majority when "
+            f"not running: {', '.join(cluster.down)}. A queue may lose its quorum when "
             "another broker stops for its upgrade. Start all brokers first"
         )
     for alarm in cluster.alarms:
-        yield f"there is an alarm, {alarm}: free memory or disk first"
+        yield f"{alarm}: free memory or disk first"
 
 
 def _flags(flags: tuple[Flag, ...], running: Version, target: Version) -> Iterator[str]:
     metadata = next((flag for flag in flags if flag.name == METADATA), None)
     if running.series == (3, 13) and metadata and metadata.enabled:
         yield (
-            f"{METADATA} is enabled in {running}, where it was experimental: no release reads "
+            f"{METADATA} is enabled in {running}, where it was experimental: 4.x can't read "
             "its data. Move to a new cluster (https://www.rabbitmq.com/docs/blue-green-upgrade)"
         )
         return
@@ -226,8 +226,8 @@ def _flags(flags: tuple[Flag, ...], running: Version, target: Version) -> Iterat
     if off:
         also = f" and `rabbitmqctl enable_feature_flag {METADATA}`" if METADATA in off else ""
         yield (
-            f"of {running}'s feature flags {', '.join(sorted(off))} are not enabled, without "
-            f"which {target} may not start: {ENABLE}{also}"
+            f"{running} has disabled feature flags: {', '.join(sorted(off))}. "
+            f"{target} may not start without them: {ENABLE}{also}"
         )
 
 

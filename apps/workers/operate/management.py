@@ -118,13 +118,13 @@ def add_management(command: argparse.ArgumentParser, *, required: bool, patience
         metavar="FOLDER",
         type=Path,
         required=required,
-        help="folder with the administrator's name and password, the files username and password",
+        help="folder with the administrator's login, in files named username and password",
     )
     command.add_argument(
         "--username",
         metavar="NAME",
         default="",
-        help="the administrator's name where that folder has none",
+        help="the administrator's name, if that folder has no username file",
     )
     command.add_argument(
         "--patience",

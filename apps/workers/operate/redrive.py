@@ -19,7 +19,7 @@ from pika.exceptions import AMQPError
 from workers.amqp.faults import Fault, judge
 from workers.amqp.session import connect
 from workers.consume.consumer import LINGER
-from workers.consume.retry import RETRIES, anew
+from workers.consume.retry import RETRIES, reset_properties
 from workers.operate import terminal
 from workers.settings import ConfigError, load_settings
 from workers.shutdown import Drain, Exit
@@ -92,7 +92,7 @@ class Redrive:
 
     def __init__(self, plan: argparse.Namespace, confirm_timeout: float) -> None:
         self.moved: Counter[str] = Counter()
-        """How many letters went to each queue."""
+        """How many messages went to each queue."""
         self.left: Counter[str] = Counter()
         """How many could not be moved, by reason."""
         self.rows: list[tuple[DeadLetter, str | None]] = []
@@ -138,17 +138,17 @@ class Redrive:
         if self._plan.dry_run:
             self.rows.append((letter, target))
         if target is None:
-            self.left["nothing says which queue it died in; name one by --to"] += 1
+            self.left["original queue unknown; choose a target with --to"] += 1
         elif not self._plan.dry_run:
             more = {REDRIVES: letter.redrives + 1}
-            revived = anew(properties, more, letter.exchange, letter.routing_key)
-            channel.basic_publish("", target, body, revived, mandatory=True)
+            copied = reset_properties(properties, more, letter.exchange, letter.routing_key)
+            channel.basic_publish("", target, body, copied, mandatory=True)
             answer = self._answers.get(timeout=self._confirm_timeout)
             if isinstance(answer, spec.Basic.Return):
                 self._answers.get(timeout=self._confirm_timeout)  # Discard the ack that follows.
                 self.left[f"there is no queue {target!r}"] += 1
             elif isinstance(answer, spec.Basic.Nack):
-                self.left[f"queue {target!r} takes no more"] += 1
+                self.left[f"queue {target!r} is full or unavailable"] += 1
             else:
                 channel.basic_ack(tag)
                 self.moved[target] += 1
@@ -160,52 +160,52 @@ NOTHING = "-"
 
 
 def redrive(arguments: argparse.Namespace) -> Exit:
-    """Move dead letters back to the queues they died in, or to another.
+    """Move dead letters back to their original queues, or to another queue.
 
     Each message leaves FROM only after its copy is confirmed. The copy has no x-death headers,
-    and its x-redrives header counts up. Uses the workers' variables except MQ_CH. Exits with 1 if
+    and its x-redrives header is incremented. Uses the MQ_ variables except MQ_CH. Exits with 1 if
     some messages could not be moved.
     """
     if arguments.to == arguments.source:
-        raise ConfigError(f"--to {arguments.to}: it is the queue of the dead letters itself")
+        raise ConfigError(f"--to {arguments.to}: this is the source queue; choose another")
     if (arguments.max_redrives is None) != (arguments.parking is None):
-        raise ConfigError("--max-redrives and --parking go together; expected both or neither")
+        raise ConfigError("--max-redrives and --parking must be used together")
     settings = load_settings(queue=arguments.source)
     terminal.log_to_stderr(settings)
-    role = Redrive(arguments, settings.confirm_timeout)
+    job = Redrive(arguments, settings.confirm_timeout)
     drain = Drain(settings.grace)
     drain.listen()
     fault = None
     try:
         with connect(settings) as connection:
-            role.run(connection.channel(), drain)
+            job.run(connection.channel(), drain)
     except Empty:
         fault = Fault("confirm_timeout", f"no confirm in {settings.confirm_timeout:g} s")
     except (AMQPError, OSError) as error:
         fault = judge(error)
-    sys.stdout.writelines(f"{line}\n" for line in _told(role, arguments))
+    sys.stdout.writelines(f"{line}\n" for line in _report(job, arguments))
     if fault:
         return terminal.fail(fault)
-    done = role.complete and not role.left and role.found >= set(arguments.id)
+    done = job.complete and not job.left and job.found >= set(arguments.id)
     return Exit.DRAINED if done else Exit.FAILED
 
 
-def _told(role: Redrive, plan: argparse.Namespace) -> Iterator[str]:
+def _report(job: Redrive, plan: argparse.Namespace) -> Iterator[str]:
     """Yield the report: what moved, why some messages stayed, and which ids were not found."""
     if plan.dry_run:
-        yield from terminal.table([HEADINGS, *(_cells(*row) for row in role.rows)])
-        count = sum(target is not None for _, target in role.rows)
+        yield from terminal.table([HEADINGS, *(_cells(*row) for row in job.rows)])
+        count = sum(target is not None for _, target in job.rows)
         yield f"would move {count} from {plan.source}"
     else:
-        where = ", ".join(f"{count} to {queue}" for queue, count in sorted(role.moved.items()))
-        yield f"moved {role.moved.total()} from {plan.source}{where and f': {where}'}"
-    for why, count in sorted(role.left.items()):
-        yield f"left {count} there: {why}"
-    if not role.complete:
-        yield "it ended before it was through"
+        where = ", ".join(f"{count} to {queue}" for queue, count in sorted(job.moved.items()))
+        yield f"moved {job.moved.total()} from {plan.source}{where and f': {where}'}"
+    for why, count in sorted(job.left.items()):
+        yield f"skipped {count}: {why}"
+    if not job.complete:
+        yield "stopped early; run it again to continue"
         return
-    for each in sorted(set(plan.id) - role.found):
-        yield f"there is no message {each}"
+    for each in sorted(set(plan.id) - job.found):
+        yield f"no message has the id {each}"
 
 
 def _cells(letter: DeadLetter, target: str | None) -> tuple[str, ...]:

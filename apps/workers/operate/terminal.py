@@ -35,7 +35,7 @@ def log_to_stderr(settings: Settings) -> None:
 
 def fail(fault: Fault) -> Exit:
     """Log the fault that ended a command, and return its exit code."""
-    # A missing queue is a typing error, so a retry can't help.
+    # A missing queue is usually a typo, so a retry can't help.
     is_final = fault.retry is not Retry.ALWAYS or fault.reason == "no_queue"
     event = "refused" if is_final else "disconnected"
     logs.event(event, logging.ERROR, reason=fault.reason, detail=fault.text)

@@ -41,7 +41,7 @@ MAY_PASS = (FailedError, ManagementError)
 
 
 def verify(arguments: argparse.Namespace) -> Exit:
-    """Verify a release: login, TLS, permissions, cluster size, definitions; a line for each.
+    """Check a release's login, TLS, permissions, cluster size and definitions.
 
     Logs in with the workers' variables, and exits with 1 if a check fails. `helm test` runs it.
     To check a handler without a release, use `workers check`.
@@ -61,7 +61,7 @@ def verify(arguments: argparse.Namespace) -> Exit:
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `verify`."""
     command.add_argument(
-        "--may-not-declare", action="store_true", help="fail if the user may declare a queue"
+        "--may-not-declare", action="store_true", help="fail if the user can declare a queue"
     )
     add_management(command, required=False, patience=30.0)
     command.add_argument(
@@ -70,10 +70,10 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         type=_typed_queue,
         nargs="*",
         default=[],
-        help="queues to find there, percent-encoded, as %%2F/orders=quorum; with --login",
+        help="required queues, percent-encoded, like %%2F/orders=quorum; needs --login",
     )
     command.add_argument(
-        "--plugins", metavar="NAME", nargs="*", default=[], help="plugins to find; with --login"
+        "--plugins", metavar="NAME", nargs="*", default=[], help="required plugins; needs --login"
     )
     command.add_argument(
         "--closed",
@@ -124,15 +124,15 @@ def _connect(settings: Settings, host: Host) -> pika.Connection:
         broker, user = settings.broker.at(host), settings.broker.username
         fault = judge(error)
         raise FailedError(
-            f"{user} cannot log in at {broker}: {fault.reason}, {fault.text}"
+            f"{user} cannot log in to {broker}: {fault.reason}, {fault.text}"
         ) from None
 
 
 def _login(settings: Settings, host: Host) -> str:
     """Check the login and, over TLS, the broker's certificate."""
     _connect(settings, host).close()
-    how = "over TLS, with a valid certificate" if settings.broker.tls else "in the clear"
-    return f"{settings.broker.username} logs in at {settings.broker.at(host)}, {how}"
+    how = "over TLS, with a valid certificate" if settings.broker.tls else "without TLS"
+    return f"{settings.broker.username} can log in to {settings.broker.at(host)}, {how}"
 
 
 def _declares_nothing(settings: Settings) -> str:
@@ -145,12 +145,12 @@ def _declares_nothing(settings: Settings) -> str:
         channel.queue_delete(queue)
     except ChannelClosedByBroker as error:
         if error.reply_code == REFUSED:
-            return f"{settings.broker.username} may declare nothing"
-        raise FailedError(f"declaring {queue} ended in {error.reply_text}") from None
+            return f"{settings.broker.username} cannot declare queues"
+        raise FailedError(f"declaring {queue} failed: {error.reply_text}") from None
     finally:
         if connection.is_open:
             connection.close()
-    raise FailedError(f"{settings.broker.username} may declare queues; expected a refusal")
+    raise FailedError(f"{settings.broker.username} can declare queues; expected a refusal")
 
 
 def _all_joined(management: Management) -> str:
@@ -175,7 +175,7 @@ def _all_imported(management: Management) -> str:
         raise FailedError("the broker has not imported its definitions yet")
     if faults := parameters[FAULTS]:
         raise FailedError("; ".join(faults))
-    return "the broker has all users, queues and policies that it was given"
+    return "the broker imported all users, queues and policies"
 
 
 def _plugins_run(management: Management, plugins: Iterable[str]) -> str:
@@ -184,7 +184,7 @@ def _plugins_run(management: Management, plugins: Iterable[str]) -> str:
         running = {each["name"] for each in node.get("applications", [])}
         if missing := [name for name in plugins if name not in running]:
             raise FailedError(
-                f"{node['name']} runs without {', '.join(missing)} of broker.plugins: is it in"
+                f"{node['name']} is missing {', '.join(missing)} from broker.plugins: is it in"
                 " the image?"
             )
     return f"the broker runs {', '.join(plugins)}"
@@ -197,8 +197,8 @@ def _queue(management: Management, queue: str, expected: str) -> str:
     endless = "poison messages are retried forever"
     if kind != expected:
         raise FailedError(
-            f"the queue {name} is of type {kind}, and the values say {expected}: it was there"
-            f" before them{f', and {endless}' if kind == 'classic' else ''}. Empty it, delete it"
+            f"the queue {name} is of type {kind}, but the values say {expected}: it already"
+            f" existed{f', and {endless}' if kind == 'classic' else ''}. Empty it, delete it"
             " with rabbitmqctl delete_queue, and restart the broker, which declares it again"
         )
     return f"the queue {name} is of type {kind}{f': {endless}' if kind == 'classic' else ''}"
@@ -209,4 +209,4 @@ def _closed(host: str, port: int) -> str:
         socket.create_connection((host, port), CONNECT_WITHIN).close()
     except OSError:
         return f"{host}:{port} is closed"
-    raise FailedError(f"{host}:{port} answers; expected no listener without TLS")
+    raise FailedError(f"{host}:{port} is open; expected no listener without TLS")

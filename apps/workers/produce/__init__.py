@@ -1,1 +1,1 @@
-"""What `workers produce` does with messages."""
+"""Publishing: sources, confirms and checkpoints."""

@@ -56,7 +56,7 @@ class Pace:
             self._next = max(self._next, now - MAX_LAG) + count / self._rate
 
     def asked(self, now: float) -> int:
-        """Return how many messages the rate has asked for since the start; 0 without a limit."""
+        """Return how many messages were due since the start; 0 without a limit."""
         return int((now - self._start) * self._rate) + 1 if self._rate else 0
 
 
@@ -90,9 +90,9 @@ class Hold:
 
 
 SHORTEST_WAIT = 0.001
-"""Seconds; above 1,000 messages a second several go out at each timer."""
+"""Seconds. Above 1,000 messages per second, each timer sends several."""
 REFILL_SHARE = 10
-"""The window is filled up once a tenth of it is free: fewer, larger writes."""
+"""Refill the window once a tenth of it is free, for fewer and larger writes."""
 TOO_LARGE = re.compile(r"message size (\d+) is larger")
 """Matches RabbitMQ's error for a body over max_message_size."""
 
@@ -162,7 +162,7 @@ class Producer(Role):
         return first - 1
 
     def begin(self, session: Session) -> None:
-        """Ask for confirms, then publish."""
+        """Enable confirms, then publish."""
         self._session = session
         self._timer_is_set = False
         session.channel.add_on_close_callback(self._on_channel_closed)
@@ -192,7 +192,7 @@ class Producer(Role):
         self._finish_if_done()
 
     def end(self) -> None:
-        """Keep what is unconfirmed for the next session."""
+        """Keep unconfirmed messages for the next session."""
         self._intake.tell(None)
         self._session = None
         if lost := self._sent.lose():

@@ -34,7 +34,7 @@ OF_A_MESSAGE = {reason for reason, _ in faults.CHANNEL_REASONS.values()}
 """Faults caused by one message. Its caller gets the error, and the others are resent."""
 SILENT = "the broker is not responding"
 WINDOW = 500
-"""Messages published and not yet confirmed, at most."""
+"""The maximum number of unconfirmed messages."""
 
 
 class PublishError(Exception):
@@ -42,15 +42,15 @@ class PublishError(Exception):
 
 
 class UnroutableError(PublishError):
-    """No queue gets the message."""
+    """The message was not routed to any queue."""
 
 
 class RefusedError(PublishError):
-    """The broker refuses the login, the exchange or the message."""
+    """The broker refused the login, the exchange or the message."""
 
 
 class UnconfirmedError(PublishError, TimeoutError):
-    """No confirm came in time. The message may have arrived: publish it again with the same id."""
+    """The confirm timed out. The message may have arrived: publish it again with the same id."""
 
 
 class Publisher:
@@ -64,7 +64,7 @@ class Publisher:
         self._line = Line(self._settings)
         atexit.register(self.close)
         if hasattr(os, "register_at_fork"):  # Windows has no forks.
-            os.register_at_fork(after_in_child=self._begin_anew)
+            os.register_at_fork(after_in_child=self._after_fork)
 
     def publish(
         self,
@@ -98,7 +98,7 @@ class Publisher:
         Raises like `publish` for the first failure. Other messages may have arrived.
         """
         if isinstance(messages, str | bytes):
-            raise TypeError("expected many messages, such as a list; for one there is publish()")
+            raise TypeError("expected an iterable of messages; use publish() for a single one")
         until = monotonic() + timeout
         sendings = [Sending.of(each, routing_key, exchange) for each in messages]
         self._line.send(sendings)
@@ -135,7 +135,7 @@ class Publisher:
     def _unconfirmed(self, timeout: float) -> UnconfirmedError:
         return UnconfirmedError(f"no confirm in {timeout:g} s: {self._line.trouble}")
 
-    def _begin_anew(self) -> None:
+    def _after_fork(self) -> None:
         """After a fork, leave the connection and its messages to the parent."""
         self._line = Line(self._settings)
 
@@ -153,7 +153,7 @@ class Sending:
     def of(cls, given: Body, routing_key: str, exchange: str) -> Sending:
         """Validate a message, except for its size. Raises BadMessageError."""
         check_text("routing key", routing_key, least=0)
-        check_text("name of the exchange", exchange, least=0)
+        check_text("exchange name", exchange, least=0)
         return cls(outgoing(given, uuid4().hex), routing_key, exchange)
 
     def settle(self, error: Exception | None = None) -> None:
@@ -208,7 +208,7 @@ class Line(Role):
             thread.join(2 * CLOSE_WITHIN)
 
     def begin(self, session: Session) -> None:
-        """Ask for confirms, then publish."""
+        """Enable confirms, then publish."""
         session.channel.add_on_close_callback(self._on_channel_closed)
         session.confirm(self._on_confirm, self._on_return, lambda: self._open(session))
 
@@ -218,7 +218,7 @@ class Line(Role):
         if session is None or not session.open:
             return
         if session.blocked:
-            self.trouble = "the broker is low on memory or disk and takes no messages"
+            self.trouble = "the broker is low on memory or disk and is blocking publishers"
             return
         while self._waiting and len(self._sent) < (1 if self._suspects else WINDOW):
             sending = self._waiting.popleft()
@@ -294,7 +294,7 @@ class Line(Role):
     def _on_confirm(self, frame: Any) -> None:
         refused = isinstance(frame.method, Basic.Nack)
         for sending in self._sent.settle(frame.method):
-            why = "the broker refuses it: its queue is full, or has lost most of its members"
+            why = "the broker refused the message: its queue is full or has lost its quorum"
             sending.settle(RefusedError(why) if refused else None)
         self.tick()
 

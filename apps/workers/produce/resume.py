@@ -16,9 +16,9 @@ from workers.settings import ConfigError
 
 VARIABLE = "MQ_RESUME"
 EVERY = 1.0
-"""Seconds between two writes, unless the reserve is used up before."""
+"""Seconds between writes, unless the reserved numbers run out first."""
 LEAST_RESERVE = 16
-BEGIN_ANEW = "delete the file to start over"
+START_OVER = "delete the file to start over"
 
 
 @dataclass(frozen=True, config=ConfigDict(strict=True, extra="forbid"))
@@ -37,7 +37,7 @@ MARK = TypeAdapter(Mark)
 
 
 def load(path: Path, source: str) -> Mark | None:
-    """Load a source's checkpoint, or return None. Raises ConfigError for a wrong file."""
+    """Load a source's checkpoint, or return None. Raises ConfigError for an invalid file."""
     try:
         mark = MARK.validate_json(path.read_bytes())
     except FileNotFoundError:
@@ -47,10 +47,10 @@ def load(path: Path, source: str) -> Mark | None:
     except ValidationError as error:
         first = error.errors()[0]
         why = f"{'.'.join(map(str, first['loc']))}: {first['msg']}".removeprefix(": ")
-        raise _fault(path, f"it is not a checkpoint: {why}; {BEGIN_ANEW}") from None
+        raise _fault(path, f"it is not a checkpoint: {why}; {START_OVER}") from None
     if mark.source != source:
         raise _fault(
-            path, f"it is the checkpoint of {mark.source!r}, not of {source!r}; {BEGIN_ANEW}"
+            path, f"it is the checkpoint of {mark.source!r}, not of {source!r}; {START_OVER}"
         )
     return mark
 
@@ -84,7 +84,7 @@ def lock(path: Path) -> IO[bytes]:
         fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError:
         held.close()
-        raise _fault(path, "another producer uses it") from None
+        raise _fault(path, "another producer is using it") from None
     return held
 
 

@@ -80,7 +80,7 @@ def greetings(start: int = 1) -> Iterator[bytes]:
 
 def _lines(spec: str, path: str, largest: int) -> Origin:
     if path == STANDARD_INPUT:
-        # Not sys.stdin: Python ends with a fatal error while a thread waits in it.
+        # Not sys.stdin: Python crashes at exit if a thread is blocked reading it.
         given = open(0, "rb", closefd=False)  # noqa: SIM115 - it has no path
         return Origin(spec, lambda _: _each_line(given, largest), has_position=False)
     try:
@@ -227,7 +227,7 @@ class Intake:
             self._news = news
 
     def close(self) -> None:
-        """Wait for the reader, which closes the source; one that hangs is left behind."""
+        """Wait up to CLOSE_WITHIN seconds for the reader to close the source."""
         self._closed = True
         self.stop()
         self._reader.join(CLOSE_WITHIN)
@@ -251,12 +251,12 @@ class Intake:
                 close()  # Run the generator's `finally` blocks.
         except BadMessageError as error:
             self._fail(str(error))
-        except BaseException as error:  # a SystemExit would end this thread unseen
+        except BaseException as error:  # a SystemExit would end this thread silently
             where = loader.raised_at(error)
             self._fail(f"the source raised {type(error).__name__}: {logs.text(error)}{where}")
         finally:
             self._ended = True
-            self._tell()
+            self._notify()
 
     def _hand_over(self, item: object) -> bool:
         """Buffer a message, or a list until it is confirmed. Returns True to keep reading."""
@@ -274,7 +274,7 @@ class Intake:
                 self._bytes_read += sum(len(message.body) for message in made)
                 self._messages.extend(made)
         if len(self._messages) <= len(made):
-            self._tell()
+            self._notify()
         if items is item:
             self._wait_until(lambda: self._confirmed >= self._read or self._closed)
             return self._confirmed >= self._read and len(items) <= room
@@ -289,13 +289,13 @@ class Intake:
             if not condition():
                 self._change.wait()
 
-    def _tell(self) -> None:
+    def _notify(self) -> None:
         with self._news_lock:
             if self._news is not None:
                 self._news()
 
     def _fail(self, why: str) -> None:
         if 0 < self._limit <= self._read:
-            return  # Nobody needs what comes after the last message.
+            return  # Errors after the last requested message don't matter.
         self.failure = f"message {self._read + 1}: {why}"
         logs.event("source_failed", logging.ERROR, sequence=self._read + 1, detail=why)

@@ -33,7 +33,7 @@ class FakeSession(Session):
 
     @property
     def open(self) -> bool:
-        """The channel can be used."""
+        """True if the channel is usable."""
         return not (self.lost or self.finished)
 
     def close(self, fault: Fault | None = None, _within: float = 0.0) -> None:
@@ -44,11 +44,11 @@ class FakeSession(Session):
         """Skip the queue inspection."""
 
     def call_threadsafe(self, callback: Callable[[], None]) -> None:
-        """Call back soon; the only method for other threads."""
+        """Schedule a callback. This is the only thread-safe method."""
         self._callbacks.put(callback)
 
     def turn(self, role: Role) -> None:
-        """Do what is due, or wait a moment for it."""
+        """Run one iteration of the event loop."""
         with suppress(Empty):
             self._callbacks.get(timeout=TICK)()
         if monotonic() >= self._ticked_at + TICK:
@@ -81,7 +81,7 @@ class FakeChannel:
 
 
 def serve(role: Role, channel: FakeChannel, patience: float) -> None:
-    """Run a role to its end. Raises TimeoutError after `patience` seconds without progress."""
+    """Run a role to completion. Raises TimeoutError after `patience` seconds without progress."""
     seen, since = -1, monotonic()
     while not channel.session.finished:
         channel.connect()

@@ -1,4 +1,4 @@
-"""The command `workers check`, its arguments and what it prints."""
+"""The `workers check` command."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def _try_handler(handler: AnyHandler, messages: Sequence[Message], seconds: floa
             patience=2 * seconds + 1,
         )
     except TimeoutError:
-        print(f"it still runs after {2 * seconds:g} s, and cannot be interrupted")
+        print(f"it is still running after {2 * seconds:g} s, and cannot be interrupted")
         return False
     for number, fate in enumerate(consumed.fates, 1):
         [(_, result, error)] = fate.attempts
@@ -80,7 +80,7 @@ def _try_source(origin: Origin, count: int, seconds: float) -> bool:
     except SourceFailedError as failed:
         produced, fault = failed.produced, str(failed)
     for number, message in enumerate(produced.taken, 1):
-        print(f"message {number}  {'  '.join(_told(message))}")
+        print(f"message {number}  {'  '.join(_describe(message))}")
     taken = len(produced.taken)
     if fault or taken < count:
         print(fault or f"it ended after {taken} message{'' if taken == 1 else 's'}")
@@ -96,7 +96,7 @@ def _up_to_a_list(given: Iterable[object]) -> Iterator[Any]:
         yield item
 
 
-def _told(message: Message) -> Iterator[str]:
+def _describe(message: Message) -> Iterator[str]:
     yield f"{len(message.body)} bytes"
     yield f"{message.content_type}"
     if message.headers:
@@ -111,7 +111,7 @@ LARGEST: int = Settings.model_fields["max_body"].default
 
 
 def check(arguments: argparse.Namespace) -> Exit:
-    """Check a handler, a source or a dedup store without a broker, and try it on request.
+    """Check a handler, a source or a dedup store without a broker, and optionally run it.
 
     Reports what kind it is, which variable takes it, and any problem. The module must be installed
     or on PYTHONPATH. Try a handler with --body or --message, and a source with --count. Exits with
@@ -123,14 +123,14 @@ def check(arguments: argparse.Namespace) -> Exit:
     is_named = spec == source.COUNTER or spec.startswith(source.LINES)
     found: Any = None if is_named else loader.load("", spec)
     kind = "source" if is_named else arguments.kind or kind_of(found)
-    _refuse_what_is_of_no_use(arguments, kind, messages)
+    _reject_unused_options(arguments, kind, messages)
     origin = None
     match kind:
         case "handler":
             handlers.check(found, spec)
-            what = "a handler: a call gets one message"
+            what = "a handler: each call gets one message"
             if takes_batches(found):
-                what = "a batch handler: a call gets up to MQ_BATCH messages"
+                what = "a batch handler: each call gets up to MQ_BATCH messages"
         case "source":
             origin = source.load(spec, LARGEST) if is_named else source.of(found, spec)
             position = "with" if origin.has_position else "without"
@@ -169,7 +169,7 @@ def _header(text: str) -> tuple[str, str]:
     return name, value
 
 
-def _refuse_what_is_of_no_use(
+def _reject_unused_options(
     arguments: argparse.Namespace, kind: str, messages: list[Message]
 ) -> None:
     what = f"{arguments.name} is a {kind}"
@@ -191,7 +191,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         help="its kind; default: detected",
     )
     handler = command.add_argument_group(
-        "trying a handler", "Each message is given to it once; its exceptions are shown."
+        "trying a handler", "Runs the handler once per message and shows any exceptions."
     )
     handler.add_argument(
         "--body",
@@ -212,13 +212,13 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     )
     handler.add_argument("--id", help="the messages' id; default: check-1, check-2 ...")
     handler.add_argument(
-        "--header", metavar="NAME=VALUE", action="append", default=[], help="a header of each"
+        "--header", metavar="NAME=VALUE", action="append", default=[], help="add a header"
     )
     handler.add_argument(
         "--redelivered", action="store_true", help="mark the messages as redelivered"
     )
-    giver = command.add_argument_group("trying a source")
-    giver.add_argument(
+    sources = command.add_argument_group("trying a source")
+    sources.add_argument(
         "--count", metavar="N", type=positive(int), default=0, help="show its first N messages"
     )
     command.add_argument(

@@ -35,7 +35,7 @@ class Attempt(NamedTuple):
     """The message as it was delivered, with what the broker adds: `redelivered`, headers."""
     result: Result
     error: BaseException | None
-    """What the handler raised about this message."""
+    """The handler's exception for this message, if any."""
 
 
 @dataclass(eq=False)
@@ -43,12 +43,12 @@ class Fate:
     """The history of one message."""
 
     message: Message
-    """The message as the test gave it."""
+    """The original message."""
     attempts: list[Attempt] = field(default_factory=list)
     dead: Message | None = None
     """The dead letter with its x-death headers, or None if it was acknowledged."""
     reason: str | None = None
-    """Why it is a dead letter, in RabbitMQ's words: `rejected`, or `delivery_limit`."""
+    """RabbitMQ's reason for dead-lettering it: `rejected` or `delivery_limit`."""
     retries: int = 0
     """How often it went through the retry queue."""
 
@@ -134,7 +134,7 @@ class Queue(FakeChannel):
         self._lose_after = lose_after
         self._noted = 0
         self._held: dict[int, Stored] = {}
-        """What was delivered and not answered, by delivery tag."""
+        """Unacknowledged messages, by delivery tag."""
         self._delivered = 0
         """The last delivery tag."""
         self._prefetch = 1
@@ -318,7 +318,7 @@ def consume(
     try:
         broker.serve(Consumer(settings, executor, ConsumerMetrics(), queue.send), queue, patience)
     except TimeoutError:
-        text = f"no handler has returned for {patience:g} s; handler_timeout would end one"
+        text = f"no handler has returned for {patience:g} s; set handler_timeout to interrupt it"
         raise TimeoutError(text) from None
     finally:
         executor.close()

@@ -28,7 +28,7 @@ class SourceFailedError(Exception):
 
 @dataclass(frozen=True)
 class Produced:
-    """What a producer did with the messages of a source."""
+    """The messages that a producer published."""
 
     published: tuple[Message, ...]
     """Every publish in order. Resent messages have the same id and the x-republished header."""
@@ -73,7 +73,7 @@ def produce(
             failure = producer.failure
         except TimeoutError:
             number = len(exchange.published) + 1
-            failure = f"message {number}: it did not come within {patience:g} s"
+            failure = f"message {number}: the source timed out after {patience:g} s"
     produced = Produced(tuple(exchange.published), tuple(exchange.taken))
     if failure:
         raise SourceFailedError(failure, produced)
@@ -93,18 +93,18 @@ class Exchange(FakeChannel):
         self._give_back = set(give_back)
         self._lose_after = lose_after
         self._numbers: dict[str | None, int] = {}
-        """By id: a message that comes again keeps its number."""
+        """Message numbers by id, so that a resent message keeps its number."""
         self._last_tag = 0
 
     def connect(self) -> None:
-        """Begin a session, whose delivery tags begin again at 1."""
+        """Start a session. Delivery tags restart at 1."""
         super().connect()
         self._last_tag = 0
 
     def confirm_delivery(
         self, on_confirm: Callable[[Any], None], callback: Callable[[object], None]
     ) -> None:
-        """Confirm from now on."""
+        """Enable publisher confirms."""
         self._on_confirm = on_confirm
         self.session.call_threadsafe(lambda: callback(None))
 
@@ -118,7 +118,7 @@ class Exchange(FakeChannel):
         _routing_key: str,
         body: bytes,
         properties: BasicProperties,
-        mandatory: bool,  # noqa: ARG002 (what is returned is for `take` to say)
+        mandatory: bool,  # noqa: ARG002 (`take` decides which messages are returned)
     ) -> None:
         """Record a message and schedule its confirm."""
         self._last_tag += 1

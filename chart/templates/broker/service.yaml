@@ -55,7 +55,7 @@ spec:
       targetPort: distribution
 {{- with .alias }}
 ---
-# Only a name in DNS: a second Service with endpoints would be scraped twice.
+# Only a DNS alias: a second Service with endpoints would be scraped twice.
 apiVersion: v1
 kind: Service
 metadata:

@@ -13,7 +13,7 @@ WARNING: externalBroker.url is amqp://: passwords and messages are sent unencryp
 {{- define "rabbitmq-workers.warnings.messages" -}}
 {{- with .Values.broker }}
 {{- if not .persistence.enabled }}
-WARNING: broker.persistence.enabled is false: a broker that moves to another node loses its messages.
+WARNING: broker.persistence.enabled is false: a broker loses its messages whenever its pod is replaced.
 {{- else if and (eq .persistence.retentionPolicy.whenDeleted "Delete") (not .persistence.existingClaim) }}
 WARNING: broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling deletes all messages.
 {{- end }}

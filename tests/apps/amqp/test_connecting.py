@@ -95,7 +95,7 @@ def session(url: str, timeout: float) -> tuple[Fault | None, float]:
     [
         (silent, "the connection"),
         (begun, "the connection"),
-        (logged_in, "the opening of a channel"),
+        (logged_in, "the channel request"),
         (without_queue, "the queue lookup"),
     ],
 )

@@ -1,4 +1,4 @@
-"""A flow for each test."""
+"""Shared fixtures for the fault tests."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ DELIVERY_LIMIT = 20
 
 @pytest.fixture
 def bench(broker: Broker) -> Iterator[Bench]:
-    """Provide a queue with RabbitMQ's own delivery limit: lost connections count towards it."""
+    """Provide a queue with the default delivery limit, since lost connections count towards it."""
     bench = Bench(broker, delivery_limit=DELIVERY_LIMIT)
     bench.declare()
     yield bench

@@ -35,7 +35,7 @@ def test_the_broker_is_stopped_and_started(flow: Flow) -> None:
     flow.ends()
 
 
-def test_the_broker_freezes_for_longer_than_its_heartbeats(flow: Flow) -> None:
+def test_the_broker_freezes_past_the_heartbeat_timeout(flow: Flow) -> None:
     producer, consumer = flow.starts(confirm_timeout=60)
     with frozen(flow.bench.broker.pid):
         for worker in (producer, consumer):
@@ -47,7 +47,7 @@ def test_the_broker_freezes_for_longer_than_its_heartbeats(flow: Flow) -> None:
     flow.ends()
 
 
-def test_the_broker_freezes_for_less(flow: Flow) -> None:
+def test_the_broker_freezes_briefly(flow: Flow) -> None:
     producer, consumer = flow.starts(confirm_timeout=60)
     with frozen(flow.bench.broker.pid):
         producer.until(lambda: producer.metric("unconfirmed") >= 90, "a window that fills")

@@ -37,7 +37,7 @@ def flow(trio: Trio) -> Iterator[Flow]:
     bench.end()
 
 
-def test_the_three_are_restarted_one_after_the_other(flow: Flow, trio: Trio) -> None:
+def test_the_brokers_restart_one_at_a_time(flow: Flow, trio: Trio) -> None:
     flow.starts()
     for member in trio.members:
         trio.settle()
@@ -49,7 +49,7 @@ def test_the_three_are_restarted_one_after_the_other(flow: Flow, trio: Trio) -> 
     flow.ends()
 
 
-def test_a_broker_is_cut_off_from_the_others_with_a_producer_on_it(flow: Flow, trio: Trio) -> None:
+def test_a_broker_with_a_producer_is_partitioned_from_its_peers(flow: Flow, trio: Trio) -> None:
     # A consumer on each: one whose broker is cut off hears nothing, and cannot tell why.
     for member in trio.members:
         flow.consume(url=member.url())
@@ -64,7 +64,7 @@ def test_a_broker_is_cut_off_from_the_others_with_a_producer_on_it(flow: Flow, t
     flow.ends()
 
 
-def test_the_cable_between_workers_and_their_broker_is_pulled(flow: Flow, trio: Trio) -> None:
+def test_workers_are_cut_off_from_their_broker(flow: Flow, trio: Trio) -> None:
     producer, consumer = flow.starts()
     for worker in (producer, consumer):
         before = worker.find("connected")

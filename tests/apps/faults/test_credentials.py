@@ -31,7 +31,7 @@ def test_the_password_is_rotated(flow: Flow, tmp_path: Path) -> None:
     assert "second" not in str(producer.lines + consumer.lines)
 
 
-def test_the_file_with_the_address_is_spoilt_for_a_while(flow: Flow, tmp_path: Path) -> None:
+def test_the_address_file_is_temporarily_invalid(flow: Flow, tmp_path: Path) -> None:
     broker, file = flow.bench.broker, tmp_path / "MQ_URL"
     file.write_text(broker.url())
     flow.settings["secrets_dir"] = tmp_path
@@ -40,7 +40,7 @@ def test_the_file_with_the_address_is_spoilt_for_a_while(flow: Flow, tmp_path: P
     broker.disconnect()
     for worker in (producer, consumer):
         spoilt = worker.wait_for("disconnected", reason="misconfigured")
-        assert "the path is more than a virtual host" in spoilt["detail"]
+        assert "the virtual host contains a slash" in spoilt["detail"]
         assert "s3cret" not in str(worker.lines)
     file.write_text(broker.url())
     flow.recovers(within=10.0)

@@ -49,7 +49,7 @@ def test_the_network_is_a_black_hole(flow: Flow, relay: Relay, way: str) -> None
     flow.ends()
 
 
-def test_a_connection_goes_dead_and_later_ones_do_not(flow: Flow, relay: Relay) -> None:
+def test_a_connection_hangs_but_new_ones_work(flow: Flow, relay: Relay) -> None:
     producer, _ = flow.starts(confirm_timeout=1)
     relay.silence()
     flow.recovers(within=1 + BACK_WITHIN)
@@ -69,7 +69,7 @@ def test_the_network_is_slower_than_the_producer(flow: Flow, relay: Relay) -> No
     assert flow.duplicates == 0
 
 
-def test_every_connection_is_cut_in_the_midst_of_a_frame(flow: Flow, relay: Relay) -> None:
+def test_every_connection_is_cut_in_the_middle_of_a_frame(flow: Flow, relay: Relay) -> None:
     workers = flow.starts()
     producer, _ = workers
     relay.to_broker.cut_after = relay.from_broker.cut_after = 20_011

@@ -16,7 +16,7 @@ HELD_S = 13
 """At a heartbeat of 1 s pika looks every 6 s whether it saw a byte; the second no ends it."""
 
 
-def test_an_alarm_is_on_for_a_while(flow: Flow) -> None:
+def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
     # Shorter than the alarm: a producer that is held back must not take that for a dead peer.
     producer, consumer = flow.starts(confirm_timeout=1)
     flow.bench.broker.ctl("set_vm_memory_high_watermark", "0")

@@ -29,7 +29,7 @@ def test_a_consumer_is_killed_in_a_handler(flow: Flow) -> None:
     flow.ends(killed=(killed,))
 
 
-def test_a_producer_that_keeps_a_mark_is_killed(flow: Flow, tmp_path: Path) -> None:
+def test_a_producer_with_a_checkpoint_is_killed(flow: Flow, tmp_path: Path) -> None:
     mark = tmp_path / "mark"
     killed, _ = flow.starts(window=500, rate=2000, resume=mark)
     killed.signal(signal.SIGKILL)
@@ -45,7 +45,7 @@ def poison(instance: str, count: int) -> set[str]:
     return {f"{instance}-{n}" for n in range(1, count + 1) if n % 10 == 3}
 
 
-def test_poison_comes_with_a_prefetch_of_many(flow: Flow) -> None:
+def test_poison_messages_arrive_with_a_high_prefetch(flow: Flow) -> None:
     producer = flow.produce(count=40)
     consumer = flow.consume(handler="trial:fail_on_poison", prefetch=50)
     assert producer.exit_code() == 0
@@ -56,7 +56,7 @@ def test_poison_comes_with_a_prefetch_of_many(flow: Flow) -> None:
     assert len(consumer.find("failed")) == (DELIVERY_LIMIT + 1) * len(spoilt)
 
 
-def test_a_message_kills_each_worker_that_handles_it_with_a_prefetch_of_many(flow: Flow) -> None:
+def test_messages_crash_their_consumer_with_a_high_prefetch(flow: Flow) -> None:
     # Few deliveries, so that those which only waited beside it would be dead letters, too.
     flow.bench.redeclare(delivery_limit=3)
     producer = flow.produce(count=20)

@@ -39,9 +39,9 @@ def test_a_real_broker_may_be_replaced_by_its_like_and_by_no_older_one(
     management = f"http://127.0.0.1:{broker.management_port}"
     like, older = (guard(management, it, login) for it in ("4.3.6-management", "4.2.10"))
     assert like.returncode == Exit.DRAINED, like.stdout + like.stderr
-    assert "4.3.6 may be replaced by" in like.stdout
+    assert "4.3.6 can be upgraded to" in like.stdout
     assert older.returncode == Exit.FAILED
-    assert "4.3.6 runs, and 4.2.10 is older" in older.stdout
+    assert "4.2.10 is older than the running 4.3.6" in older.stdout
 
 
 @pytest.mark.needs("broker")
@@ -61,8 +61,12 @@ def test_an_older_release_is_left_as_it_is(login: Path) -> None:
     with serving(answers_of("4.1.8", KHEPRI, ("new", "disabled", "stable"), **nodes)) as url:
         result = guard(url, "4.3.6-management", login)
     assert result.returncode == Exit.FAILED
-    assert "the brokers are left as they are\n- " in result.stdout
-    for said in ("upgrade to 4.2, then to 4.3", "flags new are not", "rabbit@1 does not run"):
+    assert "upgrade refused; the brokers are unchanged\n- " in result.stdout
+    for said in (
+        "upgrade to 4.2, then to 4.3",
+        "disabled feature flags: new.",
+        "not running: rabbit@1",
+    ):
         assert said in result.stdout
 
 
@@ -77,7 +81,7 @@ def test_where_no_service_is_there_is_nothing_to_guard(login: Path) -> None:
         (login / name).unlink()
     result = guard("http://nothing.invalid:15672", "4.3.6", login)
     assert result.returncode == Exit.DRAINED, result.stdout
-    assert "nothing runs yet" in result.stdout
+    assert "no brokers yet" in result.stdout
 
 
 def test_a_broker_that_does_not_answer_stops_the_upgrade_and_says_how_to_go_on(

@@ -99,7 +99,7 @@ def test_what_a_stranger_wrote_of_a_death_forges_no_line_and_ends_no_command(
     publish(bench, bench.dead, ("", Properties(message_id="a\nmoved 9\x1b[2J", headers=forged)))
     _, row, *_ = redrive(bench, "--dry-run").stdout.splitlines()
     assert row.split() == [r"a\nmoved", r"9\x1b[2J", "-", "0", "-", "0", "-"]
-    assert "left 1 there: nothing says which queue" in redrive(bench).stdout
+    assert "skipped 1: original queue unknown" in redrive(bench).stdout
 
 
 def test_one_that_is_out_of_retries_goes_back_to_its_queue_and_is_counted_anew(
@@ -139,7 +139,7 @@ def test_a_dry_run_shows_each_letter_and_changes_nothing(bench: Bench) -> None:
     assert re.sub(r" +\d+s +", " AGE ", lines[1]) == f"m1  rejected  1 AGE 0         {bench.queue}"
     assert lines[3].split() == ["-", "-", "0", "-", "0", "-"]
     assert lines[4] == f"would move 2 from {bench.dead}"
-    assert lines[5].startswith("left 1 there: nothing says which queue it died in")
+    assert lines[5].startswith("skipped 1: original queue unknown")
     assert done.returncode == Exit.FAILED
     wait_for_depth(bench, bench.dead, 3)
     again = bench.fetch(bench.dead)
@@ -153,7 +153,7 @@ def test_one_that_died_nowhere_needs_a_target(bench: Bench) -> None:
     publish(bench, bench.dead, ("never died", Properties()))
     done = redrive(bench)
     assert done.returncode == Exit.FAILED
-    assert "name one by --to" in done.stdout
+    assert "choose a target with --to" in done.stdout
     wait_for_depth(bench, bench.dead, 1)
     assert redrive(bench, "--to", bench.queue).returncode == Exit.DRAINED
     assert bench.broker.depth(bench.queue) == 1
@@ -170,7 +170,7 @@ def test_only_the_ids_that_are_named_go_and_one_that_is_not_there_is_told(bench:
     kill(bench, *"abcdef")
     done = redrive(bench, "--id", "e", "b", "z")
     assert done.returncode == Exit.FAILED
-    assert "there is no message z\n" in done.stdout
+    assert "no message has the id z\n" in done.stdout
     assert ids(bench, bench.queue) == ["b", "e"]
     wait_for_depth(bench, bench.dead, 4)
     assert ids(bench, bench.dead) == ["a", "c", "d", "f"]
@@ -190,7 +190,7 @@ def test_a_target_that_is_not_there_keeps_the_letters_where_they_are(bench: Benc
     kill(bench, *"abc")
     done = redrive(bench, "--to", "there-is-none")
     assert done.returncode == Exit.FAILED
-    assert "left 3 there: there is no queue 'there-is-none'" in done.stdout
+    assert "skipped 3: there is no queue 'there-is-none'" in done.stdout
     wait_for_depth(bench, bench.dead, 3)
     assert ids(bench, bench.dead) == ["a", "b", "c"]
 
@@ -203,7 +203,7 @@ def test_a_target_that_is_full_keeps_the_letters_where_they_are(bench: Bench, pa
     done = redrive(bench, "--to", full)
     bench.broker.delete(full)
     assert done.returncode == Exit.FAILED
-    assert f"left 2 there: queue {full!r} takes no more" in done.stdout
+    assert f"skipped 2: queue {full!r} is full or unavailable" in done.stdout
     wait_for_depth(bench, bench.dead, 2)
 
 
@@ -233,7 +233,7 @@ def test_an_empty_queue_is_done_at_once_and_one_that_is_not_there_refused(bench:
     ("arguments", "fault"),
     [
         (["--limit", "0"], "argument --limit: 0: expected a positive int"),
-        (["--max-redrives", "3"], "--max-redrives and --parking go together"),
+        (["--max-redrives", "3"], "--max-redrives and --parking must be used together"),
     ],
 )
 def test_what_does_not_go_together_is_said(bench: Bench, arguments: list[str], fault: str) -> None:

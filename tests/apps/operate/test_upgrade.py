@@ -56,17 +56,17 @@ def test_a_supported_jump_is_let_through(running: str, target: str) -> None:
     [
         ("4.1.8", "4.3.6", "upgrade to 4.2, then to 4.3"),
         ("4.0.9", "4.3.6", "upgrade to 4.2, then to 4.3"),
-        ("3.12.14", "4.3.6", "no release that this guard knows"),
+        ("3.12.14", "4.3.6", "no known upgrade path"),
         ("4.3.6", "4.2.10", "RabbitMQ can't be downgraded"),
-        ("4.2.10", "4.4.0", "newer than what this chart knows"),
-        ("4.3.6", "5.0.0", "newer than what this chart knows"),
+        ("4.2.10", "4.4.0", "this chart doesn't know if"),
+        ("4.3.6", "5.0.0", "this chart doesn't know if"),
     ],
 )
 def test_an_unsupported_jump_is_refused_with_the_way_to_go(
     running: str, target: str, way: str
 ) -> None:
     reason = said(running, target)
-    assert f"{running} runs" in reason
+    assert f"{running} can" in reason or f"the running {running}" in reason
     assert way in reason
 
 
@@ -86,7 +86,7 @@ def test_khepri_in_3_13_can_go_nowhere() -> None:
 def test_flags_that_are_off_are_named_with_the_command_that_enables_them() -> None:
     flags = (*GOOD, Flag("b", False, True), Flag("a", False, True), Flag("trial", False, False))
     reason = said("4.2.10", "4.3.6", flags=flags)
-    assert "feature flags a, b are not enabled" in reason
+    assert "disabled feature flags: a, b." in reason
     assert "`rabbitmqctl enable_feature_flag all`" in reason
     assert "trial" not in reason
     assert said("4.2.9", "4.2.10", flags=flags) == ""
@@ -99,8 +99,10 @@ def test_4_3_wants_khepri_even_where_it_counts_as_an_experiment() -> None:
 
 
 def test_a_cluster_out_of_order_is_not_upgraded() -> None:
-    assert "rabbit@1 does not run" in said("4.2.10", "4.3.6", down=("rabbit@1",))
-    assert "memory of rabbit@0" in said("4.2.10", "4.3.6", alarms=("memory of rabbit@0",))
+    assert "not running: rabbit@1" in said("4.2.10", "4.3.6", down=("rabbit@1",))
+    assert "memory alarm on rabbit@0" in said(
+        "4.2.10", "4.3.6", alarms=("memory alarm on rabbit@0",)
+    )
     assert said("4.3.5", "4.3.6", down=("rabbit@1",)) == ""
 
 
@@ -109,7 +111,7 @@ def test_the_oldest_of_a_half_upgraded_cluster_counts() -> None:
     assert list(refusals(Cluster(versions, flags=GOOD), Version.parse("4.3.6"))) == []
     versions["c"] = Version.parse("4.1.8")
     (reason,) = refusals(Cluster(versions, flags=GOOD), Version.parse("4.3.6"))
-    assert reason.startswith("4.1.8 runs")
+    assert reason.startswith("4.1.8 cannot be upgraded")
 
 
 def test_every_reason_is_given_at_once() -> None:

@@ -42,14 +42,14 @@ def test_a_release_in_order_passes_with_a_line_for_each_check(
     result = check(restricted, "--may-not-declare", "--management", management, "--closed", "1")
     assert (result.returncode, result.stderr) == (Exit.DRAINED, "")
     assert [line[:8] for line in result.stdout.splitlines()] == ["ok      "] * 4
-    assert "restricted may declare nothing" in result.stdout
+    assert "restricted cannot declare queues" in result.stdout
     assert "all brokers have joined" in result.stdout
 
 
 def test_a_user_who_may_declare_is_found_and_leaves_no_queue(broker: Broker) -> None:
     result = check(broker.url(), "--may-not-declare")
     assert result.returncode == Exit.FAILED
-    assert "FAILED  guest may declare queues" in result.stdout
+    assert "FAILED  guest can declare queues" in result.stdout
     assert broker.ask("/api/queues/%2F/checked.must-not-be")[0] == 404
 
 
@@ -94,7 +94,7 @@ def test_a_management_api_that_is_not_there_fails(broker: Broker) -> None:
 def test_a_port_without_tls_that_is_open_fails(broker: Broker) -> None:
     result = check(broker.url(), "--closed", str(broker.amqp_port), "1")
     assert result.returncode == Exit.FAILED
-    assert f"FAILED  127.0.0.1:{broker.amqp_port} answers" in result.stdout
+    assert f"FAILED  127.0.0.1:{broker.amqp_port} is open" in result.stdout
     assert "ok      127.0.0.1:1 is closed" in result.stdout
 
 
@@ -112,7 +112,7 @@ def test_a_queue_that_was_there_as_a_classic_one_fails_with_what_follows(
     result = check(broker.url(), *login, "--queues", "%2F/old=quorum")
     broker.delete("old")
     assert result.returncode == Exit.FAILED
-    assert "FAILED  the queue old is of type classic, and the values say quorum" in result.stdout
+    assert "FAILED  the queue old is of type classic, but the values say quorum" in result.stdout
     assert "poison messages are retried forever" in result.stdout
 
 

@@ -265,9 +265,9 @@ def test_a_source_that_raises_is_over_after_what_it_gave(
         (Publishing("", content_type=""), "the content_type takes 0 bytes; expected 1 to 255"),
         (Publishing("", headers=[1]), "the headers are of type list; expected a dict"),  # type: ignore[arg-type]
         (Publishing("", headers={1: 2}), "the header 1 is not a str"),  # type: ignore[dict-item]
-        (Publishing("", headers={"n" * 256: 2}), "the name of a header takes 256 bytes"),
+        (Publishing("", headers={"n" * 256: 2}), "the header name takes 256 bytes"),
         (Publishing("", headers={"n": {1}}), "AMQP can't encode a header of type set: {1}"),
-        (Publishing("", headers={"n": 1 << 70}), "the headers cannot be written: "),
+        (Publishing("", headers={"n": 1 << 70}), "the headers cannot be encoded: "),
         (Publishing("", headers={"n": "x" * 140_000}), "the headers take 140"),
     ],
 )

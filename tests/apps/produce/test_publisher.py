@@ -135,7 +135,7 @@ def test_a_log_handler_that_publishes_does_not_wait_for_itself(
 
 
 def test_one_text_is_not_taken_for_many_messages(publisher: Publisher) -> None:
-    with pytest.raises(TypeError, match="expected many messages"):
+    with pytest.raises(TypeError, match="expected an iterable of messages"):
         publisher.publish_many("hello", "orders")
 
 

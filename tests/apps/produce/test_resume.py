@@ -163,7 +163,7 @@ def test_a_mark_that_cannot_be_read_is_told(tmp_path: Path) -> None:
 
 def test_two_producers_never_share_a_mark(tmp_path: Path) -> None:
     held = resume.lock(tmp_path / "mark")
-    with pytest.raises(ConfigError, match="another producer uses it"):
+    with pytest.raises(ConfigError, match="another producer is using it"):
         resume.lock(tmp_path / "mark")
     held.close()
     resume.lock(tmp_path / "mark").close()

@@ -391,5 +391,5 @@ def test_a_source_that_fails_raises_and_says_what_came_before(source: Any, fault
 
 
 def test_a_source_that_gives_nothing_ends_the_test() -> None:
-    with pytest.raises(SourceFailedError, match=r"message 1: it did not come within 0\.2 s"):
+    with pytest.raises(SourceFailedError, match=r"message 1: the source timed out after 0\.2 s"):
         produce(partial(iter, lambda: faithful.act(Message(b"linger")), 1), patience=0.2)

@@ -10,16 +10,16 @@ from tests.benchmarks.workers.report import Runs, markdown
 
 PAGE = Path(__file__).parents[3] / "docs/worker-speed.md"
 MEANINGS = {
-    "publish_vs_blocking": "publish rate, to pika's BlockingConnection",
-    "publish_vs_pika_select": "publish rate, to bare pika with 500 in flight",
-    "publish_vs_best_framework": "publish rate, to the best of Celery, Dramatiq and FastStream",
-    "publish_vs_rstream": "publish rate, to rstream",
-    "publish_vs_perftest": "publish rate, to PerfTest",
-    "publish_cpu_vs_pika_select": "CPU time per published message, to bare pika",
-    "consume_vs_pika_select": "consume rate, to bare pika with one ack for 50 messages",
-    "consume_vs_best_framework": "consume rate, to the best of Celery, Dramatiq and FastStream",
-    "consume_vs_kombu": "consume rate, to kombu",
-    "consume_cpu_vs_pika_select": "CPU time per consumed message, to bare pika",
+    "publish_vs_blocking": "publish rate vs. pika's BlockingConnection",
+    "publish_vs_pika_select": "publish rate vs. bare pika with 500 in flight",
+    "publish_vs_best_framework": "publish rate vs. the best of Celery, Dramatiq and FastStream",
+    "publish_vs_rstream": "publish rate vs. rstream",
+    "publish_vs_perftest": "publish rate vs. PerfTest",
+    "publish_cpu_vs_pika_select": "CPU time per published message vs. bare pika",
+    "consume_vs_pika_select": "consume rate vs. bare pika with one ack for 50 messages",
+    "consume_vs_best_framework": "consume rate vs. the best of Celery, Dramatiq and FastStream",
+    "consume_vs_kombu": "consume rate vs. kombu",
+    "consume_cpu_vs_pika_select": "CPU time per consumed message vs. bare pika",
 }
 
 
@@ -53,7 +53,7 @@ The prefetch is 300. The workers acknowledge in batches, after the handler retur
 
 ## Ratios
 
-| the workers' | ratio |
+| workers compared with other clients | ratio |
 | --- | --- |
 {ratios}
 """
