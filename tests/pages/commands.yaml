@@ -30,6 +30,11 @@ followed:
   docs/workers.md#Batches: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
   docs/workers.md#Duplicates: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
 
+# Commands that no test runs, and why.
+excused:
+  docker run --detach --rm --publish 127.0.0.1:5672:5672 rabbitmq:4.3: needs Docker and Docker Hub
+  docker build --push --tag registry.example.com/rabbitmq-workers:v1 apps: needs Docker and Docker Hub
+
 # Single commands. The test fills in placeholders such as NAME.
 run:
   chartproof lint --explain ID: tests/tools/cli/test_cli.py::test_lint_explains_a_rule_without_a_chart

@@ -1,6 +1,6 @@
 """Every command that README.md, the other pages and docs/ show is tried by a test.
 
-commands.yaml says by which one. A command that is new on a page, or has changed,
+commands.yaml names the test, or says why there is none. A command that is new or has changed
 fails here until it is tried.
 """
 
@@ -20,7 +20,7 @@ from tests.pages.commands import ROOT, Typed, commands, tries
 TABLE: Mapping[str, Mapping[str, str]] = yaml.safe_load(
     Path(__file__).with_name("commands.yaml").read_text("utf-8")
 )
-FOLLOWED, RUN = TABLE["followed"], TABLE["run"]
+FOLLOWED, RUN, EXCUSED = TABLE["followed"], TABLE["run"], TABLE["excused"]
 TYPED = tuple(commands())
 
 
@@ -58,12 +58,12 @@ def is_tried(typed: Typed) -> bool:
 
 def test_every_command_is_tried() -> None:
     assert len(TYPED) > 150
-    assert [str(it) for it in TYPED if not is_tried(it)] == []
+    assert [str(it) for it in TYPED if not is_tried(it) and it.text not in EXCUSED] == []
 
 
 def test_every_entry_is_of_a_command_on_a_page() -> None:
     typed = {normal(it.text) for it in TYPED}
-    assert [text for text in RUN if text not in typed] == []
+    assert [text for text in (*RUN, *EXCUSED) if text not in typed] == []
 
 
 @pytest.mark.parametrize("name", FOLLOWED)

@@ -13,7 +13,10 @@ from typing import TYPE_CHECKING, Any
 
 import httpx
 import pytest
+import yaml
 
+from chartproof.chart import Chart
+from chartproof.render import render
 from tests.pages.commands import commands
 from tests.pages.guide import File, follow, steps
 from tests.support.tools import HELM4
@@ -100,6 +103,13 @@ def test_its_handler_writes_into_a_database_from_many_threads(
         handle = run(written()["ledger.py"])["handle"]
         assert consume(handle, [f"{n}" for n in range(50)], threads=4).acked
         assert database.execute("select count(*) from orders").fetchone() == (50,)
+
+
+def test_its_values_select_the_image_that_it_builds(chart: Chart) -> None:
+    (built,) = re.findall(r"^docker build .*--tag (\S+) apps$", PAGE, re.M)
+    (values,) = re.findall(r"^```yaml\n(worker:.*?)^```", PAGE, re.M | re.S)
+    consumer = render(chart, yaml.safe_load(values)).get("Deployment", "consumer")
+    assert consumer.body["spec"]["template"]["spec"]["containers"][0]["image"] == built
 
 
 def written() -> dict[str, str]:
