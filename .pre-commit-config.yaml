@@ -16,7 +16,7 @@ repos:
         name: codespell
         entry: .venv/bin/codespell
         language: system
-        files: ^([^/]+\.md|[^/]+/README\.md|docs/|chart/values\.yaml|tools/chartproof/cli/)
+        files: ^([^/]+\.md|tests/README\.md|apps/|chart/|docs/|tools/)
       - id: mypy
         name: mypy
         entry: .venv/bin/mypy

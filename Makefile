@@ -62,7 +62,7 @@ test-cluster: programs $(filter test-code,$(MAKECMDGOALS))
 lint: .venv/ready ## run ruff, codespell and mypy, and check the chart and its docs
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
-	$(BIN)/codespell *.md */README.md docs chart/values.yaml tools/chartproof/cli
+	$(BIN)/codespell *.md tests/README.md apps chart docs tools
 	$(BIN)/mypy
 	$(BIN)/chartproof lint chart
 	$(BIN)/chartproof docs chart --check --strict
