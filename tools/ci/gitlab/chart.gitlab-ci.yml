@@ -5,7 +5,7 @@ variables:
   CHARTPROOF: ""
 
 .chartproof:
-  image: python:3.13-slim
+  image: python:3.13 # not slim: pip needs git for a git+https URL
   stage: test
   variables:
     PIP_CACHE_DIR: $CI_PROJECT_DIR/.cache/pip
