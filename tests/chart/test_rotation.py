@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import signal
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 import pytest
 
@@ -14,6 +14,7 @@ from chartproof.cluster import standin
 from chartproof.render import render
 from tests.chart.running import ChartBroker
 from tests.support.broker import REGISTERED_S, SETTINGS
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -92,14 +93,6 @@ def broker(chart: Chart) -> Iterator[BusyBroker]:
         yield running
 
 
-def eventually(condition: Callable[[], bool], seconds: float = 30) -> None:
-    """Wait until a condition holds; fail after that many seconds."""
-    end = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < end, f"not within {seconds:g} s"
-        time.sleep(0.2)
-
-
 def test_definitions_from_elsewhere_join_the_charts_and_take_nothing_from_them(
     broker: ChartBroker,
 ) -> None:
@@ -118,10 +111,10 @@ def test_a_running_broker_takes_up_changed_passwords_and_keeps_its_connections(
     old = broker.password("worker")
     with broker.connection("worker", old) as connection:
         broker.change(worker="worker 2", administrator="admin 2", scaler="scaler 2")
-        eventually(lambda: broker.accepts("worker", "worker 2"))
+        wait_until(lambda: broker.accepts("worker", "worker 2"), 30, every_s=0.2)
         connection.process_data_events(0)
         assert connection.is_open
-    eventually(lambda: broker.accepts("admin", "admin 2"))
+    wait_until(lambda: broker.accepts("admin", "admin 2"), 30, every_s=0.2)
     assert not broker.accepts("worker", old)
     assert broker.answer_to("scaler", "scaler 2", "queues/%2F/test")[0] == 200
     assert broker.answer_to("scaler", "scaler 1", "queues/%2F/test")[0] == 401

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 
 from tests.apps.conftest import Bench
+from tests.support.waiting import wait_until
 from workers import HandlerTimeout, Message, Reject, SomeFailed
 from workers.consume.deadline import Completion
 from workers.testing import consume
@@ -162,10 +163,7 @@ def test_an_event_loop_that_a_handler_blocks_is_known() -> None:
 
     thread = threading.Thread(target=completion.over(blocking), args=(None,))
     thread.start()
-    until = time.monotonic() + 20
-    while completion.enforce(time.monotonic()) is None:
-        assert time.monotonic() < until
-        time.sleep(0.01)
+    wait_until(lambda: completion.enforce(time.monotonic()), 20)
     release.set()
     thread.join()
     assert completion.enforce(time.monotonic()) is None

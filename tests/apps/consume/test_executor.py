@@ -9,6 +9,7 @@ from typing import Any, cast
 
 import pytest
 
+from tests.support.waiting import wait_until
 from workers.amqp.session import Session
 from workers.consume.executor import Executor
 from workers.consume.result import Delivery, Outcome, Result
@@ -127,9 +128,7 @@ def test_a_thread_that_has_ended_is_known(monkeypatch: pytest.MonkeyPatch) -> No
     executor = started(nothing)
     assert executor.enforce_deadlines() is None
     executor.put(messages(1))
-    until = monotonic() + PATIENCE
-    while not (fault := executor.enforce_deadlines()) and monotonic() < until:
-        sleep(0.001)
+    fault = wait_until(executor.enforce_deadlines, PATIENCE)
     assert fault == "a thread that runs handlers has ended"
 
 

@@ -12,6 +12,7 @@ from pika.exceptions import ConnectionClosedByBroker
 
 from tests.apps.conftest import Bench
 from tests.apps.running import PATIENCE, Running
+from tests.support.waiting import wait_until
 
 RATE = 300
 """Messages a second, where a test does not say otherwise."""
@@ -109,6 +110,4 @@ class Flow:
         return Counter(properties.message_id for properties, _ in letters)
 
     def _wait_for_dead_letters(self, count: int) -> None:
-        deadline = monotonic() + PATIENCE
-        while self.bench.broker.depth(self.bench.dead) < count:
-            assert monotonic() < deadline, f"fewer than {count} dead letters in {PATIENCE} s"
+        wait_until(lambda: self.bench.broker.depth(self.bench.dead) >= count, PATIENCE)

@@ -9,13 +9,13 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
-from time import monotonic, sleep
 from typing import TypeVar
 from urllib.parse import quote
 
 from chartproof.cluster.processes.container import Container, Mount
 from tests.apps.faults.cables import Cables, inside
 from tests.support.broker import LOGIN, SETTINGS, START_S, Broker
+from tests.support.waiting import wait_until
 
 NAMES = ("a", "b", "c")
 AMQP, MANAGEMENT = 5672, 15672
@@ -108,7 +108,7 @@ class Trio:
         with ThreadPoolExecutor(len(members)) as starts:
             for start in [starts.submit(member.start) for member in members]:
                 start.result()
-        wait_until(self._is_whole, "a cluster of three")
+        wait_until(self._is_whole, START_S, LOOK_S)
 
     @property
     def network(self) -> Path:
@@ -128,13 +128,13 @@ class Trio:
 
     def leader(self, queue: str) -> Member:
         """Return the member that leads a queue."""
-        node = wait_until(lambda: self.members[0].leader(queue), "a leader")
+        node = wait_until(lambda: self.members[0].leader(queue), START_S, LOOK_S)
         (member,) = (each for each in self.members if each.node == node)
         return member
 
     def settle(self) -> None:
         """Wait until each of the three may end without a queue losing its majority."""
-        wait_until(lambda: all(member.is_dispensable() for member in self.members), "quorums")
+        wait_until(lambda: all(member.is_dispensable() for member in self.members), START_S, LOOK_S)
 
     def _is_whole(self) -> bool:
         return all(
@@ -150,12 +150,3 @@ def running() -> Iterator[Trio]:
         cables = stack.enter_context(Cables(NAMES))
         members = [stack.enter_context(Member(name, cables)) for name in NAMES]
         yield Trio(cables, members)
-
-
-def wait_until(look: Callable[[], Made], what: str) -> Made:
-    """Wait until `look` finds something, and return it."""
-    deadline = monotonic() + START_S
-    while not (found := look()):
-        assert monotonic() < deadline, f"no {what} in {START_S} s"
-        sleep(LOOK_S)
-    return found

@@ -5,13 +5,13 @@ from __future__ import annotations
 import copy
 import re
 import struct
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from itertools import islice
 from multiprocessing.context import ForkServerProcess
 from subprocess import CompletedProcess
-from time import monotonic, sleep
+from time import sleep
 from typing import Any, TextIO
 from uuid import uuid4
 
@@ -22,6 +22,7 @@ from tests.apps import program
 from tests.apps.management import serving
 from tests.apps.relay import Relay
 from tests.support.broker import SERVER_NAME, Broker
+from tests.support.waiting import wait_until
 from workers.amqp.verbatim import verbatim_properties
 from workers.operate.move import broker_settings
 from workers.operate.transfer import LULL
@@ -50,7 +51,7 @@ class Pair:
         with self.old.channel() as channel:
             for number in range(count):
                 channel.basic_publish("", queue, b"%1000d" % number, BasicProperties(**properties))
-            until(lambda: self.old.depth(queue) == before + count)
+            wait_until(lambda: self.old.depth(queue) == before + count)
 
     def send(self, queue: str = QUEUE, properties: Any = None, exchange: str = "") -> None:
         with self.old.channel() as channel:
@@ -107,13 +108,6 @@ def relay(broker: Broker) -> Iterator[Relay]:
     relay = Relay(broker.amqp_port)
     yield relay
     relay.close()
-
-
-def until(condition: Callable[[], object]) -> None:
-    deadline = monotonic() + program.PATIENCE
-    while not condition():
-        assert monotonic() < deadline
-        sleep(0.01)
 
 
 def take(side: Broker, queue: str = QUEUE) -> list[tuple[int, Any]]:
@@ -290,7 +284,7 @@ def test_messages_for_a_target_that_is_deleted_meanwhile_stay(pair: Pair, relay:
     pair.fill(200)
     relay.to_broker.hold_after = 1200  # within the first message
     with pair.moving("--to", f"{relay.url}/{pair.new.vhost}") as (_, output):
-        until(lambda: not relay.to_broker.open.is_set())
+        wait_until(lambda: not relay.to_broker.open.is_set())
         pair.new.delete(QUEUE)
         relay.to_broker.open.set()
         assert "the target queue was deleted" in output.read()
@@ -379,7 +373,7 @@ def test_a_connection_cut_mid_batch_loses_nothing(pair: Pair, relay: Relay, side
     done = pair.move(side, f"{relay.url}/{vhost}", MQ_WINDOW=50)
     assert done.returncode == Exit.FAILED
     assert f"disconnected  reason=connection_lost  detail=127.0.0.1:{relay.port}" in done.stderr
-    until(lambda: not pair.consumers())
+    wait_until(lambda: not pair.consumers())
     assert pair.move(MQ_WINDOW=50).returncode == Exit.DRAINED
     assert count_duplicates(pair, 200) <= 50
 
@@ -402,10 +396,10 @@ def test_ten_kills_lose_nothing_keep_the_order_and_mark_duplicates(
     for words, way, count in [*deliveries, *publishes, *confirms, *cancels_and_acks]:
         way.hold_after = count
         with pair.moving(*words, MQ_WINDOW=window):
-            until(lambda way=way: not way.open.is_set())
+            wait_until(lambda way=way: not way.open.is_set())
         relay.cut()
         way.open.set()
-        until(lambda: not pair.consumers())
+        wait_until(lambda: not pair.consumers())
     assert pair.old.depth(QUEUE) > 0
     assert pair.move(MQ_WINDOW=window).returncode == Exit.DRAINED
     assert 0 < count_duplicates(pair, total) <= 10 * window
@@ -417,7 +411,7 @@ def test_sigterm_finishes_the_batch_and_leaves_no_duplicate(pair: Pair, relay: R
     pair.fill(200)
     relay.to_broker.hold_after = 5000
     with pair.moving("--to", f"{relay.url}/{pair.new.vhost}", MQ_WINDOW=10) as (process, _):
-        until(lambda: not relay.to_broker.open.is_set())
+        wait_until(lambda: not relay.to_broker.open.is_set())
         process.terminate()
         relay.to_broker.open.set()
         process.join()
@@ -437,7 +431,7 @@ def test_follow_waits_for_consumers_to_leave_and_finds_new_queues(pair: Pair) ->
             pair.declare("later")
             for queue in (QUEUE, "later"):
                 pair.send(queue)
-                until(lambda queue=queue: pair.new.depth(queue))
+                wait_until(lambda queue=queue: pair.new.depth(queue))
             process.terminate()
             printed = output.read()
             process.join()

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from subprocess import CompletedProcess
-from time import monotonic, sleep
 
 import pika
 import pytest
@@ -13,6 +12,7 @@ import pytest
 from tests.apps import program
 from tests.apps.conftest import Bench, failed_deliveries
 from tests.apps.running import PATIENCE
+from tests.support.waiting import wait_until
 from workers.shutdown import Exit
 
 pytestmark = pytest.mark.needs("broker")
@@ -50,10 +50,7 @@ def kill(bench: Bench, *ids: str, headers: dict[str, object] | None = None) -> N
 
 def wait_for_depth(bench: Bench, queue: str, depth: int) -> None:
     """Wait until so many messages are there."""
-    deadline = monotonic() + PATIENCE
-    while (found := bench.broker.depth(queue)) != depth:
-        assert monotonic() < deadline, f"{found} messages in {queue}, not {depth}"
-        sleep(0.05)
+    wait_until(lambda: bench.broker.depth(queue) == depth, PATIENCE, every_s=0.05)
 
 
 def ids(bench: Bench, queue: str) -> list[str | None]:

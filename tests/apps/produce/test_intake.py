@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from threading import Event, Thread
 from time import monotonic, sleep
 
 import pytest
 
+from tests.support.waiting import wait_until
 from workers import Publishing
 from workers.message import Outgoing, outgoing
 from workers.produce.source import CLOSE_WITHIN, Intake
@@ -32,15 +33,8 @@ def take_all(source: Intake, at_once: int = 9) -> list[bytes]:
         taken.extend(message.body for message in source.take(at_once))
         return source.over
 
-    until(take)
+    wait_until(take, every_s=0.001)
     return taken
-
-
-def until(look: Callable[[], object]) -> None:
-    deadline = monotonic() + PATIENCE
-    while not look():
-        assert monotonic() < deadline, "it never came to pass"
-        sleep(0.001)
 
 
 def counted(seen: list[int]) -> Iterator[str]:
@@ -51,7 +45,7 @@ def counted(seen: list[int]) -> Iterator[str]:
 
 def test_messages_are_numbered_from_where_a_run_goes_on() -> None:
     source = intake(["a", "b"], after=5)
-    until(lambda: source.at_hand == 2)
+    wait_until(lambda: source.at_hand == 2)
     assert [(each.sequence, each.id, each.body) for each in source.take(9)] == [
         (6, "a-6", b"a"),
         (7, "a-7", b"b"),
@@ -67,7 +61,7 @@ def test_a_run_that_was_through_takes_nothing() -> None:
 
 def test_what_can_be_read_again_is_not_at_hand() -> None:
     source = Intake(["a"], made, ahead=5, has_position=True)
-    until(lambda: source.take(0) == [] and not source.over)
+    wait_until(lambda: source.take(0) == [] and not source.over)
     assert source.at_hand == 0
     assert take_all(source) == [b"a"]
 
@@ -75,24 +69,24 @@ def test_what_can_be_read_again_is_not_at_hand() -> None:
 def test_no_more_is_read_ahead_than_the_bound() -> None:
     seen: list[int] = []
     source = intake(counted(seen))
-    until(lambda: source.at_hand == 5)
+    wait_until(lambda: source.at_hand == 5)
     sleep(0.05)
     assert len(seen) == 5
     assert len(source.take(3)) == 3
-    until(lambda: source.at_hand == 5)
+    wait_until(lambda: source.at_hand == 5)
     assert [each.body for each in source.take(9)] == [b"3", b"4", b"5", b"6", b"7"]
     source.close()
 
 
 def test_no_more_bytes_are_held_than_may_be_until_they_are_confirmed() -> None:
     source = Intake(["a" * 6, "b" * 6, "c" * 6, "d"], made, ahead=5, most_bytes=10)
-    until(lambda: source.at_hand == 2)
+    wait_until(lambda: source.at_hand == 2)
     taken = source.take(9)
     sleep(0.05)
     assert [each.body[:1] for each in taken] == [b"a", b"b"]
     assert source.at_hand == 0
     source.let_go(6)
-    until(lambda: source.at_hand == 1)
+    wait_until(lambda: source.at_hand == 1)
     source.let_go(6)
     assert take_all(source) == [b"c" * 6, b"d"]
 
@@ -119,18 +113,18 @@ def noting(*lists: list[str], noted: list[int]) -> Iterator[list[str]]:
 def test_a_source_goes_on_after_a_list_once_all_of_it_is_confirmed() -> None:
     noted: list[int] = []
     source = intake(noting(["a", "b"], ["c"], noted=noted), ahead=1)
-    until(lambda: source.at_hand == 2)
+    wait_until(lambda: source.at_hand == 2)
     source.take(1)
     source.confirm()
     source.take(1)
     sleep(0.05)
     assert noted == []
     source.confirm()
-    until(lambda: source.at_hand == 1)
+    wait_until(lambda: source.at_hand == 1)
     assert noted == [2]
     source.take(1)
     source.confirm()
-    until(lambda: source.over)
+    wait_until(lambda: source.over)
     assert noted == [2, 1]
 
 
@@ -169,14 +163,14 @@ def test_nobody_hears_of_news_after_the_session() -> None:
     source.tell(lambda: heard.append("news"))
     source.tell(None)
     go.set()
-    until(lambda: source.at_hand)
+    wait_until(lambda: source.at_hand)
     assert heard == []
 
 
 def test_after_a_stop_what_was_read_is_still_given_and_nothing_more_is_read() -> None:
     seen: list[int] = []
     source = intake(counted(seen), ahead=3)
-    until(lambda: source.at_hand == 3)
+    wait_until(lambda: source.at_hand == 3)
     source.stop()
     assert not source.over
     assert take_all(source) == [b"0", b"1", b"2"]
@@ -241,7 +235,7 @@ def test_a_source_that_raises_is_over_after_what_it_gave(
     error: BaseException, caplog: pytest.LogCaptureFixture
 ) -> None:
     source = intake(fails_after("a", error=error))
-    until(lambda: source.failure)
+    wait_until(lambda: source.failure)
     assert not source.over
     assert take_all(source) == [b"a"]
     expected = f"the source raised {type(error).__name__}: bad row ("

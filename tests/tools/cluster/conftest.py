@@ -1,8 +1,6 @@
 """Shared fixtures for the engine tests."""
 
 import io
-import time
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -39,11 +37,3 @@ def printed(progress: Progress) -> str:
     """Return the progress display's output."""
     assert isinstance(progress.console.file, io.StringIO)
     return progress.console.file.getvalue()
-
-
-def wait_for(condition: Callable[[], object], within_s: float = 10) -> None:
-    """Poll until a condition holds."""
-    deadline = time.monotonic() + within_s
-    while not condition():
-        assert time.monotonic() < deadline, f"not within {within_s} s"
-        time.sleep(within_s / 1000)

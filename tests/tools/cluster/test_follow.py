@@ -15,7 +15,7 @@ import pytest
 
 from chartproof.cluster import follow
 from chartproof.cluster.follow import FileFollower, Line, PodFollower
-from tests.tools.cluster.conftest import wait_for
+from tests.support.waiting import wait_until
 
 
 @dataclass
@@ -100,9 +100,9 @@ def test_lines_are_given_once_though_the_server_gives_them_again() -> None:
     pod.write(1, "one")
     watch, lines = FakeWatch(pod), Lines()
     with followed(watch, lines):
-        wait_for(lambda: watch.requests > 3)
+        wait_until(lambda: watch.requests > 3, within_s=10)
         pod.write(2, "two")
-        wait_for(lambda: "two" in lines.texts())
+        wait_until(lambda: "two" in lines.texts(), within_s=10)
     assert lines.texts() == ["one", "two"]
 
 
@@ -111,7 +111,7 @@ def test_only_the_recent_lines_of_a_pod_that_was_there_before() -> None:
     pod.write(1, "long ago")
     watch, lines = FakeWatch(pod), Lines()
     with followed(watch, lines, history_s=0):
-        wait_for(lambda: watch.requests > 2)
+        wait_until(lambda: watch.requests > 2, within_s=10)
     assert lines == []
 
 
@@ -122,7 +122,7 @@ def test_all_lines_of_a_pod_that_comes_later_and_it_is_told_that_they_are_all() 
     watch, lines = FakeWatch(old), Lines()
     with followed(watch, lines):
         watch.containers["new"] = new
-        wait_for(lambda: len(lines) == 2)
+        wait_until(lambda: len(lines) == 2, within_s=10)
     assert {line.source: line.whole for line in lines} == {"old/worker": False, "new/worker": True}
     assert [line.text for line in lines if line.early] == ["from the old"]
 
@@ -132,11 +132,11 @@ def test_a_restart_loses_no_line_of_the_run_before() -> None:
     pod.write(1, "first run")
     watch, lines = FakeWatch(pod), Lines()
     with followed(watch, lines):
-        wait_for(lambda: len(lines) == 1)
+        wait_until(lambda: len(lines) == 1, within_s=10)
         pod.write(2, "last words")
         pod.restart()
         pod.write(3, "second run")
-        wait_for(lambda: "second run" in lines.texts())
+        wait_until(lambda: "second run" in lines.texts(), within_s=10)
     assert lines.texts() == ["first run", "last words", "second run"]
     assert [line.whole for line in lines] == [False, False, True]
 
@@ -146,33 +146,33 @@ def test_a_connection_that_breaks_is_taken_up_where_it_broke() -> None:
     pod.write(1, "before")
     watch, lines = FakeWatch(pod), Lines()
     with followed(watch, lines):
-        wait_for(lambda: len(lines) == 1)
+        wait_until(lambda: len(lines) == 1, within_s=10)
         watch.broken = True
         pod.write(2, "meanwhile")
         time.sleep(0.05)
         watch.broken = False
-        wait_for(lambda: len(lines) == 2)
+        wait_until(lambda: len(lines) == 2, within_s=10)
     assert lines.texts() == ["before", "meanwhile"]
 
 
 def test_a_pod_that_is_gone_before_its_log_was_seen_to_end_has_a_cut_log() -> None:
     watch, lines = FakeWatch(Container("a")), Lines()
     with followed(watch, lines):
-        wait_for(lambda: watch.requests > 0)
+        wait_until(lambda: watch.requests > 0, within_s=10)
         watch.broken = True
-        wait_for(lambda: watch.refused > 1)
+        wait_until(lambda: watch.refused > 1, within_s=10)
         del watch.containers["a"]
         watch.broken = False
-        wait_for(lambda: not _following())
+        wait_until(lambda: not _following(), within_s=10)
     assert lines == [Line("a/worker", "", whole=False, cut=True)]
 
 
 def test_the_log_of_a_pod_that_goes_after_its_last_line_is_whole() -> None:
     watch, lines = FakeWatch(Container("a")), Lines()
     with followed(watch, lines):
-        wait_for(lambda: watch.requests > 1)
+        wait_until(lambda: watch.requests > 1, within_s=10)
         del watch.containers["a"]
-        wait_for(lambda: not _following())
+        wait_until(lambda: not _following(), within_s=10)
     assert lines == []
 
 
@@ -181,7 +181,7 @@ def test_an_init_container_that_ended_is_read_once() -> None:
     pod.write(1, "done")
     watch, lines = FakeWatch(pod), Lines()
     with followed(watch, lines):
-        wait_for(lambda: not _following())
+        wait_until(lambda: not _following(), within_s=10)
     assert (lines.texts(), watch.requests) == (["done"], 1)
 
 
@@ -194,14 +194,14 @@ def test_files_are_read_from_their_first_line_and_as_they_grow(tmp_path: Path) -
     log.write_text("one\ntw")
     files, lines = [log], Lines()
     with FileFollower(lambda: files, lines.append):
-        wait_for(lambda: len(lines) == 1)
+        wait_until(lambda: len(lines) == 1, within_s=10)
         with log.open("a") as more:
             more.write("o\n")
-        wait_for(lambda: len(lines) == 2)
+        wait_until(lambda: len(lines) == 2, within_s=10)
         later = tmp_path / "consumer-1.log"
         later.write_text("three\n")
         files.append(later)
-        wait_for(lambda: len(lines) == 3)
+        wait_until(lambda: len(lines) == 3, within_s=10)
     assert lines.texts() == ["one", "two", "three"]
     assert all(line.whole for line in lines)
 

@@ -23,11 +23,12 @@ from chartproof.errors import ChartproofError
 from message_proof import Proof
 from tests.support.command_line import CHARTPROOF
 from tests.support.inline import write_chart
-from tests.tools.cluster.conftest import printed, wait_for
+from tests.support.waiting import wait_until
+from tests.tools.cluster.conftest import printed
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 REPOSITORY = Path(__file__).parents[3]
-eventually = partial(wait_for, within_s=180)
+eventually = partial(wait_until, within_s=180, every_s=0.2)
 # Must be unique on this machine, because the test kills processes by this name.
 RELEASE = f"test-{os.getpid()}"
 FULL_NAME = f"{RELEASE}-rabbitmq-workers"

@@ -15,7 +15,7 @@ from chartproof.cluster.processes import container
 from chartproof.cluster.processes.check import remedy
 from chartproof.cluster.processes.container import NOT_RUN, Container, Mount
 from chartproof.cluster.processes.images import local_image
-from tests.tools.cluster.conftest import wait_for
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -104,7 +104,7 @@ def test_a_kill_takes_all_that_runs_inside() -> None:
     image = local_image()
     wanted = Container(["bash", "-c", script], image.mounts, image.env)
     with container.start(wanted, subprocess.DEVNULL) as process:
-        wait_for(lambda: running_with(mark))
+        wait_until(lambda: running_with(mark), within_s=10)
         process.send_signal(container.KILL)
     assert process.returncode == container.SIGNALLED + signal.SIGKILL
     assert not running_with(mark)
@@ -122,9 +122,9 @@ def test_a_container_ends_with_the_process_that_started_it() -> None:
         "time.sleep(600)\n"
     )
     with subprocess.Popen([sys.executable, "-c", starter, mark]) as process:
-        wait_for(lambda: running_with(f"sleep 600; : {mark}"))
+        wait_until(lambda: running_with(f"sleep 600; : {mark}"), within_s=10)
         os.kill(process.pid, signal.SIGKILL)
-    wait_for(lambda: not running_with(mark))
+    wait_until(lambda: not running_with(mark), within_s=10)
 
 
 def test_what_forbids_containers_is_named_with_its_remedy(tmp_path: Path) -> None:

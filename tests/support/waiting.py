@@ -1,0 +1,24 @@
+"""Waits for a condition instead of a fixed time."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from time import monotonic, sleep
+from typing import TypeVar
+
+Found = TypeVar("Found")
+
+
+def wait_until(
+    condition: Callable[[], Found | None], within_s: float = 60, every_s: float = 0.01
+) -> Found:
+    """Poll until `condition` returns a true value, and return it.
+
+    Raises AssertionError after `within_s` seconds.
+    """
+    __tracebackhide__ = True  # pytest shows the caller's line, which has the condition.
+    deadline = monotonic() + within_s
+    while not (found := condition()):
+        assert monotonic() < deadline, f"the condition is still false after {within_s:g} s"
+        sleep(every_s)
+    return found
