@@ -16,17 +16,17 @@ import (
 type component struct {
 	Name    string   `json:"name"`
 	Command []string `json:"command"`
-	After   string   `json:"after"` // address that must accept connections first, or none
+	After   string   `json:"after"` // optional address to wait for before starting
 }
 
-// supervisor keeps the components running and buries every process that lost its parent.
+// supervisor restarts components and reaps orphaned processes.
 type supervisor struct {
 	logs    string
 	mutex   sync.Mutex
 	running map[int]component
 }
 
-// supervise starts the components in their order and never returns while any process is left.
+// supervise starts the components in order, and blocks until no process is left.
 func supervise(components []component, logs string) error {
 	s := &supervisor{logs: logs, running: map[int]component{}}
 	for _, c := range components {
@@ -51,9 +51,9 @@ func supervise(components []component, logs string) error {
 	}
 }
 
-// start runs a component, its output added to a log file of its name.
+// start runs a component and appends its output to its log file.
 func (s *supervisor) start(c component) {
-	s.mutex.Lock() // so that the process is known before its end can be noticed
+	s.mutex.Lock() // register the process before supervise can reap it
 	defer s.mutex.Unlock()
 	log, err := os.OpenFile(filepath.Join(s.logs, c.Name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {

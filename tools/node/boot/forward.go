@@ -7,10 +7,10 @@ import (
 	"os"
 )
 
-// listener returns the listening socket that this process was given as a file.
+// listener returns the listening socket that this process inherited.
 //
-// A socket stays in the network namespace where it was made: so the node, which has no way out,
-// can be reached from outside at this one port.
+// A socket stays in the network namespace that created it, so the host can reach the isolated node
+// on this one port.
 func listener(file *os.File) (net.Listener, error) {
 	defer file.Close()
 	socket, err := net.FileListener(file)
@@ -20,7 +20,7 @@ func listener(file *os.File) (net.Listener, error) {
 	return socket, nil
 }
 
-// forward joins every connection that the socket accepts to a new one to the address.
+// forward proxies every accepted connection to the address.
 func forward(socket net.Listener, address string) {
 	for {
 		outside, err := socket.Accept()
@@ -32,8 +32,7 @@ func forward(socket net.Listener, address string) {
 	}
 }
 
-// join copies both directions until both have ended: one side may have said all it has to say
-// and still wait for the answer.
+// join copies in both directions until both are done. A half-closed peer may still expect a reply.
 func join(outside net.Conn, address string) {
 	defer outside.Close()
 	inside, err := net.Dial("tcp", address)
@@ -50,7 +49,7 @@ func join(outside net.Conn, address string) {
 	<-answered
 }
 
-// pass copies one direction to its end and passes that end on.
+// pass copies one direction until EOF, then half-closes the destination.
 func pass(from, to net.Conn) {
 	_, _ = io.Copy(to, from)
 	_ = to.(*net.TCPConn).CloseWrite()

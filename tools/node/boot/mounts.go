@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// overlay is a root file system: a shared, unchanged one below and what this node changes above.
+// overlay is a root file system: a shared read-only layer under this node's writable one.
 type overlay struct {
 	Lower  string `json:"lower"`
 	Upper  string `json:"upper"`
@@ -16,13 +16,13 @@ type overlay struct {
 	Target string `json:"target"`
 }
 
-// mount puts a folder of the machine outside at a path inside the root.
+// mount makes a host folder available inside the node.
 type mount struct {
 	Source string `json:"source"`
 	Target string `json:"target"`
 }
 
-// enter makes the overlay the root of this mount namespace, and unmounts all else.
+// enter makes the overlay the root of this mount namespace, and unmounts the old root.
 func enter(root overlay, binds []mount) error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return fmt.Errorf("make mounts private: %w", err)
@@ -44,14 +44,14 @@ func enter(root overlay, binds []mount) error {
 	if err := os.Chdir(root.Target); err != nil {
 		return err
 	}
-	// With one folder as both, the old root comes to lie over the new one, ready to be unmounted.
+	// Passing the same folder twice stacks the old root on the new one, ready to unmount.
 	if err := unix.PivotRoot(".", "."); err != nil {
 		return fmt.Errorf("pivot_root to %s: %w", root.Target, err)
 	}
 	if err := unix.Unmount(".", unix.MNT_DETACH); err != nil {
 		return fmt.Errorf("unmount the old root: %w", err)
 	}
-	// The kubelet passes mounts on to containers. Before the pivot the kernel refuses a shared tree.
+	// The kubelet needs mount propagation. Enable it last, because pivot_root rejects shared mounts.
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SHARED, ""); err != nil {
 		return fmt.Errorf("make mounts shared: %w", err)
 	}

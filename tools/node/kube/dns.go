@@ -9,9 +9,9 @@ import (
 	_ "github.com/coredns/coredns/plugin/kubernetes"
 )
 
-// serveNames runs CoreDNS with the few plugins that a cluster without a way out can use.
+// serveNames runs CoreDNS with only the plugins that an offline cluster needs.
 func serveNames() int {
-	// The order in which a query passes the plugins.
+	// Plugins handle a query in this order.
 	dnsserver.Directives = []string{"bind", "errors", "cache", "kubernetes"}
 	coremain.Run()
 	return 0

@@ -1,6 +1,6 @@
-// Command kube is every component of a Kubernetes node in one binary: the first argument names one.
+// Command kube bundles all Kubernetes node components. The first argument selects one.
 //
-// One binary links the code that the components share once, which saves most of the build time.
+// A single binary links shared code only once, which saves most of the build time.
 package main
 
 import (

@@ -6,9 +6,9 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// namesPod is the DNS server as policies know it from other clusters: a pod of kube-system.
+// namesPod presents the DNS server as a pod in kube-system, where policies expect it.
 //
-// Here it is a program of a node, which no selector could name.
+// It really runs as a node process, which no selector could match.
 func namesPod(address string) *v1.Pod {
 	return &v1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
@@ -24,13 +24,13 @@ func namesPod(address string) *v1.Pod {
 	}
 }
 
-// withNames is what is known of pods, and the DNS server beside them.
+// withNames adds the DNS server to a pod informer.
 type withNames struct {
 	cache.SharedIndexInformer
 	names *v1.Pod
 }
 
-// GetIndexer returns the index in which peers of policies are looked up.
+// GetIndexer returns the index used to look up policy peers.
 func (w withNames) GetIndexer() cache.Indexer {
 	return index{w.SharedIndexInformer.GetIndexer(), w.names}
 }
@@ -40,7 +40,7 @@ type index struct {
 	names *v1.Pod
 }
 
-// Index returns the pods of the same namespace as `of`, where it is asked by namespace.
+// Index includes the DNS server in lookups of its namespace.
 func (i index) Index(name string, of any) ([]any, error) {
 	found, err := i.Indexer.Index(name, of)
 	if err != nil || name != cache.NamespaceIndex {

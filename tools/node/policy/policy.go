@@ -1,4 +1,4 @@
-// Package policy has a node obey NetworkPolicies: what they forbid to its pods is refused.
+// Package policy enforces NetworkPolicies on a node.
 package policy
 
 import (
@@ -19,11 +19,10 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// Run turns the cluster's policies into rules of this network namespace until the context ends.
+// Run keeps the firewall rules in sync with the cluster's policies until the context ends.
 //
-// `node` is the name of the node whose pods the rules are for, `services` the range of addresses
-// that Services have, `names` the address of the DNS server. It needs the commands iptables and
-// ipset.
+// `node` is this node's name, `services` the Service CIDR, and `names` the DNS server's address.
+// It needs iptables and ipset.
 func Run(ctx context.Context, kubeconfig, node, services, names string) error {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
@@ -36,7 +35,7 @@ func Run(ctx context.Context, kubeconfig, node, services, names string) error {
 	if err := await(ctx, client, node); err != nil {
 		return err
 	}
-	// The controller asks for the machine's own name before the one that it is told.
+	// Without this, the controller tries the machine's hostname before HostnameOverride.
 	if err := os.Setenv("NODE_NAME", node); err != nil {
 		return err
 	}
@@ -55,8 +54,8 @@ func Run(ctx context.Context, kubeconfig, node, services, names string) error {
 	if err != nil {
 		return err
 	}
-	// Each change of a pod makes every node rewrite all of its rules, which is of no use while there is
-	// no policy. The first policy brings a full rewrite.
+	// Every pod change makes every node rewrite its rules, so ignore pods until there is a policy.
+	// The first policy triggers a full sync.
 	guarded := cache.FilteringResourceEventHandler{
 		FilterFunc: func(any) bool { return len(policies.GetStore().ListKeys()) > 0 },
 		Handler:    controller.PodEventHandler,
@@ -90,7 +89,7 @@ func follow(informer cache.SharedIndexInformer, handler cache.ResourceEventHandl
 	return err
 }
 
-// unheard takes the heartbeats that the controller would stand still without.
+// unheard discards the controller's heartbeats, which would otherwise block it.
 func unheard(ctx context.Context) chan<- *healthcheck.ControllerHeartbeat {
 	beats := make(chan *healthcheck.ControllerHeartbeat)
 	go func() {

@@ -1,4 +1,4 @@
-// Package storage gives every claim of a cluster's default class a folder as its volume.
+// Package storage provisions a folder for each claim of the default storage class.
 package storage
 
 import (
@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/sig-storage-lib-external-provisioner/v13/controller"
 )
 
-// Provisioner is the name by which a StorageClass asks for these volumes.
+// Provisioner is the name to use in a StorageClass.
 const Provisioner = "chartproof/folder"
 
 // folders makes volumes in one folder that every node sees at the same path.
@@ -22,7 +22,7 @@ const Provisioner = "chartproof/folder"
 // They are "local" volumes because those honour a pod's fsGroup; "hostPath" ones do not.
 type folders struct{ parent string }
 
-// Provision makes the folder of a claim that was scheduled to a node, and ties the volume to it.
+// Provision creates a claim's folder, and pins the volume to the selected node.
 func (f folders) Provision(_ context.Context, o controller.ProvisionOptions) (*v1.PersistentVolume, controller.ProvisioningState, error) {
 	if o.SelectedNodeName == "" {
 		return nil, controller.ProvisioningFinished,
@@ -32,7 +32,7 @@ func (f folders) Provision(_ context.Context, o controller.ProvisionOptions) (*v
 	if err := os.MkdirAll(path, 0o777); err != nil {
 		return nil, controller.ProvisioningFinished, err
 	}
-	// A pod without fsGroup has to be able to write too, whatever this process's umask.
+	// Pods without fsGroup need write access too, regardless of our umask.
 	if err := os.Chmod(path, 0o777); err != nil {
 		return nil, controller.ProvisioningFinished, err
 	}
