@@ -1,4 +1,4 @@
-# The same commands as `make lint`, from the environment that `make` sets up: no tool of its own to download.
+# Runs the checks of `make lint` from .venv, so pre-commit downloads nothing.
 repos:
   - repo: local
     hooks:
@@ -16,7 +16,7 @@ repos:
         name: codespell
         entry: .venv/bin/codespell
         language: system
-        files: ^([^/]+\.md|[^/]+/README\.md|docs/|chart/values\.yaml|tools/chartproof/cli/)
+        files: ^([^/]+\.md|tests/README\.md|apps/|chart/|docs/|tools/)
       - id: mypy
         name: mypy
         entry: .venv/bin/mypy
