@@ -16,7 +16,7 @@ def draw(output: str) -> str:
     stages = [line for line in output.splitlines() if line.startswith("✓")]
     proof = output.strip().rpartition("\n\n")[2]
     text = Text("\n".join(["$ make up", *stages, "...", proof]))
-    text.highlight_regex("✓|proven: .*", "bright_green")
+    text.highlight_regex("✓|proven: .*", "#5fd75f")
     console = Console(record=True, width=64, file=io.StringIO())
     console.print(text)
     # Rich's fonts would come from a third party's server.
