@@ -142,8 +142,8 @@ def _unmovable(listed: Mapping[str, object]) -> str:
 
 def _check_delivery_limit(listed: Mapping[str, Any]) -> None:
     """Warn if a few kills would make the source give up on a batch."""
-    argument = (listed.get("arguments") or {}).get("x-delivery-limit")
-    policy = (listed.get("effective_policy_definition") or {}).get("delivery-limit")
+    argument = (listed.get("arguments") or {}).get("x-delivery-limit", -1)
+    policy = (listed.get("effective_policy_definition") or {}).get("delivery-limit", -1)
     if low := [limit for limit in (argument, policy) if limit in range(DEFAULT_DELIVERY_LIMIT)]:
         detail = "each kill counts towards it, and can drop a batch; stop with Ctrl-C or SIGTERM"
         fields = {"queue": listed["name"], "limit": min(low), "detail": detail}
