@@ -67,8 +67,10 @@ def load(cluster: NodeCluster, reference: str, folder: Path) -> None:
 
 def the_pod(one: Reader) -> Pod | None:
     """Return the release's one pod, once it is ready."""
-    pod: Any
-    (pod,) = Pod.list(namespace=one.target.namespace, api=one.watch.api)
+    pods: list[Any] = list(Pod.list(namespace=one.target.namespace, api=one.watch.api))
+    if not pods:  # Helm can return before the controller has created it.
+        return None
+    (pod,) = pods
     return pod if pod.ready() else None
 
 
