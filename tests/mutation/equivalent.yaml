@@ -49,3 +49,5 @@
   it saves schema validation; a schema cannot make a template crash
 "chartproof.lint.probe.Probe._again: self._render(self.values) or [] -> self._render(self.values)":
   the same render has just succeeded, so this only guards against a chart that fails at random
+"chartproof.lint.rules.immutable_field_carries_no_version.check: any(_changes(release, upgrade)) -> True":
+  it saves a render, and the second comparison finds nothing where the first found nothing

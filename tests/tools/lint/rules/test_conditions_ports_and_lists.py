@@ -35,10 +35,10 @@ def of_ingress(port: str, pod: str = POD) -> list[str]:
     return messages(found_in(POLICY_PORT, pod + POLICY + f"  ingress: [{{ports: [{port}]}}]\n"))
 
 
-def of_egress(rule: str) -> list[str]:
+def of_egress(rule: str, pod: str = POD) -> list[str]:
     """Return what is said of a policy that lets its pods call others at port 9090."""
     egress = f"  egress: [{{{rule}ports: [{{port: 9090}}]}}]\n"
-    return messages(found_in(POLICY_PORT, POD + POLICY + egress))
+    return messages(found_in(POLICY_PORT, pod + POLICY + egress))
 
 
 def test_a_policy_is_about_the_pods_of_its_own_namespace() -> None:
@@ -68,6 +68,10 @@ def test_calls_to_others_than_pods_of_the_release_may_go_to_any_port(rule: str) 
 
 def test_calls_to_pods_of_the_release_go_to_a_port_they_declare() -> None:
     assert of_egress("to: [{podSelector: {matchLabels: {app: web}}}], ") == [OTHER_PORT]
+
+
+def test_a_pod_selector_alone_reaches_no_other_namespace() -> None:
+    assert of_egress("to: [{podSelector: {}}], ", IN_ANOTHER_NAMESPACE) == []
 
 
 def test_a_port_that_a_variable_gives_by_number_is_open_undeclared() -> None:

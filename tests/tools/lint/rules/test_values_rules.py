@@ -35,6 +35,7 @@ def test_what_go_prints_for_a_missing_value_is_found_in_fields_keys_and_notes() 
         (11, "ConfigMap/printed", "data.config"),
         (19, "Secret/encoded", "data.address"),
     ]
+    assert {finding.severity for finding in findings} == {Severity.ERROR}
     printed = [finding.message.partition(" was printed for")[0] for finding in findings]
     nothing = "<nil>"
     assert printed == [
