@@ -141,9 +141,15 @@ def test_helms_own_command_upgrades_what_up_installed(demo: Target) -> None:
 
 
 @pytest.mark.slow
-def test_a_cluster_that_is_named_gets_the_release(
+def test_a_failed_rollout_names_pod_and_cause_and_an_up_on_the_named_context_mends_it(
     demo: Target, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
+    failed = chartproof("up", "chart", *GENTLE, "--set", "consumer.handler=no_such_module:handle")
+    assert failed.returncode == 1
+    assert "no_such_module" in failed.stdout + failed.stderr
+    assert "consumer" in failed.stdout + failed.stderr
+    assert "Traceback" not in failed.stdout + failed.stderr
+
     config = demo.cluster.kubeconfig
     monkeypatch.setenv("KUBECONFIG", str(config))
     context = yaml.safe_load(config.read_text())["current-context"]
@@ -166,14 +172,3 @@ def test_up_brings_back_what_was_there_when_the_machine_was_switched_off(
     assert "start 1 node(s)" in again
     assert "upgrade the release" in again
     assert "proven: lost 0 of" in again
-
-
-@pytest.mark.slow
-@pytest.mark.usefixtures("brought")
-def test_a_rollout_that_cannot_work_says_which_pod_and_why_and_the_next_up_mends_it() -> None:
-    up = chartproof("up", "chart", *GENTLE, "--set", "consumer.handler=no_such_module:handle")
-    assert up.returncode == 1
-    assert "no_such_module" in up.stdout + up.stderr
-    assert "consumer" in up.stdout + up.stderr
-    assert "Traceback" not in up.stdout + up.stderr
-    assert "proven: lost 0 of" in output(chartproof("up", "chart", *GENTLE))
