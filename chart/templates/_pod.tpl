@@ -94,10 +94,15 @@ Usage: dict "values" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe"
 {{- toYaml $fields -}}
 {{- end -}}
 
-{{/* A container's env. Usage: a map of names to scalars, or to references with or without a `valueFrom` key */}}
+{{/*
+A container's env. Later maps win, even with false or an empty string, which `merge` would skip.
+Usage: a list of maps of names to scalars, or to references with or without a `valueFrom` key
+*/}}
 {{- define "rabbitmq-workers.env" -}}
+{{- $env := dict -}}
+{{- range . }}{{ range $name, $value := . }}{{ $_ := set $env $name $value }}{{ end }}{{ end -}}
 env:
-  {{- range $name, $value := . }}
+  {{- range $name, $value := $env }}
   - name: {{ quote $name }}
     {{- if kindIs "map" $value }}
     valueFrom:

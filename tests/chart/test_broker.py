@@ -70,7 +70,7 @@ UNITS = {"M": 1000**2, "G": 1000**3, "Mi": 1024**2, "Gi": 1024**3}
 def test_a_share_of_any_limit_is_exact(
     render: Render, number: Decimal, unit: str, share: int
 ) -> None:
-    resources = {"limits": {"memory": f"{number:f}{unit}"}}
+    resources = {"requests": None, "limits": {"memory": f"{number:f}{unit}"}}
     values = {"persistence": {"enabled": False}, "memoryWatermark": f"{share}%"}
     conf = configuration(render({"broker": {**values, "resources": resources}}))
     # Kubernetes rounds the bytes of a quantity up.

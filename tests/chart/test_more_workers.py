@@ -324,3 +324,34 @@ def test_what_is_extra_may_name_objects_of_the_release(render: Render) -> None:
 def test_a_wrong_value_of_a_worker_fails_with_its_path(render: Render, expression: str) -> None:
     with pytest.raises(ValuesError, match="workers"):
         render(load_values(sets=[expression]))
+
+
+@pytest.mark.parametrize(
+    ("shared", "own"),
+    [
+        ("strategy.rollingUpdate.maxSurge=1", "strategy.type=Recreate"),
+        ("livenessProbe.httpGet.port=80", "livenessProbe.exec.command={ls}"),
+        ("env.A.secretKeyRef.name=a", "env.A.configMapKeyRef.name=a"),
+        ("env.A.valueFrom.secretKeyRef.name=a", "env.A.secretKeyRef.name=b"),
+    ],
+)
+def test_a_workers_choice_replaces_the_inherited_alternative(
+    render_with: Render, shared: str, own: str
+) -> None:
+    sets = ("workers.mails.role=consumer", f"workers.mails.{own}")
+    inheriting = render_with(*sets, f"consumer.{shared}").get("Deployment", "mails")
+    assert inheriting.body == render_with(*sets).get("Deployment", "mails").body
+
+
+def test_a_worker_can_leave_an_external_urls_virtual_host_for_the_default(
+    render_with: Render,
+) -> None:
+    external = ("broker.enabled=false", "externalBroker.url=amqp://u:p@h/shop")
+    secret = render_with(*external, "consumer.vhost=/").get("Secret", "consumer")
+    assert secret.body["stringData"]["MQ_URL"] == "amqp://u:p@h/%2F"
+
+
+@pytest.mark.parametrize("component", ["broker", "producer", "consumer"])
+def test_a_mount_needs_a_path(render: Render, component: str) -> None:
+    with pytest.raises(ValuesError, match="mountPath"):
+        render({component: {"extraVolumeMounts": [{"name": "cache"}]}})

@@ -123,6 +123,7 @@ REFUSED: list[tuple[dict[str, Any], str]] = [
         {"policies": {"a": {"pattern": "a(b", "definition": {"max-length": 5}}}},
         "not a valid regular",
     ),
+    ({"policies": {"a": {"pattern": r"^[\w-.]+$", "definition": {"expires": 5}}}}, "dash last"),
     ({"users": {"a": {"permissions": {"/": {"read": "*"}}}}}, "users.a.permissions./.read"),
     ({"exchanges": {"a": {"type": "x-consistent-hash"}}}, "add it to broker.plugins"),
     ({"exchanges": {"a": {"type": "x-weighted"}}}, "x-local-random"),
@@ -209,6 +210,7 @@ def refused_definitions(values: dict[str, Any]) -> dict[str, Any]:
         r"^(?!amq\.).*",
         r"^a(?<=a)b$",
         r"^[\w-]+\.dead$",
+        r"^[a-z]\d-[\w\-.]\[\d-a",
         "^a{2,5000}$",
         r"(a)\1",
         "a*+b",
@@ -273,6 +275,8 @@ def test_settings_of_another_series_are_left_to_it(render: Callable[..., Release
     mirrored = {"ha-all": {"pattern": ".*", "definition": {"ha-mode": "all"}}}
     old = {"image": {"tag": "3.13.7-management"}}
     assert render({"policies": mirrored, "broker": old}).manifests
+    (fault,) = faults(render, {"policies": mirrored, "broker": {"image": {"tag": "4.2.1"}}})
+    assert "RabbitMQ 4 has no mirrored queues" in fault
 
 
 def verified(broker: ChartBroker, words: list[str], login: Path) -> str:

@@ -160,7 +160,7 @@ def test_a_workers_list_entries_need_the_fields_that_kubernetes_requires(
 def test_a_quantity_is_any_that_kubernetes_knows(
     render: Callable[..., Release], quantity: str
 ) -> None:
-    limits = {"resources": {"limits": {"memory": quantity}}}
+    limits = {"resources": {"requests": None, "limits": {"memory": quantity}}}
     release = render({"consumer": limits})
     pod = release.get("Deployment", "consumer").body["spec"]["template"]["spec"]
     assert pod["containers"][0]["resources"]["limits"]["memory"] == quantity

@@ -117,12 +117,45 @@ def test_only_a_policy_of_a_priority_above_0_displaces_a_queues_limits(render: R
     assert priorities["test"] == priorities["test.dead"]
 
 
-def test_a_policy_of_the_values_takes_the_place_of_the_charts_own_of_its_name(
-    render: Render,
-) -> None:
+def test_a_policy_cannot_replace_the_one_that_keeps_a_workers_dead_letters(render: Render) -> None:
     policies = {"orders": {"pattern": "^orders$", "definition": {"max-length": 10}}}
-    release = render({"consumer": {"queue": "orders"}, "policies": policies})
-    assert named(release, "policies", "orders")["definition"] == {"max-length": 10}
+    (fault,) = faults(render, {"consumer": {"queue": "orders"}, "policies": policies})
+    assert fault.startswith("policies.orders conflicts with the chart's policy")
+
+
+@pytest.mark.parametrize(
+    "path",
+    [
+        "policies.all.definition.dead-letter-exchange",
+        "policies.all.definition.alternate-exchange",
+        "queues.orders.arguments.x-dead-letter-exchange",
+        "exchanges.events.arguments.alternate-exchange",
+    ],
+)
+def test_messages_are_not_handed_to_a_missing_exchange(render_with: Render, path: str) -> None:
+    sets = ("policies.all.pattern=.*", "policies.all.definition.max-length=9", f"{path}=spare")
+    (fault,) = faults(render_with, *sets)
+    assert fault.startswith(f"{path} is spare, but there is no exchange of that name")
+    for way_out in ("exchanges.spare.type=fanout", "broker.definitions.existingSecret=theirs"):
+        assert render_with(*sets, way_out).manifests
+
+
+@pytest.mark.parametrize("type_", ["quorum", "classic", "stream"])
+def test_a_queue_is_declared_in_its_workers_virtual_host(render: Render, type_: str) -> None:
+    producer, queues = {"queue": "orders", "vhost": "shop"}, {"orders": {"type": type_}}
+    release = render({"vhosts": ["shop"], "producer": producer, "queues": queues})
+    assert named(release, "queues", "orders")["vhost"] == "shop"
+
+
+@pytest.mark.parametrize("vhost", ["workers.orders.vhost=shop", "queues.orders.vhost=shop"])
+def test_dead_letters_are_consumed_in_their_queues_virtual_host(
+    render_with: Render, vhost: str
+) -> None:
+    orders = "workers.orders.role=consumer,workers.orders.queue=orders"
+    dead = "workers.dead.role=consumer,workers.dead.queue=orders.dead"
+    release = render_with("vhosts={shop}", vhost, orders, dead)
+    assert named(release, "queues", "orders.dead")["vhost"] == "shop"
+    assert release.get("Secret", "dead").body["stringData"]["MQ_URL"].endswith("/shop")
 
 
 def test_dead_letters_go_to_an_exchange_that_is_there_by_whichever_value(
@@ -197,7 +230,7 @@ def test_a_worker_may_take_the_dead_letters_of_another_queue_as_they_are(render:
             "workers": {
                 "mender": {"role": "consumer", "queue": "test.dead"},
                 "clerk": {"role": "consumer", "queue": "orders.dead"},
-                "payer": {"role": "consumer", "queue": "bills.dead"},
+                "payer": {"role": "consumer", "queue": "bills.dead", "vhost": "/"},
             },
         }
     )
@@ -390,7 +423,7 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
         ),
         (
             {"policies": {"test": {"pattern": "a", "definition": {"max-length": 1}}}},
-            "policies.test conflicts with the chart's policy for queue.name",
+            "policies.test conflicts with the chart's policy for the queue test",
         ),
         (
             {"policies": {"test.dead": {"pattern": "a", "definition": {"max-length": 1}}}},

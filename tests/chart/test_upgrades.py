@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -10,12 +11,17 @@ from typing import Any
 import pytest
 
 from chartproof.chart import Chart
+from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import render as render_chart
 from chartproof.values import merge
+from tests.chart.pods import container
+from tests.chart.refusals import faults
 
 Render = Callable[..., Release]
 
+BROKER = "release-name-rabbitmq-workers-broker"
+FIRST_CLAIM = f"data-{BROKER}-0"
 PINNED = {
     "broker": {
         "replicas": 3,
@@ -106,3 +112,61 @@ def test_a_change_restarts_those_it_concerns(
     before, after = pod_templates(render(PINNED)), pod_templates(render(merge(PINNED, change)))
     changed = {name.rpartition("-")[2] for name in before if before[name] != after[name]}
     assert changed == restarted
+
+
+def upgrade_of(release: Release, ready: int = 1) -> RenderOptions:
+    """Return the options of an upgrade that finds the release's brokers, `ready` of them ready."""
+    live = {**release.get("StatefulSet", "broker").body, "status": {"readyReplicas": ready}}
+    return RenderOptions(is_upgrade=True, objects=(json.dumps(live),))
+
+
+def persistence(**values: str) -> dict[str, Any]:
+    return {"broker": {"persistence": values}}
+
+
+def node_name(name: str) -> dict[str, Any]:
+    return {"broker": {"env": {"RABBITMQ_NODENAME": name}}}
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "left"),
+    [("mine", "", "mine"), ("", "mine", FIRST_CLAIM), ("", FIRST_CLAIM, ""), (FIRST_CLAIM, "", "")],
+)
+def test_an_upgrade_names_the_claim_that_it_would_leave_behind(
+    render: Render, before: str, after: str, left: str
+) -> None:
+    upgrade = upgrade_of(render(persistence(existingClaim=before)))
+    (fault,) = faults(render, persistence(existingClaim=after), upgrade)
+    assert (f"without the messages in the claim {left}" in fault) is bool(left)
+
+
+def test_a_size_that_kubernetes_rewrites_in_thousandths_is_unchanged(render: Render) -> None:
+    values = persistence(size="2.2Gi")
+    (live,) = upgrade_of(render(values)).objects
+    rewritten = RenderOptions(is_upgrade=True, objects=(live.replace("2.2Gi", "2362232012800m"),))
+    assert render(values, rewritten).manifests
+
+
+def test_a_storage_class_cannot_be_unset(render: Render) -> None:
+    (fault,) = faults(render, {}, upgrade_of(render(persistence(storageClass="fast"))))
+    assert 'the volumes were created with "fast"' in fault
+
+
+@pytest.mark.parametrize(("before", "after"), [({}, node_name("a@b.c")), (node_name("a@b.c"), {})])
+def test_only_a_broker_that_is_down_may_get_another_node_name(
+    render: Render, before: dict[str, Any], after: dict[str, Any]
+) -> None:
+    (fault,) = faults(render, after, upgrade_of(render(before)))
+    assert fault.startswith("broker.env.RABBITMQ_NODENAME would rename the node")
+    assert render(after, upgrade_of(render(before), ready=0)).manifests
+
+
+def test_a_node_name_may_be_spelled_out(render: Render) -> None:
+    same = node_name(f"rabbit@{BROKER}-0.{BROKER}-nodes.default.svc.cluster.local")
+    assert render(same, upgrade_of(render())).manifests
+
+
+def test_long_node_names_are_turned_off_by_an_unquoted_false(render_with: Render) -> None:
+    env = "broker.env.RABBITMQ_NODENAME=rabbit@old,broker.env.RABBITMQ_USE_LONGNAME=false"
+    broker = container(pod_templates(render_with(env))[BROKER]["spec"], "broker")
+    assert {"name": "RABBITMQ_USE_LONGNAME", "value": "false"} in broker["env"]

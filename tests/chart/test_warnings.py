@@ -102,6 +102,14 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             "policies.most overrides the chart's policy for the queue test",
         ),
         (
+            [
+                "queues.rest.type=classic,queues.rest.deadLetter.queue=test",
+                "policies.all.pattern=.*,policies.all.applyTo=classic_queues",
+                "policies.all.priority=1,policies.all.definition.max-length=9",
+            ],
+            "policies.all overrides the chart's policy for the queue rest",
+        ),
+        (
             ["broker.plugins={rabbitmq_delayed_message_exchange,rabbitmq_mqtt}"],
             "broker.plugins has rabbitmq_delayed_message_exchange, which the official image lacks",
         ),
@@ -151,7 +159,10 @@ def test_where_dead_letters_are_kept_there_is_nothing_to_warn_of(
     assert warnings(release) == []
 
 
-@pytest.mark.parametrize("narrower", ["policies.all.priority=0", "policies.all.pattern=^mails"])
+@pytest.mark.parametrize(
+    "narrower",
+    ["policies.all.priority=0", "policies.all.pattern=^mails", "policies.all.vhost=a,vhosts={a}"],
+)
 def test_a_policy_that_does_not_count_for_a_workers_queue_is_no_risk(
     render_with: Callable[..., Release], narrower: str
 ) -> None:
@@ -189,6 +200,17 @@ def test_passwords_in_the_values_are_named_and_not_shown(
     ("sets", "noted"),
     [
         ([], True),
+        ([*SAFE, "users.shop.username=shop"], True),
+        ([*SAFE, "users.shop.existingSecret=shop"], False),
+        ([*SAFE, "broker.tls.enabled=true"], True),
+        (
+            [
+                *SAFE,
+                "broker.tls.enabled=true,broker.tls.source=existingSecret",
+                "broker.tls.existingSecret=mine",
+            ],
+            False,
+        ),
         (["broker.auth.password=a", "broker.auth.workerPassword=b"], True),
         (
             [

@@ -79,6 +79,11 @@ node's memory.
 {{- $_ := set .facts "memory" (dict "limit" $limit "watermark" $watermark) -}}
 {{- end -}}
 
+{{/* The default node name. Kubernetes expands the variables. Usage: root */}}
+{{- define "rabbitmq-workers.broker.nodeName" -}}
+rabbit@$(POD_NAME).{{ .facts.broker }}-nodes.$(POD_NAMESPACE).svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
 {{- define "rabbitmq-workers.broker.image" -}}
 {{- $tag := printf "%s-management" .Chart.AppVersion -}}
 {{- include "rabbitmq-workers.image" (dict "root" . "image" .Values.broker.image "tag" $tag) -}}

@@ -46,9 +46,7 @@ because one invalid policy aborts the import of its file.
       "routing_key" ""
       "arguments" dict) -}}
 {{- end -}}
-{{- /* Policy names are unique, so the user's policy replaces the chart's. */ -}}
-{{- $own := get $.Values.policies $name -}}
-{{- if and $limits (not (and $own (eq ($own.vhost | default "/") $vhost))) -}}
+{{- if $limits -}}
 {{- $policies = append $policies (dict
       "name" $name
       "vhost" $vhost
@@ -148,9 +146,8 @@ Sets `.facts.described`, every queue by name. A worker's quorum queue gets its d
 {{- define "rabbitmq-workers.facts.described" -}}
 {{- $queues := dict -}}
 {{- range $name, $vhost := .facts.queues -}}
-{{- if eq (dig $name "type" "quorum" $.Values.queues) "quorum" -}}
-{{- $_ := set $queues $name (merge (dict "vhost" $vhost) (omit $.Values.queue "name")) -}}
-{{- end -}}
+{{- $isQuorum := eq (dig $name "type" "quorum" $.Values.queues) "quorum" -}}
+{{- $_ := set $queues $name (merge (dict "vhost" $vhost) ($isQuorum | ternary (omit $.Values.queue "name") dict)) -}}
 {{- end -}}
 {{- if .Values.tests.enabled -}}
 {{- $vhost := "" -}}

@@ -2,7 +2,6 @@
 {{- if .Values.broker.enabled -}}
 {{- $scope := dict "root" . "component" "broker" "values" .Values.broker -}}
 {{- $files := include "rabbitmq-workers.broker.files" . -}}
-{{- $nodes := printf "%s-nodes" .facts.broker -}}
 {{- with .Values.broker -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -10,7 +9,7 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .annotations) $scope) | nindent 2 }}
 spec:
   replicas: {{ .replicas }}
-  serviceName: {{ $nodes }}
+  serviceName: {{ $.facts.broker }}-nodes
   # After a full shutdown, no broker is ready until a majority runs. Starting them in order would deadlock.
   podManagementPolicy: Parallel
   selector:
@@ -57,12 +56,12 @@ spec:
                 "POD_NAMESPACE" (dict "fieldRef" (dict "fieldPath" "metadata.namespace"))
                 "RABBITMQ_CONF_ENV_FILE" "/etc/rabbitmq/conf.d/environment.sh"
                 "RABBITMQ_ENABLED_PLUGINS_FILE" "/etc/rabbitmq/conf.d/enabled_plugins"
-                "RABBITMQ_NODENAME" (printf "rabbit@$(POD_NAME).%s.$(POD_NAMESPACE).svc.%s" $nodes $.Values.clusterDomain)
+                "RABBITMQ_NODENAME" (include "rabbitmq-workers.broker.nodeName" $)
                 "RABBITMQ_USE_LONGNAME" "true" }}
           {{- if .advancedConfig }}{{ $_ := set $own "RABBITMQ_ADVANCED_CONFIG_FILE" "/etc/rabbitmq/conf.d/advanced.config" }}{{ end }}
           {{- if and .spreadLeaders (gt (int .replicas) 1) }}{{ $_ := set $own "SPREAD_LEADERS_OVER" .replicas }}{{ end }}
           {{- with .definitions.existingSecret }}{{ $_ := set $own "DEFINITIONS_FROM" . }}{{ end }}
-          {{- include "rabbitmq-workers.env" (merge (dict) .env $own) | nindent 10 }}
+          {{- include "rabbitmq-workers.env" (list $own .env) | nindent 10 }}
           ports:
             {{- range $.facts.ports }}
             - name: {{ quote .name }}

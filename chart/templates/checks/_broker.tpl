@@ -97,7 +97,8 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- $watermark := .facts.memory.watermark -}}
 {{- $limit := .facts.memory.limit -}}
 {{- with .Values.broker }}
-{{- if and .extraConfig .persistence.enabled }}
+{{- $isSized := and .persistence.enabled (not .persistence.existingClaim) }}
+{{- if and .extraConfig $isSized }}
 {{- $free := regexFind "(?m)^\\s*disk_free_limit\\.absolute\\s*=\\s*\\S+" .extraConfig | trim }}
 {{- $freeBytes := regexFind "\\S+$" $free | trimSuffix "B" | include "rabbitmq-workers.bytes" | int64 }}
 {{- if ge $freeBytes (include "rabbitmq-workers.bytes" .persistence.size | int64) }}
@@ -113,7 +114,7 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 - broker.memoryWatermark is {{ .memoryWatermark }} of broker.resources.limits.memory, which is {{ $given | default "not set" }}: set the limit, or the watermark itself, to a quantity such as 2Gi
 {{- else if and $limit (ge (int64 $watermark) (int64 $limit)) }}
 - broker.memoryWatermark is {{ .memoryWatermark }}, not below broker.resources.limits.memory, {{ include "rabbitmq-workers.text" $given }}: the broker would run out of memory before it blocks publishers; lower the watermark or raise the limit
-{{- else if and .persistence.enabled (lt (include "rabbitmq-workers.bytes" .persistence.size | int64) (mul 2 (int64 $watermark))) }}
+{{- else if and $isSized (lt (include "rabbitmq-workers.bytes" .persistence.size | int64) (mul 2 (int64 $watermark))) }}
 - broker.persistence.size is {{ .persistence.size }}, less than twice the memory watermark of {{ $watermark }} bytes (broker.memoryWatermark {{ .memoryWatermark }}{{ with $given }}, broker.resources.limits.memory {{ include "rabbitmq-workers.text" . }}{{ end }}): the broker blocks publishers when free disk space falls below the watermark; use a larger volume
 {{- end }}
 {{- end }}

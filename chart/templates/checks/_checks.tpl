@@ -36,6 +36,14 @@ starting with a dash.
 {{- end }}
 {{- end }}
 {{- end }}
+{{- range $name, $limit := $resources.limits }}
+{{- $request := get ($resources.requests | default dict) $name }}
+{{- with include "rabbitmq-workers.amount" $limit }}
+{{- if gt (include "rabbitmq-workers.amount" $request | float64) (float64 .) }}
+- {{ $path }}.resources.requests.{{ $name }} is {{ $request }}, above {{ $path }}.resources.limits.{{ $name }}, {{ $limit }}: lower the request or raise the limit
+{{- end }}
+{{- end }}
+{{- end }}
 {{- include "rabbitmq-workers.checks.labels" (dict "path" (printf "%s.podLabels" $path) "labels" .podLabels) }}
 {{- with .serviceAccount }}
 {{- if and .create .name }}

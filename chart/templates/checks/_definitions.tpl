@@ -6,6 +6,11 @@ series, so policy keys and queue arguments are only checked for that series.
 {{- $values := .Values -}}
 {{- range $name, $policy := $values.policies }}
 {{- include "rabbitmq-workers.checks.pattern" (dict "path" (printf "policies.%s.pattern" $name) "pattern" $policy.pattern) }}
+{{- range $key, $_ := $policy.definition }}
+{{- if and (hasPrefix "ha-" $key) (not (regexMatch "^v?3\\b" ($.facts.version | default $values.broker.image.tag))) }}
+- policies.{{ $name }}.definition.{{ $key }}: RabbitMQ 4 has no mirrored queues; remove this key and use quorum queues, which are replicated
+{{- end }}
+{{- end }}
 {{- end }}
 {{- range $name, $user := $values.users }}
 {{- range $vhost, $may := $user.permissions }}
@@ -49,9 +54,7 @@ series, so policy keys and queue arguments are only checked for that series.
 {{- $path := printf "policies.%s.definition.%s" $name $key }}
 {{- if hasKey $known.policies $key }}
 {{- include "rabbitmq-workers.checks.form" (dict "path" $path "value" $value "form" (get $known.policies $key)) }}
-{{- else if hasPrefix "ha-" $key }}
-- {{ $path }}: RabbitMQ 4 has no mirrored queues; remove this key and use quorum queues, which are replicated
-{{- else }}
+{{- else if not (hasPrefix "ha-" $key) }}
 {{- $plugin := "" }}
 {{- range $name, $settings := $known.pluginPolicies }}{{ if hasKey $settings $key }}{{ $plugin = $name }}{{ end }}{{ end }}
 {{- if $plugin }}
@@ -136,5 +139,7 @@ Usage: dict "path" PATH "pattern" STRING
 {{- $common = regexReplaceAll "([*+?])\\+" $common "$1" -}}
 {{- if not (or $own (regexMatch (printf "^(?:%s|)" $common) "")) }}
 - {{ .path }} is {{ quote .pattern }}, which is not a valid regular expression{{ if hasPrefix "*" .pattern }}: use ".*" to match everything{{ end }}
+{{- else if and (not $own) (regexMatch `(^|[^\\])\[[^\]]*\\[dswDSW]-[^\]]` .pattern) }}
+- {{ .path }} is {{ quote .pattern }}, but RabbitMQ rejects a range that starts with \w, \d or \s: put the dash last in the brackets
 {{- end }}
 {{- end -}}

@@ -79,8 +79,8 @@
 - broker.service.nodePorts has {{ $name }}, but no port has that name: correct it or add it to broker.extraPorts
 {{- end }}
 {{- end }}
-{{- if and (eq .ipFamilyPolicy "SingleStack") (gt (len .ipFamilies) 1) }}
-- broker.service.ipFamilyPolicy is SingleStack, but broker.service.ipFamilies has {{ join " and " .ipFamilies }}: remove one, or use PreferDualStack or RequireDualStack
+{{- if and (has .ipFamilyPolicy (list "" "SingleStack")) (gt (len .ipFamilies) 1) }}
+- broker.service.ipFamilyPolicy is {{ .ipFamilyPolicy | default "empty" }}, but broker.service.ipFamilies has {{ join " and " .ipFamilies }}: remove one, or use PreferDualStack or RequireDualStack
 {{- end }}
 {{- if eq .type "ClusterIP" }}
 {{- if .nodePorts }}

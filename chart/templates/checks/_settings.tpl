@@ -11,8 +11,8 @@ setting are harmful, its pattern includes them.
       "(listeners\\.(tcp|ssl)(|\\.default|\\.[^=\\s]+\\s*=\\s*(\\S*:)?567[12])|(management|prometheus)\\.(tcp|ssl)\\.port|management\\.listener\\.[a-z.]+)" $ports
       "(management|prometheus)\\.(tcp|ssl)\\.ip\\s*=\\s*(127\\.|::1|localhost)\\S*" "probes and Prometheus connect from outside the pod; restrict access with networkPolicy"
       "prometheus\\.path" "the ServiceMonitor scrapes /metrics"
-      "vm_memory_high_watermark\\.relative" "the chart's absolute limit takes precedence; set broker.memoryWatermark"
-      "disk_free_limit\\.relative" "the chart's absolute limit takes precedence; use disk_free_limit.absolute"
+      "vm_memory_high_watermark(|\\.relative|\\.absolute)" "set broker.memoryWatermark, which is checked against the memory limit"
+      "disk_free_limit(|\\.relative)" "the chart's absolute limit takes precedence; use disk_free_limit.absolute"
       "(management\\.)?(load_definitions|definitions\\.[a-z_.]+)" "set broker.definitions"
       "cluster_formation\\.peer_discovery_backend" "set broker.replicas to form a cluster"
       "management\\.disable_basic_auth\\s*=\\s*true" "`helm test` and KEDA use basic auth"
@@ -23,13 +23,18 @@ setting are harmful, its pattern includes them.
 {{- $key := "ssl_options\\.(verify\\s*=\\s*verify_none|fail_if_no_peer_cert\\s*=\\s*true)" }}
 {{- $_ := set $hints $key "set broker.tls.verifyClients, which also gives the workers a certificate" }}
 {{- end }}
+{{- range $.facts.workers }}
+{{- if not .values.existingSecret }}
+{{- $_ := set $hints "proxy_protocol\\s*=\\s*true" "the workers connect directly; give each an existingSecret with the proxy's URL" }}
+{{- end }}
+{{- end }}
 {{- range $key, $hint := $hints }}
 {{- with regexFind (printf "(?m)^\\s*%s\\s*(=|#|$)" $key) $.Values.broker.extraConfig }}
 - broker.extraConfig has {{ trimAll "=# \t\r\n" . }}, which conflicts with the chart: {{ $hint }}
 {{- end }}
 {{- end }}
-{{- $backends := regexFindAll "(?m)^\\s*auth_backends\\..*" . -1 | join " " }}
-{{- if and $backends (not (contains "internal" $backends)) }}
+{{- $backends := regexFindAll "(?m)^\\s*(auth_backends\\.|auth_cache\\.cached_backend).*" . -1 | join " " }}
+{{- if and (contains "auth_backends" $backends) (not (contains "internal" $backends)) }}
 - broker.extraConfig has auth_backends without internal, which the administrator and the workers need: add a line such as `auth_backends.2 = internal`
 {{- end }}
 {{- /* These lines end up in a ConfigMap. Variables, `$(NAME)`, and `encrypted:` values are safe there. */}}
@@ -100,16 +105,22 @@ multi-line strings and third-party plugins, which add their own settings.
 {{- $rules := .facts.rabbitmq -}}
 {{- if and $rules.isOfSeries (not $rules.foreign) (not (contains "'''" $text)) }}
 {{- $known := $rules.settings }}
+{{- $levels := list "debug" "info" "notice" "warning" "error" "critical" "alert" "emergency" "none" }}
 {{- range regexFindAll "(?m)^[ \\t]*[^#\\s].*$" $text -1 }}
 {{- $name := regexFind "[^.=\\s]+" . }}
+{{- $value := regexFind "=[^#]*" . | trimAll "=' \t\r" }}
 {{- if not (regexMatch "^\\s*[^=\\s]+\\s*=" .) }}
 - broker.extraConfig has a line that begins with {{ $name }} but is not a setting: expected NAME = VALUE
 {{- else if not (has $name $known) }}
 {{- $near := list }}
 {{- range $known }}{{ if hasPrefix (trunc 5 $name) . }}{{ $near = append $near . }}{{ end }}{{ end }}
 - broker.extraConfig has {{ $name }}, an unknown setting that would stop RabbitMQ from starting: {{ empty $near | ternary "see https://www.rabbitmq.com/docs/configure" (join " or " $near | printf "did you mean %s?") }}
-{{- else if and (has $name $rules.wholeNumbers) (regexMatch "=\\s*[0-9.]+[A-Za-z]" .) }}
+{{- else if contains "$(" $value }}
+{{- /* Only the pod knows its variables. */}}
+{{- else if and (has $name $rules.wholeNumbers) (not (regexMatch "^(-?[0-9]+|infinity)$" $value)) }}
 - broker.extraConfig has {{ trim . }}: expected a whole number without a unit
+{{- else if and (regexMatch "^\\s*log\\.\\w+\\.level\\s*=" .) (not (has $value $levels)) }}
+- broker.extraConfig has {{ trim . }}: expected one of {{ join ", " $levels }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -20,6 +20,9 @@
 {{- define "rabbitmq-workers.checks.queues" -}}
 {{- $taken := dict .Values.queue.name "queue.name" -}}
 {{- range $name, $queue := .facts.described -}}
+{{- if hasKey $.Values.policies $name }}
+- policies.{{ $name }} conflicts with the chart's policy for the queue {{ $name }}: choose another name
+{{- end }}
 {{- if include "rabbitmq-workers.topology.ownDeadLetters" $queue -}}
 {{- $dead := printf "%s.dead" $name -}}
 {{- $_ := set $taken $dead (printf "the dead letters of %s" $name) -}}
@@ -47,12 +50,6 @@
 {{- if and (eq $type "quorum") (eq ($queue.overflow | default "") "reject-publish-dlx") }}
 - queues.{{ $name }}.overflow is reject-publish-dlx, which only classic queues support: use reject-publish or drop-head
 {{- end }}
-{{- if hasKey $.Values.policies $name }}
-- policies.{{ $name }} conflicts with the chart's policy for queues.{{ $name }}: choose another name
-{{- end }}
-{{- end }}
-{{- if hasKey .Values.policies .Values.queue.name }}
-- policies.{{ .Values.queue.name }} conflicts with the chart's policy for queue.name: choose another name
 {{- end }}
 {{- end -}}
 
@@ -90,7 +87,7 @@
 
 {{/*
 Reports names that are too long or don't exist. A dangling binding stops the broker from starting, and a missing
-dead-letter target loses messages.
+dead-letter target or alternate exchange loses messages.
 */}}
 {{- define "rabbitmq-workers.checks.bindings" -}}
 {{- $definitions := .facts.topology -}}
@@ -110,13 +107,22 @@ dead-letter target loses messages.
 {{- $_ := set $ends (printf "bindings[%d].source" $i) (list "exchange" $vhost .source) -}}
 {{- $_ := set $ends (printf "bindings[%d].destination" $i) (list (.destinationType | default "queue") $vhost .destination) -}}
 {{- end -}}
-{{- /* The exchange may come from broker.definitions. */ -}}
-{{- $known := empty .Values.broker.definitions.existingSecret | ternary (list "exchange" "queue") (list "queue") -}}
-{{- range $name, $queue := .Values.queues -}}
-{{- $vhost := (get $.facts.described $name).vhost | default "/" -}}
-{{- range $kind := $known -}}
-{{- with get ($queue.deadLetter | default dict) $kind -}}
-{{- $_ := set $ends (printf "queues.%s.deadLetter.%s" $name $kind) (list $kind $vhost .) -}}
+{{- $targets := list (list "queues" "deadLetter" "queue") -}}
+{{- /* Exchanges may come from broker.definitions. */ -}}
+{{- if not .Values.broker.definitions.existingSecret -}}
+{{- $targets = concat $targets (list
+      (list "queues" "deadLetter" "exchange")
+      (list "queues" "arguments" "x-dead-letter-exchange")
+      (list "exchanges" "arguments" "alternate-exchange")
+      (list "policies" "definition" "dead-letter-exchange")
+      (list "policies" "definition" "alternate-exchange")) -}}
+{{- end -}}
+{{- $entries := dict "queues" .facts.described "exchanges" .Values.exchanges "policies" .Values.policies -}}
+{{- range $path := $targets -}}
+{{- $kind := eq (last $path) "queue" | ternary "queue" "exchange" -}}
+{{- range $name, $entry := get $entries (first $path) -}}
+{{- with dig (index $path 1) (last $path) "" $entry -}}
+{{- $_ := set $ends (printf "%s.%s.%s" (first $path) $name (rest $path | join ".")) (list $kind ($entry.vhost | default "/") .) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -162,19 +168,15 @@ dead-letter target loses messages.
 {{- else if has $name (list "administrator" "worker" "scaler") }}
 - users.{{ $name }} is reserved for a user in broker.auth: choose another name
 {{- end }}
-{{- if $user.existingSecret }}
-{{- range $key := list "username" "password" }}
-{{- if get $user $key }}
-- users.{{ $name }}.{{ $key }} is set, but users.{{ $name }}.existingSecret provides it: remove one of them
+{{- if and $user.existingSecret $user.password }}
+- users.{{ $name }}.password is set, but users.{{ $name }}.existingSecret provides it: remove one of them
+{{- else if and $user.secretKeys (not $user.existingSecret) }}
+- users.{{ $name }}.secretKeys is set, but users.{{ $name }}.existingSecret is empty: name the Secret
 {{- end }}
-{{- end }}
-{{- else }}
+{{- if or $user.username (not $user.existingSecret) }}
 {{- $username := $user.username | default $name }}
 {{- with get $taken $username }}
 - users.{{ $name }} has the name {{ $username | quote }}, which {{ . }} already uses: choose another name
-{{- end }}
-{{- if $user.secretKeys }}
-- users.{{ $name }}.secretKeys is set, but users.{{ $name }}.existingSecret is empty: name the Secret
 {{- end }}
 {{- $_ := set $taken $username (printf "users.%s" $name) }}
 {{- end }}

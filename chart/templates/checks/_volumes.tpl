@@ -13,7 +13,15 @@ to the cluster.
 {{- end }}
 {{- if not $spec }}
 {{- else if eq $wantsClaims (empty $present) }}
-- broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's volume claim template, which is immutable: run {{ $orphanCommand }}, and upgrade again
+{{- $first := printf "data-%s-0" $name }}
+{{- $old := empty $present | ternary "" $first }}
+{{- range dig "template" "spec" "volumes" list $spec }}
+{{- if eq .name "data" }}{{ $old = dig "persistentVolumeClaim" "claimName" "" . }}{{ end }}
+{{- end }}
+{{- $new := $wantsClaims | ternary $first .Values.broker.persistence.existingClaim }}
+- broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's volume claim template, which is immutable:
+{{- if and $old (ne $old $new) }} the broker would start without the messages in the claim {{ $old }}. To keep them, undo this change. To leave them behind,
+{{- end }} run {{ $orphanCommand }}, and upgrade again
 {{- else if $wantsClaims }}
 {{- $wanted := include "rabbitmq-workers.broker.volumeClaim" . | fromYaml }}
 {{- range $key, $paths := dict
@@ -27,7 +35,7 @@ to the cluster.
 {{- $now = get ($now | default dict) . -}}
 {{- $then = get ($then | default dict) . -}}
 {{- end }}
-{{- if and (ne (toJson $now) (toJson $then)) (or $now $then) (not (and (eq $key "storageClass") (not $then))) }}
+{{- if and (ne (toJson $now) (toJson $then)) (or $now $then) }}
 - broker.persistence.{{ $key }} is {{ $then | default "none" | toJson }}, but the volumes were created with {{ $now | default "none" | toJson }}, which cannot be changed. To use it for new volumes, run {{ $orphanCommand }}, and upgrade again
 {{- end }}
 {{- end }}
@@ -86,11 +94,20 @@ nameOverride or clusterDomain, would leave their messages behind.
 {{- else }}
 {{- $node := "" }}
 {{- range .spec.template.spec.containers }}
-{{- range .env }}{{ if eq .name "RABBITMQ_NODENAME" }}{{ $node = .value }}{{ end }}{{ end }}
+{{- range .env }}{{ if eq .name "RABBITMQ_NODENAME" }}{{ $node = get . "value" }}{{ end }}{{ end }}
 {{- end }}
 {{- $domain := regexFind "[.]svc[.].*$" $node | trimPrefix ".svc." }}
 {{- if and $domain (ne $domain $.Values.clusterDomain) (not (hasKey $.Values.broker.env "RABBITMQ_NODENAME")) }}
 - clusterDomain is {{ $.Values.clusterDomain }}, but the running brokers have {{ $domain }} in their node names: renamed nodes would start without their messages. Set it back to {{ $domain }}
+{{- else if dig "status" "readyReplicas" 0 . }}
+{{- /* A broker that is down may need another name to find its data; start.sh checks that. */}}
+{{- $names := list }}
+{{- range list $node ($.Values.broker.env.RABBITMQ_NODENAME | default (include "rabbitmq-workers.broker.nodeName" $)) }}
+{{- $names = append $names (toString . | replace "$(POD_NAME)" (printf "%s-0" $name) | replace "$(POD_NAMESPACE)" $.Release.Namespace) }}
+{{- end }}
+{{- if and $node (ne (first $names) (last $names)) }}
+- broker.env.RABBITMQ_NODENAME would rename the node from {{ join " to " $names }}, and it would not find its messages: undo this change
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,7 +1,7 @@
 {{/* Warnings for NOTES.txt, one per line. Each names the value, the risk and a safer choice. Usage: root */}}
 {{- define "rabbitmq-workers.warnings" -}}
 {{- if .Values.broker.enabled }}
-{{- range list "messages" "queues" "deadLetters" "cluster" "secrets" "network" }}
+{{- range list "messages" "queues" "policies" "deadLetters" "cluster" "secrets" "network" }}
 {{- include (printf "rabbitmq-workers.warnings.%s" .) $ }}
 {{- end }}
 {{- else if hasPrefix "amqp://" .Values.externalBroker.url }}
@@ -68,8 +68,18 @@ WARNING: broker.podAntiAffinity.preset is none: all brokers can land on one node
 {{- with $given }}
 WARNING: {{ join ", " . }} {{ eq (len .) 1 | ternary "is" "are" }} in the values, which Helm stores with the release. Use broker.auth.existingSecret.
 {{- end }}
-{{- if and (not .existingSecret) (not (and .password .workerPassword .erlangCookie)) }}
-NOTE: passwords were generated, and `helm upgrade` keeps them. Tools that only render, such as Argo CD, generate new ones every time: set broker.auth.existingSecret for those.
+{{- $fixes := list }}
+{{- if not (or .existingSecret (and .password .workerPassword .erlangCookie (or .scalerPassword (not $.facts.scaler)))) }}
+{{- $fixes = append $fixes "broker.auth.existingSecret" }}
+{{- end }}
+{{- range $name, $_ := $.Values.users }}
+{{- if not (or .existingSecret .password) }}{{ $fixes = append $fixes (printf "users.%s.existingSecret" $name) }}{{ end }}
+{{- end }}
+{{- with $.Values.broker.tls }}
+{{- if and .enabled (eq .source "generated") }}{{ $fixes = append $fixes "broker.tls.source" }}{{ end }}
+{{- end }}
+{{- with $fixes }}
+NOTE: credentials were generated, and `helm upgrade` keeps them. Tools that only render, such as Argo CD, generate new ones every time: set {{ join ", " . }} for those.
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -87,14 +97,20 @@ WARNING: {{ .path }} consumes from {{ $queue }}, and queues.{{ $queue }}.type is
 WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and those over the delivery limit are dropped.
 {{- end }}
 {{- end }}
-{{- range $name, $policy := $.Values.policies }}
-{{- $isFor := has ($policy.applyTo | default "all") (list "all" "queues" "quorum_queues") }}
-{{- /* A pattern that Go cannot compile, such as (?!...), may still match in RabbitMQ. */}}
-{{- $fits := or (regexMatch $policy.pattern $queue) (not (regexMatch (printf "|%s" $policy.pattern) "")) }}
-{{- $wins := and $isFor (gt (int $policy.priority) 0) $fits }}
-{{- if and $wins $.Values.queue.deadLetter.enabled (not (hasKey $policy.definition "dead-letter-exchange")) }}
-WARNING: policies.{{ $name }} overrides the chart's policy for the queue {{ $queue }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
 {{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* A queue obeys only one policy, so a higher priority removes the chart's dead-lettering. */}}
+{{- define "rabbitmq-workers.warnings.policies" -}}
+{{- range $own := .facts.topology.policies }}
+{{- range $policy := $.facts.policies }}
+{{- $isFor := and (eq .vhost $own.vhost) (has (get . "apply-to") (list "all" "queues" (get $own "apply-to"))) }}
+{{- /* A pattern that Go cannot compile, such as (?!...), may still match in RabbitMQ. */}}
+{{- $fits := or (regexMatch $policy.pattern $own.name) (not (regexMatch (printf "|%s" $policy.pattern) "")) }}
+{{- $wins := and $isFor (gt (int $policy.priority) 0) $fits }}
+{{- if and $wins (hasKey $own.definition "dead-letter-exchange") (not (hasKey $policy.definition "dead-letter-exchange")) }}
+WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
 {{- end }}
 {{- end }}
 {{- end }}

@@ -6,7 +6,7 @@ updates environment variables.
 {{/* The worker's broker URL with its virtual host; empty if it comes from an existing Secret. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.url" -}}
 {{- $url := .root.facts.connection.url | default "" -}}
-{{- if and $url .vhost (ne .vhost "/") -}}
+{{- if and $url .vhost (or (ne .vhost "/") (not .root.Values.broker.enabled)) -}}
 {{- regexFind "^[a-z]+://[^/]+" $url }}/{{ include "rabbitmq-workers.percentEncoded" .vhost -}}
 {{- else -}}
 {{- $url -}}

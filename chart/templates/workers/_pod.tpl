@@ -70,9 +70,8 @@ envFrom:
   {{- end }}
 {{- end }}
 {{- $code := empty .code.configMap | ternary dict (dict "PYTHONPATH" "/code:/app") }}
-{{ include "rabbitmq-workers.env" (merge (dict) (.env | default dict) .values.env $code .root.facts.clientTls.env (dict
-      "MQ_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name"))
-    )) }}
+{{- $name := dict "MQ_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name")) }}
+{{ include "rabbitmq-workers.env" (list $name .root.facts.clientTls.env $code .values.env .env) }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
 {{- end -}}
 

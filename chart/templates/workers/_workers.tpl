@@ -27,12 +27,20 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- $queues := dict -}}
 {{- $scaled := false -}}
 {{- $noVhost := .Values.broker.enabled | ternary "/" "" -}}
+{{- /* NAME.dead is in the virtual host of NAME. */ -}}
+{{- $dead := dict -}}
+{{- range $name, $_ := .Values.queues }}{{ $_ := set $dead (printf "%s.dead" $name) .vhost }}{{ end -}}
+{{- range $workers -}}
+{{- if and .values.enabled .values.vhost $.Values.broker.enabled -}}
+{{- $_ := set $dead (printf "%s.dead" (.values.queue | default $.Values.queue.name)) .values.vhost -}}
+{{- end -}}
+{{- end -}}
 {{- range $worker := $workers -}}
 {{- with .values -}}
 {{- if .enabled -}}
 {{- $image := empty .image.repository | ternary $.Values.worker.image .image -}}
 {{- $queue := .queue | default $.Values.queue.name -}}
-{{- $vhost := .vhost | default (get $.Values.queues $queue | default dict).vhost | default $noVhost -}}
+{{- $vhost := .vhost | default (get $.Values.queues $queue | default dict).vhost | default (get $dead $queue) | default $noVhost -}}
 {{- $_ := set $queues $queue (get $queues $queue | default $vhost) -}}
 {{- $worker = merge (dict
       "root" $
@@ -77,6 +85,17 @@ Usage: dict "values" (a copy of `producer` or `consumer`, changed in place) "own
 {{- if dig "image" "repository" "" .own -}}
 {{- $_ := set $values "image" (dict "registry" "" "tag" "" "digest" "" "pullPolicy" $values.image.pullPolicy) -}}
 {{- end -}}
+{{- /* Kubernetes accepts one strategy, one handler per probe and one source per variable. */ -}}
+{{- if eq (dig "strategy" "type" "" .own | toString) "Recreate" }}{{ $_ := set $values "strategy" dict }}{{ end -}}
+{{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" -}}
+{{- $handlers := list "httpGet" "exec" "tcpSocket" "grpc" -}}
+{{- range $key, $handler := $probe -}}
+{{- if and $handler (has $key $handlers) -}}
+{{- range without $handlers $key }}{{ $_ := unset (get $values $name | default dict) . }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- range $name, $_ := .own.env }}{{ $_ := unset $values.env $name }}{{ end -}}
 {{- if eq (.own.kind | default "") "Job" -}}
 {{- $_ := set $values.autoscaling "type" "none" -}}
 {{- $_ := set $values.podDisruptionBudget "enabled" false -}}
