@@ -6,7 +6,6 @@ configured. Helm loads on the first render.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
@@ -45,12 +44,11 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return collection_path in [settings.snapshots(config, chart) for chart in charts] or None
 
 
+@pytest.hookimpl(tryfirst=True)  # before the hook in untrusted.py
 def pytest_collect_directory(path: Path, parent: pytest.Collector) -> pytest.Directory | None:
     """Collect the cases in a configured chart's ci/ folder."""
     if path.name != settings.CASES or path.parent not in settings.charts(parent.config):
-        # `chartproof test` runs no code of the chart, but pytest would import an __init__.py.
-        is_command = settings.UPDATE_COMMAND in os.environ
-        return pytest.Dir.from_parent(parent, path=path) if is_command else None
+        return None
     from chartproof.testing.snapshots.collect import CasesFolder
 
     return CasesFolder.from_parent(parent, path=path)

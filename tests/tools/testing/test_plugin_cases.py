@@ -178,11 +178,34 @@ def test_the_command_runs_no_code_of_the_chart() -> None:
     Path("chart/.pytest_cache/v/cache/nodeids").symlink_to(Path("harmed").absolute())
     write(
         "chart/pytest.ini",
-        "[pytest]\npythonpath = .\naddopts = --junitxml=harmed\nlog_file = harmed",
+        "[pytest]\npythonpath = .\naddopts = --junitxml=harmed\nlog_file = harmed\n"
+        "filterwarnings = ignore::this.X",
     )
 
-    assert run("chart", "--update").returncode == 0
+    done = run("chart", "--update")
+    assert done.returncode == 0
+    assert "Zen of Python" not in done.stdout
     assert not Path("harmed").exists()
+
+
+@pytest.mark.parametrize("folder", ["../victim", "{project}/victim"])
+def test_a_charts_settings_cannot_send_snapshots_elsewhere(project: Path, folder: str) -> None:
+    write("victim/old/kept.yaml", "")
+    write("chart/pytest.ini", f"[pytest]\nchartproof_snapshots = {folder.format(project=project)}")
+    refused = run("chart", "--update")
+    assert refused.returncode == 2
+    assert "pass --snapshots" in refused.stderr
+    assert Path("victim/old/kept.yaml").exists()
+    assert run("chart", "--update", "--snapshots", "approved").returncode == 0
+
+
+def test_the_update_hint_does_not_change_what_pytest_collects(
+    pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("CHARTPROOF_UPDATE_COMMAND", "make snapshots")
+    write("tests/own/__init__.py", "")
+    write("tests/own/test_it.py", "def test_it(): pass")
+    pytester.runpytest("--collect-only").stdout.fnmatch_lines(["*<Package own>"])
 
 
 def test_wrong_input_of_the_command_is_one_line(

@@ -18,6 +18,8 @@ _SAFE = (
     "--override-ini=addopts=",
     "--override-ini=pythonpath=",
     "--override-ini=log_file=",
+    "--override-ini=filterwarnings=",
+    *("-p", "chartproof.testing.snapshots.untrusted"),
 )
 
 
