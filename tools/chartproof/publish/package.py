@@ -15,6 +15,7 @@ from tempfile import TemporaryDirectory
 
 from chartproof.chart import Chart, helm_sdk
 from chartproof.errors import InputError
+from chartproof.files import check_inside, clone_of, write
 from chartproof.git import Git
 
 SOURCE_DATE_EPOCH = "SOURCE_DATE_EPOCH"
@@ -67,10 +68,7 @@ def package(
         content = archive.read_bytes()
     destination.mkdir(parents=True, exist_ok=True)
     target = destination / archive.name
-    # Write atomically, in case something is uploading this folder.
-    part = target.with_suffix(".part")
-    part.write_bytes(content)
-    part.replace(target)
+    write(target, content)
     return Package(target, hashlib.sha256(content).hexdigest())
 
 
@@ -94,6 +92,8 @@ def add_subcharts(
                 raise InputError(
                     f"{chart}/Chart.yaml: {name}: {repository} is a circular dependency"
                 )
+            if clone_of(chart) and not allow_dirty:
+                check_inside(chart, [repository.removeprefix(LOCAL)], ", or pass --allow-dirty")
             package(folder, copy / "charts", allow_dirty=allow_dirty, parents=parents)
         elif chart != copy:
             (copy / "charts").mkdir(exist_ok=True)

@@ -14,6 +14,7 @@ import yaml
 
 from chartproof.chart import helm_sdk
 from chartproof.errors import ChartproofError, InputError
+from chartproof.files import write
 from chartproof.shell import run
 
 PUBLIC_KEYS = Path("~/.gnupg/pubring.gpg")
@@ -58,7 +59,7 @@ def sign(
     """
     target = provenance_of(archive_at(archive))
     if keyring is None:
-        target.write_text(_by_gnupg(archive, key, passphrase_file))
+        write(target, _by_gnupg(archive, key, passphrase_file).encode())
         return target
     if not keyring.is_file():
         raise InputError(f"--keyring {keyring}: no such file")

@@ -18,6 +18,7 @@ from chartproof.cluster.processes import container, linux
 from chartproof.cluster.processes.linux import Namespace
 from chartproof.cluster.processes.network import Network
 from chartproof.cluster.processes.plan import PodPlan, Task
+from chartproof.files import write
 
 LOOK_S = 0.2
 GRACE_S = 5.0
@@ -117,9 +118,7 @@ def supervise(folder: Path) -> None:
     while not stopping:
         members = [pod.look() for pod in pods]
         if members != shown:
-            part = folder / "members.part"  # for an atomic write
-            part.write_text(json.dumps([asdict(member) for member in members]))
-            part.rename(folder / "members.json")
+            write(folder / "members.json", json.dumps([*map(asdict, members)]).encode())
             shown = members
         time.sleep(LOOK_S)
     _stop([running for pod in pods for running in pod.containers])

@@ -7,11 +7,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from chartproof.errors import InputError
+from chartproof.files import PART, write
 from chartproof.publish.repository import classic
 from chartproof.publish.repository.archives import Archive
 from chartproof.publish.repository.plan import Plan, Settings
-
-PART = ".part"
 
 
 @dataclass(frozen=True)
@@ -27,16 +26,6 @@ class Folder:
     def has(self, path: str) -> bool:
         """Return whether a file exists."""
         return (self.path / path).is_file()
-
-    def write(self, path: str, content: bytes) -> None:
-        """Write a file atomically."""
-        part = self.path / f".{path}{PART}"
-        with part.open("wb") as file:
-            file.write(content)
-            file.flush()
-            # Otherwise a power failure could leave an empty file.
-            os.fsync(file.fileno())
-        part.replace(self.path / path)
 
 
 def put(path: Path, archives: Sequence[Archive], settings: Settings, apply: bool) -> Plan:
@@ -55,7 +44,7 @@ def put(path: Path, archives: Sequence[Archive], settings: Settings, apply: bool
             left.unlink()
         plan = classic.plan(str(path), folder, archives, settings)
         for step in plan.steps:
-            folder.write(step.name, step.content or b"")
+            write(path / step.name, step.content or b"")
         os.fsync(lock)
     finally:
         os.close(lock)
