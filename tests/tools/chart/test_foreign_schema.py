@@ -14,6 +14,7 @@ from chartproof.chart.helm_sdk import package
 from chartproof.chart.render import ValuesError, render
 from chartproof.diff import Wanted, judge
 from chartproof.diff.reference import Source, both
+from chartproof.errors import InputError
 from chartproof.lint.run import lint
 from tests.support.inline import write_chart
 
@@ -88,8 +89,49 @@ def test_a_diff_compares_folders_and_archives(chart: Path, tmp_path: Path) -> No
         '{"$ref": "#/$defs/a", "$defs": {"a": {"$ref": "#/$defs/b"}, "b": {"$ref": "#/$defs/a"}}}',
         '{"$ref": "#/"}',
         '{"properties": [1]}',
+        '{"required": true}',
+        '{"properties": {"a": {"type": 1}}}',
+        '{"properties": {"a": {"type": [{}]}}}',
     ],
 )
 def test_a_schema_of_any_shape_is_read_to_an_end(tmp_path: Path, schema: str) -> None:
     files = {"values.yaml": "a: 1", "values.schema.json": schema}
     assert lint(write_chart(tmp_path / "chart", files), [Case("one")])
+
+
+@pytest.mark.parametrize(
+    "start",
+    [
+        b'"$schema": "https://json-schema.org/draft/2019-09/schema", "$recursiveRef"',
+        b'"title": "caf\xe9", "$ref"',
+    ],
+)
+def test_no_spelling_of_a_reference_reads_a_file(tmp_path: Path, start: bytes) -> None:
+    write_chart(tmp_path, {"never.json": "false"})
+    (tmp_path / "values.schema.json").write_bytes(
+        b'{%b: "file://%b/never.json"}' % (start, bytes(tmp_path))
+    )
+    render(Chart.load(tmp_path))
+
+
+def test_a_schema_that_only_helm_can_parse_is_refused(tmp_path: Path) -> None:
+    with pytest.raises(InputError, match=r"values\.schema\.json: .*5000 digits"):
+        write_chart(tmp_path, {"values.schema.json": f'{{"maximum": {"1" * 5000}}}'})
+
+
+def test_lint_follows_no_reference_of_a_schema_in_helmignore(chart: Path) -> None:
+    schema = chart / "values.schema.json"
+    schema.write_text(json.dumps(json.loads(schema.read_text())["properties"]["far"]))
+    (chart / ".helmignore").write_text(schema.name)
+    lint(Chart.load(chart), [Case("one")])
+
+
+@pytest.mark.parametrize("own", ["https://example.invalid/v.json", "v.json"])
+def test_a_reference_through_the_schemas_own_id_is_checked(tmp_path: Path, own: str) -> None:
+    schema = {
+        "$id": "https://example.invalid/v.json",
+        "$defs": {"a": {"type": "string"}},
+        "properties": {"a": {"$ref": f"{own}#/$defs/a"}},
+    }
+    with pytest.raises(ValuesError, match="values at a: got number, want string"):
+        render(write_chart(tmp_path, {"values.schema.json": json.dumps(schema)}), {"a": 1})

@@ -124,6 +124,7 @@ def test_the_charts_own_tables_and_schema_are_as_its_values_say() -> None:
 
 
 def test_nothing_is_written_through_a_link_unless_its_end_is_named(folder: Path) -> None:
+    folder.with_name(".git").mkdir()
     elsewhere = folder.with_name("profile")
     elsewhere.write_text("PATH=/bin")
     (folder / "README.md").symlink_to(elsewhere)

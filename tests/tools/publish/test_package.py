@@ -137,7 +137,7 @@ def test_a_link_publishes_nothing_that_is_not_the_charts(
         (chart / "values.schema.json").unlink()
         (chart.parent / ".git").rename(tmp_path / "no-git")
     for allow_dirty in (False, True):
-        with pytest.raises(InputError, match=r"chart/logo: links to .*; expected a file that git"):
+        with pytest.raises(InputError, match=r"chart/logo: (links|leads) to .*; expected a file"):
             package(chart, tmp_path / "out", allow_dirty=allow_dirty)
 
 

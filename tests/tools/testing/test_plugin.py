@@ -214,6 +214,15 @@ def test_nothing_is_written_or_deleted_through_a_link(
     assert [file.name for file in Path("elsewhere").iterdir()] == ["kept.yaml"]
 
 
+def test_a_snapshot_that_links_elsewhere_is_not_printed(pytester: pytest.Pytester) -> None:
+    write("private", "swordfish")
+    (SNAPSHOTS / "ha").mkdir(parents=True)
+    (SNAPSHOTS / "ha/notes.txt").symlink_to(Path("private").absolute())
+    result = pytester.runpytest()
+    result.stdout.no_fnmatch_line("*swordfish*")
+    result.stdout.fnmatch_lines(["*/ha/notes.txt: leads to *"])
+
+
 def test_the_snapshots_of_a_case_that_has_gone_fail_until_an_update(
     pytester: pytest.Pytester,
 ) -> None:

@@ -10,6 +10,7 @@ from typing import Any
 
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.values import Given, load_values, merge
+from chartproof.files import check_inside
 
 _SUFFIX = "-values.yaml"
 
@@ -68,7 +69,8 @@ class Case:
 
 def ci_cases(folder: Path) -> dict[str, Case]:
     """Return a case for each ci/<name>-values.yaml of the chart in `folder`."""
+    files = sorted(folder.glob(f"ci/*{_SUFFIX}"))
+    check_inside(folder, (file.relative_to(folder) for file in files))
     return {
-        (name := file.name.removesuffix(_SUFFIX)): Case(name, (file,), home=file)
-        for file in sorted(folder.glob(f"ci/*{_SUFFIX}"))
+        (name := file.name.removesuffix(_SUFFIX)): Case(name, (file,), home=file) for file in files
     }

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
@@ -11,14 +11,22 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart import helm_sdk
-from chartproof.chart.archive import Files, is_schema, packed, rewritten, unpacked
+from chartproof.chart.archive import Files, is_schema, packed, unpacked
 from chartproof.chart.cases import Case
 from chartproof.chart.config.file import case_of, cases_of
 from chartproof.chart.includes import Includes
+from chartproof.chart.template import with_actions
 from chartproof.chart.values import parse
 from chartproof.chart.values_schema import closed
 from chartproof.errors import InputError
+from chartproof.files import below, check_inside
 from chartproof.paths import fields
+
+_PARSED = (
+    *("Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock"),
+    *("values.yaml", "values.schema.json", ".helmignore"),
+)
+"""Files that are read even if .helmignore lists them, or that a load error could quote."""
 
 
 @dataclass(frozen=True)
@@ -31,8 +39,8 @@ class Chart:
     """The fields of Chart.yaml."""
     sources: Mapping[str, str] | None = field(default=None, repr=False, compare=False)
     """The original files, if the archive contains modified ones."""
-    has_external_refs: bool = field(default=False, repr=False, compare=False)
-    """Whether a schema on disk has external references. They are removed from the archive."""
+    external_refs: Mapping[str, list[str]] = field(default_factory=dict, repr=False, compare=False)
+    """The schemas that differ from those on disk, each with the references removed from it."""
 
     @classmethod
     def load(cls, path: Path) -> Chart:
@@ -41,14 +49,16 @@ class Chart:
         External schema references are never fetched: see `values_schema.closed`.
         """
         check(path)
+        check_inside(path, _PARSED)
+        check_inside(path, below(path, "charts"))  # the archive renames these
         try:
             archive = helm_sdk.pack(path)
             chart = cls(path, archive, helm_sdk.metadata(archive))
         except helm_sdk.SdkError as error:
             raise InputError(_unreadable(path, str(error))) from error
-        if all(_closed(name, content) == content for name, content in chart.contents.items()):
-            return chart
-        return replace(chart, archive=rewritten(chart.contents, _closed), has_external_refs=True)
+        # Only Helm knows which other files it ignores.
+        check_inside(path, (name.partition("/")[2] for name in chart.contents))
+        return _closed(chart)
 
     @property
     def name(self) -> str:
@@ -116,6 +126,16 @@ class Chart:
         kept = [(name, it) for name, it in self.contents.items() if not is_schema(name)]
         return self if len(kept) == len(self.contents) else replace(self, archive=packed(kept))
 
+    def with_actions(self, change: Callable[[str], str]) -> Chart:
+        """Return the chart with `change` applied to every action of its templates."""
+        files = dict(self.contents)
+        for name in self.templates:
+            text = with_actions(files[name].decode(errors="surrogateescape"), change)
+            files[name] = text.encode(errors="surrogateescape")
+        if files == self.contents:
+            return self
+        return replace(self, archive=packed(files.items()), sources=self.files)
+
     def locate(self, name: str) -> Path:
         """Convert Helm's name for a file, `<chart name>/templates/...`, to its path on disk."""
         return self.path / self.stored(name).partition("/")[2]
@@ -159,18 +179,22 @@ class Chart:
         return case_of(self.path, name)
 
 
-def _closed(name: str, content: bytes) -> bytes:
-    """Remove external references from a schema. Leave invalid JSON for Helm to report."""
-    if not is_schema(name):
-        return content
-    try:
-        schema = json.loads(content)
-        inner = closed(schema)
-    except ValueError:
-        return content
-    except RecursionError as error:
-        raise InputError(f"{name}: {yamlio.TOO_DEEP}") from error
-    return content if inner == schema else json.dumps(inner, indent=2).encode()
+def _closed(chart: Chart) -> Chart:
+    """Remove external references from a chart's schemas. Raises InputError."""
+    files, refs = dict(chart.contents), dict[str, list[str]]()
+    for name in filter(is_schema, chart.contents):
+        removed: list[str] = []
+        try:
+            schema = json.loads(files[name].decode("utf-8-sig", "surrogateescape"))
+            inner = closed(schema, removed)
+        except ValueError as error:  # Helm might still parse it, and follow its references
+            problem = str(error).partition(";")[0]  # the rest is advice for programmers
+            raise InputError(f"{chart.locate(name)}: {problem}; correct the schema") from error
+        except RecursionError as error:
+            raise InputError(f"{name}: {yamlio.TOO_DEEP}") from error
+        if inner != schema:
+            files[name], refs[name] = json.dumps(inner, indent=2).encode(), removed
+    return replace(chart, archive=packed(files.items()), external_refs=refs) if refs else chart
 
 
 def check(path: Path) -> None:

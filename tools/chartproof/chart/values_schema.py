@@ -3,6 +3,7 @@
 import re
 from collections.abc import Mapping
 from typing import Any
+from urllib.parse import urldefrag, urljoin
 
 from chartproof.paths import FieldPath, dig, fields, tokens_of
 
@@ -18,24 +19,33 @@ _TYPES: dict[type, tuple[str, ...]] = {
 }
 
 
+_REFERENCES = ("$ref", "$dynamicRef", "$recursiveRef", "$schema")
 _INNER = re.compile(r"#|https?://json-schema\.org/draft(?:-0[467]|/2019-09|/2020-12)/schema#?$")
 
 
-def closed(schema: Any) -> Any:
-    """Remove a schema's external references, so those parts accept any value.
+def closed(schema: Any, removed: list[str], base: str = "file:///values.schema.json") -> Any:
+    """Move a schema's external references to `removed`, so those parts accept any value.
 
-    Otherwise Helm would fetch them from the network or the disk on every render.
+    Otherwise Helm would fetch them from the network or the disk on every render. `base` is the
+    schema's own address. Raises ValueError for an invalid URL.
     """
     if isinstance(schema, list):
-        return [closed(item) for item in schema]
+        return [closed(item, removed, base) for item in schema]
     if not isinstance(schema, dict):
         return schema
-    return {key: closed(item) for key, item in schema.items() if not _is_external(key, item)}
-
-
-def _is_external(key: str, value: Any) -> bool:
-    is_reference = key in ("$ref", "$dynamicRef", "$schema") and isinstance(value, str)
-    return is_reference and not _INNER.match(value)
+    if isinstance(own := schema.get("$id"), str):
+        base = urljoin(base, urldefrag(own).url)
+    kept = {}
+    for key, item in schema.items():
+        if key not in _REFERENCES or not isinstance(item, str) or _INNER.match(item):
+            kept[key] = closed(item, removed, base)
+        elif key != "$schema":
+            address, fragment = urldefrag(urljoin(base, item))
+            if address == base:
+                kept[key] = f"#{fragment}"  # stays local even if Helm reads `$id` differently
+            else:
+                removed.append(item)
+    return kept
 
 
 def resolve(root: Schema, node: Schema) -> Schema:
@@ -87,9 +97,13 @@ def node_at(schema: Schema, path: FieldPath) -> Schema:
 def refuses(schema: Schema, path: FieldPath, value: Any) -> bool:
     """Return whether `type` or `required` rules out `value` at `path`."""
     if value is None:  # Helm deletes the key
-        return path[-1] in node_at(schema, path[:-1]).get("required", ())
-    allowed = node_at(schema, path).get("type", ())
-    types = [allowed] if isinstance(allowed, str) else allowed
-    return bool(types) and not set(types) & set(
+        return path[-1] in _names(node_at(schema, path[:-1]).get("required"))
+    types = _names(node_at(schema, path).get("type"))
+    return bool(types) and not types & set(
         _TYPES[next(it for it in type(value).__mro__ if it in _TYPES)]
     )
+
+
+def _names(given: Any) -> set[str]:
+    """Read one name or a list of names. Helm reports anything else."""
+    return {it for it in (given if isinstance(given, list) else [given]) if isinstance(it, str)}

@@ -12,9 +12,10 @@ from tempfile import TemporaryDirectory
 from chartproof.chart import Chart, helm_sdk
 from chartproof.diff.download import ARCHIVE_MIB, INDEX_MIB, download
 from chartproof.errors import InputError
+from chartproof.files import check_inside
 from chartproof.git import Git
 from chartproof.publish.login import registry_config
-from chartproof.publish.package import add_subcharts
+from chartproof.publish.package import LOCAL, add_subcharts
 
 OCI, GIT = "oci://", "git:"
 _URL = re.compile(r"https?://\S+")
@@ -123,7 +124,7 @@ def _at_revision(revision: str, path: str, into: Path, around: Path) -> Chart:
     """
     here = Git(around)
     top = here.top
-    asked = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{tree}}")
+    asked = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{object}}")
     if top is None or here.said(*asked) is None:
         raise InputError(f"{revision}: no such revision in the repository at {around.absolute()}")
     if path.startswith(("./", "../")) or path == ".":
@@ -132,6 +133,8 @@ def _at_revision(revision: str, path: str, into: Path, around: Path) -> Chart:
     tree, index = into / "tree", {"GIT_INDEX_FILE": str(into / "index")}
     Git(top).git("read-tree", revision, env=index)
     Git(top).git("checkout-index", "--all", f"--prefix={tree}/", env=index)
+    (tree / ".git").mkdir(parents=True)  # marks how far links may lead
+    check_inside(tree, [path])
     chart = tree / path
     if not (chart / "Chart.yaml").is_file():
         raise InputError(f"{revision}:{path}: no Chart.yaml there{_charts_hint(tree)}")
@@ -148,9 +151,17 @@ def _charts_hint(tree: Path) -> str:
 
 def _add_subcharts(chart: Path, name: str) -> None:
     """Package missing subcharts from the same revision, or download them."""
-    missing = Chart.load(chart).missing_dependencies
+    loaded = Chart.load(chart)
+    missing = loaded.missing_dependencies
     if not missing:
         return
+    # Helm's download also packs local folders, wherever they or their links lead.
+    for dependency in loaded.metadata["dependencies"]:
+        if (repository := dependency.get("repository", "")).startswith(LOCAL):
+            folder = repository.removeprefix(LOCAL)
+            check_inside(chart, [folder])
+            if (chart / folder).exists():
+                Chart.load(chart / folder)
     try:
         add_subcharts(chart, chart)
     except InputError:

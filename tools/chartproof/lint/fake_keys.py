@@ -5,12 +5,10 @@ Lint renders a chart hundreds of times, and Helm takes up to a second per key or
 
 import json
 import re
-from dataclasses import replace
 from functools import lru_cache
 
 from chartproof.chart import Chart
-from chartproof.chart.archive import packed
-from chartproof.chart.template import STRING, with_actions
+from chartproof.chart.template import STRING
 
 # A throwaway pair from `genSelfSignedCertWithKey`, valid until 2126. It protects nothing.
 _CERTIFICATE = """\
@@ -55,13 +53,7 @@ def with_fake_keys(chart: Chart) -> Chart:
 
     The substitutes don't validate their arguments, so render the original chart too.
     """
-    files = dict(chart.contents)
-    for name in chart.templates:
-        text = with_actions(files[name].decode(errors="surrogateescape"), _faked)
-        files[name] = text.encode(errors="surrogateescape")
-    if files == chart.contents:
-        return chart
-    return replace(chart, archive=packed(files.items()), sources=chart.files)
+    return chart.with_actions(_faked)
 
 
 def _faked(action: str) -> str:

@@ -132,7 +132,8 @@ def _helm_lint(chart: Chart, outcome: _Outcome) -> Iterator[Finding]:
     We report those ourselves, and Helm's can be false because it doesn't get the API versions.
     """
     case, result = outcome
-    with_schema = not chart.has_external_refs
+    # Helm reads the schema on disk, with all its references, even if .helmignore lists it.
+    with_schema = f"{chart.name}/values.schema.json" in chart.contents and not chart.external_refs
     for message in helm_sdk.lint(chart.path, case.values, case.options, with_schema=with_schema):
         path, text = message["path"], message["error"]
         severity = _HELM_SEVERITIES.get(message["severity"], Severity.WARNING)

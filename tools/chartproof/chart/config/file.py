@@ -12,6 +12,7 @@ from chartproof.chart.config.matrix import expand
 from chartproof.chart.config.node import Node
 from chartproof.chart.config.settings import SETTINGS, apply, masks_of
 from chartproof.errors import InputError, nearest
+from chartproof.files import check_inside
 
 _SECTIONS = ("cases", "masks", "waivers", "release", "prove", "up")
 _CASE = (*SETTINGS, "matrix")
@@ -25,6 +26,7 @@ def sections(folder: Path) -> Mapping[str, Node]:
 
     Raises InputError with file, line and keys.
     """
+    check_inside(folder, [FILE])
     file = folder / FILE
     return Node.read(file).fields(_SECTIONS) if file.is_file() else {}
 

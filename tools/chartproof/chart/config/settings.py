@@ -11,6 +11,7 @@ from chartproof import yamlio
 from chartproof.chart.cases import Case, Mask
 from chartproof.chart.config.node import Node
 from chartproof.chart.values import merge
+from chartproof.files import check_inside
 from chartproof.paths import tokens_of
 
 Setting = Callable[[Case, Node], Case]
@@ -68,6 +69,7 @@ def _check_keys(values: Node) -> None:
 
 
 def _own_keys(file: Path) -> Mapping[str, Node]:
+    check_inside(file.parent, [file.name])
     return Node.read(file).entries() if file.is_file() else {}
 
 
@@ -91,6 +93,7 @@ def _file(node: Node) -> Path:
     file = node.file.parent / node.word()
     if not file.is_file():
         raise node.fault(f"no such file: {file}")
+    check_inside(node.file.parent, [node.word()])
     return file
 
 

@@ -14,6 +14,7 @@ from chartproof.docs.tables import page, schema
 from chartproof.docs.tables.read import Read, read
 from chartproof.docs.tables.value import Value
 from chartproof.errors import InputError
+from chartproof.files import check_inside
 from chartproof.yamlio import Fault
 
 README, VALUES, SCHEMA = "README.md", "values.yaml", "values.schema.json"
@@ -68,6 +69,7 @@ def document(folder: Path, pages: Sequence[Path] = ()) -> Documentation:
     warnings = [f"{folder / VALUES}:{one.line}: {one.message}" for one in found.problems]
     files: dict[Path, str | None] = {one: _page(one) for one in pages}
     if (folder / README).resolve() not in {one.resolve() for one in pages}:
+        check_inside(folder, [README])
         files = {folder / README: _text(folder / README), **files}
     edits = list[Edit]()
     old_schema = _text(folder / SCHEMA)

@@ -3,6 +3,7 @@
 If a value is missing from the schema, typos go unnoticed. A value that is only in the schema is
 hard to discover, so it gets a note unless a comment in values.yaml shows it. A schema that covers
 less than half of the values probably has another purpose, such as a form, and gets a single note.
+A `$ref` to another file or a URL gets a note too, because chartproof never follows it.
 
 The rule skips empty maps, values that parent charts use (`enabled`, `tags`, `global`) and charts
 without a schema.
@@ -25,6 +26,10 @@ _OF_PARENTS = {("enabled",), ("tags",), ("global",)}
 
 def check_chart(study: Study) -> Iterator[Finding]:
     """Find values that are in only one of the two files."""
+    for name, references in study.chart.external_refs.items():
+        for reference in references:
+            message = f"values are not checked against {reference}: copy it into the schema"
+            yield Finding(message, Severity.NOTE, template=str(study.chart.locate(name)))
     schema = study.chart.schema
     if not schema:
         return

@@ -4,6 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from chartproof.files import check_inside
+
 NOTES = "notes.txt"
 
 
@@ -25,9 +27,10 @@ Texts = Mapping[str, Text]
 
 
 def read(folder: Path) -> dict[str, bytes]:
-    """Read the snapshots in a folder, ignoring other files."""
-    files = folder.iterdir() if folder.exists() else ()
-    return {file.name: file.read_bytes() for file in files if is_snapshot(file.name)}
+    """Read the snapshots in a folder, ignoring other files. Raises InputError."""
+    files = [file for file in folder.glob("*") if is_snapshot(file.name)]
+    check_inside(folder, (file.name for file in files if file.is_symlink()))
+    return {file.name: file.read_bytes() for file in files}
 
 
 def holds_any(folder: Path) -> bool:

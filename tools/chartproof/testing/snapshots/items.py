@@ -34,8 +34,8 @@ class SnapshotTest(pytest.Item):
 
     def runtest(self) -> None:
         """Compare the output with the snapshots, or update them with --snapshot-update."""
-        there = files.read(self.folder)
         try:
+            there = files.read(self.folder)
             texts = self._rendered()
         except ChartproofError as error:
             message = str(error).replace(f"{self.config.invocation_params.dir}{os.sep}", "")
