@@ -20,7 +20,8 @@ class Git:
     """Runs git in a folder. Paths are relative to it.
 
     The repository may be untrusted, so its filters, fsmonitor and hooks are disabled. Hooks still
-    run for commit, merge and push, which only a release uses.
+    run for commit, merge and push, which only a release uses. A partial clone fetches nothing on
+    demand, because its settings can name any program for that.
     """
 
     folder: Path
@@ -50,6 +51,7 @@ class Git:
     ) -> subprocess.CompletedProcess[bytes]:
         # A prompt would hang in CI.
         environment = {**os.environ, "GIT_TERMINAL_PROMPT": "0", "LC_ALL": "C", **env}
+        environment.setdefault("GIT_NO_LAZY_FETCH", "1")
         try:
             return subprocess.run(
                 ["git", *words],
@@ -67,6 +69,11 @@ class Git:
         done = self.tried(*words, env=env)
         if done.returncode:
             said = (done.stderr or done.stdout).decode("utf-8", "replace")
+            if "lazy fetching disabled" in said:
+                raise InputError(
+                    f"{self.folder}: this partial clone lacks files that `git {words[0]}` needs;"
+                    " if you cloned it yourself, set GIT_NO_LAZY_FETCH=0 to let git fetch them"
+                )
             raise ChartproofError(failure(["git", *words], done.returncode, said))
         return done.stdout
 

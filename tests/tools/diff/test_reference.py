@@ -315,3 +315,20 @@ def test_a_certificate_of_an_authority_of_ones_own_is_taken_by_ssl_cert_file(
         command: Words = [CHARTPROOF, "diff", name, archive]
         done = subprocess.run(command, capture_output=True, text=True, check=False, env=known)
         assert done.stdout.startswith("shop 1.0.0 -> 1.0.0, 1 case: defaults\n"), done.stderr
+
+
+@pytest.mark.parametrize("left_out", ["blob:none", "tree:0"])
+def test_a_partial_clone_runs_its_fetch_command_only_on_request(
+    repository: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, left_out: str
+) -> None:
+    monkeypatch.delenv("GIT_NO_LAZY_FETCH", raising=False)
+    commit(repository)
+    git(repository, "config", "uploadpack.allowFilter", "true")
+    git(tmp_path, "clone", f"--filter={left_out}", repository.as_uri(), "partial")
+    monkeypatch.chdir(tmp_path / "partial")
+    git(Path(), "config", "remote.origin.uploadpack", f"touch {tmp_path}/ran; git-upload-pack")
+    with pytest.raises(InputError, match=r"partial clone.*GIT_NO_LAZY_FETCH=0"):
+        colors("git:v1.0.0", "charts/shop")
+    assert not (tmp_path / "ran").exists()
+    monkeypatch.setenv("GIT_NO_LAZY_FETCH", "0")
+    assert colors("git:v1.0.0", "charts/shop") == ("red", "green")
