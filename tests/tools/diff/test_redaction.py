@@ -65,3 +65,19 @@ def test_a_password_deep_in_what_is_new_is_hidden_too() -> None:
 )
 def test_what_is_no_secret_is_shown(path: Path, old: Any, new: Any) -> None:
     assert sides("", path, old, new) == (old, new)
+
+
+@pytest.mark.parametrize(
+    ("key", "secret"),
+    [
+        ("password", "Xy(1111"),
+        ("password", 11112222),
+        ("secretKey", "1111abc"),
+        ("privateKey", "first\n1111\n"),
+        ("tls.key", "-----BEGIN EC PRIVATE KEY-----\n1111\n-----END EC PRIVATE KEY-----"),
+        ("app.conf", "user = bob\npassword = Xy(1111"),
+        ("url", "amqp://bob:1111@broker"),
+    ],
+)
+def test_a_secret_is_hidden_whatever_it_looks_like(key: str, secret: object) -> None:
+    assert "1111" not in str(sides("", (key,), secret, MISSING))

@@ -1,14 +1,16 @@
 """Keeps Secret data and passwords out of reports."""
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
 from chartproof.comparison import FieldChange
-from chartproof.kubernetes.exposed_secrets import exposed
+from chartproof.kubernetes.exposed_secrets import SECRET_NAME, exposed
 from chartproof.paths import FieldPath, Item
 
 HIDDEN, OTHER = "(hidden)", "(hidden, changed)"
 _OF_SECRET = ("data", "stringData")
+_SECRET_KEY = re.compile(r"secret[_-]?key$", re.IGNORECASE)
 
 
 def redacted(kind: str, change: FieldChange) -> FieldChange:
@@ -48,11 +50,20 @@ def _clean(body: Any, key: str) -> Any:
         }
     if isinstance(body, list):
         return [_clean(item, key) for item in body]
+    if isinstance(body, str | int | float) and _may_be_secret(key, str(body)):
+        return HIDDEN
     return _clean_text(body, key) if isinstance(body, str) else body
 
 
+def _may_be_secret(name: str, value: str) -> bool:
+    """Unlike lint, count what looks like a placeholder: a leak is worse than a false alarm."""
+    if SECRET_NAME.search(name) or _SECRET_KEY.search(name):
+        return value.lower() not in ("", "true", "false")
+    return "PRIVATE KEY-----" in value
+
+
 def _clean_text(text: str, key: str) -> str:
-    found = dict(exposed(key, text))
+    found = dict(exposed(key, text, _may_be_secret))
     if not found:
         return text
     lines = text.splitlines()

@@ -1,11 +1,11 @@
 """Detecting plaintext secrets."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from chartproof.kubernetes.texts import without_comments, words_of
 
-_NAME = re.compile(
+SECRET_NAME = re.compile(
     r"(?:password|passwd|passphrase|secret|token|(?:api|private|access)[_-]?key)$", re.IGNORECASE
 )
 _NO_SECRETS = ("cluster-token", "cluster_token")
@@ -20,25 +20,27 @@ _STAND_IN = re.compile(
 )
 
 
-def exposed(key: str, text: str) -> Iterator[tuple[int, str]]:
+def _is_secret(name: str, value: str) -> bool:
+    name = name.lower()
+    is_name = value.lower() in (name, name.rpartition(".")[2]) or name.endswith(_NO_SECRETS)
+    return bool(value and SECRET_NAME.search(name) and not (is_name or _STAND_IN.fullmatch(value)))
+
+
+def exposed(
+    key: str, text: str, is_secret: Callable[[str, str], bool] = _is_secret
+) -> Iterator[tuple[int, str]]:
     """Yield the 0-based line and the name of each secret. A URL's password is named `URL`.
 
     A secret is a literal value whose name ends in password, secret, token or similar. The name is
     either `key` or a setting in the text. Placeholders (`$VAR`, `%s`, `<given>`), paths and
-    booleans are ignored.
+    booleans are ignored, unless `is_secret` decides otherwise.
     """
-    if "\n" not in text.strip() and _is_secret(key, text.strip()):
+    if "\n" not in text.strip() and is_secret(key, text.strip()):
         yield 0, key
         return
     for number, line in enumerate(without_comments(text).splitlines()):
         setting, login = _SETTING.match(line), _LOGIN.search(words_of(line))
-        if setting and _is_secret(setting["name"], setting["value"]):
+        if setting and is_secret(setting["name"], setting["value"]):
             yield number, setting["name"]
-        elif login and not _STAND_IN.fullmatch(login["password"]):
+        elif login and is_secret("url-password", login["password"]):
             yield number, "URL"
-
-
-def _is_secret(name: str, value: str) -> bool:
-    name = name.lower()
-    is_name = value.lower() in (name, name.rpartition(".")[2]) or name.endswith(_NO_SECRETS)
-    return bool(value and _NAME.search(name) and not (is_name or _STAND_IN.fullmatch(value)))
