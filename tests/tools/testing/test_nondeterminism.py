@@ -5,9 +5,11 @@ from pathlib import Path
 import pytest
 
 from chartproof.chart import Chart
-from chartproof.chart.cases import Mask
+from chartproof.chart.cases import Case, Mask
 from chartproof.chart.render import render
+from chartproof.diff.upgrade import upgrade
 from chartproof.testing.nondeterminism import differing, proposal, random_values
+from chartproof.testing.snapshots.explain import Explanation
 from chartproof.testing.snapshots.texts import texts
 from tests.support.inline import write_chart
 
@@ -109,3 +111,12 @@ def test_the_proposal_is_what_has_to_be_written() -> None:
         "- object: Secret/login",
         "  paths: [/stringData/pass~1word]",
     ]
+
+
+@pytest.mark.parametrize("time", ['now | date "20060102150405"', 'date "01-02" now', "now.Year"])
+def test_the_time_is_random_even_within_one_second(tmp_path: Path, time: str) -> None:
+    job = 'kind: Job\nspec: {{ "now" }}{{ .Values.now }}\nmetadata:\n  name: x-{{ ' + time + " }}"
+    chart = write_chart(tmp_path, {"templates/a.yaml": job})
+    mask = Mask("Job/x-*", ("/metadata/name",))
+    assert Explanation(chart, Case("a")).random_values == [mask]
+    assert upgrade(render(chart), chart, Case("a")).masks == (mask,)

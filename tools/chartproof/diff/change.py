@@ -13,6 +13,7 @@ from chartproof.semver import Version
 VALUES, CHART_YAML = "values", "Chart.yaml"
 """Subjects of changes that don't concern an object."""
 _DIGEST = re.compile(r"[0-9a-f]{32,}")
+_DATED = re.compile(r"v?(?:\d{3}|(?:\d+\.)*0\d)")
 
 
 class Level(IntEnum):
@@ -30,10 +31,11 @@ class Level(IntEnum):
 def step(old: str, new: str) -> Level | None:
     """Return the bump between two versions, in either direction, or None if one isn't SemVer.
 
-    A major of 100 or more is a date or build number. A change in the suffix alone is a patch.
+    A major of 100 or more, or a leading zero as in 24.04, means a date or build number.
+    A change in the suffix alone is a patch.
     """
     before, after = Version.read(old), Version.read(new)
-    if before is None or after is None or max(before.numbers[0], after.numbers[0]) >= 100:
+    if before is None or after is None or _DATED.match(old) or _DATED.match(new):
         return None
     for level, one, other in zip(
         (Level.MAJOR, Level.MINOR, Level.PATCH), before.numbers, after.numbers, strict=True

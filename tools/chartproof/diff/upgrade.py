@@ -15,7 +15,7 @@ from chartproof.chart.render import render
 from chartproof.diff.pairing import Pairing, Resource, pair, with_string_data_merged
 from chartproof.errors import ChartproofError
 from chartproof.testing.masks import masked
-from chartproof.testing.nondeterminism import random_values
+from chartproof.testing.nondeterminism import random_values, rendered_again
 
 
 @dataclass(frozen=True)
@@ -75,8 +75,8 @@ def upgrade(before: Release, new: Chart, case: Case) -> Upgrade:
     after = render(new, case.values, options)
     after.parse()
     masks = list(case.masks)
-    masks += random_values(before, installed(before.chart, case), masks)
-    masks += random_values(after, render(new, case.values, options), masks)
+    masks += random_values(before, rendered_again(before), masks)
+    masks += random_values(after, rendered_again(after), masks)
     repeated = before
     if any(manifest.is_hook for manifest in before.manifests):
         with suppress(ChartproofError):  # Don't blame the new chart for the old one's errors.

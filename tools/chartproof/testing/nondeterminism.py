@@ -1,17 +1,36 @@
 """Detecting random output by rendering twice, and suggesting masks for it."""
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import lru_cache, partial
 from os.path import commonprefix
 from typing import Any
 
+from chartproof.chart import Chart
 from chartproof.chart.cases import Mask
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
+from chartproof.chart.render import render
+from chartproof.chart.template import STRING
 from chartproof.comparison import Sides, changes
 from chartproof.paths import FieldPath, pointer_of
 from chartproof.testing.masks import NAME, masked
 from chartproof.testing.snapshots.names import by_file_name
+
+_NOW = re.compile(rf"(/\*.*?\*/|{STRING})|(?<![\w.$])now\b", re.DOTALL)
+# 400 days and a bit change every part of a date. Going back lets no certificate expire.
+_EARLIER = '(now | dateModify "-9601h1m1s")'
+
+
+def rendered_again(release: Release) -> Release:
+    """Render a release at another time, because two renders usually fall in the same second."""
+    return render(_earlier(release.chart), release.values, release.options)
+
+
+@lru_cache(maxsize=16)
+def _earlier(chart: Chart) -> Chart:
+    return chart.with_actions(partial(_NOW.sub, lambda found: found[1] or _EARLIER))
 
 
 def random_values(once: Release, again: Release, masks: Sequence[Mask]) -> list[Mask]:
