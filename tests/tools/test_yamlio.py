@@ -40,3 +40,8 @@ def test_a_text_that_aliases_inflate_is_known_by_its_size() -> None:
     assert yamlio.is_inflated(yamlio.load("a: &a\n  b: [*a]"))
     assert not yamlio.is_inflated(yamlio.load("a: &a {b: [1, 2]}\nc: [*a, *a]"))
     assert not yamlio.is_inflated({"a": list(range(5000))})
+
+
+@pytest.mark.parametrize(("path", "line"), [("ab", 1), ("ac", 4), ("d", 5), ("x", 1)])
+def test_a_key_is_found_in_the_last_document_that_has_it(path: str, line: int) -> None:
+    assert yamlio.line_of("a: {b: 1}\nd: 1\n---\na: {c: 1}\nd: 2\n", tuple(path)) == line

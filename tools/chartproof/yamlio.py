@@ -146,17 +146,17 @@ def dump_sorted(body: Any) -> str:
 
 
 def line_of(text: str, path: Sequence[str | int]) -> int:
-    """Return the 1-based line of `path` in the document `text`.
+    """Return the 1-based line of `path` in the last document of `text` that has it.
 
     If the path doesn't exist, return the line of its deepest ancestor that does.
     """
-    node: Node | None = _with_loader(lambda it: yaml.compose(text, Loader=it))
+    nodes = _with_loader(lambda it: list(yaml.compose_all(text, Loader=it)))
     line = 1
     for step in path:
-        child = _child(node, step)
-        if child is None:
+        children = [child for node in nodes if (child := _child(node, step))]
+        if not children:
             break
-        line, node = child
+        line, nodes = children[-1][0], [node for _, node in children]
     return line
 
 

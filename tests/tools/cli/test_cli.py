@@ -162,6 +162,8 @@ def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:
         (["render", "nowhere"], 2, "nowhere: no such chart folder\n"),
         (["render", NOTES, "-f", "nowhere.yaml"], 2, "nowhere.yaml: No such file or directory\n"),
         (["render", NOTES, "--set", "x"], 2, '--set x: key "x" has no value\n'),
+        (["render", NOTES, "--set", "a=\udce9"], 2, "expected UTF-8"),
+        (["render", NOTES, "--release", "\udce9"], 2, "expected UTF-8"),
         (["render", NOTES, "--case", "x"], 2, "no case 'x': it has none\n"),
         (["render", NOTES, "--release", "X"], 2, "--release X: invalid release name"),
         (["lint", "--explain", "service-select-pod"], 2, "did you mean service-selects-pods?\n"),

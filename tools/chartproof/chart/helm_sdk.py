@@ -281,6 +281,11 @@ def _sdk() -> Iterator[ModuleType]:
         raise SdkError(str(error)) from error
     except RecursionError as error:
         raise SdkError(yamlio.TOO_DEEP) from error
+    except UnicodeEncodeError as error:
+        found = os.fsencode(error.object[error.start : error.end]).hex()
+        raise InputError(
+            f"expected UTF-8 in options and paths, found 0x{found}; convert it"
+        ) from error
 
 
 @cache
