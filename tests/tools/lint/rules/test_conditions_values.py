@@ -205,3 +205,30 @@ def test_an_outdated_lock_is_reported(tmp_path: Path, name: str, version: str, c
     }
     findings = found_with("dependency-fits-its-version", write_chart(tmp_path, files))
     assert [it.severity for it in findings] == [Severity.WARNING] * count
+
+
+def test_a_reference_that_is_not_followed_gets_a_note(tmp_path: Path) -> None:
+    schema = '{"$schema": "http://json-schema.org/schema#", "$ref": "other.json"}'
+    (note,) = found_with(SCHEMA, write_chart(tmp_path, {"values.schema.json": schema}))
+    assert note.severity is Severity.NOTE
+    assert note.message.startswith("values are not checked against other.json")
+
+
+@pytest.mark.parametrize(
+    ("values", "template"),
+    [
+        ("c: {}", '{{ range (index .Values "c").items }}a{{ end }}'),
+        ("d: {}", "{{ $v := .Values }}{{ range $v.d.items }}a{{ end }}"),
+        ("my-key: a", '{{ if eq (index .Values "my-key") "ha" }}a{{ end }}'),
+        ("f: {mode: a}", '{{ if eq (index $.Values "f" "mode") "ha" }}a{{ end }}'),
+        ("f: {mode: a}", '{{ with .Values }}{{ if eq .f.mode "ha" }}a{{ end }}{{ end }}'),
+    ],
+)
+def test_a_value_is_not_called_dead_however_a_template_reaches_it(
+    tmp_path: Path, values: str, template: str
+) -> None:
+    files = {"templates/a.yaml": template, "templates/b.yaml": "{{ .dead }}"}
+    chart = write_chart(tmp_path, {**files, "values.yaml": f"{values}\ndead: 1"})
+    assert [it.field for it in found_with(READ, chart) if it.severity is Severity.WARNING] == [
+        "dead"
+    ]

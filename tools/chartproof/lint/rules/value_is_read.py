@@ -10,7 +10,7 @@ only then gets a note: no case uses it, so snapshots and other rules never see i
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from functools import cache, partial
+from functools import cache, lru_cache, partial
 
 from chartproof.chart.values import paths, with_value
 from chartproof.lint.findings import Finding, Severity
@@ -22,6 +22,9 @@ SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
 Flags = tuple[FieldPath, ...]
 _SWITCHES = ("enabled", "enable", "create")
+_ALIAS = re.compile(r"(\$\w+)\s*:?=\s*[$\w.]*\.Values\s*-?\}\}")
+_WITH_VALUES = re.compile(r"\bwith\s+[$\w.]*\.Values\s*-?\}\}")
+_INDEX = re.compile(r'\b(?:index|get)\s+[$\w.]*(\.Values[\w.]*(?:\s+"[^"]+")+)')
 
 
 def check_chart(study: Study) -> Iterator[Finding]:
@@ -91,7 +94,7 @@ def _is_mentioned(study: Study, path: FieldPath, read: set[FieldPath]) -> bool:
     the template must also use this value's key.
     """
     is_beside_one_read = any(other[:-1] == path[:-1] for other in read)
-    sources = study.chart.templates
+    sources = {name: _spelled_out(text) for name, text in study.chart.templates.items()}
     places = [(path, [*sources.values()])]
     if path[0] in study.chart.subcharts:
         folder = f"{study.chart.name}/charts/{study.chart.subcharts[str(path[0])]}/"
@@ -106,6 +109,18 @@ def _is_mentioned(study: Study, path: FieldPath, read: set[FieldPath]) -> bool:
         if any(_is_named(own[depth:], templates) for depth in around):
             return True  # the map is merged into the top-level values
     return False
+
+
+@lru_cache(maxsize=1024)
+def _spelled_out(template: str) -> str:
+    """Append a copy that has `.Values.a` for what is read through a variable, `with` or `index`."""
+    text = template
+    for alias in _ALIAS.findall(text):
+        text = re.sub(rf"{re.escape(alias)}\b", ".Values", text)
+    if _WITH_VALUES.search(template):
+        text = re.sub(r"(?<![\w$)])\.(?=\w)(?!Values\b)", ".Values.", text)
+    text = _INDEX.sub(lambda found: ".".join(found[1].replace('"', "").split()), text)
+    return "\n".join(dict.fromkeys([template, text]))
 
 
 def _is_named(path: FieldPath, templates: Sequence[str], end: str = r"(?![\w.])") -> bool:
