@@ -88,3 +88,22 @@ def test_the_else_that_is_not_there_trims_as_the_end_does() -> None:
 @pytest.mark.timeout(30)
 def test_an_action_without_an_end_is_left_soon() -> None:
     assert not [*actions("{{ " + '"a" ' * 100)]
+
+
+@pytest.mark.parametrize(
+    ("action", "count"),
+    [
+        ("with .Release", 1),
+        ("with $.Chart.Name", 1),
+        ('with .Values.q | default "x"', 1),
+        ('with default "x" .Values.q', 1),
+        ('range splitList "," "a,b"', 1),
+        ("if .Release.IsUpgrade", 2),
+        ("with .Chart.AppVersion", 2),
+        ('with .Values.q | default ""', 2),
+        ('if eq "y" (.Values.q | default "x")', 2),
+        ('range splitList "," .Values.q | compact', 2),
+    ],
+)
+def test_only_what_can_be_empty_has_an_empty_branch(action: str, count: int) -> None:
+    assert len(told("{{ " + action + " }}{{ end }}")) == count

@@ -10,9 +10,15 @@ _OPENING = ("if", "with", "range", "define", "block")
 _FURTHER = ("else", "else if", "else with")
 _LEFT_OUT = {"if": "never false", "with": "never empty", "range": "never empty"}
 _CERTAIN = re.compile(
-    r"""(?:^|:=\s*)\(?(?:(?:list|tuple|dict)\s[^|]*|until\s+[1-9]\d*|\$|true|"[^"]+")\)?$"""
+    r"""(?:^|:=\s*)\(?(?:
+        (?:list|tuple|dict|(?:splitList|default)\s+"[^"]+")\s[^|]*
+      | until\s+[1-9]\d* | \$ | true | "[^"]+"
+      | \$?\.(?:Release(?:\.(?:Name|Namespace|Service))? | Chart(?:\.(?:Name|Version))?)
+    )\)?$
+    | \|\s*(?:splitList|default)\s+"[^"]+"$""",
+    re.VERBOSE,
 )
-"""A constant condition, such as a list literal or the root context."""
+"""A condition that is never empty, such as a list literal or a value with a default."""
 _MISSED = {
     "define": "never included",
     "block": "never included",
