@@ -119,4 +119,5 @@ def test_the_time_is_random_even_within_one_second(tmp_path: Path, time: str) ->
     chart = write_chart(tmp_path, {"templates/a.yaml": job})
     mask = Mask("Job/x-*", ("/metadata/name",))
     assert Explanation(chart, Case("a")).random_values == [mask]
-    assert upgrade(render(chart), chart, Case("a")).masks == (mask,)
+    upgraded = upgrade(render(chart), chart, Case("a"))
+    assert (upgraded.masks, upgraded.objects.same) == ((mask,), ())

@@ -15,7 +15,7 @@ from chartproof.chart.render import render
 from chartproof.diff.pairing import Pairing, Resource, pair, with_string_data_merged
 from chartproof.errors import ChartproofError
 from chartproof.testing.masks import masked
-from chartproof.testing.nondeterminism import random_values, rendered_again
+from chartproof.testing.nondeterminism import random_values, rendered_earlier
 
 
 @dataclass(frozen=True)
@@ -68,6 +68,8 @@ def upgrade(before: Release, new: Chart, case: Case) -> Upgrade:
 
     `lookup` finds the old release's objects. Both charts render twice, to detect random fields.
     """
+    # The install is in the past, so a name made from `now` differs in the upgrade.
+    today, before = before, rendered_earlier(before)
     objects = case.options.objects
     if _looks_up(new) or _looks_up(before.chart):
         objects = (*objects, *_in_cluster(before))
@@ -75,12 +77,12 @@ def upgrade(before: Release, new: Chart, case: Case) -> Upgrade:
     after = render(new, case.values, options)
     after.parse()
     masks = list(case.masks)
-    masks += random_values(before, rendered_again(before), masks)
-    masks += random_values(after, rendered_again(after), masks)
+    masks += random_values(before, today, masks)
+    masks += random_values(after, rendered_earlier(after), masks)
     repeated = before
     if any(manifest.is_hook for manifest in before.manifests):
         with suppress(ChartproofError):  # Don't blame the new chart for the old one's errors.
-            repeated = render(before.chart, case.values, options)
+            repeated = render(today.chart, case.values, options)
             repeated.parse()
     return Upgrade(case, before, after, repeated, tuple(masks))
 

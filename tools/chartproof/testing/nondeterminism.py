@@ -23,8 +23,8 @@ _NOW = re.compile(rf"(/\*.*?\*/|{STRING})|(?<![\w.$])now\b", re.DOTALL)
 _EARLIER = '(now | dateModify "-9601h1m1s")'
 
 
-def rendered_again(release: Release) -> Release:
-    """Render a release at another time, because two renders usually fall in the same second."""
+def rendered_earlier(release: Release) -> Release:
+    """Render a release again in the past, because two renders usually fall in the same second."""
     return render(_earlier(release.chart), release.values, release.options)
 
 

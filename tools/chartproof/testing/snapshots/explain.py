@@ -13,7 +13,7 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.paths import FieldPath, indexed, written
-from chartproof.testing.nondeterminism import random_values, rendered_again
+from chartproof.testing.nondeterminism import random_values, rendered_earlier
 from chartproof.testing.snapshots.difference import new_paths
 from chartproof.testing.snapshots.names import by_file_name
 
@@ -31,7 +31,7 @@ class Explanation:
     @cached_property
     def random_values(self) -> list[Mask]:
         """Masks for the fields that differ between two renders."""
-        return random_values(self._release, rendered_again(self._release), self.case.masks)
+        return random_values(self._release, rendered_earlier(self._release), self.case.masks)
 
     def causes(self, name: str, old: str, new: str, start: Path) -> Iterator[str]:
         """Yield the template location of each changed field in a snapshot."""
