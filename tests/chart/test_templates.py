@@ -83,7 +83,7 @@ def shape(body: Any) -> Any:
     return [shape(each) for each in body] if isinstance(body, list) else type(body)
 
 
-def test_what_is_rendered_once_is_rendered_again(chart: Chart) -> None:
+def test_what_is_rendered_once_is_rendered_earlier(chart: Chart) -> None:
     """A case without masks leaves nothing to chance."""
     for case in rendering_cases(CHART):
         first, second = (render_chart(chart, case.values, case.options) for _ in range(2))

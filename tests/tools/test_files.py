@@ -60,6 +60,12 @@ def test_a_case_takes_no_values_from_outside_the_clone(run: Run) -> None:
     assert "leads to" in run("render", "c", "--case", "a").err
 
 
+def test_a_case_takes_no_values_from_outside_its_archive(run: Run, tmp_path: Path) -> None:
+    Path("sub/chartproof.yaml").write_text(f"cases:\n a:\n  values: {tmp_path}/private/token")
+    run("package", "sub", "--allow-dirty")
+    assert "leads to" in run("diff", "sub-1.0.0.tgz", "sub-1.0.0.tgz").err
+
+
 def test_links_within_the_clone_are_followed(run: Run) -> None:
     link("c/charts/sub", "sub")
     link("c/file", "sub/Chart.yaml")

@@ -73,6 +73,7 @@ def _unpacked(archive: Path, into: Path) -> Chart:
     except helm_sdk.SdkError as error:
         raise InputError(f"{archive}: not a chart archive: {error}") from error
     (folder,) = into.iterdir()
+    (into / ".git").mkdir(exist_ok=True)  # marks how far the paths of cases may lead
     return Chart.load(folder)
 
 

@@ -11,7 +11,7 @@ from chartproof import yamlio
 from chartproof.chart.cases import Case, Mask
 from chartproof.chart.config.node import Node
 from chartproof.chart.values import merge
-from chartproof.files import check_inside
+from chartproof.files import check_inside, clone_of
 from chartproof.paths import tokens_of
 
 Setting = Callable[[Case, Node], Case]
@@ -93,7 +93,8 @@ def _file(node: Node) -> Path:
     file = node.file.parent / node.word()
     if not file.is_file():
         raise node.fault(f"no such file: {file}")
-    check_inside(node.file.parent, [node.word()])
+    if clone_of(node.file.parent):  # without one, nothing says where the project ends
+        check_inside(node.file.parent, [node.word()])
     return file
 
 
