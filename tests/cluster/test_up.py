@@ -141,7 +141,7 @@ def test_helms_own_command_upgrades_what_up_installed(demo: Target) -> None:
 
 
 @pytest.mark.slow
-def test_a_failed_rollout_names_pod_and_cause_and_an_up_on_the_named_context_mends_it(
+def test_a_failed_rollout_is_explained_and_up_mends_it(
     demo: Target, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     failed = chartproof("up", "chart", *GENTLE, "--set", "consumer.handler=no_such_module:handle")

@@ -45,7 +45,7 @@ run:
   chartproof up: tests/cluster/test_up.py::test_up_ends_in_messages_flowing_and_none_lost
   chartproof logs consumer: tests/tools/cluster/test_processes.py::test_messages_flow_while_kubernetes_is_built_and_still_do_when_that_is_broken_off
   chartproof down: tests/tools/cluster/test_processes.py::test_messages_flow_while_kubernetes_is_built_and_still_do_when_that_is_broken_off
-  chartproof up chart --context NAME: tests/cluster/test_up.py::test_a_cluster_that_is_named_gets_the_release
+  chartproof up chart --context NAME: tests/cluster/test_up.py::test_a_failed_rollout_is_explained_and_up_mends_it
   pytest chart/ci: tests/pages/test_snapshots_page.py::test_its_commands_find_all_as_approved
   pytest chart/ci/<case>-values.yaml: tests/pages/test_snapshots_page.py::test_its_commands_find_all_as_approved
   pytest chart/chartproof.yaml: tests/pages/test_snapshots_page.py::test_its_commands_find_all_as_approved
