@@ -62,15 +62,15 @@ class Running:
         """Wait until an event with these fields was logged, and return its line."""
         return self.until(lambda: self.find(event, **fields), f"{event} {fields}")[0]
 
-    def until(self, look: Callable[[], Found], what: str) -> Found:
+    def until(self, look: Callable[[], Found], what: str, within_s: float = PATIENCE) -> Found:
         """Wait until `look` finds something, and return it."""
-        deadline = monotonic() + PATIENCE
+        deadline = monotonic() + within_s
         while monotonic() < deadline:
             with self._news:
                 if found := look():
                     return found
                 self._news.wait(LOOK_AGAIN)
-        raise AssertionError(f"no {what} in {PATIENCE} s; the last lines: {self.lines[-5:]}")
+        raise AssertionError(f"no {what} in {within_s} s; the last lines: {self.lines[-5:]}")
 
     def find(self, event: str, **fields: Any) -> list[Line]:
         """Return the lines of an event with these fields."""

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
-from time import monotonic, time
+from time import time
 
 import pytest
 
@@ -32,14 +31,16 @@ def test_the_audit_knows_messages_that_have_ids_of_their_own(bench: Bench) -> No
 
 
 def test_a_message_says_all_that_a_consumer_may_need(bench: Bench) -> None:
+    before = int(time())
     [id_] = bench.produce(1)
+    after = int(time())
     [(properties, body)] = bench.fetch(bench.queue)
     assert body == b"Hello World 1!"
     assert properties.message_id == id_
     assert properties.delivery_mode == 2
     assert properties.content_type == "text/plain"
     assert properties.app_id == "workers"
-    assert properties.timestamp == pytest.approx(time(), abs=30)
+    assert properties.timestamp in range(before, after + 1)
     assert properties.headers is None
 
 
@@ -51,15 +52,6 @@ def test_a_consumer_with_a_count_hands_the_rest_back_unharmed(bench: Bench) -> N
     rest = bench.fetch(bench.queue)
     assert len(rest) == 130
     assert not [properties for properties, _ in rest if failed_deliveries(properties)]
-
-
-def test_the_rate_is_kept(bench: Bench) -> None:
-    producer = bench.start("produce", rate=50, count=100)
-    assert producer.exit_code() == 0
-    # By its own log: how long a process takes to start and to end is the machine's matter.
-    [connected], [ended] = producer.find("connected"), producer.find("ended")
-    taken = datetime.fromisoformat(ended["time"]) - datetime.fromisoformat(connected["time"])
-    assert taken.total_seconds() == pytest.approx(2.0, abs=0.7)
 
 
 def test_a_handler_slower_than_two_heartbeats_keeps_its_connection(bench: Bench) -> None:
@@ -95,11 +87,9 @@ def test_wait_gives_up_in_time(bench: Bench) -> None:
 def test_a_consumer_ends_once_it_had_nothing_to_do_for_so_long(bench: Bench) -> None:
     bench.produce(3)
     consumer = bench.start("consume", handler="trial:slow", seconds=1.2, idle_exit=1)
-    consumer.wait_for("connected")
-    started = monotonic()
     assert consumer.exit_code() == 0
-    assert monotonic() - started > 3 * 1.2
     assert sum(consumer.handled.values()) == 3
+    assert bench.broker.depth(bench.queue) == 0
 
 
 def test_one_that_waits_for_the_broker_goes_on_waiting(bench: Bench) -> None:

@@ -219,7 +219,7 @@ def test_a_handler_may_fork_and_use_a_pool_of_processes(bench: Bench) -> None:
     consumer = bench.start("consume", handler="trial:fork", count=5)
     assert consumer.exit_code() == 0
     assert consumer.handled == dict.fromkeys(produced, 1)
-    assert all(line["seconds"] < 10 for line in consumer.find("pooled"))
+    assert [line["on_sigterm"] for line in consumer.find("pooled")] == [repr(signal.SIG_DFL)] * 5
 
 
 @pytest.mark.needs("broker")

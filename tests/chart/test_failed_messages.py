@@ -5,12 +5,12 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-import time
 from typing import Any
 
 import pytest
 
 from tests.chart.running import ChartBroker
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -29,15 +29,12 @@ def fail(broker: ChartBroker, queue: str, times: int) -> None:
             channel.basic_reject(tag, requeue=True)
 
 
-def taken(channel: Any, queue: str, seconds: float = 10.0) -> tuple[int, dict[str, Any], bytes]:
+def taken(channel: Any, queue: str) -> tuple[int, dict[str, Any], bytes]:
     """Take the message of a queue as soon as it is there: its delivery tag, headers and body."""
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
-        method, properties, body = channel.basic_get(queue)
-        if method is not None:
-            return method.delivery_tag, properties.headers or {}, body
-        time.sleep(0.02)
-    raise AssertionError(f"there is nothing in {queue} after {seconds} s")
+    method, properties, body = wait_until(
+        lambda: got if (got := channel.basic_get(queue))[0] else None, within_s=10
+    )
+    return method.delivery_tag, properties.headers or {}, body
 
 
 def publish(broker: ChartBroker, queue: str, body: bytes) -> None:
@@ -115,19 +112,18 @@ def test_the_workers_user_may_move_dead_letters_back(broker: ChartBroker) -> Non
 
 
 def test_a_failed_message_waits_longer_after_each_failure(broker: ChartBroker) -> None:
-    publish(broker, "orders", b"an order")
-    waited = []
+    publish(broker, "orders", b"fails three times")
+    fail(broker, "orders", 2)
     with broker.connection("worker", "worker-password") as connection:
         channel = connection.channel()
-        tag, _, _ = taken(channel, "orders")
-        for _ in range(2):
-            failed = time.monotonic()
+        first, _, _ = taken(channel, "orders")
+        publish(broker, "orders", b"fails once")
+        second, _, _ = taken(channel, "orders")
+        for tag in (first, second):
             channel.basic_reject(tag, requeue=True)
-            tag, _, _ = taken(channel, "orders")
-            waited.append(time.monotonic() - failed)
-        channel.basic_ack(tag)
-    assert waited[0] >= 0.2
-    assert waited[1] >= 0.4
+        retried = [taken(channel, "orders")[2] for _ in range(2)]
+        channel.basic_ack(multiple=True)
+    assert retried == [b"fails once", b"fails three times"]
 
 
 def test_a_queue_that_messages_rest_in_gives_them_back(broker: ChartBroker) -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import io
 import json
 import os
-import time
 from collections.abc import Callable, Iterator
 
 import pytest
@@ -18,6 +17,7 @@ from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import render as render_chart
 from tests.chart.pods import container
+from tests.support.waiting import wait_until
 
 Render = Callable[..., Release]
 
@@ -80,9 +80,7 @@ def test_three_brokers_on_ipv6_alone_lead_as_many_queues_each_and_copy_streams_o
     }
     release = render_chart(chart, values, RenderOptions(f"leaders-{os.getpid()}", "market"))
     engine.run(release, Progress(Console(file=io.StringIO())))
-    end = time.monotonic() + WITHIN_S
     # A message in a stream is confirmed once most brokers have it.
-    while led(engine) is None or "confirmed" not in engine.logs("producer")[0].read_text():
-        assert time.monotonic() < end, engine.logs("broker")[0].read_text()[-2000:]
-        time.sleep(0.5)
+    producer = engine.logs("producer")[0]
+    wait_until(lambda: led(engine) and "confirmed" in producer.read_text(), WITHIN_S, every_s=0.5)
     assert led(engine) == [3, 3, 3]

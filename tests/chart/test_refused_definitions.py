@@ -7,7 +7,6 @@ import os
 import re
 import signal
 import subprocess
-import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -23,6 +22,7 @@ from tests.apps.running import WORKERS
 from tests.chart.pods import container
 from tests.chart.refusals import faults
 from tests.chart.running import ChartBroker
+from tests.support.waiting import wait_until
 
 OLD = {
     "queues": [
@@ -294,9 +294,8 @@ def verified(broker: ChartBroker, words: list[str], login: Path) -> str:
 def test_a_broker_serves_without_what_it_refuses_and_helm_test_says_what(
     broker: ChartBroker, words: list[str], tmp_path: Path
 ) -> None:
-    end = time.monotonic() + 60
-    while "the broker rejected" not in (said := verified(broker, words, tmp_path)):
-        assert time.monotonic() < end, said
+    wait_until(lambda: "the broker rejected" in verified(broker, words, tmp_path))
+    said = verified(broker, words, tmp_path)
     assert "definitions.json" in said
     assert "delayed-by" in said
     assert "ha-mode" in said

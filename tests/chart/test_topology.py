@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -17,6 +16,7 @@ from chartproof.render import ValuesError, render
 from chartproof.values import load_values
 from tests.chart.refusals import faults
 from tests.chart.running import ChartBroker, mounted
+from tests.support.waiting import wait_until
 
 Render = Callable[..., Release]
 Named = dict[str, Any]
@@ -352,12 +352,11 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
     values["queues"]["letters"]["maxLength"] = 4
     with broker.connection("worker", "worker-password") as connection:
         broker.mount(mounted(render(chart, values), BILLING))
-        end = time.monotonic() + 60
-        while not isinstance(queues := told(broker, "queues/added"), list) or not queues:
-            assert time.monotonic() < end
-            time.sleep(0.2)
+        wait_until(
+            lambda: isinstance(found := told(broker, "queues/added"), list) and found, every_s=0.2
+        )
         connection.process_data_events(0)
-    assert [queue["name"] for queue in queues] == ["more"]
+    assert [queue["name"] for queue in told(broker, "queues/added")] == ["more"]
     policies = {each["name"]: each["definition"] for each in told(broker, "policies")}
     assert policies["more"] == {"max-length": 5}
     assert policies["letters"]["max-length"] == 4

@@ -6,7 +6,6 @@ import os
 import re
 import subprocess
 import sys
-import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -37,11 +36,10 @@ class File:
 
 @dataclass(frozen=True)
 class Outcome:
-    """What came of a command; `seconds` on the clock, `code` is its exit code."""
+    """What came of a command; `code` is its exit code."""
 
     command: Command
     printed: str
-    seconds: float
     code: int
 
     @property
@@ -83,7 +81,6 @@ def follow(page: str, folder: Path, path: str, own: Path | None = None) -> Itera
             before = file.read_text() if step.is_more else ""
             file.write_text(before + step.text)
         else:
-            begin = time.perf_counter()
             typed = ["bash", "-c", step.words]
             done = subprocess.run(
                 typed,
@@ -93,8 +90,7 @@ def follow(page: str, folder: Path, path: str, own: Path | None = None) -> Itera
                 text=True,
                 check=False,
             )
-            seconds = time.perf_counter() - begin
-            yield Outcome(step, done.stdout + done.stderr, seconds, done.returncode)
+            yield Outcome(step, done.stdout + done.stderr, done.returncode)
 
 
 def _commands(text: str) -> Iterator[Command]:

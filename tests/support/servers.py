@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import socket
 import subprocess
-import time
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
@@ -14,9 +13,9 @@ import yaml
 
 from tests.support.broker import free_ports
 from tests.support.tools import CADDY, DOCKER_REGISTRY
+from tests.support.waiting import wait_until
 from tests.support.words import Words
 
-START_S = 60
 NAME, PASSWORD = "publisher", "correct horse"
 # PASSWORD hashed with bcrypt, the only format that the registry accepts.
 HTPASSWD = "publisher:$2b$04$abcdefghijklmnopqrstuujydOTSfIH/d5oUHpsygqV5X9xJLQc6e"
@@ -72,11 +71,8 @@ def running(words: list[str | Path], port: int, log: Path) -> Iterator[None]:
     with log.open("wb") as file:
         process = subprocess.Popen(words, stdout=file, stderr=subprocess.STDOUT)
     try:
-        end = time.monotonic() + START_S
-        while not _listens(port):
-            assert process.poll() is None, log.read_text()
-            assert time.monotonic() < end, f"{words[0]} does not listen: {log.read_text()}"
-            time.sleep(0.02)
+        wait_until(lambda: _listens(port) or process.poll() is not None)
+        assert process.poll() is None, log.read_text()
         yield
     finally:
         process.terminate()

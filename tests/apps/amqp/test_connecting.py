@@ -6,7 +6,6 @@ import socket
 from collections.abc import Iterator
 from contextlib import suppress
 from threading import Thread
-from time import monotonic
 
 import pytest
 from pika.exceptions import AMQPError
@@ -16,7 +15,7 @@ from tests.apps.impostor import Conversation, Impostor, Script
 from tests.apps.relay import RESET, Relay
 from tests.support.broker import free_ports
 from workers.amqp.faults import Fault, Retry
-from workers.amqp.session import Session, connect
+from workers.amqp.session import CLOSE_WITHIN, Session, connect
 from workers.amqp.worker import Worker
 from workers.cli import Waiter
 from workers.health import Metrics
@@ -24,8 +23,6 @@ from workers.settings import Settings
 from workers.shutdown import Drain, Exit
 
 TIMEOUT = 0.5
-SOON = 1.0
-"""Seconds beyond a timeout in which a session has to be over, on a machine with other work."""
 
 
 def silent(_peer: Conversation) -> None:
@@ -82,12 +79,10 @@ def settings(url: str, **given: object) -> Settings:
     return Settings.model_validate({"url": url, "MQ_CH": "queue", **given})
 
 
-def session(url: str, timeout: float) -> tuple[Fault | None, float]:
-    """Hold a session, and return its fault and how many seconds it took."""
+def session(url: str, timeout: float) -> Fault | None:
+    """Run a session, and return its fault."""
     told = settings(url, connect_timeout=timeout)
-    started = monotonic()
-    fault = Session(told, told.broker.hosts[0], Waiter(), lambda _session: None).run()
-    return fault, monotonic() - started
+    return Session(told, told.broker.hosts[0], Waiter(), lambda _session: None).run()
 
 
 @pytest.mark.parametrize(
@@ -99,29 +94,31 @@ def session(url: str, timeout: float) -> tuple[Fault | None, float]:
         (without_queue, "the queue lookup"),
     ],
 )
-def test_the_time_ends_wherever_the_host_stops_answering(script: Script, unanswered: str) -> None:
+def test_the_time_ends_wherever_the_host_stops_answering(
+    script: Script, unanswered: str, timers: list[float]
+) -> None:
     with Impostor(stopping(script)) as impostor:
-        fault, took = session(impostor.url, TIMEOUT)
+        fault = session(impostor.url, TIMEOUT)
     assert fault == Fault("connect_timeout", f"no answer to {unanswered} in 0.5 s")
-    assert TIMEOUT <= took < TIMEOUT + SOON
+    assert max(timers) == TIMEOUT
 
 
-def test_over_tls_the_time_ends_too() -> None:
+def test_over_tls_the_time_ends_too(timers: list[float]) -> None:
     with Impostor(stopping(silent)) as impostor:
-        fault, took = session(impostor.url.replace("amqp:", "amqps:"), TIMEOUT)
+        fault = session(impostor.url.replace("amqp:", "amqps:"), TIMEOUT)
         assert fault == Fault("connect_timeout", "no answer to the connection in 0.5 s")
-        assert took < TIMEOUT + SOON
+        assert max(timers) == TIMEOUT
 
 
-def test_a_host_that_takes_no_connection_is_given_up() -> None:
+def test_a_host_that_takes_no_connection_is_given_up(timers: list[float]) -> None:
     with socket.create_server(("127.0.0.1", 0), backlog=0) as full, socket.socket() as first:
         # Linux drops what comes to a full queue of connections, as a firewall would.
         address = full.getsockname()
         first.connect(address)
-        fault, took = session(f"amqp://guest:guest@127.0.0.1:{address[1]}", TIMEOUT)
+        fault = session(f"amqp://guest:guest@127.0.0.1:{address[1]}", TIMEOUT)
     assert fault is not None
     assert fault.reason in {"connect_timeout", "unreachable"}
-    assert took < TIMEOUT + SOON
+    assert max(timers) <= TIMEOUT
 
 
 def test_a_host_that_answers_in_time_is_left_alone_by_the_timer() -> None:
@@ -137,14 +134,13 @@ def test_a_host_that_answers_in_time_is_left_alone_by_the_timer() -> None:
 
 @pytest.mark.parametrize("script", [silent, begun, logged_in, without_queue])
 def test_a_worker_told_to_stop_while_a_host_hangs_stops_in_good_order(
-    script: Script,
+    script: Script, timers: list[float]
 ) -> None:
     with Impostor(stopping(script)) as impostor:
         drain = Drain(grace=5.0, after=0.3)
         worker = Worker(settings(impostor.url), Waiter(), drain, Metrics(), 60.0)
-        started = monotonic()
         assert worker.run() is Exit.DRAINED
-        assert monotonic() - started < 0.3 + 2.0 + SOON
+        assert max(timers) <= CLOSE_WITHIN
 
 
 def test_waits_between_rounds_are_no_longer_than_told(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -176,7 +172,7 @@ def test_a_worker_goes_on_from_a_host_that_hangs_to_one_that_answers(bench: Benc
 
 def test_a_proxy_whose_broker_is_away_is_tried_again_each_time(refuser: str) -> None:
     for _ in range(100):
-        fault, _ = session(refuser, TIMEOUT)
+        fault = session(refuser, TIMEOUT)
         assert fault
         assert fault.retry is Retry.ALWAYS
         with pytest.raises((AMQPError, OSError)):

@@ -46,10 +46,15 @@ def test_one_that_ends_in_time_is_left_alone(deadline: Deadline) -> None:
 
 
 def test_one_that_does_not_is_interrupted(deadline: Deadline) -> None:
-    started = monotonic()
+    finished = Event()
+
+    def endless(_message: object) -> None:
+        spin(30)
+        finished.set()
+
     with pytest.raises(HandlerTimeout, match=r"the handler ran longer than 0\.05 s"):
-        deadline.limit(lambda _message: spin(30))(None)
-    assert monotonic() - started < 10
+        deadline.limit(endless)(None)
+    assert not finished.is_set()
 
 
 def test_no_except_exception_keeps_it_off(deadline: Deadline) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from threading import Barrier, Event
-from time import monotonic, sleep
+from time import sleep
 from typing import Any, cast
 
 import pytest
@@ -38,11 +38,12 @@ def started(
 def all_of(executor: Executor, count: int) -> list[Outcome]:
     """Collect so many outcomes, as the I/O thread does at its ticks."""
     outcomes: list[Outcome] = []
-    until = monotonic() + PATIENCE
-    while len(outcomes) < count:
-        assert monotonic() < until, f"only {len(outcomes)} of {count} outcomes"
-        outcomes += executor.collect()
-        sleep(0.001)
+
+    def has_all() -> bool:
+        outcomes.extend(executor.collect())
+        return len(outcomes) >= count
+
+    wait_until(has_all, every_s=0.001)
     return outcomes
 
 

@@ -8,7 +8,6 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from time import monotonic
 
 import pytest
 from pika import BasicProperties
@@ -118,7 +117,8 @@ def test_each_thread_has_a_process_and_it_ends_with_the_worker(bench: Bench) -> 
     assert len({line["process"] for line in consumer.find("ran")}) == 2
 
 
-def test_a_broker_that_can_delay_a_retry_does_so_for_failed_messages(bench: Bench) -> None:
+def delay_retries(bench: Bench, milliseconds: int) -> None:
+    """Replace the queue by one that holds failed messages back."""
     bench.broker.delete(bench.queue)
     bench.broker.declare(
         bench.queue,
@@ -127,16 +127,27 @@ def test_a_broker_that_can_delay_a_retry_does_so_for_failed_messages(bench: Benc
         x_dead_letter_exchange="",
         x_dead_letter_routing_key=bench.dead,
         x_delayed_retry_type="failed",
-        x_delayed_retry_min=RETRY_MS,
-        x_delayed_retry_max=2 * RETRY_MS,
+        x_delayed_retry_min=milliseconds,
+        x_delayed_retry_max=2 * milliseconds,
     )
+
+
+def test_a_broker_that_can_delay_a_retry_does_so_for_failed_messages(bench: Bench) -> None:
+    delay_retries(bench, 3_600_000)
     bench.produce(3)
     consumer = bench.start("consume", handler="trial:fail_on_poison")
     consumer.wait_for("failed")
-    started = monotonic()
+    later = bench.produce(2)
+    consumer.until(lambda: later <= consumer.handled.keys(), "messages that overtake the retry")
+    assert consumer.stop() == 0
+    assert len(consumer.find("failed")) == 1
+
+
+def test_delayed_retries_count_towards_the_delivery_limit(bench: Bench) -> None:
+    delay_retries(bench, RETRY_MS)
+    bench.produce(3)
+    consumer = bench.start("consume", handler="trial:fail_on_poison")
     consumer.until(lambda: len(consumer.find("failed")) == 3, "two retries")
-    # The delay is the least one times the number of failures, up to the longest one.
-    assert monotonic() - started > 3 * RETRY_MS / 1000 - 0.15
     consumer.until(lambda: bench.dead_letters == 1, "a dead letter")
     assert consumer.stop() == 0
 

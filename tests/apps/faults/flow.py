@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Set
 from dataclasses import dataclass, field
-from time import monotonic
 from typing import Any
 
 from pika.exceptions import ConnectionClosedByBroker
@@ -56,13 +55,12 @@ class Flow:
         producer = self.producers[-1]
         instance = producer.wait_for("confirmed")["instance"]
         # One that goes on from a mark has sent less than the one before it.
-        sent, began = max(producer.sent, self._reached(instance)), monotonic()
+        sent = max(producer.sent, self._reached(instance))
         producer.until(
             lambda: self._reached(instance) > sent,
             "message handled that was published after the fault",
+            within,
         )
-        took = monotonic() - began
-        assert took <= within, f"it took {took:.1f} s; expected at most {within} s"
 
     def ends(self, killed: tuple[Running, ...] = (), poison: Set[str] = frozenset()) -> None:
         """Stop what runs, in good order, and hold the books to what is promised.

@@ -43,10 +43,10 @@ def have_another_program_take_long(_message: Message) -> None:
 
 def fork(_message: Message) -> None:
     """Use a pool of processes, and leave it; then fork by hand and exit in the child."""
-    started = time.monotonic()
     with multiprocessing.get_context("fork").Pool(2) as pool:
         pool.map(abs, range(3))
-    logs.event("pooled", seconds=time.monotonic() - started)
+        # A pool ends its processes with SIGTERM, and hangs if they catch it.
+        logs.event("pooled", on_sigterm=repr(pool.apply(signal.getsignal, [signal.SIGTERM])))
     if os.fork() == 0:
         sys.exit(0)
 

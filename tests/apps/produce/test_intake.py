@@ -5,14 +5,14 @@ from __future__ import annotations
 import logging
 from collections.abc import Iterable, Iterator
 from threading import Event, Thread
-from time import monotonic, sleep
+from time import sleep
 
 import pytest
 
 from tests.support.waiting import wait_until
 from workers import Publishing
 from workers.message import Outgoing, outgoing
-from workers.produce.source import CLOSE_WITHIN, Intake
+from workers.produce.source import Intake
 
 PATIENCE = 60.0
 
@@ -198,18 +198,21 @@ def test_what_the_source_gave_as_it_was_stopped_is_still_given() -> None:
     source.close()
 
 
-def test_a_source_that_hangs_holds_the_end_up_no_longer_than_it_may() -> None:
-    hang = Event()
+@pytest.mark.parametrize(("takes_s", "allowed_s"), [(0.02, PATIENCE), (PATIENCE, 0.02)])
+def test_a_source_holds_the_end_up_no_longer_than_it_may(
+    takes_s: float, allowed_s: float, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("workers.produce.source.CLOSE_WITHIN", allowed_s)
+    released, finished = Event(), Event()
 
     def source() -> Iterator[str]:
-        hang.wait()
-        yield "never"
+        released.wait(takes_s)
+        finished.set()
+        yield "late"
 
-    hanging = intake(source())
-    started = monotonic()
-    hanging.close()
-    assert CLOSE_WITHIN <= monotonic() - started < PATIENCE
-    hang.set()
+    intake(source()).close()
+    assert finished.is_set() == (takes_s < allowed_s)
+    released.set()
 
 
 def test_every_message_of_a_fast_source_comes_once_and_in_order() -> None:

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from math import inf
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from workers.produce.producer import MAX_LAG, Pace
+from tests.apps.conftest import Bench
+from workers.amqp.session import Session
+from workers.health import ProducerMetrics
+from workers.produce.producer import MAX_LAG, Pace, assembled
+from workers.settings import Settings
 
 
 def send_all_due(pace: Pace, now: float) -> int:
@@ -65,3 +70,21 @@ def test_what_the_rate_asks_for_goes_on_while_nothing_is_sent() -> None:
     pace = Pace(100, now=5)
     assert [pace.asked(now) for now in (5, 5.5, 65)] == [1, 51, 6001]
     assert Pace(0, now=5).asked(65) == 0
+
+
+@pytest.mark.needs("broker")
+def test_a_producer_keeps_the_rate(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+    pauses: list[float] = []
+
+    class Hurried(Session):
+        def call_later(self, seconds: float, callback: Callable[[], None]) -> None:
+            pauses.append(seconds)
+            super().call_later(0, callback)
+
+    monkeypatch.setattr("workers.produce.producer.monotonic", lambda: sum(pauses))
+    given = {"url": bench.broker.url(), "MQ_CH": bench.queue, "rate": 50, "count": 101}
+    settings = Settings.model_validate(given)
+    with assembled(settings, ProducerMetrics()) as producer:
+        assert Hurried(settings, settings.broker.hosts[0], producer, lambda _: None).run() is None
+    assert bench.broker.depth(bench.queue) == 101
+    assert sum(pauses) == pytest.approx(2.0, abs=0.02)

@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
-from time import monotonic
 from typing import TYPE_CHECKING
 
 import pytest
@@ -90,7 +89,7 @@ def test_many_threads_and_tasks_publish_at_the_same_time(
 def test_what_the_broker_does_not_take_is_told_at_once_and_harms_no_other(
     bench: Bench, publisher: Publisher
 ) -> None:
-    started = monotonic()
+    """An answer that came only at the timeout would be an UnconfirmedError."""
     with pytest.raises(workers.UnroutableError, match="there is no queue 'nowhere'"):
         publisher.publish("lost", "nowhere")
     with pytest.raises(workers.UnroutableError, match=r"exchange 'amq\.direct' has no queue for"):
@@ -104,7 +103,6 @@ def test_what_the_broker_does_not_take_is_told_at_once_and_harms_no_other(
         good += [threads.submit(publisher.publish, f"{n}", bench.queue) for n in range(50, 99)]
         assert [each.result() for each in good] == [None] * 99
     assert {body for _, body in bench.fetch(bench.queue)} == {f"{n}".encode() for n in range(99)}
-    assert monotonic() - started < TIMEOUT
 
 
 def test_of_many_messages_the_one_that_the_broker_refuses_fails_alone(bench: Bench) -> None:
