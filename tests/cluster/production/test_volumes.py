@@ -16,9 +16,6 @@ from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
-# A StatefulSet that finds old pods of its names looks again later and later, up to 1000 s.
-UNTIL_GONE = ("--cascade", "foreground", "--wait")
-
 
 def test_a_release_over_the_three_volumes_of_the_last_has_its_messages(
     typist: Reader, target: Target
@@ -27,8 +24,9 @@ def test_a_release_over_the_three_volumes_of_the_last_has_its_messages(
     unread = ("--reuse-values", "--set", "consumer.enabled=false", "--wait")
     helm(HELM4, target.cluster, NAMESPACE, "upgrade", RELEASE, CHART, *unread)
     with loses_nothing(target):
-        helm(HELM4, target.cluster, NAMESPACE, "uninstall", RELEASE, *UNTIL_GONE)
-        # Helm 4 ends before, where the cluster is slow to answer.
+        helm(HELM4, target.cluster, NAMESPACE, "uninstall", RELEASE, "--cascade", "foreground")
+        # A StatefulSet that finds its predecessor's pods backs off for up to 1000 s. Helm 4.3's
+        # --wait can't prevent that: on a busy cluster it returns or fails while they still stop.
         typist.runs(f"kubectl wait --for=delete statefulset/{BROKER} --timeout=10m")
         claims = PersistentVolumeClaim.list(namespace=NAMESPACE, api=watch.api)
         names = sorted(claim.name for claim in claims)
