@@ -91,3 +91,5 @@ def test_the_brokers_have_the_plugins_and_settings_of_the_values(upgraded: Targe
 def test_helm_test_passes(upgraded: Target) -> None:
     said = helm(HELM3, upgraded.cluster, EVERYTHING, "test", EVERYTHING, "--logs")
     assert "Succeeded" in said
+    assert "worker@orders cannot declare queues" in said
+    assert "all brokers have joined the cluster" in said

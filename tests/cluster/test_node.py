@@ -249,9 +249,10 @@ def test_a_second_start_changes_nothing() -> None:
     assert [boot_process(node) for node in cluster_layout().nodes()] == before
 
 
-def test_a_stopped_cluster_leaves_no_trace(cluster: NodeCluster) -> None:
+def test_a_stopped_cluster_leaves_no_trace_and_can_start_again(cluster: NodeCluster) -> None:
     engine = NodeEngine()
     for _ in range(2):  # With nothing to stop, it is no error.
         engine.stop()
     assert not engine.running()
     assert traces(cluster.context or "") == []
+    assert engine.start(Progress()).nodes == ["node1"]
