@@ -6,8 +6,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from kubernetes_validate.utils import validate
 
+from chartproof.kubernetes.schemas import parse_version, schemas_for
 from chartproof.options import RenderOptions
 from chartproof.release import Release
 from tests.chart.pods import containers, pod_specs, violations
@@ -27,9 +27,13 @@ def release(request: pytest.FixtureRequest, render: Render) -> Release:
 
 @pytest.mark.parametrize("version", [OLDEST, NEWEST])
 def test_kubernetes_knows_every_field(release: Release, version: str) -> None:
+    """test_parity.py asks kubeconform for a second opinion."""
+    schemas = schemas_for(parse_version(version))
     for manifest in release.manifests:
         if not custom_resources.is_custom(manifest):
-            validate(manifest.body, version, strict=True)
+            api_version = manifest.body["apiVersion"]
+            assert api_version in schemas.api_versions_of(manifest.kind)
+            assert schemas.faults(api_version, manifest.kind, manifest.body) == []
 
 
 @pytest.mark.needs("go")
