@@ -45,24 +45,24 @@ test: .venv/ready ## lint and quick tests (10 minutes); select with ONLY="tests/
 else
 test: MINUTES := 10
 test: lint
-	$(MAKE) --no-print-directory --jobs=2 test-code test-cluster TIER="not slow"
+	$(PYTEST) --numprocesses=5 $(IN_GROUPS) -m "not slow"
 	$(TELL_IF_LATE)
 endif
 
 test-all: MINUTES := 30
-test-all: lint ## every test, including the slow ones: about 30 minutes
+test-all: lint ## every test, including the slow ones (30 minutes)
 	$(MAKE) --no-print-directory --jobs=2 test-code test-cluster
 	$(TELL_IF_LATE)
 
 test-code: .venv/ready
-	$(PYTEST) --numprocesses=4 $(IN_GROUPS) --ignore=tests/cluster -m "$(TIER)"
+	$(PYTEST) --numprocesses=4 $(IN_GROUPS) --ignore=tests/cluster
 
 programs: .venv/ready
-	nice $(BIN)/python -m tests.support.programs "$(TIER)"
+	nice $(BIN)/python -m tests.support.programs
 
-# Runs after test-code: a cluster would starve the tests that watch heartbeats.
+# Runs after test-code: so many releases would starve the tests that watch heartbeats.
 test-cluster: programs $(filter test-code,$(MAKECMDGOALS))
-	$(PYTEST) --numprocesses=3 $(IN_GROUPS) tests/cluster -m "$(TIER)"
+	$(PYTEST) --numprocesses=3 $(IN_GROUPS) tests/cluster
 
 lint: .venv/ready ## run ruff, codespell and mypy, and check the chart and its docs
 	$(BIN)/ruff check .

@@ -71,7 +71,6 @@ def test_wait_ends_once_the_queue_is_there(bench: Bench) -> None:
     waiter.wait_for("found", queue=bench.queue)
 
 
-@pytest.mark.slow
 def test_wait_keeps_trying_every_few_seconds(bench: Bench) -> None:
     waiter = bench.start("wait", ch="no-such-queue")
     waiter.until(lambda: len(waiter.find("disconnected")) >= 7, "seven attempts")

@@ -132,7 +132,6 @@ def errors(built: Path, tmp_path_factory: pytest.TempPathFactory) -> Counter[str
     return Counter(files[line.partition(":")[0]] for line in told)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", GOOD)
 def test_a_dozen_lines_are_enough_and_hold_under_a_strict_check(
     name: str, errors: Counter[str]
@@ -140,13 +139,11 @@ def test_a_dozen_lines_are_enough_and_hold_under_a_strict_check(
     assert errors[name] == 0
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", BAD)
 def test_what_no_worker_would_take_does_not_hold(name: str, errors: Counter[str]) -> None:
     assert errors[name] == 1
 
 
-@pytest.mark.slow
 def test_the_package_says_that_it_has_types(built: Path) -> None:
     assert (built / "workers/py.typed").is_file()
     assert (built / "workers/testing/__init__.py").is_file()

@@ -17,7 +17,7 @@ from tests.apps.conftest import Bench
 from tests.apps.running import Running
 from tests.support.broker import Broker
 
-pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
+pytestmark = pytest.mark.needs("broker")
 
 STEADY_S = int(os.environ.get("STEADY_SECONDS", "60"))
 """With a heartbeat of 2 s, pika checks for a dead peer every 7 s."""

@@ -168,7 +168,6 @@ def test_the_settings_that_the_render_knows_are_those_of_the_broker(chart: Chart
     assert listed == sorted({*found} - {"aws"})
 
 
-@pytest.mark.slow
 @pytest.mark.needs("broker")
 def test_the_broker_refuses_what_the_render_refuses(broker: RestartedBroker) -> None:
     taken = [values for values, _ in REFUSED if broker.takes(refused_definitions(values))]

@@ -148,7 +148,6 @@ def test_kedas_user_sees_the_length_of_queues_and_can_do_nothing_to_them(
         connection.channel().basic_get("test")
 
 
-@pytest.mark.slow
 def test_a_release_that_comes_again_has_its_messages_under_the_old_name_alone(
     broker: BusyBroker,
 ) -> None:

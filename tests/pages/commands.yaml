@@ -59,8 +59,8 @@ run:
   chartproof coverage CHART --fail-under PERCENT: tests/tools/publish/release/test_release.py::test_without_apply_it_shows_what_would_be_done_and_every_gate
   chartproof render: tests/tools/cli/test_cli.py::test_render_prints_the_manifests_and_nothing_else
   make help: tests/pages/test_make.py::test_make_help_lists_the_commands
-  make test: tests/pages/test_make.py::test_make_runs_lint_and_the_tests_of_code_and_cluster
-  make test-all: tests/pages/test_make.py::test_make_runs_lint_and_the_tests_of_code_and_cluster
+  make test: tests/pages/test_make.py::test_make_test_runs_lint_and_every_test_that_is_not_slow
+  make test-all: tests/pages/test_make.py::test_make_test_all_runs_lint_and_the_tests_of_code_and_cluster
   make docs: tests/pages/test_make.py::test_make_docs_writes_what_other_tests_compare
   make soak-workers SECONDS=600 SEED=1: tests/pages/test_make.py::test_make_soak_workers_loses_nothing_in_a_few_seconds
   make faults: tests/pages/test_make.py::test_make_runs_what_is_named

@@ -21,8 +21,6 @@ EXAMPLES = REPOSITORY / "apps/examples"
 SERVER = re.compile(r"^\$ (.*) &\n", re.M)
 LEFTOVERS = shutil.ignore_patterns("*.db", "__pycache__")
 
-pytestmark = pytest.mark.slow
-
 
 def exit_codes(page: str, folder: Path) -> list[int]:
     """Type the commands of a page, and check that each prints what the page shows."""
@@ -33,6 +31,7 @@ def exit_codes(page: str, folder: Path) -> list[int]:
     return codes
 
 
+@pytest.mark.slow
 @pytest.mark.needs("broker")
 @pytest.mark.timeout(120)  # a consumer whose handler is broken waits for ever
 @pytest.mark.parametrize("name", sorted(it.parent.name for it in EXAMPLES.glob("*/README.md")))

@@ -31,7 +31,6 @@ def test_documenting_a_chart(tmp_path: Path) -> None:
     assert followed("documenting.md", tmp_path) == 9
 
 
-@pytest.mark.slow
 def test_converting_values_and_definitions(tmp_path: Path) -> None:
     (tmp_path / "chart").symlink_to(DOCS.parent / "chart")
     assert followed("migrating/converter.md", tmp_path) == 3

@@ -25,13 +25,28 @@ def test_make_help_lists_the_commands() -> None:
     assert re.search(r"^  make test-all +every test", make("help"), re.M)
 
 
-@pytest.mark.parametrize(("command", "tier"), [("test", "not slow"), ("test-all", "")])
-def test_make_runs_lint_and_the_tests_of_code_and_cluster(command: str, tier: str) -> None:
-    steps = make("--dry-run", command)
+def pytest_runs(target: str) -> list[str]:
+    """Return the pytest commands of a target, which must lint first."""
+    steps = make("--dry-run", target)
     assert steps.startswith(make("--dry-run", "lint"))
-    code, cluster = (line for line in steps.splitlines() if " -m pytest " in line)
-    assert code.endswith(f' --ignore=tests/cluster -m "{tier}"')
-    assert cluster.endswith(f' tests/cluster -m "{tier}"')
+    return [line for line in steps.splitlines() if " -m pytest " in line]
+
+
+def test_make_test_runs_lint_and_every_test_that_is_not_slow() -> None:
+    (run,) = pytest_runs("test")
+    assert run.endswith(' --no-loadscope-reorder -m "not slow"')
+
+
+def test_make_test_all_runs_lint_and_the_tests_of_code_and_cluster() -> None:
+    code, cluster = pytest_runs("test-all")
+    assert code.endswith(" --no-loadscope-reorder --ignore=tests/cluster")
+    assert cluster.endswith(" --no-loadscope-reorder tests/cluster")
+
+
+@pytest.mark.parametrize("minutes", [0, 1000])
+def test_a_tier_over_its_time_says_so_and_still_passes(minutes: int) -> None:
+    said = make("--silent", "--old-file=lint", "test", "PYTEST=true", f"MINUTES={minutes}")
+    assert ("it should take" in said) == (minutes == 0)
 
 
 def test_make_runs_what_is_named() -> None:

@@ -12,7 +12,7 @@ REPOSITORY = Path(__file__).parents[2]
 # test` as by hand: it prints no folder names and inherits no flags.
 INHERITED = (
     *("MAKELEVEL", "MAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "MAKE_TERMOUT", "MAKE_TERMERR"),
-    *("ONLY", "TIER"),
+    "ONLY",
 )
 ALREADY_SET_UP = ("--old-file=.venv/runtime", "--old-file=.venv/ready")
 

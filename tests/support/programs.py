@@ -1,6 +1,6 @@
 """The programs that the cluster's tests need, each built once into the cache.
 
-The Makefile runs this module beside the tests that need no cluster.
+`make test-all` runs this module beside the tests that need no cluster.
 """
 
 from __future__ import annotations
@@ -40,18 +40,16 @@ def cert_manager() -> Path:
     return CERT_MANAGER.build("./cmd/proof", files={"cmd/proof/main.go": main.read_text()})
 
 
-def build(tier: str) -> None:
-    """Build what a tier needs: "not slow", or "" for all tests. Raises ChartproofError."""
+def build() -> None:
+    """Build them all. Raises ChartproofError."""
     if needs.fault("cluster"):
         return  # The cluster tests report the reason.
-    kubernetes()
-    if not tier:
-        for program in (kubectl, keda, metrics_server, cert_manager):
-            program()
+    for program in (kubernetes, kubectl, keda, metrics_server, cert_manager):
+        program()
 
 
 if __name__ == "__main__":
     try:
-        build(sys.argv[1])
+        build()
     except ChartproofError as error:
         sys.exit(str(error))

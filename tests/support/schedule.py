@@ -8,7 +8,10 @@ import pytest
 
 TESTS = Path(__file__).parents[1]
 GROUPS = {
-    "apps/faults": "faults",  # They break their broker, so they get their own.
+    # They stop, block or disconnect their broker, so they share a second one.
+    "apps/faults": "faults",
+    "apps/operate/test_move.py": "faults",
+    "apps/test_weeks.py": "faults",
     # One after the other: two releases of three brokers would starve each other.
     "cluster/production": "three brokers",
     "cluster/test_upgrade.py": "three brokers",

@@ -175,7 +175,6 @@ def test_no_message_is_held_until_the_broker_takes_it_back(bench: Bench) -> None
 
 
 @pytest.mark.needs("broker")
-@pytest.mark.slow
 def test_a_consumer_whose_handler_turns_slow_requeues_what_it_prefetched(bench: Bench) -> None:
     with bench.broker.channel() as channel:
         for seconds in [b"0"] * 200 + [b"2"] * 100:

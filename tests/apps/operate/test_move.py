@@ -214,7 +214,6 @@ def test_a_routed_message_names_its_origin_and_is_not_routed_again(pair: Pair) -
     assert pair.new.depth("audit") == 0
 
 
-@pytest.mark.slow
 def test_another_users_messages_need_the_impersonator_tag(pair: Pair) -> None:
     user = pair.new.vhost
     pair.new.add_user(user, "s3cret")
@@ -301,7 +300,6 @@ def test_messages_for_a_target_that_is_deleted_meanwhile_stay(pair: Pair, relay:
     assert numbers(pair.old) == list(range(200))
 
 
-@pytest.mark.slow
 def test_expired_messages_are_not_waited_for(pair: Pair) -> None:
     pair.declare()
     pair.fill(1)
@@ -310,7 +308,6 @@ def test_expired_messages_are_not_waited_for(pair: Pair) -> None:
     assert (done.returncode, done.stdout.splitlines()[-1]) == (Exit.DRAINED, "moved 1, left 0")
 
 
-@pytest.mark.slow
 def test_a_message_that_takes_seconds_to_arrive_is_not_given_back(pair: Pair, relay: Relay) -> None:
     pair.declare(x_queue_type="quorum")
     with pair.old.channel() as channel:
@@ -328,7 +325,6 @@ def test_one_virtual_host_under_two_addresses_is_refused(pair: Pair, relay: Rela
     assert done.stderr.endswith("are one virtual host\n")
 
 
-@pytest.mark.slow
 def test_both_brokers_and_the_management_api_can_use_tls(pair: Pair) -> None:
     pair.declare()
     pair.send()
@@ -355,7 +351,6 @@ def test_the_url_overrides_a_sides_variables_which_override_the_shared_ones() ->
         assert (address.username, address.password) == login
 
 
-@pytest.mark.slow
 def test_errors_say_where_and_show_no_password(pair: Pair) -> None:
     for words, code, text in [
         (["--to", pair.new.url(password="s3cret")], Exit.REFUSED, pair.new.vhost),
@@ -415,7 +410,6 @@ def test_ten_kills_lose_nothing_keep_the_order_and_mark_duplicates(
     assert 0 < count_duplicates(pair, total) <= 10 * window
 
 
-@pytest.mark.slow
 def test_sigterm_finishes_the_batch_and_leaves_no_duplicate(pair: Pair, relay: Relay) -> None:
     pair.declare(x_queue_type="quorum")
     pair.fill(200)
@@ -430,7 +424,6 @@ def test_sigterm_finishes_the_batch_and_leaves_no_duplicate(pair: Pair, relay: R
     assert count_duplicates(pair, 200) == 0
 
 
-@pytest.mark.slow
 def test_follow_waits_for_consumers_to_leave_and_finds_new_queues(pair: Pair) -> None:
     pair.declare()
     with pair.old.channel() as channel:
@@ -450,7 +443,6 @@ def test_follow_waits_for_consumers_to_leave_and_finds_new_queues(pair: Pair) ->
     assert process.exitcode == Exit.DRAINED
 
 
-@pytest.mark.slow
 def test_a_blocked_target_is_waited_for_beyond_the_timeout(pair: Pair) -> None:
     pair.declare()
     pair.fill(20)

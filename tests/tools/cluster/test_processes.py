@@ -26,7 +26,7 @@ from tests.support.inline import write_chart
 from tests.support.waiting import wait_until
 from tests.tools.cluster.conftest import printed
 
-pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
+pytestmark = pytest.mark.needs("broker")
 REPOSITORY = Path(__file__).parents[3]
 eventually = partial(wait_until, within_s=180, every_s=0.2)
 # Must be unique on this machine, because the test kills processes by this name.
@@ -75,6 +75,7 @@ def processes_of(pod: str) -> list[int]:
     return found
 
 
+@pytest.mark.slow
 def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_nothing(
     engine: ProcessesEngine,
 ) -> None:

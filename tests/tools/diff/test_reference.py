@@ -180,7 +180,6 @@ def test_subcharts_that_git_does_not_hold_are_fetched(published: str, repository
         colors("HEAD:charts/shop", "v1.0.0:charts/shop")
 
 
-@pytest.mark.slow
 @pytest.mark.needs("web")
 def test_a_huge_download_ends_in_one_line(tmp_path: Path) -> None:
     with (tmp_path / "shop.tgz").open("wb") as sparse:

@@ -32,7 +32,6 @@ def state(root: Path) -> tuple[str, ...]:
     )
 
 
-@pytest.mark.slow
 def test_without_apply_it_shows_what_would_be_done_and_every_gate(
     root: Path, chartproof: Run
 ) -> None:
@@ -55,7 +54,6 @@ def test_without_apply_it_shows_what_would_be_done_and_every_gate(
     assert done.out.endswith("nothing was changed; run it again with --apply\n")
 
 
-@pytest.mark.slow
 def test_the_release_commit_has_the_new_version_in_its_snapshots(
     root: Path, chartproof: Run
 ) -> None:
@@ -68,7 +66,6 @@ def test_the_release_commit_has_the_new_version_in_its_snapshots(
     ]
 
 
-@pytest.mark.slow
 def test_every_closed_gate_is_reported_and_nothing_is_changed(root: Path, chartproof: Run) -> None:
     git(root, "tag", "odd-1.1.0")
     template = root / "chart/templates/configmap.yaml"
