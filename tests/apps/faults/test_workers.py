@@ -18,7 +18,8 @@ START_WITHIN = 15.0
 
 def test_a_consumer_is_killed_in_a_handler(flow: Flow) -> None:
     producer = flow.produce()
-    killed = flow.consume(seconds=0.02, handler="trial:slow", threads=10)
+    # Slower than the producer, so that it still has its hands full when the signal arrives.
+    killed = flow.consume(seconds=0.2, handler="trial:slow", threads=10)
     producer.wait_for("confirmed")
     killed.until(lambda: killed.metric("in_hand") >= 10 and killed.handled, "handlers at work")
     killed.signal(signal.SIGKILL)
