@@ -49,9 +49,12 @@ test: lint
 	$(TELL_IF_LATE)
 endif
 
+# The cluster comes second, since so many releases would starve the tests that watch heartbeats.
+# It runs even after a failure, so that one run shows them all.
 test-all: MINUTES := 30
 test-all: lint ## every test, including the slow ones (30 minutes)
-	$(MAKE) --no-print-directory --jobs=2 test-code test-cluster
+	$(MAKE) --no-print-directory --jobs=2 test-code programs; failed=$$?; \
+	  $(MAKE) --no-print-directory test-cluster && exit $$failed
 	$(TELL_IF_LATE)
 
 test-code: .venv/ready
@@ -60,8 +63,7 @@ test-code: .venv/ready
 programs: .venv/ready
 	nice $(BIN)/python -m tests.support.programs
 
-# Runs after test-code: so many releases would starve the tests that watch heartbeats.
-test-cluster: programs $(filter test-code,$(MAKECMDGOALS))
+test-cluster: programs
 	$(PYTEST) --numprocesses=3 $(IN_GROUPS) tests/cluster
 
 lint: .venv/ready ## run ruff, codespell and mypy, and check the chart and its docs
