@@ -91,5 +91,9 @@ def test_the_brokers_have_the_plugins_and_settings_of_the_values(upgraded: Targe
 def test_helm_test_passes(upgraded: Target) -> None:
     said = helm(HELM3, upgraded.cluster, EVERYTHING, "test", EVERYTHING, "--logs")
     assert "Succeeded" in said
-    assert "worker@orders cannot declare queues" in said
-    assert "all brokers have joined the cluster" in said
+    # Helm 3's --logs leaves out init containers.
+    watch = Watch(upgraded)
+    (pod,) = watch.pods("app.kubernetes.io/component=test")
+    verified = "\n".join(watch.log(pod, "verify"))
+    assert "worker@orders cannot declare queues" in verified
+    assert "all brokers have joined the cluster" in verified
