@@ -77,6 +77,7 @@ class ChartBroker(Broker):
         for path, text in self._files.items():
             written = folder.with_name("written")
             written.write_text(text)
+            written.chmod(0o444)  # Kubernetes mounts Secrets without write permission.
             (folder / path).parent.mkdir(parents=True, exist_ok=True)
             written.rename(folder / path)
 

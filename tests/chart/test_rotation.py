@@ -120,6 +120,22 @@ def test_a_running_broker_takes_up_changed_passwords_and_keeps_its_connections(
     assert broker.answer_to("scaler", "scaler 1", "queues/%2F/test")[0] == 401
 
 
+def test_passwords_and_queues_changed_in_turn_all_reach_the_broker(broker: ChartBroker) -> None:
+    def add_queue(name: str) -> None:
+        queue = {"name": name, "vhost": "/", "durable": True, "auto_delete": False, "arguments": {}}
+        broker.mount({"definitions.json": json.dumps({"queues": [queue]})})
+        login = ("admin", broker.password("administrator"))
+        wait_until(lambda: broker.answer_to(*login, f"queues/%2F/{name}")[0] == 200, 30, 0.2)
+
+    def change_password(password: str) -> None:
+        broker.change(worker=password)
+        wait_until(lambda: broker.accepts("worker", password), 30, every_s=0.2)
+
+    for name in ("first", "second"):
+        add_queue(name)
+        change_password(name)
+
+
 def test_the_worker_may_publish_and_consume_and_declare_nothing(broker: ChartBroker) -> None:
     login = ("worker", broker.password("worker"))
     with broker.connection(*login) as connection:

@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: e34b8b9b94b9156752ac0f2fe2cf2e7ca1e52a381e1edf9903c004260484c7ff
+        checksum/configmap: c24a69e259fa2d4f3ed59886f0e31e6be675d9252c3e688e604f1d005d255dfe
         example.com/backup: data
         example.com/owner: orders
       labels:

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 14edc91168bc30e883eef310620da86f7eac1f014a6d687d4ca4caaf8f28924f
+        checksum/configmap: 5cea3f91ca0b00617c03407b2188e747f2555311432d1704b001686781469c4c
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

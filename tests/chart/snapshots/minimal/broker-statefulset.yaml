@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: e0860303a5e75174c73428048a16282eb1a2580ad8550d33a68fb1f5945d7678
+        checksum/configmap: d62edd657f9393be08040bf6e35ad12bdfc4c57d25defd8296865ec15df62d75
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 9643f119b272ab66a6d7bf2cf7ac5984ea2960cb4e4146b2b8b9313b6e0a3a82
+        checksum/configmap: 8e34f5ea5da7c6cc45309ade9d654c2bb4de7025f157aebdd1d0264656e799ef
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

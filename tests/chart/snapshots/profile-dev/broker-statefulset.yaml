@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: ab7bb2728f66c708e938c7db3f232d1d001bdaf4164ba85fd97d8f982dc79b96
+        checksum/configmap: feeec5e27888c4b20990fdfc989110b77083e4c9385d6526f8687e4432c87ea5
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 87196e29e185b3bec6d58b35a016966bf86900eb23788838510e7e54e982651b
+        checksum/configmap: 0322e72f3a41ccd0b63364b89cf9504044282f2001cce19feb1e11798fc94b4a
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

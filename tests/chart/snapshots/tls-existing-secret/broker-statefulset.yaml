@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 4b415a7926cab72a9d32ba5e3eacde8654df41864db71a501f16eca44a58b5fe
+        checksum/configmap: 73843a5ba65f164ea3b82aada8da3ea9dae5943f76d3897dbb8acc6759558342
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 753ca835e4cccddd3abe5704f3a2bd418991017377f268cbdd12a91c1faaf242
+        checksum/configmap: a2e4ac713c6448a46c00d64c593f19b291e4acf7367cb710016be79383a09555
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

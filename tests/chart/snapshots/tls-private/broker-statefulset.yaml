@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 786bfe8b96cd7f878b9efff4a83367c54aff1e6799b2bf1d1c658f27c1bc3db1
+        checksum/configmap: f56b968e2084da93ab7dbcd31165f4a38e4c4d6be58925e471ddd3029fe1d1c2
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 72ad0c34f24a18ac97f10178dc9f330f1e99977ac062da48253bdad8c768c16a
+        checksum/configmap: ddf9d51be323547cc08a5330d9acdc5dfb07bc3e8c20be6360360832bc3e0b7b
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

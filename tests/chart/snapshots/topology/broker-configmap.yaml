@@ -217,7 +217,7 @@ data:
       local answer last=$definitions/${1##*/}
       [[ -f $last && $(<"$1") == "$(<"$last")" ]] && return
       if answer=$(rabbitmqctl --quiet import_definitions "$1" 2>&1); then
-        cp "$1" "$definitions/"
+        cp -f "$1" "$definitions/" # the last copy is read-only, like the Secret that it came from
       elif [[ $? == 75 || $answer == *"unable to perform an operation on node"* ]]; then
         return 1 # 75 is EX_TEMPFAIL; an unreachable node has no exit code of its own
       else

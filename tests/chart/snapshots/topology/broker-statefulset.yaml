@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 600bf366952e6d352f184e3ffd14e4d233c4a4c4bae947819d3d908c6af57495
+        checksum/configmap: 7c3956ace24b8c440fde7672eb8b4a2d6230f995005ee56ffebc90109e0261de
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
