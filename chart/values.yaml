@@ -25,7 +25,7 @@ audit: false
 extraObjects: []
 
 queue:
-  # -- Quorum queue between the producer and the consumer (MQ_CH). On an external broker it must
+  # -- Quorum queue between the producer and the consumer (MQ_QUEUE). On an external broker it must
   # already exist
   name: test
   # -- Failed deliveries allowed before a message is dead-lettered or dropped

@@ -92,7 +92,7 @@ def test_an_error_in_a_template_leads_with_its_file_and_line(tmp_path: Path) -> 
 
 
 def test_a_url_without_a_password_is_refused_by_the_workers() -> None:
-    environment = {**os.environ, "MQ_URL": "amqp://workers@broker:5672/", "MQ_CH": "test"}
+    environment = {**os.environ, "MQ_URL": "amqp://workers@broker:5672/", "MQ_QUEUE": "test"}
     said = refused("workers", "produce", env=environment)
     assert said.count("\n") == 0
     assert "MQ_URL" in said

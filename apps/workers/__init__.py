@@ -6,7 +6,7 @@ Write a Handler, BatchHandler, Source or Dedup, and test it with `workers.testin
 from workers.consume.deadline import HandlerTimeout
 from workers.dedup import Dedup
 from workers.handlers import BatchHandler, Handler
-from workers.message import Body, Message, Publishing, Reject, SomeFailed
+from workers.message import Body, Message, PartialBatchFailure, Publishing, Reject
 from workers.produce.publisher import (
     Publisher,
     PublishError,
@@ -29,13 +29,13 @@ __all__ = [
     "Handler",
     "HandlerTimeout",
     "Message",
+    "PartialBatchFailure",
     "PositionedSource",
     "PublishError",
     "Publisher",
     "Publishing",
     "RefusedError",
     "Reject",
-    "SomeFailed",
     "Source",
     "TraceContext",
     "UnconfirmedError",

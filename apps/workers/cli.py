@@ -15,11 +15,11 @@ from typing import Any, NoReturn
 from workers import dedup, handlers, health, logs
 from workers.amqp.session import Role, Session
 from workers.amqp.worker import Worker
+from workers.commands import check, check_upgrade, move, redrive, verify
 from workers.consume.consumer import Consumer
 from workers.consume.executor import Executor
 from workers.health import ConsumerMetrics, Metrics, ProducerMetrics
-from workers.operate import guard, move, redrive, verify
-from workers.produce.producer import assembled
+from workers.produce.producer import create_producer
 from workers.produce.publisher import Line
 from workers.settings import (
     NO_QUEUE,
@@ -30,7 +30,6 @@ from workers.settings import (
     variable_groups,
 )
 from workers.shutdown import Drain, Exit, end_children
-from workers.testing import check
 
 
 def produce(settings: Settings) -> Exit:
@@ -40,7 +39,7 @@ def produce(settings: Settings) -> Exit:
     again with the same id. On SIGTERM it stops reading the source and waits for confirms.
     """
     metrics = ProducerMetrics()
-    with assembled(settings, metrics) as producer:
+    with create_producer(settings, metrics) as producer:
         return _work(settings, producer, metrics, lambda: bool(producer.failure))
 
 
@@ -79,7 +78,7 @@ def wait(settings: Settings) -> Exit:
     Exits with 0 when they do, and with 1 after MQ_WAIT_TIMEOUT. Use it in an init container.
     """
     waiter = Waiter()
-    drain = Drain(settings.grace, after=settings.wait_timeout)
+    drain = Drain(settings.shutdown_timeout, after=settings.wait_timeout)
     drain.listen()
     # Keep the backoff short, because a rollout is waiting.
     eager = settings.model_copy(update={"reconnect_wait": min(settings.reconnect_wait, 3.0)})
@@ -96,7 +95,7 @@ def _work(
 ) -> Exit:
     """Run a role until it finishes or is signalled. Exit with 1 if `failed` returns True."""
     health.serve(settings.health_port, metrics.status, metrics.registry)
-    drain = Drain(settings.grace)
+    drain = Drain(settings.shutdown_timeout)
     drain.listen()
     end = Worker(settings, role, drain, metrics, settings.refusal_grace).run()
     if end is Exit.DRAINED and failed():
@@ -163,7 +162,7 @@ def _parser() -> argparse.ArgumentParser:
     redrive.add_arguments(_command(commands, redrive.redrive))
     move.add_arguments(_command(commands, move.move))
     verify.add_arguments(_command(commands, verify.verify))
-    guard.add_arguments(_command(commands, guard.guard))
+    check_upgrade.add_arguments(_command(commands, check_upgrade.check_upgrade))
     return parser
 
 
@@ -183,7 +182,7 @@ def _command(commands: Any, run: Callable[..., Exit]) -> argparse.ArgumentParser
     text = inspect.getdoc(run) or ""
     summary = text.split("\n\n")[0].replace("\n", " ")
     command: argparse.ArgumentParser = commands.add_parser(
-        run.__name__,
+        run.__name__.replace("_", "-"),
         help=summary.rstrip("."),
         description=text,
         formatter_class=argparse.RawDescriptionHelpFormatter,

@@ -18,7 +18,7 @@ class Handler(Protocol):
     """A function for MQ_HANDLER that takes one message.
 
     Returning acknowledges it, Reject dead-letters it, and any other exception retries it.
-    `message.repeated` marks a possible duplicate. Plain handlers run in MQ_THREADS threads. Async
+    `message.repeated` marks a possible duplicate. Plain handlers run in MQ_CONCURRENCY threads. Async
     handlers share one event loop, up to MQ_PREFETCH at a time.
     """
 
@@ -29,7 +29,7 @@ class Handler(Protocol):
 class BatchHandler(Protocol):
     """A handler whose parameter is annotated `list[Message]`. It gets 1 to MQ_BATCH messages.
 
-    Returning acknowledges them all. SomeFailed fails some; any other exception fails all.
+    Returning acknowledges them all. PartialBatchFailure fails some; any other exception fails all.
     """
 
     def __call__(self, messages: list[Message], /) -> object:

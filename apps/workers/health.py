@@ -45,7 +45,7 @@ class Status:
         self.draining = False
         self.wedged: str | None = None
         """A problem that only a restart can fix."""
-        self.hindrance: str | None = None
+        self.not_ready_reason: str | None = None
         """Any other reason why messages don't flow."""
 
     @property
@@ -63,7 +63,7 @@ class Status:
             return "draining"
         if not self.connected:
             return "not connected"
-        return "blocked by the broker" if self.blocked else self.hindrance
+        return "blocked by the broker" if self.blocked else self.not_ready_reason
 
 
 class Server(ThreadingHTTPServer):
@@ -163,8 +163,8 @@ class Metrics:
         self.status = status = Status()
         """The state behind the probes."""
         self.registry = CollectorRegistry()
-        self.sessions_ended = self._counter(
-            "sessions_ended_total", "Connections that ended with an error", "reason"
+        self.disconnects = self._counter(
+            "disconnects_total", "Connections that ended with an error", "reason"
         )
         self.gauge("connected", "1 while a session is open", lambda: status.connected)
         self.gauge("blocked", "1 while the broker blocks publishers", lambda: status.blocked)
@@ -194,8 +194,8 @@ class ProducerMetrics(Metrics):
         self.confirmed = self._counter("confirmed_total", "Messages the broker confirmed")
         self.nacked = self._counter("nacked_total", "Messages the broker refused")
         self.returned = self._counter("returned_total", "Messages that reached no queue")
-        self.held_seconds = self._counter(
-            "held_seconds_total",
+        self.backpressure_seconds = self._counter(
+            "backpressure_seconds_total",
             "Time spent blocked by an alarm or backing off",
             "reason",
         )

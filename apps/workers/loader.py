@@ -32,7 +32,7 @@ def load(variable: str, spec: str) -> Callable[..., Any]:
     if not inspect.isbuiltin(_thread.start_new_thread):
         why = (
             "it replaces Python's threads, which the worker needs; remove gevent.monkey.patch_all()"
-            " or its equivalent, and use MQ_THREADS or async def"
+            " or its equivalent, and use MQ_CONCURRENCY or async def"
         )
         raise fault(variable, spec, why)
     found = getattr(module, function, None)

@@ -97,7 +97,7 @@ class Reject(Exception):  # noqa: N818 (an instruction, not an error)
     """Raise this in a handler to dead-letter a message without retries."""
 
 
-class SomeFailed(Exception):  # noqa: N818 (an answer, not an error)
+class PartialBatchFailure(Exception):  # noqa: N818 (an answer, not an error)
     """Raise this in a batch handler to fail some messages and acknowledge the rest.
 
     `errors` maps messages to exceptions. Reject dead-letters one; anything else retries it.

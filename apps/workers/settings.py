@@ -60,9 +60,9 @@ class Settings(BaseModel):
         None,
         description="name to expect in the broker's certificate; default: the URL's host",
     )
-    queue: str = Field(validation_alias="MQ_CH", max_length=255, description="the queue's name")
+    queue: str = Field(max_length=255, description="the queue's name")
     count: int = Field(0, ge=0, description="exit after this many messages; 0: never")
-    max_held: int = Field(
+    max_buffer_bytes: int = Field(
         64 * 1024 * 1024,
         ge=1,
         description="maximum bytes of unhandled or unconfirmed bodies; one is always allowed",
@@ -76,7 +76,7 @@ class Settings(BaseModel):
         description="what to publish: counter, lines:PATH, lines:- (standard input) or"
         " module:function",
     )
-    resume: File | None = Field(
+    checkpoint_file: File | None = Field(
         None,
         description="checkpoint file to resume from after a crash; needs a source with a position",
     )
@@ -85,7 +85,7 @@ class Settings(BaseModel):
         ge=1,
         description="maximum body size in bytes; the default matches RabbitMQ's max_message_size",
     )
-    window: int = Field(500, ge=1, description="maximum unconfirmed messages")
+    max_unconfirmed: int = Field(500, ge=1, description="maximum unconfirmed messages")
     confirm_timeout: Seconds = Field(
         30.0, description="reconnect after this long without a confirm"
     )
@@ -101,7 +101,7 @@ class Settings(BaseModel):
         allow_inf_nan=False,
         description="maximum pause while handlers keep failing; starts at 0.1 and doubles; 0: none",
     )
-    threads: int = Field(
+    concurrency: int = Field(
         1,
         ge=1,
         le=1000,
@@ -130,7 +130,7 @@ class Settings(BaseModel):
     retry_queue: str | None = Field(
         None,
         max_length=255,
-        description="queue that failed messages wait in; it must dead-letter them back to MQ_CH",
+        description="queue that failed messages wait in; it must dead-letter them back to MQ_QUEUE",
     )
     retry_limit: int = Field(20, ge=0, description="retries before a message is dead-lettered")
     dedup: str | None = Field(
@@ -138,7 +138,7 @@ class Settings(BaseModel):
         description="deduplication store, as module:class; workers.dedup:Recent"
         " remembers the last 100000 ids",
     )
-    grace: Seconds = Field(25.0, description="time to drain after SIGTERM")
+    shutdown_timeout: Seconds = Field(25.0, description="time to drain after SIGTERM")
     refusal_grace: Seconds = Field(
         30.0, description="how long to retry a refused login or permission"
     )
@@ -205,9 +205,18 @@ GROUPS = {
     "queue": "queue and limits",
     "rate": "workers produce",
     "prefetch": "workers consume",
-    "grace": "every command",
+    "shutdown_timeout": "every command",
 }
 """Headings in the help, by the first field of each group."""
+QUEUE_ALIAS = "MQ_CH"
+RENAMED = {
+    "MQ_GRACE": "MQ_SHUTDOWN_TIMEOUT",
+    "MQ_MAX_HELD": "MQ_MAX_BUFFER_BYTES",
+    "MQ_RESUME": "MQ_CHECKPOINT_FILE",
+    "MQ_THREADS": "MQ_CONCURRENCY",
+    "MQ_WINDOW": "MQ_MAX_UNCONFIRMED",
+}
+"""Variables of version 0.2, for the error that names their successors."""
 IN_FILES = ("url", "username", "password")
 REQUIRED = " (required)"
 NO_QUEUE = ""
@@ -215,9 +224,14 @@ NO_QUEUE = ""
 
 
 def load_settings(environ: Mapping[str, str] = os.environ, queue: str | None = None) -> Settings:
-    """Read variables and secret files. `queue` overrides MQ_CH. Raises ConfigError."""
-    given = {} if queue is None else {"MQ_CH": queue}
-    return checked({**_read(environ), **given}, _unknown_names(environ))
+    """Read variables and secret files. `queue` overrides MQ_QUEUE. Raises ConfigError."""
+    faults = list(_unknown_names(environ))
+    if queue is not None:
+        return checked({**_read(environ), "queue": queue}, faults)
+    name, alias = environ.get("MQ_QUEUE"), environ.get(QUEUE_ALIAS)
+    if name and alias and name != alias:
+        faults.append(f"{QUEUE_ALIAS}={alias}: it contradicts MQ_QUEUE={name}; set only MQ_QUEUE")
+    return checked(_read(environ), faults)
 
 
 def publisher_settings(url: str | None) -> Settings:
@@ -226,12 +240,12 @@ def publisher_settings(url: str | None) -> Settings:
     `url` overrides MQ_URL, and its login overrides any other. Raises ConfigError.
     """
     if url is None:
-        return checked({**_read(os.environ), "MQ_CH": NO_QUEUE})
+        return checked({**_read(os.environ), "queue": NO_QUEUE})
     try:
         login = parse_address(url)
     except ValueError as error:
         raise ConfigError(f"url: {error}") from None
-    given: dict[str, Any] = {"url": url, "MQ_CH": NO_QUEUE, "secrets_dir": None}
+    given: dict[str, Any] = {"url": url, "queue": NO_QUEUE, "secrets_dir": None}
     if login.username:
         given |= {"username": login.username, "password": login.password}
     return checked({**_of_variables(os.environ), **given})
@@ -258,8 +272,8 @@ def renewed(settings: Settings) -> Settings:
     """
     if not settings.secrets_dir:
         return settings
-    given = settings.model_dump(exclude_unset=True, exclude={"queue"})
-    return checked({**given, "MQ_CH": settings.queue, **_secrets(str(settings.secrets_dir))})
+    given = settings.model_dump(exclude_unset=True)
+    return checked({**given, **_secrets(str(settings.secrets_dir))})
 
 
 def _read(environ: Mapping[str, str]) -> dict[str, str]:
@@ -269,8 +283,9 @@ def _read(environ: Mapping[str, str]) -> dict[str, str]:
 
 def _of_variables(environ: Mapping[str, str]) -> dict[str, str]:
     """Return the variables by field. An empty one counts as unset."""
-    fields = {str(info.validation_alias or name) for name, info in Settings.model_fields.items()}
-    return {field: text for field in fields if (text := environ.get(_name(field)))}
+    given = {field: environ.get(_name(field)) for field in Settings.model_fields}
+    given["queue"] = given["queue"] or environ.get(QUEUE_ALIAS)
+    return {field: text for field, text in given.items() if text}
 
 
 def _secrets(folder: str | None) -> dict[str, str]:
@@ -305,7 +320,7 @@ def variable_groups() -> dict[str, dict[str, str]]:
         default = str(info.default).lower() if isinstance(info.default, bool) else info.default
         more = f" (default {default})" if isinstance(default, str | float | int) else ""
         required = REQUIRED if info.is_required() else ""
-        name = _name(info.validation_alias or field)
+        name = _name(field)
         table.setdefault(title, {})[name] = f"{info.description}{more}{required}"
     return table
 
@@ -315,10 +330,9 @@ def variables() -> dict[str, str]:
     return {name: text for group in variable_groups().values() for name, text in group.items()}
 
 
-def _name(location: object) -> str:
-    """Return the variable's name for a field's name or alias."""
-    name = str(location)
-    return name if name.startswith(PREFIX) else PREFIX + name.upper()
+def _name(field: object) -> str:
+    """Return the name of a field's variable."""
+    return f"{PREFIX}{field}".upper()
 
 
 def _unknown_names(environ: Mapping[str, str]) -> Iterator[str]:
@@ -327,11 +341,15 @@ def _unknown_names(environ: Mapping[str, str]) -> Iterator[str]:
     services = tuple(
         name.removesuffix("SERVICE_HOST") for name in environ if name.endswith("_SERVICE_HOST")
     )
-    for name in sorted(environ):
-        if name.startswith(PREFIX) and name not in known and not name.startswith(services):
-            nearest = difflib.get_close_matches(name, known, n=1)
-            hint = f"did you mean {nearest[0]}?" if nearest else f"choose from {', '.join(known)}"
-            yield f"{name}: there is no such variable; {hint}"
+    for name in sorted(environ.keys() - known.keys() - {QUEUE_ALIAS}):
+        if not name.startswith(PREFIX) or name.startswith(services) or not environ[name]:
+            continue
+        if name in RENAMED:
+            yield f"{name}: it was renamed; set {RENAMED[name]}"
+            continue
+        nearest = difflib.get_close_matches(name, known, n=1)
+        hint = f"did you mean {nearest[0]}?" if nearest else f"choose from {', '.join(known)}"
+        yield f"{name}: there is no such variable; {hint}"
 
 
 def _line(details: ErrorDetails) -> str:
@@ -367,6 +385,6 @@ def _unusable_together(settings: Settings) -> Iterator[str]:
         )
     if settings.retry_queue == settings.queue:
         yield (
-            f"MQ_RETRY_QUEUE={settings.retry_queue}: it is the same queue as MQ_CH; expected one"
+            f"MQ_RETRY_QUEUE={settings.retry_queue}: it is the same queue as MQ_QUEUE; expected one"
             " that dead-letters to it"
         )

@@ -21,7 +21,7 @@ from opentelemetry.trace import (
 )
 
 from workers import logs
-from workers.message import Message, Outgoing, SomeFailed
+from workers.message import Message, Outgoing, PartialBatchFailure
 from workers.tracing import TraceContext, carrier
 
 PUBLISH = {"messaging.operation.name": "publish", "messaging.operation.type": "send"}
@@ -97,6 +97,6 @@ def _identity(message: Message | Outgoing) -> dict[str, Any]:
 def _fail(span: Span, error: BaseException) -> None:
     name = f"{type(error).__module__}.{type(error).__qualname__}"
     span.set_attribute("error.type", name.removeprefix("builtins."))
-    if not isinstance(error, SomeFailed):
+    if not isinstance(error, PartialBatchFailure):
         span.record_exception(error)
     span.set_status(StatusCode.ERROR, logs.text(error))

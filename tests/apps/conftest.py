@@ -12,7 +12,7 @@ from uuid import uuid4
 import pytest
 
 from tests.apps import program
-from tests.apps.running import Running
+from tests.apps.worker_process import WorkerProcess
 from workers import logs
 
 if TYPE_CHECKING:
@@ -27,7 +27,7 @@ LULL = 2.0
 
 
 @dataclass
-class Bench:
+class WorkerHarness:
     """A broker, a queue with a dead-letter queue behind it, and the workers of one test."""
 
     broker: Broker
@@ -35,7 +35,7 @@ class Bench:
     network: Path | None = None
     """The path of the workers' network namespace, if it differs from the test's."""
     delivery_limit: int = DELIVERY_LIMIT
-    _started: list[Running] = field(default_factory=list)
+    _started: list[WorkerProcess] = field(default_factory=list)
 
     @property
     def dead(self) -> str:
@@ -66,11 +66,11 @@ class Bench:
             self.broker.delete(queue)
         self.declare()
 
-    def start(self, command: str, seconds: float = 0.0, **variables: Any) -> Running:
+    def start(self, command: str, seconds: float = 0.0, **variables: Any) -> WorkerProcess:
         """Start a worker; `seconds` is for the handler `trial:slow`."""
         settings = {
             "url": self.broker.url(),
-            "ch": self.queue,
+            "queue": self.queue,
             "health_port": 0,
             "audit": True,
             "rate": 0,
@@ -78,7 +78,7 @@ class Bench:
             "failure_pause": 0.1,  # keeps dead-letter tests fast
             **variables,
         }
-        running = Running(command, settings, self.network, TRIAL_SECONDS=str(seconds))
+        running = WorkerProcess(command, settings, self.network, TRIAL_SECONDS=str(seconds))
         self._started.append(running)
         return running
 
@@ -132,12 +132,12 @@ def _handlers_and_a_log_for_each_test() -> Iterator[None]:
 
 
 @pytest.fixture
-def bench(broker: Broker) -> Iterator[Bench]:
+def harness(broker: Broker) -> Iterator[WorkerHarness]:
     """Provide a fresh queue on the real broker."""
-    bench = Bench(broker)
-    bench.declare()
-    yield bench
-    bench.end()
+    harness = WorkerHarness(broker)
+    harness.declare()
+    yield harness
+    harness.end()
 
 
 def failed_deliveries(properties: BasicProperties) -> int:

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.apps.conftest import Bench
+from tests.apps.conftest import WorkerHarness
 from workers.consume.acks import audit_handled, ranges
 from workers.message import Message
 
@@ -55,10 +55,10 @@ def test_a_message_with_its_own_id_is_named_by_the_producers_number() -> None:
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("audit", [True, False])
 def test_each_confirm_ack_and_dead_letter_is_audited_once_on_request(
-    bench: Bench, audit: bool
+    harness: WorkerHarness, audit: bool
 ) -> None:
-    producer = bench.start("produce", count=4, audit=audit)
-    consumer = bench.start("consume", handler="trial:reject_poison", count=3, audit=audit)
+    producer = harness.start("produce", count=4, audit=audit)
+    consumer = harness.start("consume", handler="trial:reject_poison", count=3, audit=audit)
     assert (producer.exit_code(), consumer.exit_code()) == (0, 0)
     confirmed = [line["through"] for line in producer.find("confirmed")]
     dead = [runs for line in consumer.find("dead_lettered") for runs in line["ranges"].values()]

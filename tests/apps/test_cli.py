@@ -24,14 +24,14 @@ def test_help_lists_the_variables_by_what_they_are_for_with_their_defaults() -> 
     shown = program.run("--help").stdout
     titles = [f"\n{title}:\n" for title in GROUPS.values()]
     assert sorted(titles, key=shown.index) == titles
-    assert "MQ_CH               the queue's name (required)" in shown
+    assert "MQ_QUEUE               the queue's name (required)" in shown
     assert "unconfirmed messages (default 500)" in shown
     assert set(GROUPS) <= set(Settings.model_fields)
     assert {name for group in variable_groups().values() for name in group} == set(variables())
 
 
 @pytest.mark.parametrize(
-    "command", ["produce", "consume", "wait", "check", "redrive", "move", "verify", "guard"]
+    "command", ["produce", "consume", "wait", "check", "redrive", "move", "verify", "check-upgrade"]
 )
 def test_a_commands_help_says_what_it_does_and_names_its_own_variables(command: str) -> None:
     shown = program.run(command, "--help").stdout
@@ -42,7 +42,7 @@ def test_a_commands_help_says_what_it_does_and_names_its_own_variables(command: 
     assert max(map(len, description.splitlines())) <= 100
     if command in ("produce", "consume", "wait"):
         names = set(re.findall(r"^  (MQ_\w+)  ", shown, re.M))
-        assert {"MQ_URL", "MQ_CH"} <= names
+        assert {"MQ_URL", "MQ_QUEUE"} <= names
         assert ("MQ_SOURCE" in names, "MQ_HANDLER" in names) == (
             command == "produce",
             command == "consume",
@@ -60,18 +60,18 @@ def test_faults_of_the_settings_are_all_that_is_printed() -> None:
     assert result.stdout == ""
     assert result.stderr.splitlines() == [
         f"MQ_ZZZ: there is no such variable; choose from {', '.join(variables())}",
-        "MQ_CH is not set; expected the queue's name",
+        "MQ_QUEUE is not set; expected the queue's name",
     ]
 
 
 def test_a_handler_that_is_not_there_exits_with_2() -> None:
-    result = program.run("consume", MQ_URL="amqp://u:p@h", MQ_CH="test", MQ_HANDLER="nope:f")
+    result = program.run("consume", MQ_URL="amqp://u:p@h", MQ_QUEUE="test", MQ_HANDLER="nope:f")
     assert result.returncode == Exit.MISCONFIGURED
     assert result.stderr.startswith("MQ_HANDLER=nope:f: there is no module 'nope'")
 
 
 def test_a_bug_in_the_worker_is_one_line_with_its_traceback_and_exits_with_1() -> None:
-    login = {"MQ_URL": "amqp://u:p@h", "MQ_CH": "test"}
+    login = {"MQ_URL": "amqp://u:p@h", "MQ_QUEUE": "test"}
     result = program.run("consume", MQ_HANDLER="sabotage:handle", **login)
     assert result.returncode == Exit.FAILED
     [line] = map(json.loads, result.stdout.splitlines())

@@ -28,7 +28,7 @@ def plain_environment(monkeypatch: pytest.MonkeyPatch) -> None:
     for name in [name for name in os.environ if name.startswith(PREFIX)]:
         monkeypatch.delenv(name)
     monkeypatch.setenv("MQ_URL", URL)
-    monkeypatch.setenv("MQ_CH", "test")
+    monkeypatch.setenv("MQ_QUEUE", "test")
 
 
 FAULTS = [
@@ -53,7 +53,7 @@ FAULTS = [
     (
         "MQ_RETRY_QUEUE",
         "test",
-        "it is the same queue as MQ_CH; expected one that dead-letters to it",
+        "it is the same queue as MQ_QUEUE; expected one that dead-letters to it",
     ),
     ("MQ_LOG_LEVEL", "inof", "it should be 'debug', 'info', 'warning' or 'error'"),
 ]
@@ -85,7 +85,7 @@ URL_FAULTS = [
     ("amqp://anna@broker", f"it has no password; {SHAPE}, or MQ_PASSWORD"),
 ]
 NAME_FAULTS = [
-    ("MQ_CH", "", "MQ_CH is not set; expected the queue's name"),
+    ("MQ_QUEUE", "", "MQ_QUEUE is not set; expected the queue's name"),
     ("MQ_URL", "", f"MQ_URL is not set; {URL_WORDS}"),
     ("MQ_PREFECH", "5", "MQ_PREFECH: there is no such variable; did you mean MQ_PREFETCH?"),
 ]
@@ -108,13 +108,13 @@ def test_a_fault_is_exactly_this_line(
 
 
 def test_all_faults_are_told_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("MQ_WINDOW", "0")
-    monkeypatch.setenv("MQ_GRACE", "soon")
+    monkeypatch.setenv("MQ_MAX_UNCONFIRMED", "0")
+    monkeypatch.setenv("MQ_SHUTDOWN_TIMEOUT", "soon")
     monkeypatch.setenv("MQ_TREADS", "4")
     with pytest.raises(ConfigError) as caught:
         load_settings()
     names = [line.split("=")[0].split(":")[0] for line in str(caught.value).splitlines()]
-    assert sorted(names) == ["MQ_GRACE", "MQ_TREADS", "MQ_WINDOW"]
+    assert sorted(names) == ["MQ_MAX_UNCONFIRMED", "MQ_SHUTDOWN_TIMEOUT", "MQ_TREADS"]
 
 
 def test_a_name_like_no_other_gets_the_list_of_names(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -6,35 +6,35 @@ from time import time
 
 import pytest
 
-from tests.apps.conftest import Bench, failed_deliveries
+from tests.apps.conftest import WorkerHarness, failed_deliveries
 
 pytestmark = pytest.mark.needs("broker")
 
 
-def test_what_was_produced_is_consumed_once_each(bench: Bench) -> None:
-    produced = bench.produce(500)
+def test_what_was_produced_is_consumed_once_each(harness: WorkerHarness) -> None:
+    produced = harness.produce(500)
     # Handlers finish out of order.
-    consumer = bench.start("consume", 0.01, handler="trial:slow", threads=8, count=500)
+    consumer = harness.start("consume", 0.01, handler="trial:slow", concurrency=8, count=500)
     assert consumer.exit_code() == 0
     assert len(produced) == 500
     assert consumer.handled == dict.fromkeys(produced, 1)
-    assert bench.broker.depth(bench.queue) == 0
+    assert harness.broker.depth(harness.queue) == 0
 
 
-def test_the_audit_knows_messages_that_have_ids_of_their_own(bench: Bench) -> None:
-    producer = bench.start("produce", source="sources:three")
+def test_the_audit_knows_messages_that_have_ids_of_their_own(harness: WorkerHarness) -> None:
+    producer = harness.start("produce", source="sources:three")
     assert producer.exit_code() == 0
-    consumer = bench.start("consume", count=3)
+    consumer = harness.start("consume", count=3)
     assert consumer.exit_code() == 0
     assert len(producer.confirmed) == 3
     assert consumer.handled == dict.fromkeys(producer.confirmed, 1)
 
 
-def test_a_message_says_all_that_a_consumer_may_need(bench: Bench) -> None:
+def test_a_message_says_all_that_a_consumer_may_need(harness: WorkerHarness) -> None:
     before = int(time())
-    [id_] = bench.produce(1)
+    [id_] = harness.produce(1)
     after = int(time())
-    [(properties, body)] = bench.fetch(bench.queue)
+    [(properties, body)] = harness.fetch(harness.queue)
     assert body == b"Hello World 1!"
     assert properties.message_id == id_
     assert properties.delivery_mode == 2
@@ -44,55 +44,55 @@ def test_a_message_says_all_that_a_consumer_may_need(bench: Bench) -> None:
     assert properties.headers is None
 
 
-def test_a_consumer_with_a_count_hands_the_rest_back_unharmed(bench: Bench) -> None:
-    bench.produce(150)
-    consumer = bench.start("consume", count=20, prefetch=100)
+def test_a_consumer_with_a_count_hands_the_rest_back_unharmed(harness: WorkerHarness) -> None:
+    harness.produce(150)
+    consumer = harness.start("consume", count=20, prefetch=100)
     assert consumer.exit_code() == 0
     assert len(consumer.handled) == 20
-    rest = bench.fetch(bench.queue)
+    rest = harness.fetch(harness.queue)
     assert len(rest) == 130
     assert not [properties for properties, _ in rest if failed_deliveries(properties)]
 
 
-def test_a_handler_slower_than_two_heartbeats_keeps_its_connection(bench: Bench) -> None:
-    bench.produce(1)
-    consumer = bench.start("consume", count=1, heartbeat=1, seconds=4, handler="trial:slow")
+def test_a_handler_slower_than_two_heartbeats_keeps_its_connection(harness: WorkerHarness) -> None:
+    harness.produce(1)
+    consumer = harness.start("consume", count=1, heartbeat=1, seconds=4, handler="trial:slow")
     assert consumer.exit_code() == 0
     assert not consumer.find("disconnected")
-    assert bench.broker.depth(bench.queue) == 0
+    assert harness.broker.depth(harness.queue) == 0
 
 
-def test_wait_ends_once_the_queue_is_there(bench: Bench) -> None:
-    bench.broker.delete(bench.queue)
-    waiter = bench.start("wait")
+def test_wait_ends_once_the_queue_is_there(harness: WorkerHarness) -> None:
+    harness.broker.delete(harness.queue)
+    waiter = harness.start("wait")
     waiter.wait_for("disconnected", reason="no_queue")
-    bench.declare()
+    harness.declare()
     assert waiter.exit_code() == 0
-    waiter.wait_for("found", queue=bench.queue)
+    waiter.wait_for("found", queue=harness.queue)
 
 
-def test_wait_keeps_trying_every_few_seconds(bench: Bench) -> None:
-    waiter = bench.start("wait", ch="no-such-queue")
+def test_wait_keeps_trying_every_few_seconds(harness: WorkerHarness) -> None:
+    waiter = harness.start("wait", queue="no-such-queue")
     waiter.until(lambda: len(waiter.find("disconnected")) >= 7, "seven attempts")
     assert max(line["retry_in"] for line in waiter.find("disconnected")) <= 3
 
 
-def test_wait_gives_up_in_time(bench: Bench) -> None:
-    waiter = bench.start("wait", ch="no-such-queue", wait_timeout=1)
+def test_wait_gives_up_in_time(harness: WorkerHarness) -> None:
+    waiter = harness.start("wait", queue="no-such-queue", wait_timeout=1)
     assert waiter.exit_code() == 1
     waiter.wait_for("gave_up", queue="no-such-queue")
 
 
-def test_a_consumer_ends_once_it_had_nothing_to_do_for_so_long(bench: Bench) -> None:
-    bench.produce(3)
-    consumer = bench.start("consume", handler="trial:slow", seconds=1.2, idle_exit=1)
+def test_a_consumer_ends_once_it_had_nothing_to_do_for_so_long(harness: WorkerHarness) -> None:
+    harness.produce(3)
+    consumer = harness.start("consume", handler="trial:slow", seconds=1.2, idle_exit=1)
     assert consumer.exit_code() == 0
     assert sum(consumer.handled.values()) == 3
-    assert bench.broker.depth(bench.queue) == 0
+    assert harness.broker.depth(harness.queue) == 0
 
 
-def test_one_that_waits_for_the_broker_goes_on_waiting(bench: Bench) -> None:
-    consumer = bench.start("consume", url="amqp://guest:guest@127.0.0.1:1/", idle_exit=0.1)
+def test_one_that_waits_for_the_broker_goes_on_waiting(harness: WorkerHarness) -> None:
+    consumer = harness.start("consume", url="amqp://guest:guest@127.0.0.1:1/", idle_exit=0.1)
     for _ in range(3):
         consumer.lines.clear()
         consumer.wait_for("disconnected")

@@ -9,8 +9,8 @@ from time import monotonic
 import pytest
 from prometheus_client import CollectorRegistry
 
-from tests.apps.conftest import Bench
-from tests.apps.running import ask
+from tests.apps.conftest import WorkerHarness
+from tests.apps.worker_process import ask
 from workers import health
 from workers.health import LIVE_WITHIN, Status
 
@@ -28,7 +28,7 @@ def status() -> Status:
         ("connected", False, "not connected"),
         ("blocked", True, "blocked by the broker"),
         ("draining", True, "draining"),
-        ("hindrance", "messages reach no queue", "messages reach no queue"),
+        ("not_ready_reason", "messages reach no queue", "messages reach no queue"),
     ],
 )
 def test_each_hindrance_ends_readiness_but_not_life(
@@ -64,9 +64,9 @@ def test_the_server_answers_what_the_status_says(status: Status) -> None:
 
 
 @pytest.mark.needs("broker")
-def test_a_port_in_use_is_a_fault_of_the_configuration(bench: Bench) -> None:
-    port = bench.start("consume").wait_for("listening")["port"]
-    second = bench.start("consume", health_port=port)
+def test_a_port_in_use_is_a_fault_of_the_configuration(harness: WorkerHarness) -> None:
+    port = harness.start("consume").wait_for("listening")["port"]
+    second = harness.start("consume", health_port=port)
     assert second.exit_code() == 2
     assert [line["line"] for line in second.lines] == [
         f"MQ_HEALTH_PORT={port}: Address already in use; unset it or use 0 for a free port"

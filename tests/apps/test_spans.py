@@ -14,9 +14,9 @@ from opentelemetry.semconv._incubating.attributes import messaging_attributes
 from opentelemetry.semconv.attributes import error_attributes
 from opentelemetry.trace import SpanKind, StatusCode
 
-from tests.apps.conftest import Bench
-from tests.apps.running import Running
-from workers import Message, Reject, SomeFailed, TraceContext
+from tests.apps.conftest import WorkerHarness
+from tests.apps.worker_process import WorkerProcess
+from workers import Message, PartialBatchFailure, Reject, TraceContext
 from workers.message import Publishing, outgoing
 from workers.spans import Spans
 from workers.tracing import current_trace
@@ -148,7 +148,7 @@ def test_a_batch_is_a_span_with_a_link_to_each_message(
         (ValueError("bad"), "ValueError", 1),
         (Reject("no"), "workers.message.Reject", 1),
         (SystemExit(1), "SystemExit", 1),
-        (SomeFailed({}), "workers.message.SomeFailed", 0),
+        (PartialBatchFailure({}), "workers.message.PartialBatchFailure", 0),
     ],
 )
 def test_a_handler_that_raises_fails_its_span(
@@ -192,17 +192,19 @@ def test_without_an_sdk_messages_carry_a_trace_all_the_same(
     assert seen == [TraceContext(TRACE_ID, SPAN_ID, 1, "a=b"), None]
 
 
-def of_kind(running: Running, kind: str) -> list[dict[str, Any]]:
+def of_kind(running: WorkerProcess, kind: str) -> list[dict[str, Any]]:
     return [line for line in running.lines if line.get("kind") == f"SpanKind.{kind}"]
 
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("pool", ["threads", "processes"])
-def test_spans_lead_from_the_producer_to_the_handlers_own_work(bench: Bench, pool: str) -> None:
-    producer = bench.start("produce", source="traced:orders", trace=True)
+def test_spans_lead_from_the_producer_to_the_handlers_own_work(
+    harness: WorkerHarness, pool: str
+) -> None:
+    producer = harness.start("produce", source="traced:orders", trace=True)
     assert producer.exit_code() == 0
-    consumer = bench.start(
-        "consume", handler="traced:handle", count=2, trace=True, pool=pool, threads=1
+    consumer = harness.start(
+        "consume", handler="traced:handle", count=2, trace=True, pool=pool, concurrency=1
     )
     assert consumer.exit_code() == 0
     published, processed = of_kind(producer, "PRODUCER"), of_kind(consumer, "CONSUMER")

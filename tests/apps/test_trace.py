@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.apps.conftest import Bench
+from tests.apps.conftest import WorkerHarness
 from workers import Message, TraceContext, logs
 from workers.message import Outgoing, Publishing
 from workers.message import outgoing as made
@@ -122,13 +122,13 @@ def test_the_line_of_a_failure_names_the_trace_though_nobody_asked(
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("asked", [False, True])
 def test_a_producer_gives_traces_when_asked_and_the_handler_gets_them(
-    bench: Bench, asked: bool
+    harness: WorkerHarness, asked: bool
 ) -> None:
-    assert bench.start("produce", count=3, trace=asked).exit_code() == 0
-    sent = [properties.headers or {} for properties, _ in bench.fetch(bench.queue)]
+    assert harness.start("produce", count=3, trace=asked).exit_code() == 0
+    sent = [properties.headers or {} for properties, _ in harness.fetch(harness.queue)]
     assert len({*map(TraceContext.of, sent)} - {None}) == (3 if asked else 0)
-    assert bench.start("produce", source="sources:in_a_trace", trace=asked).exit_code() == 0
-    consumer = bench.start("consume", handler="trial:tell_its_trace", count=1, trace=asked)
+    assert harness.start("produce", source="sources:in_a_trace", trace=asked).exit_code() == 0
+    consumer = harness.start("consume", handler="trial:tell_its_trace", count=1, trace=asked)
     assert consumer.exit_code() == 0
     assert consumer.wait_for("traced")["of_message"] == TRACE_ID
     assert consumer.wait_for("plain").get("trace_id") == (TRACE_ID if asked else None)

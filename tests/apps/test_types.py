@@ -64,9 +64,9 @@ GOOD = {
             return [Publishing("one", id="a", headers={"n": 1}), "two", b"three"]
 
         acked: list[Message] = consume(handle, ["a", b"b", Message(b"c")], delivery_limit=2).acked
-        first: BaseException | None = consume(store, ["a"], batch=2).fates[0].attempts[0].error
+        first: BaseException | None = consume(store, ["a"], batch=2).results[0].attempts[0].error
         bodies: list[bytes] = produce(feed, nack={1}).bodies
-        lines: tuple[Message, ...] = produce("lines:orders", count=2).taken
+        lines: tuple[Message, ...] = produce("lines:orders", count=2).confirmed
         """,
 }
 BAD = {

@@ -10,7 +10,7 @@ from typing import Any
 from prometheus_client.parser import text_string_to_metric_families
 
 from chartproof.release import Release
-from tests.apps.running import Running, ask
+from tests.apps.worker_process import WorkerProcess, ask
 from tests.support import promql
 from tests.support.broker import Broker, free_ports
 
@@ -102,14 +102,14 @@ def expressions(release: Release) -> Iterator[tuple[str, str]]:
                 yield f"{file}: {variable['name']}", promql.filled(query)
 
 
-def _worker(broker: Broker, workers: ExitStack, command: str) -> Running:
-    settings = {"url": broker.url(), "ch": QUEUE, "health_port": 0, "rate": 20}
-    worker = Running(command, {**settings, "handler": "trial:nothing"})
+def _worker(broker: Broker, workers: ExitStack, command: str) -> WorkerProcess:
+    settings = {"url": broker.url(), "queue": QUEUE, "health_port": 0, "rate": 20}
+    worker = WorkerProcess(command, {**settings, "handler": "trial:nothing"})
     workers.callback(worker.end)
     return worker
 
 
-def _handled(consumer: Running) -> float:
+def _handled(consumer: WorkerProcess) -> float:
     families = text_string_to_metric_families(consumer.ask("/metrics")[1])
     samples = [sample for family in families for sample in family.samples]
     return sum(s.value for s in samples if s.name == "workers_consumed_total")

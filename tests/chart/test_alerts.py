@@ -101,7 +101,7 @@ WELL: Series = {
     **worker("confirmed_total", growing(600)),
     **worker("returned_total", constant(3)),
     **worker("nacked_total", constant(3)),
-    **worker("sessions_ended_total", constant(9), reason="closed_by_broker"),
+    **worker("disconnects_total", constant(9), reason="closed_by_broker"),
     **worker("consumed_total", growing(96), "consumer", result="handled"),
     **worker("consumed_total", growing(4), "consumer", result="failed"),
     **worker("handler_seconds_bucket", growing(100), "consumer", le="10"),
@@ -181,7 +181,7 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
     ),
     "the producer is held back": (worker("blocked", constant(1)), {"WorkerBlocked"}),
     "connections end": (
-        worker("sessions_ended_total", growing(1), reason="closed_by_broker"),
+        worker("disconnects_total", growing(1), reason="closed_by_broker"),
         {"WorkerSessionsEnd"},
     ),
     "nothing is confirmed": (worker("confirmed_total", constant(5)), {"ProducerUnconfirmed"}),

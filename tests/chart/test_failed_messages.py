@@ -95,7 +95,7 @@ def test_dead_letters_are_safe_in_a_queue_that_an_earlier_chart_declared(
 def test_the_workers_user_may_move_dead_letters_back(broker: ChartBroker) -> None:
     publish(broker, "test", b"mended")
     fail(broker, "test", 21)
-    environment = {"MQ_URL": broker.url("worker", "worker-password"), "MQ_CH": "test"}
+    environment = {"MQ_URL": broker.url("worker", "worker-password"), "MQ_QUEUE": "test"}
     done = subprocess.run(
         [sys.executable, "-c", "from workers.cli import main; main()", "redrive", "test.dead"],
         env={**os.environ, **environment},

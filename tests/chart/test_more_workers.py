@@ -35,11 +35,11 @@ def test_a_worker_takes_what_it_does_not_say_from_the_one_of_its_role(render: Re
     own = {"role": "consumer", "threads": 2, "env": {"LANGUAGE": "de"}}
     release = render({"consumer": consumer, "workers": {"mails": own}})
     told = settings(release, "mails")
-    assert (told["MQ_PREFETCH"], told["MQ_THREADS"]) == ("7", "2")
+    assert (told["MQ_PREFETCH"], told["MQ_CONCURRENCY"]) == ("7", "2")
     env = {v["name"]: v.get("value") for v in container(pod(release, "mails"), "mails")["env"]}
     assert (env["TOKEN"], env["LANGUAGE"]) == ("shared", "de")
     assert release.get("Deployment", "mails").body["spec"]["replicas"] == 3
-    assert settings(release, "consumer")["MQ_THREADS"] == "1"
+    assert settings(release, "consumer")["MQ_CONCURRENCY"] == "1"
 
 
 @pytest.mark.parametrize(("value", "shown"), [(0, "0"), (0.5, "0.5")])
@@ -84,7 +84,7 @@ def test_the_broker_declares_the_queue_of_each_worker_once_with_its_dead_letters
     own = {"role": "consumer", "queue": "mails"}
     other = {"role": "producer", "queue": "mails"}
     release = render({"workers": {"mails": own, "more": other}})
-    assert settings(release, "mails")["MQ_CH"] == "mails"
+    assert settings(release, "mails")["MQ_QUEUE"] == "mails"
     text = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
     defined = json.loads(text)
     names = [queue["name"] for queue in defined["queues"]]

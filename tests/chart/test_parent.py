@@ -82,7 +82,7 @@ def test_neither_selects_pods_of_the_other(parent: Release) -> None:
         labels = manifest.body["spec"]["selector"]["matchLabels"]
         assert f"-{labels['app.kubernetes.io/name']}-" in manifest.name
     queues = {
-        alias: parent.get("ConfigMap", f"release-name-{alias}-producer").body["data"]["MQ_CH"]
+        alias: parent.get("ConfigMap", f"release-name-{alias}-producer").body["data"]["MQ_QUEUE"]
         for alias in ALIASES
     }
     assert queues == {"orders": "orders", "bills": "test"}

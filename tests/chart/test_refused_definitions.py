@@ -18,7 +18,7 @@ from chartproof.chart import Chart
 from chartproof.cluster.processes.images import broker_image
 from chartproof.release import Release
 from chartproof.render import render
-from tests.apps.running import WORKERS
+from tests.apps.worker_process import WORKERS
 from tests.chart.pods import container
 from tests.chart.refusals import faults
 from tests.chart.running import ChartBroker
@@ -67,7 +67,7 @@ def words(chart: Chart) -> list[str]:
 def verification(chart: Chart) -> list[str]:
     pod = render(chart, VALUES).get("Pod", "test").body["spec"]
     found: list[str] = container(pod, "verify")["command"]
-    return [*found, "--patience", "5"]
+    return [*found, "--timeout", "5"]
 
 
 VALUES = {
@@ -284,8 +284,8 @@ def verified(broker: ChartBroker, words: list[str], login: Path) -> str:
     words = [*words]
     words[0] = str(WORKERS)
     words[words.index("--management") + 1] = f"http://127.0.0.1:{broker.management_port}"
-    words[words.index("--login") + 1] = str(login)
-    env = {**os.environ, "MQ_URL": broker.url("worker", "worker"), "MQ_CH": "test"}
+    words[words.index("--credentials-dir") + 1] = str(login)
+    env = {**os.environ, "MQ_URL": broker.url("worker", "worker"), "MQ_QUEUE": "test"}
     return subprocess.run(words, env=env, capture_output=True, text=True).stdout
 
 

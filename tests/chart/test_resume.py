@@ -26,7 +26,7 @@ def volume(release: Release, worker: str = "producer") -> dict[str, Any]:
     """Return the volume that a worker's note is on."""
     spec = pod(release, worker)
     mounts = container(spec, worker)["volumeMounts"]
-    folder = str(PurePath(settings(release, worker)["MQ_RESUME"]).parent)
+    folder = str(PurePath(settings(release, worker)["MQ_CHECKPOINT_FILE"]).parent)
     (mount,) = (each for each in mounts if each["mountPath"] == folder)
     (found,) = (each for each in spec["volumes"] if each["name"] == mount["name"])
     return dict(found)
@@ -81,7 +81,7 @@ def test_workers_that_share_a_claim_do_not_share_the_note(render: Render) -> Non
     assert release.of_kind("PersistentVolumeClaim") == []
     for worker in ("producer", "more"):
         assert volume(release, worker)["persistentVolumeClaim"] == {"claimName": "mine"}
-    notes = [settings(release, worker)["MQ_RESUME"] for worker in ("producer", "more")]
+    notes = [settings(release, worker)["MQ_CHECKPOINT_FILE"] for worker in ("producer", "more")]
     assert len(set(notes)) == 2
 
 

@@ -56,7 +56,7 @@ def test_the_guard_asks_the_running_brokers_as_their_administrator(release: Rele
     assert job.body["metadata"]["annotations"]["helm.sh/hook"] == "pre-upgrade"
     (pod,) = guard(release)
     words = command(pod, "guard")
-    assert words[:2] == ["workers", "guard"]
+    assert words[:2] == ["workers", "check-upgrade"]
     service = release.get("Service", "broker").name
     assert words[words.index("--management") + 1] == f"http://{service}:15672"
     assert words[words.index("--version") + 1] == release.chart.metadata["appVersion"]

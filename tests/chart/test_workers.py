@@ -87,7 +87,7 @@ def test_every_worker_of_every_case_can_use_what_it_is_told(
     ("worker", "values", "expected"),
     [
         ("producer", {"source": "orders:read"}, {"MQ_SOURCE": "orders:read"}),
-        ("producer", {"window": 50000000}, {"MQ_WINDOW": "50000000"}),
+        ("producer", {"window": 50000000}, {"MQ_MAX_UNCONFIRMED": "50000000"}),
         ("producer", {"confirmTimeoutSeconds": 2.5}, {"MQ_CONFIRM_TIMEOUT": "2.5"}),
         ("producer", {"maxBody": "2Mi"}, {"MQ_MAX_BODY": "2097152"}),
         ("producer", {"maxBody": 12800000}, {"MQ_MAX_BODY": "12800000"}),
@@ -129,7 +129,7 @@ def test_how_all_workers_log_and_connect_is_said_once(render: Render) -> None:
 
 
 def test_limits_that_nobody_asked_for_are_left_to_the_worker(release: Release) -> None:
-    unset = {"MQ_BATCH", "MQ_HANDLER_TIMEOUT", "MQ_DEDUP", "MQ_RETRY_QUEUE", "MQ_RESUME"}
+    unset = {"MQ_BATCH", "MQ_HANDLER_TIMEOUT", "MQ_DEDUP", "MQ_RETRY_QUEUE", "MQ_CHECKPOINT_FILE"}
     assert not unset & {name for _, given in told(release) for name in given}
 
 
@@ -147,7 +147,7 @@ def test_numbers_reach_the_workers_as_they_were_written(render: Render) -> None:
     release = render({"producer": {"rate": 1000000}, "consumer": {"prefetch": 300, "threads": 8}})
     assert settings(release, "producer")["MQ_RATE"] == "1000000"
     consumer = settings(release, "consumer")
-    assert (consumer["MQ_PREFETCH"], consumer["MQ_THREADS"]) == ("300", "8")
+    assert (consumer["MQ_PREFETCH"], consumer["MQ_CONCURRENCY"]) == ("300", "8")
 
 
 def test_a_producer_may_publish_less_than_once_a_second(render: Render) -> None:
@@ -164,7 +164,7 @@ def test_the_audit_is_one_switch_for_both(render: Render) -> None:
 def test_a_worker_gives_up_draining_before_kubernetes_does(render: Render, worker: str) -> None:
     release = render({worker: {"terminationGracePeriodSeconds": 60}})
     assert pod(release, worker)["terminationGracePeriodSeconds"] == 60
-    assert settings(release, worker)["MQ_GRACE"] == "55"
+    assert settings(release, worker)["MQ_SHUTDOWN_TIMEOUT"] == "55"
 
 
 @pytest.mark.parametrize("worker", ["producer", "consumer"])
@@ -237,9 +237,9 @@ def test_helm_test_uses_a_queue_that_the_releases_consumers_leave_alone(release:
     assert publish["env"] == consume["env"]
     env = {variable["name"]: variable.get("value") for variable in publish["env"]}
     assert env["MQ_COUNT"] == "1"
-    assert env["MQ_CH"] != settings(release, "consumer")["MQ_CH"]
+    assert env["MQ_QUEUE"] != settings(release, "consumer")["MQ_QUEUE"]
     topology = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
-    assert f'"{env["MQ_CH"]}"' in topology
+    assert f'"{env["MQ_QUEUE"]}"' in topology
 
 
 @pytest.mark.parametrize("worker", ["producer", "consumer"])

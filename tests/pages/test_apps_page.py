@@ -25,7 +25,7 @@ def queue(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Broker]:
     """Give a broker with the queue of the page, and the variables that the page exports."""
     broker.declare(QUEUE, x_queue_type="quorum")
     monkeypatch.setenv("MQ_URL", broker.url())
-    monkeypatch.setenv("MQ_CH", QUEUE)
+    monkeypatch.setenv("MQ_QUEUE", QUEUE)
     monkeypatch.setenv("MQ_HEALTH_PORT", "0")
     yield broker
     broker.delete(QUEUE)
@@ -70,8 +70,8 @@ def test_what_is_produced_is_consumed(
     queue: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     exported = typed("export")
-    assert re.findall(r"(\w+)=", exported) == ["MQ_URL", "MQ_CH"]
-    assert exported.endswith(f"MQ_CH={QUEUE}")
+    assert re.findall(r"(\w+)=", exported) == ["MQ_URL", "MQ_QUEUE"]
+    assert exported.endswith(f"MQ_QUEUE={QUEUE}")
     monkeypatch.setenv("MQ_COUNT", "2")  # without it they run until SIGTERM
     assert run(typed("workers wait"), tmp_path).code == 0
     assert run(typed("workers produce"), tmp_path).code == 0
@@ -115,7 +115,7 @@ def test_a_release_is_looked_at(
         queue.delete_user("plain")
     for name in ("username", "password"):
         (tmp_path / name).write_text("guest")
-    command = typed("workers guard").replace("http://broker:15672", management)
+    command = typed("workers check-upgrade").replace("http://broker:15672", management)
     guarded = run(command.replace("/run/secrets/rabbitmq", str(tmp_path)), tmp_path)
     assert guarded.code == 0, guarded.printed
     assert "can be upgraded to" in guarded.printed

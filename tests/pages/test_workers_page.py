@@ -31,7 +31,7 @@ ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/workers.md").read_text("utf-8")
 INSTALL = "1. Install"
 QUEUES = ("orders", "orders.dead")
-GAUGES = {"workers_unconfirmed", "workers_in_hand", "workers_threads", "workers_paused"}
+GAUGES = {"workers_unconfirmed", "workers_in_flight", "workers_concurrency", "workers_paused"}
 """Those that a producer and a consumer add themselves."""
 
 
@@ -88,9 +88,9 @@ def test_its_outbox_marks_what_is_confirmed(
     with closing(sqlite3.connect("shop.db", isolation_level=None)) as shop:
         shop.execute("create table outbox (id integer primary key, body text, sent default false)")
         shop.executemany("insert into outbox (body) values (?)", [["{}"]] * 700)
-        assert len(produce(feed, count=600).taken) == 600
+        assert len(produce(feed, count=600).confirmed) == 600
         assert shop.execute("select count(*) from outbox where sent").fetchone() == (500,)
-        assert produce(feed).taken[0].id == "order-501"
+        assert produce(feed).confirmed[0].id == "order-501"
         assert shop.execute("select count(*) from outbox where sent").fetchone() == (700,)
 
 
@@ -101,7 +101,7 @@ def test_its_handler_writes_into_a_database_from_many_threads(
     with closing(sqlite3.connect("orders.db", isolation_level=None)) as database:
         database.execute("create table orders (id text primary key, body blob)")
         handle = run(written()["ledger.py"])["handle"]
-        assert consume(handle, [f"{n}" for n in range(50)], threads=4).acked
+        assert consume(handle, [f"{n}" for n in range(50)], concurrency=4).acked
         assert database.execute("select count(*) from orders").fetchone() == (50,)
 
 

@@ -10,8 +10,8 @@ TESTS = Path(__file__).parents[1]
 GROUPS = {
     # They stop, block or disconnect their broker, so they share a second one.
     "apps/faults": "faults",
-    "apps/operate/test_move.py": "faults",
-    "apps/test_weeks.py": "faults",
+    "apps/commands/test_move.py": "faults",
+    "apps/test_steady_load.py": "faults",
     # One after the other: two releases of three brokers would starve each other.
     "cluster/production": "three brokers",
     "cluster/test_upgrade.py": "three brokers",

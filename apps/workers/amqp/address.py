@@ -82,7 +82,7 @@ def _host(given: MultiHostHost, default_port: int) -> Host:
 
 
 @dataclass
-class Rota:
+class HostSelector:
     """Tries hosts in rounds, shuffled so that workers spread over a cluster.
 
     The host that failed most recently comes last in the next round.

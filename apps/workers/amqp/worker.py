@@ -8,7 +8,7 @@ from typing import Any
 
 from workers import logs
 from workers.amqp import faults
-from workers.amqp.address import Rota
+from workers.amqp.address import HostSelector
 from workers.amqp.faults import Backoff, Fault, Retry
 from workers.amqp.session import TICK, Role, Session
 from workers.health import Metrics
@@ -17,19 +17,19 @@ from workers.shutdown import Drain, Exit
 
 
 class Worker:
-    """Runs a role in one session after another. Retries refusals for `patience` seconds."""
+    """Runs a role in one session after another. Retries refusals for `timeout` seconds."""
 
     def __init__(
-        self, settings: Settings, role: Role, drain: Drain, metrics: Metrics, patience: float
+        self, settings: Settings, role: Role, drain: Drain, metrics: Metrics, timeout: float
     ) -> None:
         self._settings = settings
         self._role = role
         self._drain = drain
         self._status = metrics.status
         self._metrics = metrics
-        self._patience = patience
+        self._patience = timeout
         self._refused_since: float | None = None
-        self._rota = Rota()
+        self._hosts = HostSelector()
         self._broker: str | None = None
         """The last broker tried, for logs."""
 
@@ -42,11 +42,11 @@ class Worker:
             self._status.connected = False
             if fault is None or self._over:
                 return self._end()
-            self._metrics.sessions_ended.labels(fault.reason).inc()
+            self._metrics.disconnects.labels(fault.reason).inc()
             if self._is_final(fault, fresh=lasted >= backoff.stable):
                 logs.event("refused", logging.ERROR, **self._fields(fault))
                 return Exit.REFUSED
-            delay = backoff.delay(lasted) if self._rota.over else 0.0
+            delay = backoff.delay(lasted) if self._hosts.over else 0.0
             retry_in = round(delay, 2)
             logs.event("disconnected", logging.WARNING, **self._fields(fault), retry_in=retry_in)
             self._pause(delay)
@@ -57,11 +57,11 @@ class Worker:
         """Run one session with the current credentials. Returns its fault and seconds of work."""
         try:
             settings = renewed(self._settings)
-            host = self._rota.take(settings.broker.hosts)
+            host = self._hosts.take(settings.broker.hosts)
             self._broker = settings.broker.at(host)
             session = Session(settings, host, self._role, self._tick)
         except ConfigError as error:
-            self._rota.renew()  # No other host can help, so back off now.
+            self._hosts.renew()  # No other host can help, so back off now.
             return Fault("misconfigured", str(error), Retry.FOR_A_WHILE), 0.0
         except OSError as error:
             return faults.judge(error), 0.0
@@ -69,7 +69,7 @@ class Worker:
         fault = session.run()
         if not session.begun:
             return fault, 0.0
-        self._rota.renew()
+        self._hosts.renew()
         return fault, monotonic() - started
 
     @property

@@ -33,7 +33,7 @@ class Consumer(Role):
     def __init__(
         self, settings: Settings, executor: Executor, metrics: ConsumerMetrics, send: Send
     ) -> None:
-        self._prefetch = Prefetch(settings.prefetch, settings.max_held)
+        self._prefetch = Prefetch(settings.prefetch, settings.max_buffer_bytes)
         self._subscribed = 0
         """The prefetch of the current subscription."""
         self._pause = Pause(settings.failure_pause)
@@ -51,14 +51,14 @@ class Consumer(Role):
         """Deliveries beyond the limit, kept in case one before them fails."""
         self._poison = PoisonWatch(settings.prefetch)
         self._draining = False
-        metrics.gauge("in_hand", "Messages passed to handlers", lambda: executor.in_hand)
+        metrics.gauge("in_flight", "Messages passed to handlers", lambda: executor.in_flight)
         metrics.gauge("paused", "1 while paused after failures", lambda: bool(self._pause.until))
         metrics.gauge("threads", "Handlers that can run at the same time", lambda: executor.size)
 
     @property
     def in_flight(self) -> int:
         """How many messages are with handlers, or on their way to the retry queue."""
-        return self._executor.in_hand + self._acks.pending
+        return self._executor.in_flight + self._acks.pending
 
     def begin(self, session: Session) -> None:
         """Subscribe, unless draining or paused."""
@@ -151,11 +151,13 @@ class Consumer(Role):
         session = self._acks.session
         if session is None or self._draining or (self._pause.until and not self._pause.ends()):
             return
-        held = self._executor.in_hand + len(self._surplus)
+        held = self._executor.in_flight + len(self._surplus)
         if self._consumer_tag is None:
             # After a pause, wait for the results of the trial messages.
-            if self._status.hindrance or (held < self._wanted and not (held and self._pause.tries)):
-                self._status.hindrance = None
+            if self._status.not_ready_reason or (
+                held < self._wanted and not (held and self._pause.tries)
+            ):
+                self._status.not_ready_reason = None
                 self._subscribe(session, held)
             return
         slow = held > self._executor.least and self._prefetch.stalled()
@@ -172,7 +174,7 @@ class Consumer(Role):
         pause = self._pause
         self._unsubscribe()
         detail = f"handlers have failed {pause.failures} times in a row"
-        self._status.hindrance = f"paused for {pause.seconds:g} s: {detail}"
+        self._status.not_ready_reason = f"paused for {pause.seconds:g} s: {detail}"
         logs.event("paused", logging.WARNING, seconds=pause.seconds, detail=detail)
 
     def _on_consuming(self, _frame: object) -> None:
@@ -212,14 +214,14 @@ class Consumer(Role):
             self._cancel()  # Failed messages should wait for the next pause to end.
         self._acks.settle(outcomes)
         self._prefetch.measure(outcomes)
-        if self._pause.begins(outcomes, self._executor.in_hand) and not self._draining:
+        if self._pause.begins(outcomes, self._executor.in_flight) and not self._draining:
             self._rest()
         elif outcomes:
             self._adapt()
         self._admit()
         if 0 < self._limit <= self._acks.handled:
             self.drain()
-        if self._acks.due or not self._executor.in_hand:
+        if self._acks.due or not self._executor.in_flight:
             self._acks.flush()
         if self._draining:
             self._finish_if_done()

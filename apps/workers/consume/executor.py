@@ -24,7 +24,7 @@ from workers.consume.deadline import Completion, Deadline, too_late
 from workers.consume.result import Delivery, HandlerError, Outcome, failures, judge
 from workers.dedup import Dedup
 from workers.handlers import AnyHandler, takes_batches
-from workers.message import Message, Reject, SomeFailed
+from workers.message import Message, PartialBatchFailure, Reject
 from workers.settings import ConfigError, Settings
 from workers.shutdown import guard_forks, own
 from workers.spans import Spans
@@ -40,9 +40,9 @@ class Executor:
     """
 
     def __init__(self, settings: Settings, handler: AnyHandler, dedup: Dedup | None) -> None:
-        self.size = settings.threads
+        self.size = settings.concurrency
         """How many handlers run at the same time."""
-        self.in_hand = 0
+        self.in_flight = 0
         """Deliveries whose outcome has not been collected."""
         self._settings = settings
         self._handler = cast(Callable[[Any], object], handler)
@@ -82,7 +82,7 @@ class Executor:
     def put(self, deliveries: Iterable[Delivery]) -> None:
         """Queue deliveries for the next free threads."""
         for each in deliveries:
-            self.in_hand += 1
+            self.in_flight += 1
             self._waiting.put(each)
 
     def take_back(self) -> list[Delivery]:
@@ -90,7 +90,7 @@ class Executor:
         taken: list[Delivery] = []
         while delivery := self._next(0):
             taken.append(delivery)
-        self.in_hand -= len(taken)
+        self.in_flight -= len(taken)
         return taken
 
     def collect(self) -> list[Outcome]:
@@ -98,7 +98,7 @@ class Executor:
         # Reset first, so that an outcome added meanwhile is announced.
         self._announced = False
         taken = [self._outcomes.popleft() for _ in range(len(self._outcomes))]
-        self.in_hand -= len(taken)
+        self.in_flight -= len(taken)
         return taken
 
     def enforce_deadlines(self) -> str | None:
@@ -224,7 +224,7 @@ class Process:
     def handle(self, given: Message | list[Message]) -> None:
         """Handle a message or a batch in the child.
 
-        Raises Reject, SomeFailed, HandlerTimeout, or HandlerError for any other error or a crash.
+        Raises Reject, PartialBatchFailure, HandlerTimeout, or HandlerError for any other error or a crash.
         """
         if self._child.poll() is not None:
             self._end()
@@ -242,7 +242,7 @@ class Process:
             raise HandlerError(self._end()) from None
         if errors:
             raise (
-                SomeFailed({given[index]: error for index, error in errors.items()})
+                PartialBatchFailure({given[index]: error for index, error in errors.items()})
                 if isinstance(given, list)
                 else errors[0]
             )

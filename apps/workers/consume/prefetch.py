@@ -100,14 +100,14 @@ class Pause:
         """Messages to try after the pause; 0 when healthy."""
         self._longest = longest
 
-    def begins(self, outcomes: Sequence[Outcome], in_hand: int) -> bool:
-        """Count outcomes, with `in_hand` still running. Returns True if a pause starts."""
+    def begins(self, outcomes: Sequence[Outcome], in_flight: int) -> bool:
+        """Count outcomes, with `in_flight` still running. Returns True if a pause starts."""
         for each in outcomes:
             if each.result.failed:
                 self.failures += 1
             else:
                 self.failures, self.seconds, self.tries = 0, 0.0, 0
-        is_due = not in_hand if self.tries else self.failures >= IN_A_ROW
+        is_due = not in_flight if self.tries else self.failures >= IN_A_ROW
         if not (is_due and self.failures and outcomes and self._longest) or self.until:
             return False
         self.seconds = min(self._longest, self.seconds * 2 or FIRST_PAUSE)

@@ -12,7 +12,7 @@ from workers import logs
 from workers.amqp.session import Session
 from workers.consume.deadline import HandlerTimeout
 from workers.dedup import Dedup
-from workers.message import Message, Reject, SomeFailed
+from workers.message import Message, PartialBatchFailure, Reject
 
 
 class Result(Enum):
@@ -85,12 +85,12 @@ def failures(
     messages = list(given) if isinstance(given, list) else [given]  # Handlers may mutate it.
     try:
         handler(given)
-    except SomeFailed as some:
+    except PartialBatchFailure as some:
         if not isinstance(given, list):
             return {given: some}
         if some.errors.keys() <= set(messages):
             return {message: _raised(each) for message, each in some.errors.items()}
-        unknown = ValueError("SomeFailed names messages that are not in the batch")
+        unknown = ValueError("PartialBatchFailure names messages that are not in the batch")
         return dict.fromkeys(messages, unknown)
     except BaseException as error:  # sys.exit() too
         return dict.fromkeys(messages, error)

@@ -21,9 +21,9 @@ from workers.amqp.faults import Backoff, Fault
 from workers.amqp.session import Role, Session, Unconfirmed
 from workers.health import ProducerMetrics, Status
 from workers.message import AUDIT_ID, BadMessageError, Outgoing, outgoing
-from workers.produce import resume, source
-from workers.produce.resume import Mark, Resume
-from workers.produce.source import Intake, Origin
+from workers.produce import checkpoint, source
+from workers.produce.checkpoint import Checkpoint, CheckpointWriter
+from workers.produce.source import Origin, SourceReader
 from workers.settings import ConfigError, Settings
 from workers.spans import Spans
 
@@ -72,19 +72,19 @@ class Hold:
         """Return True while backing off."""
         return now < self._until
 
-    def back(self, hindrance: str, now: float) -> None:
+    def back(self, not_ready_reason: str, now: float) -> None:
         """Start backing off, unless already waiting."""
         if self.on(now):
             return
         self._until = now + self._backoff.delay()
-        if self._status.hindrance != hindrance:
-            logs.event("held", logging.WARNING, reason=hindrance)
-        self._status.hindrance = hindrance
+        if self._status.not_ready_reason != not_ready_reason:
+            logs.event("held", logging.WARNING, reason=not_ready_reason)
+        self._status.not_ready_reason = not_ready_reason
 
     def release(self) -> None:
         """Reset after a confirm."""
-        if self._status.hindrance:
-            self._status.hindrance = None
+        if self._status.not_ready_reason:
+            self._status.not_ready_reason = None
             self._backoff = Backoff()
             logs.event("released")
 
@@ -105,7 +105,7 @@ class _Sent:
 
 
 class Producer(Role):
-    """Publishes at a rate, and keeps up to MQ_WINDOW messages until they are confirmed.
+    """Publishes at a rate, and keeps up to MQ_MAX_UNCONFIRMED messages until they are confirmed.
 
     Refused, returned and unconfirmed messages are republished first, with the same ids.
     """
@@ -113,14 +113,14 @@ class Producer(Role):
     def __init__(
         self,
         settings: Settings,
-        intake: Intake,
+        reader: SourceReader,
         metrics: ProducerMetrics,
         instance: str,
     ) -> None:
-        self.resume: Resume | None = None
-        """Writes the checkpoint for MQ_RESUME."""
+        self.checkpoints: CheckpointWriter | None = None
+        """Writes the checkpoint for MQ_CHECKPOINT_FILE."""
         self._settings = settings
-        self._intake = intake
+        self._reader = reader
         self._metrics = metrics
         self._sent: Unconfirmed[_Sent] = Unconfirmed()
         self._again: deque[Outgoing] = deque()
@@ -138,12 +138,12 @@ class Producer(Role):
     @property
     def in_flight(self) -> int:
         """How many messages have left the source and are not confirmed."""
-        return self._open + self._intake.at_hand
+        return self._open + self._reader.at_hand
 
     @property
     def failure(self) -> str | None:
         """The source's error and its message number, if it failed."""
-        return self._intake.failure
+        return self._reader.failure
 
     @property
     def _open(self) -> int:
@@ -158,7 +158,7 @@ class Producer(Role):
     @property
     def confirmed_through(self) -> int:
         """The number of the message up to which everything is confirmed."""
-        first = min((each.sequence for each in self._unconfirmed), default=self._intake.taken + 1)
+        first = min((each.sequence for each in self._unconfirmed), default=self._reader.taken + 1)
         return first - 1
 
     def begin(self, session: Session) -> None:
@@ -167,7 +167,7 @@ class Producer(Role):
         self._timer_is_set = False
         session.channel.add_on_close_callback(self._on_channel_closed)
         session.confirm(self._on_confirm, self._on_return, self._publish)
-        self._intake.tell(lambda: session.call_threadsafe(self._publish))
+        self._reader.tell(lambda: session.call_threadsafe(self._publish))
 
     def tick(self) -> None:
         """Resume after a backoff, and enforce the confirm timeout."""
@@ -175,8 +175,8 @@ class Producer(Role):
         if int(now) > int(self._ticked_at):  # Once a second keeps the log small.
             self._audit()
         self._count_time(now)
-        if self.resume is not None:
-            self.resume.tick(self._intake.taken, now)
+        if self.checkpoints is not None:
+            self.checkpoints.tick(self._reader.taken, now)
         self._publish()
         session = self._session
         if session and self._sent and not session.blocked:
@@ -188,12 +188,12 @@ class Producer(Role):
     def drain(self) -> None:
         """Stop reading the source, and publish what was read regardless of the rate."""
         self._draining = True
-        self._intake.stop()
+        self._reader.stop()
         self._finish_if_done()
 
     def end(self) -> None:
         """Keep unconfirmed messages for the next session."""
-        self._intake.tell(None)
+        self._reader.tell(None)
         self._session = None
         if lost := self._sent.lose():
             self._put_again(lost)
@@ -202,9 +202,9 @@ class Producer(Role):
 
     def close(self) -> None:
         """Close the source and write the final checkpoint."""
-        self._intake.close()
-        if self.resume is not None:
-            self.resume.close(self._intake.taken)
+        self._reader.close()
+        if self.checkpoints is not None:
+            self.checkpoints.close(self._reader.taken)
 
     def _audit(self) -> None:
         if self._settings.audit and (through := self.confirmed_through) > self._audited:
@@ -218,23 +218,23 @@ class Producer(Role):
             return
         if session.blocked or self._hold.on(now):
             return
-        room = self._settings.window - len(self._sent)
-        if room >= max(1, self._settings.window // REFILL_SHARE):
+        room = self._settings.max_unconfirmed - len(self._sent)
+        if room >= max(1, self._settings.max_unconfirmed // REFILL_SHARE):
             again = [self._again.popleft() for _ in range(min(room, len(self._again)))]
             self._send(session, [message.republished() for message in again], now)
             self._metrics.republished.inc(len(again))
             if not self._again:
                 self._send(session, self._due(room - len(again), now), now)
         self._finish_if_done()
-        if not (self._intake.over or self._timer_is_set) and (wait := self._pace.wait(now)):
+        if not (self._reader.over or self._timer_is_set) and (wait := self._pace.wait(now)):
             self._timer_is_set = True
             session.call_later(max(wait, SHORTEST_WAIT), self._on_timer)
 
     def _due(self, room: int, now: float) -> list[Outgoing]:
         """Take the new messages that are due and may be sent."""
-        if room and self.resume is not None:
-            room = min(room, self.resume.room(self._intake.taken, now))
-        taken = self._intake.take(room if self._draining else int(min(self._pace.due(now), room)))
+        if room and self.checkpoints is not None:
+            room = min(room, self.checkpoints.room(self._reader.taken, now))
+        taken = self._reader.take(room if self._draining else int(min(self._pace.due(now), room)))
         self._pace.spend(len(taken), now)
         return taken
 
@@ -264,7 +264,7 @@ class Producer(Role):
             return
         returned = [each for each in settled if each.returned]
         self._put_again(returned)
-        self._intake.let_go(sum(len(each.message.body) for each in settled if not each.returned))
+        self._reader.let_go(sum(len(each.message.body) for each in settled if not each.returned))
         if confirmed := len(settled) - len(returned):
             self._metrics.confirmed.inc(confirmed)
             self._metrics.confirm_seconds.observe(now - settled[0].at)
@@ -273,7 +273,7 @@ class Producer(Role):
         elif confirmed:
             self._hold.release()
         if not self._open:
-            self._intake.confirm()
+            self._reader.confirm()
         self._publish()
 
     def _on_return(self, _channel: object, _method: object, properties: Any, _body: bytes) -> None:
@@ -295,17 +295,17 @@ class Producer(Role):
     def _count_time(self, now: float) -> None:
         """Update the metrics for expected messages and blocked time."""
         passed, self._ticked_at = now - self._ticked_at, now
-        if not self._intake.over:
+        if not self._reader.over:
             asked = self._pace.asked(now)
             self._metrics.expected.inc(asked - self._asked)
             self._asked = asked
         if self._session is not None and self._session.blocked:
-            self._metrics.held_seconds.labels("blocked").inc(passed)
+            self._metrics.backpressure_seconds.labels("blocked").inc(passed)
         elif self._hold.on(now):
-            self._metrics.held_seconds.labels("refused").inc(passed)
+            self._metrics.backpressure_seconds.labels("refused").inc(passed)
 
     def _finish_if_done(self) -> None:
-        if self._session and self._intake.over and not self._open:
+        if self._session and self._reader.over and not self._open:
             self._session.close()
 
 
@@ -315,7 +315,7 @@ READ_AHEAD = 0.1
 
 
 @contextmanager
-def assembled(
+def create_producer(
     settings: Settings, metrics: ProducerMetrics, given: Origin | None = None
 ) -> Iterator[Producer]:
     """Open a producer on `given` or MQ_SOURCE.
@@ -324,40 +324,42 @@ def assembled(
     """
     origin = given or source.load(settings.source, settings.max_body)
     with ExitStack() as stack:
-        mark = None
-        if settings.resume:
+        progress = None
+        if settings.checkpoint_file:
             if not origin.has_position:
                 raise ConfigError(
-                    f"{resume.VARIABLE}={settings.resume}: {source.VARIABLE}={origin.spec} has no"
+                    f"{checkpoint.VARIABLE}={settings.checkpoint_file}: {source.VARIABLE}={origin.spec} has no"
                     " position to resume from; expected counter, lines:PATH or a function with"
                     " start: int"
                 )
-            stack.enter_context(resume.lock(settings.resume))
-            mark = resume.load(settings.resume, origin.spec)
-        mark = mark or Mark(origin.spec, secrets.token_hex(INSTANCE_BYTES), 0, 0)
-        ahead = int(settings.rate * READ_AHEAD) if settings.rate else settings.window
-        intake = Intake(
-            origin.open(mark.confirmed + 1),
-            _maker(settings, mark),
-            max(1, min(ahead, settings.window)),
+            stack.enter_context(checkpoint.lock(settings.checkpoint_file))
+            progress = checkpoint.load(settings.checkpoint_file, origin.spec)
+        progress = progress or Checkpoint(origin.spec, secrets.token_hex(INSTANCE_BYTES), 0, 0)
+        ahead = int(settings.rate * READ_AHEAD) if settings.rate else settings.max_unconfirmed
+        reader = SourceReader(
+            origin.open(progress.confirmed + 1),
+            _maker(settings, progress),
+            max(1, min(ahead, settings.max_unconfirmed)),
             settings.count,
-            mark.confirmed,
+            progress.confirmed,
             origin.has_position,
-            settings.max_held,
+            settings.max_buffer_bytes,
         )
-        producer = Producer(settings, intake, metrics, mark.instance)
-        if settings.resume:
-            producer.resume = Resume(settings.resume, mark, lambda: producer.confirmed_through)
+        producer = Producer(settings, reader, metrics, progress.instance)
+        if settings.checkpoint_file:
+            producer.checkpoints = CheckpointWriter(
+                settings.checkpoint_file, progress, lambda: producer.confirmed_through
+            )
         stack.callback(producer.close)
         yield producer
 
 
-def _maker(settings: Settings, mark: Mark) -> Callable[[object, int], Outgoing]:
+def _maker(settings: Settings, progress: Checkpoint) -> Callable[[object, int], Outgoing]:
     """Return a function that builds a message from a source's item and its number."""
     traced = Spans(settings.queue) if settings.trace else None
 
     def make(given: object, sequence: int) -> Outgoing:
-        own_id = f"{mark.instance}-{sequence}"
+        own_id = f"{progress.instance}-{sequence}"
         message = outgoing(given, own_id, settings.app_id, sequence)
         size, most = len(message.body), settings.max_body
         if size > most:
@@ -365,7 +367,7 @@ def _maker(settings: Settings, mark: Mark) -> Callable[[object, int], Outgoing]:
             raise BadMessageError(text)
         if settings.audit and message.id != own_id:
             message = message.with_headers({AUDIT_ID: own_id})
-        if sequence <= mark.reserved:  # It may have been sent before.
+        if sequence <= progress.reserved:  # It may have been sent before.
             message = message.republished()
         return traced.outgoing(message) if traced else message
 

@@ -20,7 +20,7 @@ from pika.exceptions import ChannelClosedByBroker
 from pika.spec import Basic
 
 from workers.amqp import faults
-from workers.amqp.address import Rota
+from workers.amqp.address import HostSelector
 from workers.amqp.faults import Backoff, Fault, Retry
 from workers.amqp.session import CLOSE_WITHIN, Role, Session, Unconfirmed
 from workers.message import Body, Outgoing, Properties, Publishing, check_text, outgoing
@@ -248,13 +248,13 @@ class Line(Role):
 
     def _run(self) -> None:
         """Reconnect for as long as a caller is waiting."""
-        rota, backoff = Rota(), Backoff(cap=LONGEST_WAIT)
+        hosts_to_try, backoff = HostSelector(), Backoff(cap=LONGEST_WAIT)
         while self._is_needed():
-            fault = self._work(rota)
+            fault = self._work(hosts_to_try)
             if fault is None:
                 continue
             self.trouble = f"{fault.reason}: {fault.text}"
-            if rota.over:
+            if hosts_to_try.over:
                 sleep(backoff.delay())
 
     def _is_needed(self) -> bool:
@@ -265,12 +265,12 @@ class Line(Role):
             self._thread = None
             return False
 
-    def _work(self, rota: Rota) -> Fault | None:
+    def _work(self, hosts_to_try: HostSelector) -> Fault | None:
         """Run one session. Returns a connection fault; refusals go to the waiting callers."""
         try:
             settings = self._settings()
             self._app_id = settings.app_id
-            host = rota.take(settings.broker.hosts)
+            host = hosts_to_try.take(settings.broker.hosts)
             session = Session(settings, host, self, lambda _: self.tick())
             fault = session.run()
         except ConfigError as error:
@@ -279,7 +279,7 @@ class Line(Role):
         except Exception as error:  # If this thread died, callers would hang.
             return faults.judge(error)
         if session.begun:
-            rota.renew()
+            hosts_to_try.renew()
             return None if fault and fault.reason in OF_A_MESSAGE else fault
         if fault and fault.retry is not Retry.ALWAYS:
             self._fail(RefusedError(fault.text))

@@ -39,7 +39,7 @@ class Source(Protocol):
 
 
 class PositionedSource(Protocol):
-    """A source for MQ_RESUME. It must yield the same messages in the same order in every run."""
+    """A source for MQ_CHECKPOINT_FILE. It must yield the same messages in the same order in every run."""
 
     def __call__(self, start: int) -> Iterable[Body | Sequence[Body]]:
         """Yield messages from number `start`, counted from 1."""
@@ -144,7 +144,7 @@ CLOSE_WITHIN = 1.0
 """Seconds to wait for a source to close."""
 
 
-class Intake:
+class SourceReader:
     """Reads a source in a thread, numbering its messages from `after` + 1 to `limit` (0: no end).
 
     It buffers up to `ahead` messages and `most_bytes`. A list is read whole, and reading continues

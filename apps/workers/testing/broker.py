@@ -80,8 +80,8 @@ class FakeChannel:
         """Ignore it: the fake never closes a channel."""
 
 
-def serve(role: Role, channel: FakeChannel, patience: float) -> None:
-    """Run a role to completion. Raises TimeoutError after `patience` seconds without progress."""
+def serve(role: Role, channel: FakeChannel, timeout: float) -> None:
+    """Run a role to completion. Raises TimeoutError after `timeout` seconds without progress."""
     seen, since = -1, monotonic()
     while not channel.session.finished:
         channel.connect()
@@ -93,7 +93,7 @@ def serve(role: Role, channel: FakeChannel, patience: float) -> None:
                 session.turn(role)
                 if channel.answers != seen:
                     seen, since = channel.answers, monotonic()
-                elif monotonic() - since > patience:
+                elif monotonic() - since > timeout:
                     raise TimeoutError
         finally:
             role.end()
@@ -103,4 +103,4 @@ def settings(**fields: Any) -> Settings:
     """Return test settings. None keeps a field's default. Raises ConfigError."""
     given = {name: value for name, value in fields.items() if value is not None}
     url = "amqp://test:test@in-memory"
-    return checked({"url": url, "MQ_CH": NAME, "name": "test", "failure_pause": 0, **given})
+    return checked({"url": url, "queue": NAME, "name": "test", "failure_pause": 0, **given})

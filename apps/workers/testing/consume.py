@@ -39,7 +39,7 @@ class Attempt(NamedTuple):
 
 
 @dataclass(eq=False)
-class Fate:
+class MessageResult:
     """The history of one message."""
 
     message: Message
@@ -67,22 +67,22 @@ class Fate:
 class Consumed:
     """The history of all messages, in input order."""
 
-    fates: tuple[Fate, ...]
+    results: tuple[MessageResult, ...]
 
     @property
     def acked(self) -> list[Message]:
         """The messages that were acknowledged."""
-        return [fate.message for fate in self.fates if fate.acked]
+        return [fate.message for fate in self.results if fate.acked]
 
     @property
     def retried(self) -> list[Message]:
         """The messages that were retried at least once."""
-        return [each.message for each in self.fates if any(r.failed for r in each.results[:-1])]
+        return [each.message for each in self.results if any(r.failed for r in each.results[:-1])]
 
     @property
     def dead(self) -> list[Message]:
         """The messages that were dead-lettered."""
-        return [fate.message for fate in self.fates if not fate.acked]
+        return [fate.message for fate in self.results if not fate.acked]
 
 
 RETRY_NAME = "queue.retry"
@@ -96,7 +96,7 @@ _FATE = "fate"
 class Stored:
     """A message in the queue, or held by the consumer."""
 
-    fate: Fate
+    fate: MessageResult
     body: bytes
     properties: BasicProperties
     redelivered: bool = False
@@ -123,10 +123,10 @@ class Queue(FakeChannel):
         self, messages: Iterable[Message], delivery_limit: int, lose_after: int | None
     ) -> None:
         super().__init__()
-        self.fates = [Fate(each) for each in messages]
+        self.results = [MessageResult(each) for each in messages]
         self._ready = deque(
             Stored(fate, fate.message.body, fate.message.properties, fate.message.redelivered)
-            for fate in self.fates
+            for fate in self.results
         )
         self._open = len(self._ready)
         """How many messages are neither acknowledged nor dead-lettered."""
@@ -185,7 +185,7 @@ class Queue(FakeChannel):
         """Accept retries, and expire them straight back into the queue as new messages."""
         for sending in sendings:
             body, properties, _ = sending.message
-            fate: Fate = getattr(properties, _FATE)
+            fate: MessageResult = getattr(properties, _FATE)
             fate.retries += 1
             self._open += 1
             self.answers += 1
@@ -290,9 +290,9 @@ def consume(
     handler_timeout: float | None = None,
     batch: int | None = None,
     prefetch: int | None = None,
-    threads: int | None = None,
+    concurrency: int | None = None,
     lose_connection_after: int | None = None,
-    patience: float = 30.0,
+    timeout: float = 30.0,
 ) -> Consumed:
     """Run a handler until each message is acknowledged or dead-lettered, and return the history.
 
@@ -301,7 +301,7 @@ def consume(
     drops the connection once, after that many outcomes and before their acks. The other arguments
     match the MQ_ variables; the environment is ignored. Times are in seconds.
 
-    Raises ConfigError for invalid input, and TimeoutError after `patience` without progress.
+    Raises ConfigError for invalid input, and TimeoutError after `timeout` without progress.
     """
     handlers.check(handler, f"{getattr(handler, '__name__', handler)}")
     settings = broker.settings(
@@ -310,19 +310,19 @@ def consume(
         handler_timeout=handler_timeout,
         batch=batch,
         prefetch=prefetch,
-        threads=threads,
+        concurrency=concurrency,
     )
     given = [_message(each, number) for number, each in enumerate(messages, 1)]
     queue = Queue(given, delivery_limit, lose_connection_after)
     executor = WatchedExecutor(settings, handler, dedup, queue)
     try:
-        broker.serve(Consumer(settings, executor, ConsumerMetrics(), queue.send), queue, patience)
+        broker.serve(Consumer(settings, executor, ConsumerMetrics(), queue.send), queue, timeout)
     except TimeoutError:
-        text = f"no handler has returned for {patience:g} s; set handler_timeout to interrupt it"
+        text = f"no handler has returned for {timeout:g} s; set handler_timeout to interrupt it"
         raise TimeoutError(text) from None
     finally:
         executor.close()
-    return Consumed(tuple(queue.fates))
+    return Consumed(tuple(queue.results))
 
 
 class WatchedExecutor(Executor):

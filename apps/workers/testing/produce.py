@@ -12,7 +12,7 @@ from pika import BasicProperties, spec
 from workers.health import ProducerMetrics
 from workers.message import Message
 from workers.produce import source
-from workers.produce.producer import assembled
+from workers.produce.producer import create_producer
 from workers.produce.source import PositionedSource, Source
 from workers.testing import broker
 from workers.testing.broker import NAME, FakeChannel
@@ -32,13 +32,13 @@ class Produced:
 
     published: tuple[Message, ...]
     """Every publish in order. Resent messages have the same id and the x-republished header."""
-    taken: tuple[Message, ...]
+    confirmed: tuple[Message, ...]
     """What the broker accepted, in order. A lost connection can cause duplicates."""
 
     @property
     def bodies(self) -> list[bytes]:
         """The bodies that the broker accepted."""
-        return [message.body for message in self.taken]
+        return [message.body for message in self.confirmed]
 
 
 def produce(
@@ -46,34 +46,36 @@ def produce(
     *,
     count: int = 0,
     nack: Iterable[int] = (),
-    give_back: Iterable[int] = (),
+    unroutable: Iterable[int] = (),
     lose_connection_after: int | None = None,
-    window: int | None = None,
+    max_unconfirmed: int | None = None,
     max_body: int | None = None,
-    patience: float = 30.0,
+    timeout: float = 30.0,
 ) -> Produced:
     """Publish a source until it ends or reaches `count` messages, and return the history.
 
-    The source is a function, or a name such as `lines:orders.txt`. `nack` and `give_back` are
+    The source is a function, or a name such as `lines:orders.txt`. `nack` and `unroutable` are
     message numbers, from 1, that the broker refuses or returns once. `lose_connection_after` drops
     the connection once, before that message's confirm. The other arguments match the MQ_ variables;
     the environment is ignored.
 
-    Raises ConfigError, or SourceFailedError if the source fails or blocks for `patience` seconds.
+    Raises ConfigError, or SourceFailedError if the source fails or blocks for `timeout` seconds.
     """
-    settings = broker.settings(rate=0, count=count, window=window, max_body=max_body)
+    settings = broker.settings(
+        rate=0, count=count, max_unconfirmed=max_unconfirmed, max_body=max_body
+    )
     if isinstance(given, str):
         origin = source.load(given, settings.max_body)
     else:
         origin = source.of(given, f"{getattr(given, '__name__', given)}")
-    exchange = Exchange(nack, give_back, lose_connection_after)
-    with assembled(settings, ProducerMetrics(), origin) as producer:
+    exchange = Exchange(nack, unroutable, lose_connection_after)
+    with create_producer(settings, ProducerMetrics(), origin) as producer:
         try:
-            broker.serve(producer, exchange, patience)
+            broker.serve(producer, exchange, timeout)
             failure = producer.failure
         except TimeoutError:
             number = len(exchange.published) + 1
-            failure = f"message {number}: the source timed out after {patience:g} s"
+            failure = f"message {number}: the source timed out after {timeout:g} s"
     produced = Produced(tuple(exchange.published), tuple(exchange.taken))
     if failure:
         raise SourceFailedError(failure, produced)
@@ -84,13 +86,13 @@ class Exchange(FakeChannel):
     """Confirms what is published, with the faults that `produce` describes."""
 
     def __init__(
-        self, nack: Iterable[int], give_back: Iterable[int], lose_after: int | None
+        self, nack: Iterable[int], unroutable: Iterable[int], lose_after: int | None
     ) -> None:
         super().__init__()
         self.published: list[Message] = []
         self.taken: list[Message] = []
         self._nack = set(nack)
-        self._give_back = set(give_back)
+        self._give_back = set(unroutable)
         self._lose_after = lose_after
         self._numbers: dict[str | None, int] = {}
         """Message numbers by id, so that a resent message keeps its number."""

@@ -29,7 +29,7 @@
   description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'
 - alert: WorkerSessionsEnd
   to: workers
-  expr: sum by (worker, reason) (increase(workers_sessions_ended_total{$workers}[15m])) > $threshold
+  expr: sum by (worker, reason) (increase(workers_disconnects_total{$workers}[15m])) > $threshold
   for: 0m
   threshold: 5
   severity: warning

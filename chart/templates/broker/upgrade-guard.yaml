@@ -20,9 +20,9 @@
 {{- if and (has "management" $ports) (not (has "management-tls" $ports)) -}}
 {{- $management = dict "scheme" "http" "number" 15672 "path" .Values.broker.managementPath -}}
 {{- end -}}
-{{- $command := list "workers" "guard"
+{{- $command := list "workers" "check-upgrade"
       "--management" (printf "%s://%s:%d%s" $management.scheme .facts.broker $management.number $management.path)
-      "--login" "/run/secrets/rabbitmq"
+      "--credentials-dir" "/run/secrets/rabbitmq"
       "--username" .Values.broker.auth.username
       "--version" .facts.version -}}
 {{- if eq $management.scheme "https" -}}

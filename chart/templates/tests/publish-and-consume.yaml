@@ -3,7 +3,7 @@
 {{- if and .Values.tests.enabled .facts.workers -}}
 {{- $worker := first .facts.workers -}}
 {{- $environment := include "rabbitmq-workers.worker.environment" (merge (dict "env" (dict
-      "MQ_CH" (include "rabbitmq-workers.testQueue" .)
+      "MQ_QUEUE" (include "rabbitmq-workers.testQueue" .)
       "MQ_COUNT" 1
       "MQ_SECRETS_DIR" "/run/secrets/rabbitmq")) $worker) -}}
 {{- $scope := merge (dict "environment" $environment) $worker -}}
@@ -26,9 +26,9 @@
 {{- $management := .facts.management -}}
 {{- /* A changed password may take two minutes to reach the brokers. */ -}}
 {{- $arguments = concat $arguments (list
-      "--patience" "120"
+      "--timeout" "120"
       "--management" (printf "%s://%s:%d%s" $management.scheme .facts.broker $management.number $management.path)
-      "--login" "/run/secrets/administrator"
+      "--credentials-dir" "/run/secrets/administrator"
       "--username" $broker.auth.username
       "--queues") (uniq $queues) -}}
 {{- with $broker.plugins }}{{ $arguments = concat $arguments (list "--plugins") . }}{{ end -}}

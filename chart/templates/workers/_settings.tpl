@@ -19,13 +19,13 @@ Usage: SCOPE
 {{- define "rabbitmq-workers.worker.settings" -}}
 {{- $shared := .root.Values.worker -}}
 {{- with .values -}}
-{{- /* MQ_GRACE leaves 5 seconds for a clean exit. MQ_REFUSAL_GRACE outlasts a password rotation, which reaches
+{{- /* MQ_SHUTDOWN_TIMEOUT leaves 5 seconds for a clean exit. MQ_REFUSAL_GRACE outlasts a password rotation, which reaches
        brokers and workers at different times. */ -}}
 {{- $settings := dict
-      "MQ_CH" $.queue
+      "MQ_QUEUE" $.queue
       "MQ_APP_ID" $.root.Release.Name
       "MQ_AUDIT" $.root.Values.audit
-      "MQ_GRACE" (sub .terminationGracePeriodSeconds 5)
+      "MQ_SHUTDOWN_TIMEOUT" (sub .terminationGracePeriodSeconds 5)
       "MQ_REFUSAL_GRACE" 180
       "MQ_SECRETS_DIR" "/run/secrets/rabbitmq"
       "MQ_HEALTH_PORT" 8080
@@ -40,9 +40,9 @@ Usage: SCOPE
 {{- if eq $.role "consumer" -}}
 {{- $own = dict
       "MQ_PREFETCH" .prefetch
-      "MQ_MAX_HELD" (include "rabbitmq-workers.bytes" .maxHeld)
+      "MQ_MAX_BUFFER_BYTES" (include "rabbitmq-workers.bytes" .maxHeld)
       "MQ_FAILURE_PAUSE" .failurePauseSeconds
-      "MQ_THREADS" .threads
+      "MQ_CONCURRENCY" .threads
       "MQ_POOL" .pool
       "MQ_HANDLER" .handler
       "MQ_BATCH_WAIT" .batchWaitSeconds
@@ -56,11 +56,11 @@ Usage: SCOPE
 {{- $own = dict
       "MQ_RATE" .rate
       "MQ_SOURCE" .source
-      "MQ_WINDOW" .window
+      "MQ_MAX_UNCONFIRMED" .window
       "MQ_CONFIRM_TIMEOUT" .confirmTimeoutSeconds
       "MQ_MAX_BODY" (include "rabbitmq-workers.bytes" .maxBody) -}}
 {{- /* Named after the worker, because two workers may share a claim. */ -}}
-{{- $unlessEmpty = dict "MQ_RESUME" (empty $.resume | ternary "" (printf "/var/lib/workers/%s.json" $.component)) -}}
+{{- $unlessEmpty = dict "MQ_CHECKPOINT_FILE" (empty $.resume | ternary "" (printf "/var/lib/workers/%s.json" $.component)) -}}
 {{- end -}}
 {{- range $name, $value := $unlessEmpty }}{{ if $value }}{{ $_ := set $own $name $value }}{{ end }}{{ end -}}
 {{- range $name, $value := $own }}{{ $_ := set $settings $name $value }}{{ end -}}

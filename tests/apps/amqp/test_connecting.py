@@ -10,9 +10,9 @@ from threading import Thread
 import pytest
 from pika.exceptions import AMQPError
 
-from tests.apps.conftest import Bench
-from tests.apps.impostor import Conversation, Impostor, Script
-from tests.apps.relay import RESET, Relay
+from tests.apps.conftest import WorkerHarness
+from tests.apps.fake_broker import Conversation, FakeBroker, Script
+from tests.apps.fault_proxy import RESET, FaultProxy
 from tests.support.broker import free_ports
 from workers.amqp.faults import Fault, Retry
 from workers.amqp.session import CLOSE_WITHIN, Session, connect
@@ -59,7 +59,7 @@ def stopping(script: Script) -> Script:
 def refuser() -> Iterator[str]:
     """Give the URL of a proxy without a broker: it takes each connection and resets it at once.
 
-    A Relay to nobody takes a moment to, in which pika has looked at its socket already.
+    A FaultProxy to nobody takes a moment to, in which pika has looked at its socket already.
     """
 
     def reset_each() -> None:
@@ -76,7 +76,7 @@ def refuser() -> Iterator[str]:
 
 
 def settings(url: str, **given: object) -> Settings:
-    return Settings.model_validate({"url": url, "MQ_CH": "queue", **given})
+    return Settings.model_validate({"url": url, "queue": "queue", **given})
 
 
 def session(url: str, timeout: float) -> Fault | None:
@@ -97,15 +97,15 @@ def session(url: str, timeout: float) -> Fault | None:
 def test_the_time_ends_wherever_the_host_stops_answering(
     script: Script, unanswered: str, timers: list[float]
 ) -> None:
-    with Impostor(stopping(script)) as impostor:
-        fault = session(impostor.url, TIMEOUT)
+    with FakeBroker(stopping(script)) as fake_broker:
+        fault = session(fake_broker.url, TIMEOUT)
     assert fault == Fault("connect_timeout", f"no answer to {unanswered} in 0.5 s")
     assert max(timers) == TIMEOUT
 
 
 def test_over_tls_the_time_ends_too(timers: list[float]) -> None:
-    with Impostor(stopping(silent)) as impostor:
-        fault = session(impostor.url.replace("amqp:", "amqps:"), TIMEOUT)
+    with FakeBroker(stopping(silent)) as fake_broker:
+        fault = session(fake_broker.url.replace("amqp:", "amqps:"), TIMEOUT)
         assert fault == Fault("connect_timeout", "no answer to the connection in 0.5 s")
         assert max(timers) == TIMEOUT
 
@@ -126,8 +126,8 @@ def test_a_host_that_answers_in_time_is_left_alone_by_the_timer() -> None:
         def begin(self, session: Session) -> None:
             session.call_later(2 * TIMEOUT, session.close)
 
-    with Impostor(stopping(Conversation.be_a_broker)) as impostor:
-        told = settings(impostor.url, connect_timeout=TIMEOUT)
+    with FakeBroker(stopping(Conversation.be_a_broker)) as fake_broker:
+        told = settings(fake_broker.url, connect_timeout=TIMEOUT)
         fault = Session(told, told.broker.hosts[0], Lingering(), lambda _session: None).run()
     assert fault is None
 
@@ -136,9 +136,9 @@ def test_a_host_that_answers_in_time_is_left_alone_by_the_timer() -> None:
 def test_a_worker_told_to_stop_while_a_host_hangs_stops_in_good_order(
     script: Script, timers: list[float]
 ) -> None:
-    with Impostor(stopping(script)) as impostor:
+    with FakeBroker(stopping(script)) as fake_broker:
         drain = Drain(grace=5.0, after=0.3)
-        worker = Worker(settings(impostor.url), Waiter(), drain, Metrics(), 60.0)
+        worker = Worker(settings(fake_broker.url), Waiter(), drain, Metrics(), 60.0)
         assert worker.run() is Exit.DRAINED
         assert max(timers) <= CLOSE_WITHIN
 
@@ -158,10 +158,14 @@ def test_waits_between_rounds_are_no_longer_than_told(monkeypatch: pytest.Monkey
 
 
 @pytest.mark.needs("broker")
-def test_a_worker_goes_on_from_a_host_that_hangs_to_one_that_answers(bench: Bench) -> None:
-    with Impostor(stopping(begun)) as first, Impostor(stopping(silent)) as second:
-        hosts = f"127.0.0.1:{first.port},127.0.0.1:{second.port},127.0.0.1:{bench.broker.amqp_port}"
-        producer = bench.start(
+def test_a_worker_goes_on_from_a_host_that_hangs_to_one_that_answers(
+    harness: WorkerHarness,
+) -> None:
+    with FakeBroker(stopping(begun)) as first, FakeBroker(stopping(silent)) as second:
+        hosts = (
+            f"127.0.0.1:{first.port},127.0.0.1:{second.port},127.0.0.1:{harness.broker.amqp_port}"
+        )
+        producer = harness.start(
             "produce", url=f"amqp://guest:guest@{hosts}", count=10, connect_timeout=TIMEOUT
         )
         assert producer.exit_code() == 0
@@ -180,29 +184,31 @@ def test_a_proxy_whose_broker_is_away_is_tried_again_each_time(refuser: str) -> 
 
 
 @pytest.mark.needs("broker")
-def test_a_host_that_does_not_answer_costs_no_wait(bench: Bench) -> None:
+def test_a_host_that_does_not_answer_costs_no_wait(harness: WorkerHarness) -> None:
     nobody = ",".join(f"127.0.0.1:{port}" for port in free_ports(4))
-    url = f"amqp://guest:guest@{nobody},127.0.0.1:{bench.broker.amqp_port}"
-    producer = bench.start("produce", url=url, count=10)
+    url = f"amqp://guest:guest@{nobody},127.0.0.1:{harness.broker.amqp_port}"
+    producer = harness.start("produce", url=url, count=10)
     assert producer.exit_code() == 0
     [line] = producer.find("connected")
-    assert line["broker"] == f"127.0.0.1:{bench.broker.amqp_port}/"
+    assert line["broker"] == f"127.0.0.1:{harness.broker.amqp_port}/"
     waits = [line["retry_in"] for line in producer.find("disconnected", reason="unreachable")]
     assert len(waits) <= 4
     assert not any(waits)
 
 
 @pytest.mark.needs("broker")
-def test_workers_go_over_to_another_host_when_theirs_ends(bench: Bench) -> None:
-    relays = {relay.port: relay for relay in (Relay(bench.broker.amqp_port) for _ in range(2))}
-    hosts = ",".join(f"127.0.0.1:{port}" for port in relays)
-    producer = bench.start("produce", url=f"amqp://guest:guest@{hosts}", rate=50)
+def test_workers_go_over_to_another_host_when_theirs_ends(harness: WorkerHarness) -> None:
+    proxies = {
+        proxy.port: proxy for proxy in (FaultProxy(harness.broker.amqp_port) for _ in range(2))
+    }
+    hosts = ",".join(f"127.0.0.1:{port}" for port in proxies)
+    producer = harness.start("produce", url=f"amqp://guest:guest@{hosts}", rate=50)
     first = producer.wait_for("connected")["broker"]
-    relays[int(first.rpartition(":")[2].strip("/"))].down()
+    proxies[int(first.rpartition(":")[2].strip("/"))].down()
     producer.until(lambda: len(producer.find("connected")) == 2, "a second connection")
     before = len(producer.confirmed)
     producer.until(lambda: len(producer.confirmed) > before, "confirms of the other")
     assert producer.find("connected")[1]["broker"] != first
     assert producer.stop() == 0
-    for relay in relays.values():
-        relay.close()
+    for proxy in proxies.values():
+        proxy.close()

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.apps.conftest import Bench
+from tests.apps.conftest import WorkerHarness
 from tests.support.broker import free_ports
 from workers import Message
 from workers.amqp.faults import Backoff, Fault
@@ -24,7 +24,7 @@ from workers.health import ConsumerMetrics, ProducerMetrics
 from workers.message import outgoing
 from workers.produce.producer import Producer
 from workers.produce.publisher import Line
-from workers.produce.source import Intake
+from workers.produce.source import SourceReader
 from workers.settings import Settings
 from workers.shutdown import Drain, Exit
 
@@ -87,8 +87,10 @@ def consumer(settings: Settings) -> tuple[Role, ConsumerMetrics]:
 
 def producer(settings: Settings) -> tuple[Role, ProducerMetrics]:
     metrics = ProducerMetrics()
-    intake = Intake(repeat(b"x"), lambda body, number: outgoing(body, f"trial-{number}"), ahead=5)
-    return Producer(settings, intake, metrics, "trial"), metrics
+    reader = SourceReader(
+        repeat(b"x"), lambda body, number: outgoing(body, f"trial-{number}"), ahead=5
+    )
+    return Producer(settings, reader, metrics, "trial"), metrics
 
 
 class Footprint:
@@ -118,20 +120,22 @@ def silence() -> Iterator[None]:
 @pytest.mark.usefixtures("silence")
 @pytest.mark.parametrize("role_of", [consumer, producer])
 def test_hundreds_of_reconnects_leave_no_memory_socket_or_thread(
-    bench: Bench,
+    harness: WorkerHarness,
     monkeypatch: pytest.MonkeyPatch,
     role_of: Callable[[Settings], tuple[Role, ConsumerMetrics | ProducerMetrics]],
 ) -> None:
     monkeypatch.setattr("workers.amqp.worker.Backoff", lambda *_, **__: Backoff(base=0.0))
     nobody = free_ports(1)[0]
-    url = bench.broker.url().replace("127.0.0.1:", f"127.0.0.1:{nobody},127.0.0.1:")
-    settings = Settings.model_validate({"url": url, "MQ_CH": bench.queue, "window": 5, "rate": 10})
+    url = harness.broker.url().replace("127.0.0.1:", f"127.0.0.1:{nobody},127.0.0.1:")
+    settings = Settings.model_validate(
+        {"url": url, "queue": harness.queue, "max_unconfirmed": 5, "rate": 10}
+    )
     footprint = Footprint(SESSIONS)
     role, metrics = role_of(settings)
     unlucky = Unlucky(role, SESSIONS, footprint.take)
     tracemalloc.start()
     try:
-        end = Worker(settings, unlucky, Drain(1.0), metrics, patience=0.0).run()
+        end = Worker(settings, unlucky, Drain(1.0), metrics, timeout=0.0).run()
     finally:
         tracemalloc.stop()
     assert end is Exit.DRAINED

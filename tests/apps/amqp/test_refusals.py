@@ -7,8 +7,8 @@ from collections.abc import Iterator
 import pika
 import pytest
 
-from tests.apps.conftest import Bench
-from tests.apps.running import Line, Running
+from tests.apps.conftest import WorkerHarness
+from tests.apps.worker_process import Line, WorkerProcess
 from workers.amqp.session import Session
 from workers.amqp.worker import Worker
 from workers.cli import Waiter
@@ -19,7 +19,7 @@ from workers.shutdown import Drain, Exit
 pytestmark = pytest.mark.needs("broker")
 
 
-def refusal(worker: Running) -> Line:
+def refusal(worker: WorkerProcess) -> Line:
     """Wait for a worker to give up, and return the line that says why."""
     assert worker.exit_code() == Exit.REFUSED
     [line] = worker.find("refused")
@@ -28,49 +28,49 @@ def refusal(worker: Running) -> Line:
 
 
 @pytest.fixture
-def user(bench: Bench) -> Iterator[str]:
+def user(harness: WorkerHarness) -> Iterator[str]:
     """Give a user who may read and write nothing."""
-    name = f"user-{bench.queue}"
-    bench.broker.add_user(name, "s3cret", others="^$")
+    name = f"user-{harness.queue}"
+    harness.broker.add_user(name, "s3cret", others="^$")
     yield name
-    bench.broker.delete_user(name)
+    harness.broker.delete_user(name)
 
 
 @pytest.fixture
-def vhost(bench: Bench) -> Iterator[str]:
+def vhost(harness: WorkerHarness) -> Iterator[str]:
     """Give a virtual host that is not there yet, and take it away again."""
-    name = f"vhost-{bench.queue}"
+    name = f"vhost-{harness.queue}"
     yield name
-    if bench.broker.ask(f"/api/vhosts/{name}")[0] == 200:
-        bench.broker.delete_vhost(name)
+    if harness.broker.ask(f"/api/vhosts/{name}")[0] == 200:
+        harness.broker.delete_vhost(name)
 
 
-def test_a_wrong_password_is_tried_for_its_grace_and_then_refused(bench: Bench) -> None:
-    line = refusal(bench.start("consume", password="wr0ng", refusal_grace=1))
+def test_a_wrong_password_is_tried_for_its_grace_and_then_refused(harness: WorkerHarness) -> None:
+    line = refusal(harness.start("consume", password="wr0ng", refusal_grace=1))
     assert line["reason"] == "refused"
     assert "ACCESS_REFUSED" in line["detail"]
 
 
-def test_a_queue_that_the_user_may_not_use_is_refused(bench: Bench, user: str) -> None:
-    url = bench.broker.url(user, "s3cret")
-    for worker in [bench.start(it, url=url, refusal_grace=1) for it in ("produce", "consume")]:
+def test_a_queue_that_the_user_may_not_use_is_refused(harness: WorkerHarness, user: str) -> None:
+    url = harness.broker.url(user, "s3cret")
+    for worker in [harness.start(it, url=url, refusal_grace=1) for it in ("produce", "consume")]:
         line = refusal(worker)
         assert line["reason"] == "refused"
-        assert bench.queue in line["detail"]
+        assert harness.queue in line["detail"]
 
 
-def test_a_user_who_is_given_the_right_in_time_is_let_in(bench: Bench, user: str) -> None:
-    worker = bench.start("produce", url=bench.broker.url(user, "s3cret"), count=1)
+def test_a_user_who_is_given_the_right_in_time_is_let_in(harness: WorkerHarness, user: str) -> None:
+    worker = harness.start("produce", url=harness.broker.url(user, "s3cret"), count=1)
     worker.wait_for("disconnected", reason="refused")
-    bench.broker.permit(user, "^$")
+    harness.broker.permit(user, "^$")
     assert worker.exit_code() == 0
     assert len(worker.confirmed) == 1
 
 
 def test_a_virtual_host_that_is_not_there_is_refused_after_the_grace(
-    bench: Bench, vhost: str
+    harness: WorkerHarness, vhost: str
 ) -> None:
-    worker = bench.start("consume", url=bench.broker.url(vhost=vhost), refusal_grace=1)
+    worker = harness.start("consume", url=harness.broker.url(vhost=vhost), refusal_grace=1)
     line = refusal(worker)
     assert line["reason"] == "refused"
     assert vhost in line["detail"]
@@ -83,47 +83,47 @@ class Declarer(Waiter):
         session.channel.queue_declare(session.queue, durable=True)
 
 
-def test_what_contradicts_the_broker_s_state_is_refused_at_once(bench: Bench) -> None:
-    settings = Settings.model_validate({"url": bench.broker.url(), "MQ_CH": bench.queue})
-    worker = Worker(settings, Declarer(), Drain(1.0), Metrics(), patience=60.0)
+def test_what_contradicts_the_broker_s_state_is_refused_at_once(harness: WorkerHarness) -> None:
+    settings = Settings.model_validate({"url": harness.broker.url(), "queue": harness.queue})
+    worker = Worker(settings, Declarer(), Drain(1.0), Metrics(), timeout=60.0)
     assert worker.run() is Exit.REFUSED
 
 
-def test_a_queue_that_another_connection_owns_is_waited_for(bench: Bench) -> None:
-    own = f"{bench.queue}-own"
-    with bench.broker.channel() as channel:
+def test_a_queue_that_another_connection_owns_is_waited_for(harness: WorkerHarness) -> None:
+    own = f"{harness.queue}-own"
+    with harness.broker.channel() as channel:
         channel.queue_declare(own, exclusive=True)
-        worker = bench.start("produce", ch=own, count=1, refusal_grace=0.1)
+        worker = harness.start("produce", queue=own, count=1, refusal_grace=0.1)
         assert "RESOURCE_LOCKED" in worker.wait_for("disconnected")["detail"]
-    bench.broker.declare(own)
+    harness.broker.declare(own)
     assert worker.exit_code() == 0
-    bench.broker.delete(own)
+    harness.broker.delete(own)
 
 
-def test_a_queue_that_is_not_there_yet_is_waited_for_however_long(bench: Bench) -> None:
-    bench.broker.delete(bench.queue)
-    worker = bench.start("produce", count=1, refusal_grace=0.1)
+def test_a_queue_that_is_not_there_yet_is_waited_for_however_long(harness: WorkerHarness) -> None:
+    harness.broker.delete(harness.queue)
+    worker = harness.start("produce", count=1, refusal_grace=0.1)
     worker.until(lambda: len(worker.find("disconnected", reason="no_queue")) > 1, "two tries")
-    bench.declare()
+    harness.declare()
     assert worker.exit_code() == 0
 
 
 def test_a_virtual_host_that_is_removed_and_comes_back_is_taken_up_again(
-    bench: Bench, vhost: str
+    harness: WorkerHarness, vhost: str
 ) -> None:
     def make() -> None:
-        bench.broker.add_vhost(vhost)
+        harness.broker.add_vhost(vhost)
         with pika.BlockingConnection(pika.URLParameters(url)) as connection:
             connection.channel().queue_declare(
-                bench.queue, durable=True, arguments={"x-queue-type": "quorum"}
+                harness.queue, durable=True, arguments={"x-queue-type": "quorum"}
             )
 
-    url = bench.broker.url(vhost=vhost)
+    url = harness.broker.url(vhost=vhost)
     make()
-    workers = [bench.start(command, url=url, rate=50) for command in ("produce", "consume")]
+    workers = [harness.start(command, url=url, rate=50) for command in ("produce", "consume")]
     for worker in workers:
         worker.wait_for("connected")
-    bench.broker.delete_vhost(vhost)
+    harness.broker.delete_vhost(vhost)
     for worker in workers:
         worker.wait_for("disconnected", reason="refused")
     make()

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from tests.apps import program
-from tests.apps.conftest import Bench
+from tests.apps.conftest import WorkerHarness
 from tests.apps.management import serving
 from tests.support.certificates import Authority
 from workers.shutdown import Exit
@@ -16,19 +16,22 @@ from workers.shutdown import Exit
 pytestmark = pytest.mark.needs("broker")
 
 
-def test_messages_flow_when_each_side_shows_a_certificate(bench: Bench) -> None:
-    producer = bench.start("produce", count=50, **bench.broker.tls())
+def test_messages_flow_when_each_side_shows_a_certificate(harness: WorkerHarness) -> None:
+    producer = harness.start("produce", count=50, **harness.broker.tls())
     assert producer.exit_code() == 0
-    consumer = bench.start("consume", count=50, **bench.broker.tls())
+    consumer = harness.start("consume", count=50, **harness.broker.tls())
     assert consumer.exit_code() == 0
     assert consumer.handled == dict.fromkeys(producer.confirmed, 1)
     assert len(producer.confirmed) == 50
 
 
-def test_a_broker_of_another_name_or_authority_gets_no_login(bench: Bench, tmp_path: Path) -> None:
+def test_a_broker_of_another_name_or_authority_gets_no_login(
+    harness: WorkerHarness, tmp_path: Path
+) -> None:
     others = {"tls_server_name": "127.0.0.1"}, {"tls_ca": Authority(tmp_path).ca}
     workers = [
-        bench.start("produce", **bench.broker.tls() | other, refusal_grace=1) for other in others
+        harness.start("produce", **harness.broker.tls() | other, refusal_grace=1)
+        for other in others
     ]
     for worker in workers:
         assert worker.exit_code() == 3
@@ -37,11 +40,11 @@ def test_a_broker_of_another_name_or_authority_gets_no_login(bench: Bench, tmp_p
     assert "self-signed certificate" in unknown["detail"] or "issuer" in unknown["detail"]
 
 
-def test_each_host_has_to_prove_its_own_name(bench: Bench) -> None:
-    port, told = bench.broker.amqps_port, bench.broker.tls()
+def test_each_host_has_to_prove_its_own_name(harness: WorkerHarness) -> None:
+    port, told = harness.broker.amqps_port, harness.broker.tls()
     del told["tls_server_name"]
     told["url"] = f"amqps://guest:guest@127.0.0.1:{port},127.0.0.2:{port},localhost:{port}"
-    worker = bench.start("produce", **told, count=10)
+    worker = harness.start("produce", **told, count=10)
     assert worker.exit_code() == 0
     assert worker.find("connected")[0]["broker"].startswith("localhost:")
     for line in worker.find("disconnected"):
@@ -50,26 +53,28 @@ def test_each_host_has_to_prove_its_own_name(bench: Bench) -> None:
 
 
 def test_a_worker_without_a_certificate_is_let_in_as_soon_as_it_has_one(
-    bench: Bench, tmp_path: Path
+    harness: WorkerHarness, tmp_path: Path
 ) -> None:
     certificate, key = Authority(tmp_path / "stranger").issue("worker")
     strange: dict[str, Any] = {"tls_cert": certificate, "tls_key": key}
-    producer = bench.start("produce", **bench.broker.tls() | strange, count=1)
+    producer = harness.start("produce", **harness.broker.tls() | strange, count=1)
     producer.wait_for("disconnected")
-    good = bench.broker.authority.issue("worker")
+    good = harness.broker.authority.issue("worker")
     for old, new in zip((key, certificate), reversed(good), strict=True):
         old.write_bytes(new.read_bytes())
     assert producer.exit_code() == 0
     assert len(producer.confirmed) == 1
 
 
-def test_a_management_api_is_verified_by_the_name_that_workers_expect(bench: Bench) -> None:
-    told = {f"MQ_{name.upper()}": value for name, value in bench.broker.tls().items()}
+def test_a_management_api_is_verified_by_the_name_that_workers_expect(
+    harness: WorkerHarness,
+) -> None:
+    told = {f"MQ_{name.upper()}": value for name, value in harness.broker.tls().items()}
     joined: dict[str, tuple[int, Any]] = {
         "/api/health/checks/reached-target-cluster-size": (200, {})
     }
-    name = str(bench.broker.tls()["tls_server_name"])
-    with serving(joined, bench.broker.authority.issue("management", name)) as url:
-        done = program.run("verify", "--management", url, MQ_CH="checked", **told)
+    name = str(harness.broker.tls()["tls_server_name"])
+    with serving(joined, harness.broker.authority.issue("management", name)) as url:
+        done = program.run("verify", "--management", url, MQ_QUEUE="checked", **told)
     assert done.returncode == Exit.DRAINED, done.stdout + done.stderr
     assert "all brokers have joined" in done.stdout

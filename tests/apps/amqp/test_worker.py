@@ -21,16 +21,16 @@ def test_it_backs_off_if_the_password_file_breaks_between_two_hosts(tmp_path: Pa
     settings = load_settings(
         {
             "MQ_URL": f"amqp://user:password@{hosts}",
-            "MQ_CH": "orders",
+            "MQ_QUEUE": "orders",
             "MQ_SECRETS_DIR": str(tmp_path),
             "MQ_RECONNECT_WAIT": "0.05",
         }
     )
     metrics = Metrics()
-    worker = Worker(settings, BreaksThePassword(), Drain(1), metrics, patience=0.05)
+    worker = Worker(settings, BreaksThePassword(), Drain(1), metrics, timeout=0.05)
     assert worker.run() is Exit.REFUSED
     attempts = metrics.registry.get_sample_value(
-        "workers_sessions_ended_total", {"reason": "misconfigured"}
+        "workers_disconnects_total", {"reason": "misconfigured"}
     )
     assert attempts is not None
     assert attempts < 15  # Three or four on average; without a backoff, about 100.

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from tests.apps.fake_broker import Conversation, FakeBroker
 from tests.apps.faults import wrong
-from tests.apps.impostor import Conversation, Impostor
 from workers.amqp.session import CLOSE_WITHIN, Session
 from workers.cli import Waiter
 from workers.settings import Settings
@@ -18,9 +18,9 @@ def test_the_session_ends_with_a_fault_soon(name: str, timers: list[float]) -> N
         if name not in wrong.UNNOTICED:
             peer.stay()
 
-    with Impostor(then_hang_up) as impostor:
+    with FakeBroker(then_hang_up) as fake_broker:
         settings = Settings.model_validate(
-            {"url": impostor.url, "MQ_CH": "queue", "connect_timeout": 1}
+            {"url": fake_broker.url, "queue": "queue", "connect_timeout": 1}
         )
         fault = Session(settings, settings.broker.hosts[0], Waiter(), lambda _session: None).run()
     assert fault is not None

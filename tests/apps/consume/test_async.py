@@ -15,9 +15,9 @@ from typing import Any
 
 import pytest
 
-from tests.apps.conftest import Bench
+from tests.apps.conftest import WorkerHarness
 from tests.support.waiting import wait_until
-from workers import HandlerTimeout, Message, Reject, SomeFailed
+from workers import HandlerTimeout, Message, PartialBatchFailure, Reject
 from workers.consume.deadline import Completion
 from workers.testing import consume
 
@@ -137,7 +137,7 @@ async def cancelled(_message: Message) -> None:
 
 @pytest.mark.parametrize("handler", [exits, cancelled])
 def test_an_exit_fails_its_message_and_not_the_loop(handler: Any) -> None:
-    [fate] = consume(handler, ["x"], delivery_limit=2).fates
+    [fate] = consume(handler, ["x"], delivery_limit=2).results
     assert len(fate.attempts) == 3
 
 
@@ -150,7 +150,7 @@ def test_a_task_is_cancelled_when_its_time_is_over() -> None:
         finally:
             ended.append(True)
 
-    [fate] = consume(forever, ["x"], delivery_limit=0, handler_timeout=0.1).fates
+    [fate] = consume(forever, ["x"], delivery_limit=0, handler_timeout=0.1).results
     assert isinstance(fate.attempts[0].error, HandlerTimeout)
     assert ended == [True]
 
@@ -173,7 +173,7 @@ def test_an_event_loop_that_a_handler_blocks_is_known() -> None:
 def test_a_batch_may_be_async_and_fail_in_part() -> None:
     async def batch(messages: list[Message]) -> None:
         await asyncio.sleep(0)
-        raise SomeFailed({messages[0]: Reject("no")})
+        raise PartialBatchFailure({messages[0]: Reject("no")})
 
     assert len(consume(batch, ["a", "b", "c"], batch=3, prefetch=3).dead) >= 1
 
@@ -191,14 +191,14 @@ def generated(_message: Message) -> Iterator[int]:
     ],
 )
 def test_what_would_never_run_is_told(handler: Any, kind: str) -> None:
-    [fate] = consume(handler, ["x"], delivery_limit=0).fates
+    [fate] = consume(handler, ["x"], delivery_limit=0).results
     assert f"returned a {kind}" in str(fate.attempts[0].error)
 
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("pool", ["threads", "processes"])
-def test_a_worker_awaits_its_handler(bench: Bench, pool: str) -> None:
-    produced = bench.produce(60)
-    consumer = bench.start("consume", handler="trial:asleep", seconds=0.1, count=60, pool=pool)
+def test_a_worker_awaits_its_handler(harness: WorkerHarness, pool: str) -> None:
+    produced = harness.produce(60)
+    consumer = harness.start("consume", handler="trial:asleep", seconds=0.1, count=60, pool=pool)
     assert consumer.exit_code() == 0
     assert consumer.handled == dict.fromkeys(produced, 1)

@@ -56,19 +56,19 @@ def nothing(_message: Message) -> None:
 
 
 def test_each_delivery_has_one_outcome_whoever_takes_it() -> None:
-    executor = started(nothing, enough=10, threads=8)
+    executor = started(nothing, enough=10, concurrency=8)
     given = messages(3000)
     for at in range(0, len(given), 7):
         executor.put(given[at : at + 7])
     outcomes = all_of(executor, len(given))
     assert sorted(tags(outcomes)) == [delivery.tag for delivery in given]
     assert {outcome.result for outcome in outcomes} == {Result.HANDLED}
-    assert executor.in_hand == 0
+    assert executor.in_flight == 0
 
 
 def test_all_threads_work_at_the_same_time() -> None:
     together = Barrier(4)
-    executor = started(lambda _message: together.wait(PATIENCE), threads=4)
+    executor = started(lambda _message: together.wait(PATIENCE), concurrency=4)
     executor.put(messages(4))
     assert len(all_of(executor, 4)) == 4
 
@@ -114,10 +114,10 @@ def test_what_no_handler_has_begun_can_be_taken_back() -> None:
     executor.put(messages(5))
     assert begun.wait(PATIENCE)
     assert [delivery.tag for delivery in executor.take_back()] == [2, 3, 4, 5]
-    assert executor.in_hand == 1
+    assert executor.in_flight == 1
     go_on.set()
     assert tags(all_of(executor, 1)) == [1]
-    assert executor.in_hand == 0
+    assert executor.in_flight == 0
 
 
 def test_a_thread_that_has_ended_is_known(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -134,7 +134,7 @@ def test_a_thread_that_has_ended_is_known(monkeypatch: pytest.MonkeyPatch) -> No
 
 
 def test_threads_end_after_what_they_have_to_do() -> None:
-    executor = started(nothing, threads=3)
+    executor = started(nothing, concurrency=3)
     executor.put(messages(10))
     executor.close()
     assert len(all_of(executor, 10)) == 10
@@ -156,7 +156,7 @@ def noting(sizes: list[int]) -> Callable[[list[Message]], None]:
 
 
 def test_a_batch_takes_as_many_as_there_are_up_to_its_size(sizes: list[int]) -> None:
-    executor = started(noting(sizes), batch=40, batch_wait=0.01, threads=2)
+    executor = started(noting(sizes), batch=40, batch_wait=0.01, concurrency=2)
     executor.put(messages(100))
     outcomes = all_of(executor, 100)
     assert sorted(sizes) == [20, 40, 40]

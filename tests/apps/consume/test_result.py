@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from workers import Dedup, Message, Reject, SomeFailed
+from workers import Dedup, Message, PartialBatchFailure, Reject
 from workers.consume.result import Result, judge
 from workers.dedup import Recent
 
@@ -43,7 +43,7 @@ def nothing(_given: object) -> None:
         (ValueError("bad"), FAILED),
         (SystemExit(1), FAILED),
         (KeyboardInterrupt(), FAILED),
-        (SomeFailed({}), FAILED),
+        (PartialBatchFailure({}), FAILED),
     ],
 )
 def test_an_exception_decides(error: BaseException, result: Result) -> None:
@@ -104,22 +104,35 @@ def test_an_exception_is_for_the_whole_batch(error: Exception, result: Result) -
 
 def test_some_may_fail_and_some_be_refused() -> None:
     errors = {BATCH[1]: ValueError("bad"), BATCH[3]: Reject("no")}
-    assert results(raising(SomeFailed(errors)), BATCH) == [HANDLED, FAILED, HANDLED, REJECTED]
+    assert results(raising(PartialBatchFailure(errors)), BATCH) == [
+        HANDLED,
+        FAILED,
+        HANDLED,
+        REJECTED,
+    ]
 
 
 def test_what_a_handler_gives_as_an_error_may_be_a_class_or_a_text() -> None:
     errors: Any = {BATCH[1]: "bad", BATCH[2]: Reject, BATCH[3]: None}
-    assert results(raising(SomeFailed(errors)), BATCH) == [HANDLED, FAILED, REJECTED, FAILED]
+    assert results(raising(PartialBatchFailure(errors)), BATCH) == [
+        HANDLED,
+        FAILED,
+        REJECTED,
+        FAILED,
+    ]
 
 
 def test_a_batch_that_blames_a_message_it_was_not_given_fails_as_a_whole() -> None:
-    stranger = SomeFailed({Message(b"1", "a-1"): ValueError("bad")})
+    stranger = PartialBatchFailure({Message(b"1", "a-1"): ValueError("bad")})
     assert results(raising(stranger), BATCH) == [FAILED] * 4
 
 
 def test_messages_that_look_alike_are_told_apart() -> None:
     twins = [Message(b"same", "a"), Message(b"same", "a")]
-    assert results(raising(SomeFailed({twins[1]: ValueError()})), twins) == [HANDLED, FAILED]
+    assert results(raising(PartialBatchFailure({twins[1]: ValueError()})), twins) == [
+        HANDLED,
+        FAILED,
+    ]
 
 
 def sent(id_: str | None, again: bool = False) -> Message:

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.apps.conftest import Bench
+from tests.apps.conftest import WorkerHarness
+from tests.apps.fault_proxy import FaultProxy
 from tests.apps.faults.flow import Flow
-from tests.apps.relay import Relay
 from tests.support.broker import Broker
 
 WAIT = 0.5
@@ -18,24 +18,24 @@ DELIVERY_LIMIT = 20
 
 
 @pytest.fixture
-def bench(broker: Broker) -> Iterator[Bench]:
+def harness(broker: Broker) -> Iterator[WorkerHarness]:
     """Provide a queue with the default delivery limit, since lost connections count towards it."""
-    bench = Bench(broker, delivery_limit=DELIVERY_LIMIT)
-    bench.declare()
-    yield bench
-    bench.end()
+    harness = WorkerHarness(broker, delivery_limit=DELIVERY_LIMIT)
+    harness.declare()
+    yield harness
+    harness.end()
 
 
 @pytest.fixture
-def flow(bench: Bench) -> Flow:
+def flow(harness: WorkerHarness) -> Flow:
     """Provide producers and consumers on a queue of their own."""
-    return Flow(bench, {"reconnect_wait": WAIT, "heartbeat": 1, "connect_timeout": 2})
+    return Flow(harness, {"reconnect_wait": WAIT, "heartbeat": 1, "connect_timeout": 2})
 
 
 @pytest.fixture
-def relay(flow: Flow) -> Iterator[Relay]:
+def proxy(flow: Flow) -> Iterator[FaultProxy]:
     """Provide a network that can fail, between the broker and all workers of the flow."""
-    relay = Relay(flow.bench.broker.amqp_port)
-    flow.settings["url"] = relay.url
-    yield relay
-    relay.close()
+    proxy = FaultProxy(flow.harness.broker.amqp_port)
+    flow.settings["url"] = proxy.url
+    yield proxy
+    proxy.close()

@@ -9,8 +9,8 @@ from typing import Any
 
 from pika.exceptions import ConnectionClosedByBroker
 
-from tests.apps.conftest import Bench
-from tests.apps.running import PATIENCE, Running
+from tests.apps.conftest import WorkerHarness
+from tests.apps.worker_process import PATIENCE, WorkerProcess
 from tests.support.waiting import wait_until
 
 RATE = 300
@@ -25,25 +25,25 @@ INTERNAL_ERROR = 541
 class Flow:
     """The workers of a test and their books."""
 
-    bench: Bench
+    harness: WorkerHarness
     settings: dict[str, Any] = field(default_factory=dict)
     """Variables that all of them get."""
-    producers: list[Running] = field(default_factory=list)
-    consumers: list[Running] = field(default_factory=list)
+    producers: list[WorkerProcess] = field(default_factory=list)
+    consumers: list[WorkerProcess] = field(default_factory=list)
 
-    def produce(self, **variables: Any) -> Running:
+    def produce(self, **variables: Any) -> WorkerProcess:
         """Start a producer."""
-        given = {"rate": RATE, "window": 100, **self.settings, **variables}
-        self.producers.append(self.bench.start("produce", **given))
+        given = {"rate": RATE, "max_unconfirmed": 100, **self.settings, **variables}
+        self.producers.append(self.harness.start("produce", **given))
         return self.producers[-1]
 
-    def consume(self, seconds: float = 0.0, **variables: Any) -> Running:
+    def consume(self, seconds: float = 0.0, **variables: Any) -> WorkerProcess:
         """Start a consumer; `seconds` is for the handler `trial:slow`."""
         given = {**self.settings, **variables}
-        self.consumers.append(self.bench.start("consume", seconds, **given))
+        self.consumers.append(self.harness.start("consume", seconds, **given))
         return self.consumers[-1]
 
-    def starts(self, **variables: Any) -> tuple[Running, Running]:
+    def starts(self, **variables: Any) -> tuple[WorkerProcess, WorkerProcess]:
         """Start one of each, and wait until messages flow."""
         producer, consumer = self.produce(**variables), self.consume()
         producer.wait_for("confirmed")
@@ -62,7 +62,7 @@ class Flow:
             within,
         )
 
-    def ends(self, killed: tuple[Running, ...] = (), poison: Set[str] = frozenset()) -> None:
+    def ends(self, killed: tuple[WorkerProcess, ...] = (), poison: Set[str] = frozenset()) -> None:
         """Stop what runs, in good order, and hold the books to what is promised.
 
         `killed` are workers that a test has ended itself, `poison` the ids that have to be the
@@ -80,7 +80,7 @@ class Flow:
         marked = sum((each.marked for each in self.consumers), Counter())
         unmarked = {id_ for id_, count in self.handled().items() if count - marked[id_] > 1}
         assert not unmarked, f"{len(unmarked)} came twice without a mark, such as {min(unmarked)}"
-        assert self.bench.broker.depth(self.bench.queue) == 0
+        assert self.harness.broker.depth(self.harness.queue) == 0
         assert self._dead_letters() == Counter(poison)
 
     @property
@@ -98,14 +98,14 @@ class Flow:
 
     def _dead_letters(self) -> Counter[str]:
         try:
-            letters = self.bench.fetch(self.bench.dead)
+            letters = self.harness.fetch(self.harness.dead)
         except ConnectionClosedByBroker as error:
             # A broker that led the queue when it was cut off takes itself for its leader until it
             # is asked for a message: RabbitMQ 4.3 fails that one question, after 13 s.
             if error.reply_code != INTERNAL_ERROR:
                 raise
-            letters = self.bench.fetch(self.bench.dead)
+            letters = self.harness.fetch(self.harness.dead)
         return Counter(properties.message_id for properties, _ in letters)
 
     def _wait_for_dead_letters(self, count: int) -> None:
-        wait_until(lambda: self.bench.broker.depth(self.bench.dead) >= count, PATIENCE)
+        wait_until(lambda: self.harness.broker.depth(self.harness.dead) >= count, PATIENCE)

@@ -14,11 +14,11 @@ BACK_WITHIN = 10.0
 
 
 def test_the_broker_is_killed_with_the_window_full(flow: Flow) -> None:
-    producer, consumer = flow.starts(rate=0, window=20)
-    flow.bench.broker.kill()
+    producer, consumer = flow.starts(rate=0, max_unconfirmed=20)
+    flow.harness.broker.kill()
     for worker in (producer, consumer):
         worker.wait_for("disconnected")
-    flow.bench.broker.start()
+    flow.harness.broker.start()
     flow.recovers(within=BACK_WITHIN)
     assert producer.metric("republished_total") > 0
     flow.ends()
@@ -26,18 +26,18 @@ def test_the_broker_is_killed_with_the_window_full(flow: Flow) -> None:
 
 def test_the_broker_is_stopped_and_started(flow: Flow) -> None:
     producer, consumer = flow.starts()
-    flow.bench.broker.stop()
+    flow.harness.broker.stop()
     for worker in (producer, consumer):
         # It says so (320) before it hangs up, unless it has no time for that.
         assert worker.wait_for("disconnected")["reason"] in {"closed_by_broker", "connection_lost"}
-    flow.bench.broker.start()
+    flow.harness.broker.start()
     flow.recovers(within=BACK_WITHIN)
     flow.ends()
 
 
 def test_the_broker_freezes_past_the_heartbeat_timeout(flow: Flow) -> None:
     producer, consumer = flow.starts(confirm_timeout=60)
-    with frozen(flow.bench.broker.pid):
+    with frozen(flow.harness.broker.pid):
         for worker in (producer, consumer):
             lost = worker.wait_for("disconnected")
             assert lost["reason"] == "heartbeat"
@@ -49,7 +49,7 @@ def test_the_broker_freezes_past_the_heartbeat_timeout(flow: Flow) -> None:
 
 def test_the_broker_freezes_briefly(flow: Flow) -> None:
     producer, consumer = flow.starts(confirm_timeout=60)
-    with frozen(flow.bench.broker.pid):
+    with frozen(flow.harness.broker.pid):
         producer.until(lambda: producer.metric("unconfirmed") >= 90, "a window that fills")
     flow.recovers(within=BACK_WITHIN)
     for worker in (producer, consumer):

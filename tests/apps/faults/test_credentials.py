@@ -12,7 +12,7 @@ pytestmark = pytest.mark.needs("broker")
 
 
 def test_the_password_is_rotated(flow: Flow, tmp_path: Path) -> None:
-    broker, user, file = flow.bench.broker, f"user-{flow.bench.queue}", tmp_path / "MQ_PASSWORD"
+    broker, user, file = flow.harness.broker, f"user-{flow.harness.queue}", tmp_path / "MQ_PASSWORD"
     broker.add_user(user, "first")
     file.write_text("first")
     flow.settings |= {
@@ -32,7 +32,7 @@ def test_the_password_is_rotated(flow: Flow, tmp_path: Path) -> None:
 
 
 def test_the_address_file_is_temporarily_invalid(flow: Flow, tmp_path: Path) -> None:
-    broker, file = flow.bench.broker, tmp_path / "MQ_URL"
+    broker, file = flow.harness.broker, tmp_path / "MQ_URL"
     file.write_text(broker.url())
     flow.settings["secrets_dir"] = tmp_path
     producer, consumer = flow.starts()

@@ -8,9 +8,9 @@ from contextlib import contextmanager
 
 import pytest
 
-from tests.apps.conftest import Bench
+from tests.apps.conftest import WorkerHarness
 from tests.apps.faults.flow import Flow
-from tests.apps.running import Running
+from tests.apps.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -18,7 +18,9 @@ BACK_WITHIN = 10.0
 
 
 @contextmanager
-def nothing_on_its_way(flow: Flow, producer: Running, consumer: Running) -> Iterator[None]:
+def nothing_on_its_way(
+    flow: Flow, producer: WorkerProcess, consumer: WorkerProcess
+) -> Iterator[None]:
     """Hold the producer while all it has sent is handled: what is deleted then takes nothing along.
 
     The producer cannot tell: it finds out what happened meanwhile when it goes on.
@@ -27,7 +29,8 @@ def nothing_on_its_way(flow: Flow, producer: Running, consumer: Running) -> Iter
     try:
         consumer.until(
             lambda: (
-                not flow.bench.broker.depth(flow.bench.queue) and not consumer.metric("in_hand")
+                not flow.harness.broker.depth(flow.harness.queue)
+                and not consumer.metric("in_flight")
             ),
             "an empty queue",
         )
@@ -39,13 +42,13 @@ def nothing_on_its_way(flow: Flow, producer: Running, consumer: Running) -> Iter
 def test_the_queue_is_deleted(flow: Flow) -> None:
     producer, consumer = flow.starts()
     with nothing_on_its_way(flow, producer, consumer):
-        flow.bench.broker.delete(flow.bench.queue)
+        flow.harness.broker.delete(flow.harness.queue)
         consumer.wait_for("disconnected", reason="cancelled")
     consumer.wait_for("disconnected", reason="no_queue")
     producer.wait_for("held", reason="messages reach no queue")
     assert producer.ask("/readyz") == (503, "messages reach no queue\n")
     assert producer.metric("returned_total") > 0
-    flow.bench.declare()
+    flow.harness.declare()
     flow.recovers(within=BACK_WITHIN)
     producer.wait_for("released")
     flow.ends()
@@ -54,26 +57,26 @@ def test_the_queue_is_deleted(flow: Flow) -> None:
 @pytest.fixture
 def vhost(flow: Flow, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
     """Give a virtual host of its own to the flow."""
-    broker = flow.bench.broker
-    name = f"vhost-{flow.bench.queue}"
+    broker = flow.harness.broker
+    name = f"vhost-{flow.harness.queue}"
     monkeypatch.setattr(broker, "vhost", name)
-    make(flow.bench, name)
+    make(flow.harness, name)
     yield name
     broker.delete_vhost(name)
 
 
-def make(bench: Bench, vhost: str) -> None:
+def make(harness: WorkerHarness, vhost: str) -> None:
     """Make a virtual host with the queues."""
-    bench.broker.add_vhost(vhost)
-    bench.declare()
+    harness.broker.add_vhost(vhost)
+    harness.declare()
 
 
 def test_the_virtual_host_is_removed(flow: Flow, vhost: str) -> None:
     producer, consumer = flow.starts()
     with nothing_on_its_way(flow, producer, consumer):
-        flow.bench.broker.delete_vhost(vhost)
+        flow.harness.broker.delete_vhost(vhost)
     for worker in (producer, consumer):
         worker.wait_for("disconnected", reason="refused")
-    make(flow.bench, vhost)
+    make(flow.harness, vhost)
     flow.recovers(within=BACK_WITHIN)
     flow.ends()

@@ -19,7 +19,7 @@ HELD_S = 13
 def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
     # Shorter than the alarm: a producer that is held back must not take that for a dead peer.
     producer, consumer = flow.starts(confirm_timeout=1)
-    flow.bench.broker.ctl("set_vm_memory_high_watermark", "0")
+    flow.harness.broker.ctl("set_vm_memory_high_watermark", "0")
     try:
         producer.wait_for("blocked")
         producer.until(lambda: producer.ask("/readyz") == BLOCKED, "unreadiness")
@@ -27,16 +27,17 @@ def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
         assert consumer.ask("/readyz") == (200, "ok\n")
         before = producer.sent
         producer.until(
-            lambda: producer.metric("held_seconds_total", reason="blocked") > HELD_S, "a long pause"
+            lambda: producer.metric("backpressure_seconds_total", reason="blocked") > HELD_S,
+            "a long pause",
         )
         assert producer.sent == before
         assert producer.metric("expected_published_total") > before + RATE
         # What a producer has read ahead is still published after SIGTERM.
-        stopped = flow.bench.start("produce", source="sources:three")
+        stopped = flow.harness.start("produce", source="sources:three")
         stopped.wait_for("blocked")
         stopped.signal(signal.SIGTERM)
     finally:
-        flow.bench.broker.ctl("set_vm_memory_high_watermark", "0.6")
+        flow.harness.broker.ctl("set_vm_memory_high_watermark", "0.6")
     assert stopped.exit_code() == 0
     assert len(stopped.confirmed) == 3
     flow.recovers(within=BACK_WITHIN)

@@ -1,4 +1,4 @@
-"""What no broker answers to a client that logs in, as scripts for an impostor.
+"""What no broker answers to a client that logs in, as scripts for an fake_broker.
 
 UNNOTICED are those in which a client may take what comes for nothing, and waits for more.
 """
@@ -11,7 +11,7 @@ import struct
 from pika import frame, spec
 from pika.amqp_object import Method
 
-from tests.apps.impostor import Conversation, Script
+from tests.apps.fake_broker import Conversation, Script
 
 MEBIBYTE = b"x" * 1024 * 1024
 FLOOD = 200

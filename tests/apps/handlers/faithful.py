@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import time
 
-from workers import Message, Reject, SomeFailed, logs
+from workers import Message, PartialBatchFailure, Reject, logs
 
 
 def single(message: Message) -> None:
@@ -28,7 +28,7 @@ def many(messages: list[Message]) -> None:
         if message not in errors:
             logs.event("taken", id=message.id)
     if errors:
-        raise SomeFailed(errors)
+        raise PartialBatchFailure(errors)
 
 
 def note(message: Message) -> None:

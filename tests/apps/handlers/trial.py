@@ -14,7 +14,7 @@ import threading
 import time
 from collections.abc import Iterator
 
-from workers import Message, Reject, SomeFailed, logs
+from workers import Message, PartialBatchFailure, Reject, logs
 
 NOT_A_FUNCTION = 3
 
@@ -87,7 +87,7 @@ def fail_poison_of_many(messages: list[Message]) -> None:
         elif message.body.endswith(b"7!"):
             errors[message] = ValueError("cannot digest a 7")
     if errors:
-        raise SomeFailed(errors)
+        raise PartialBatchFailure(errors)
 
 
 def fail_all(_messages: list[Message]) -> None:

@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.apps.conftest import Bench
+from tests.apps.conftest import WorkerHarness
 from workers.amqp.session import Session
 from workers.health import ProducerMetrics
-from workers.produce.producer import MAX_LAG, Pace, assembled
+from workers.produce.producer import MAX_LAG, Pace, create_producer
 from workers.settings import Settings
 
 
@@ -73,7 +73,7 @@ def test_what_the_rate_asks_for_goes_on_while_nothing_is_sent() -> None:
 
 
 @pytest.mark.needs("broker")
-def test_a_producer_keeps_the_rate(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_producer_keeps_the_rate(harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch) -> None:
     pauses: list[float] = []
 
     class Hurried(Session):
@@ -82,9 +82,9 @@ def test_a_producer_keeps_the_rate(bench: Bench, monkeypatch: pytest.MonkeyPatch
             super().call_later(0, callback)
 
     monkeypatch.setattr("workers.produce.producer.monotonic", lambda: sum(pauses))
-    given = {"url": bench.broker.url(), "MQ_CH": bench.queue, "rate": 50, "count": 101}
+    given = {"url": harness.broker.url(), "queue": harness.queue, "rate": 50, "count": 101}
     settings = Settings.model_validate(given)
-    with assembled(settings, ProducerMetrics()) as producer:
+    with create_producer(settings, ProducerMetrics()) as producer:
         assert Hurried(settings, settings.broker.hosts[0], producer, lambda _: None).run() is None
-    assert bench.broker.depth(bench.queue) == 101
+    assert harness.broker.depth(harness.queue) == 101
     assert sum(pauses) == pytest.approx(2.0, abs=0.02)

@@ -29,17 +29,17 @@ class Watched(Exchange):
 
 
 @settings(max_examples=60, deadline=None)
-@given(nack=some, give_back=some, window=st.integers(1, 12))
+@given(nack=some, unroutable=some, max_unconfirmed=st.integers(1, 12))
 def test_what_is_refused_or_returned_goes_again_within_the_window(
-    nack: set[int], give_back: set[int], window: int
+    nack: set[int], unroutable: set[int], window: int
 ) -> None:
-    exchange = Watched(nack, give_back, None)
+    exchange = Watched(nack, unroutable, None)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("workers.produce.producer.Backoff", lambda: Backoff(base=0.0))
         patch.setattr(sys.modules[produce.__module__], "Exchange", lambda *_: exchange)
-        produced = produce("counter", count=COUNT, window=window)
+        produced = produce("counter", count=COUNT, max_unconfirmed=window)
     assert len(produced.bodies) == len(set(produced.bodies)) == COUNT
-    assert len(produced.published) == COUNT + len(nack) + len(give_back)
+    assert len(produced.published) == COUNT + len(nack) + len(unroutable)
     assert exchange.most <= window
 
 

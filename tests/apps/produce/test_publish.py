@@ -13,16 +13,16 @@ import pytest
 from pika import BasicProperties
 
 from tests.apps import program
-from tests.apps.conftest import Bench
-from tests.apps.running import WORKERS
+from tests.apps.conftest import WorkerHarness
+from tests.apps.worker_process import WORKERS
 
 pytestmark = pytest.mark.needs("broker")
 
 LINES = 3000
 
 
-def bodies(bench: Bench) -> list[bytes]:
-    return [body for _, body in bench.fetch(bench.queue)]
+def bodies(harness: WorkerHarness) -> list[bytes]:
+    return [body for _, body in harness.fetch(harness.queue)]
 
 
 def is_marked(properties: BasicProperties) -> bool:
@@ -36,17 +36,17 @@ def lines_file(folder: Path, count: int) -> Path:
 
 
 def test_every_line_of_a_file_is_published_in_order_and_by_the_quick_way(
-    bench: Bench, tmp_path: Path
+    harness: WorkerHarness, tmp_path: Path
 ) -> None:
-    producer = bench.start("produce", source=f"lines:{lines_file(tmp_path, 500)}")
+    producer = harness.start("produce", source=f"lines:{lines_file(tmp_path, 500)}")
     assert producer.exit_code() == 0
-    assert bodies(bench) == [f"line {number}".encode() for number in range(1, 501)]
+    assert bodies(harness) == [f"line {number}".encode() for number in range(1, 501)]
 
 
 def test_every_line_of_standard_input_is_published_and_its_end_is_not_waited_for(
-    bench: Bench,
+    harness: WorkerHarness,
 ) -> None:
-    told = {"MQ_URL": bench.broker.url(), "MQ_CH": bench.queue, "MQ_SOURCE": "lines:-"}
+    told = {"MQ_URL": harness.broker.url(), "MQ_QUEUE": harness.queue, "MQ_SOURCE": "lines:-"}
     environment = program.environment(**told, MQ_RATE=0, MQ_HEALTH_PORT=0)
     given = "".join(f"{number}\n" for number in range(300)).encode()
     pipe = subprocess.PIPE
@@ -54,16 +54,16 @@ def test_every_line_of_standard_input_is_published_and_its_end_is_not_waited_for
         assert ours.stdin
         ours.stdin.write(given)
         ours.stdin.flush()
-        while bench.broker.depth(bench.queue) < 300:
+        while harness.broker.depth(harness.queue) < 300:
             assert ours.poll() is None
         ours.terminate()
         assert ours.wait() == 0
-    assert b"\n".join(bodies(bench)) == given.strip()
+    assert b"\n".join(bodies(harness)) == given.strip()
 
 
-def test_a_source_says_all_that_a_message_can_have(bench: Bench) -> None:
-    assert bench.start("produce", source="sources:rich", audit=False).exit_code() == 0
-    [(properties, body)] = bench.fetch(bench.queue)
+def test_a_source_says_all_that_a_message_can_have(harness: WorkerHarness) -> None:
+    assert harness.start("produce", source="sources:rich", audit=False).exit_code() == 0
+    [(properties, body)] = harness.fetch(harness.queue)
     assert body == b"{}"
     assert properties.message_id == "order-1"
     assert properties.headers == {"x-shop": "north", "x-try": 2}
@@ -72,34 +72,34 @@ def test_a_source_says_all_that_a_message_can_have(bench: Bench) -> None:
     assert properties.app_id == "workers"
 
 
-def test_bodies_larger_than_a_frame_arrive_whole(bench: Bench, tmp_path: Path) -> None:
+def test_bodies_larger_than_a_frame_arrive_whole(harness: WorkerHarness, tmp_path: Path) -> None:
     file = tmp_path / "large"
     large = [bytes([letter]) * 400_000 for letter in b"abc"]
     file.write_bytes(b"\n".join([*large, b"", b"small"]))
-    assert bench.start("produce", source=f"lines:{file}").exit_code() == 0
-    assert bodies(bench) == [*large, b"", b"small"]
+    assert harness.start("produce", source=f"lines:{file}").exit_code() == 0
+    assert bodies(harness) == [*large, b"", b"small"]
 
 
 def test_a_source_slower_than_two_heartbeats_keeps_the_connection_and_is_closed(
-    bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     tidied = tmp_path / "tidied"
     monkeypatch.setenv("TRIAL_TIDIED", str(tidied))
-    producer = bench.start("produce", source="sources:slow_and_tidy", heartbeat=1, count=2)
+    producer = harness.start("produce", source="sources:slow_and_tidy", heartbeat=1, count=2)
     assert producer.exit_code() == 0
     assert not producer.find("disconnected")
-    assert bodies(bench) == [b"first", b"second"]
+    assert bodies(harness) == [b"first", b"second"]
     assert tidied.exists()
 
 
 def test_a_source_goes_on_after_a_list_once_all_of_it_is_confirmed(
-    bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     noted = tmp_path / "noted"
     monkeypatch.setenv("TRIAL_NOTED", str(noted))
-    bench.broker.delete(bench.queue)
-    bench.broker.declare(bench.queue, x_max_length=250, x_overflow="reject-publish")
-    producer = bench.start("produce", source="sources:outbox", grace=1)
+    harness.broker.delete(harness.queue)
+    harness.broker.declare(harness.queue, x_max_length=250, x_overflow="reject-publish")
+    producer = harness.start("produce", source="sources:outbox", shutdown_timeout=1)
     producer.wait_for("held", reason="the broker refuses messages")
     assert noted.read_text() == "200"
     assert producer.stop() == 4
@@ -107,14 +107,14 @@ def test_a_source_goes_on_after_a_list_once_all_of_it_is_confirmed(
 
 
 def test_what_is_confirmed_is_noted_before_a_producer_ends(
-    bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     noted = tmp_path / "noted"
     monkeypatch.setenv("TRIAL_NOTED", str(noted))
-    producer = bench.start("produce", source="sources:outbox")
+    producer = harness.start("produce", source="sources:outbox")
     producer.until(noted.exists, "first list")
     assert producer.stop() == 0
-    assert len(bodies(bench)) == int(noted.read_text())
+    assert len(bodies(harness)) == int(noted.read_text())
 
 
 @pytest.mark.parametrize(
@@ -126,18 +126,20 @@ def test_what_is_confirmed_is_noted_before_a_producer_ends(
     ],
 )
 def test_a_source_that_fails_has_what_it_gave_confirmed_and_then_ends_the_producer(
-    bench: Bench, source: str, given: int, detail: str
+    harness: WorkerHarness, source: str, given: int, detail: str
 ) -> None:
-    producer = bench.start("produce", source=f"sources:{source}")
+    producer = harness.start("produce", source=f"sources:{source}")
     assert producer.exit_code() == 1
     [line] = producer.find("source_failed")
     assert (line["level"], line["sequence"]) == ("error", given + 1)
     assert detail in line["detail"]
-    assert len(producer.confirmed) == len(bodies(bench)) == given
+    assert len(producer.confirmed) == len(bodies(harness)) == given
 
 
-def test_a_body_that_only_the_broker_finds_too_large_is_named_by_its_number(bench: Bench) -> None:
-    producer = bench.start("produce", source="sources:large", max_body=20_000_000)
+def test_a_body_that_only_the_broker_finds_too_large_is_named_by_its_number(
+    harness: WorkerHarness,
+) -> None:
+    producer = harness.start("produce", source="sources:large", max_body=20_000_000)
     assert producer.exit_code() == 3
     [line] = producer.find("too_large")
     assert line["sequence"] == 2
@@ -145,13 +147,13 @@ def test_a_body_that_only_the_broker_finds_too_large_is_named_by_its_number(benc
 
 
 def test_an_unusable_source_or_mark_is_a_fault_of_the_configuration(
-    bench: Bench, tmp_path: Path
+    harness: WorkerHarness, tmp_path: Path
 ) -> None:
     mark = tmp_path / "mark"
-    source = bench.start("produce", source="conter")
-    no_position = bench.start("produce", source="sources:three", resume=mark)
+    source = harness.start("produce", source="conter")
+    no_position = harness.start("produce", source="sources:three", checkpoint_file=mark)
     (tmp_path / "spoilt").write_text("{")
-    spoilt = bench.start("produce", resume=tmp_path / "spoilt")
+    spoilt = harness.start("produce", checkpoint_file=tmp_path / "spoilt")
     assert [each.exit_code() for each in (source, no_position, spoilt)] == [2, 2, 2]
     assert source.lines[-1]["line"].endswith("did you mean counter?")
     assert "MQ_SOURCE=sources:three has no position to resume from" in no_position.lines[-1]["line"]
@@ -160,18 +162,18 @@ def test_an_unusable_source_or_mark_is_a_fault_of_the_configuration(
 
 @pytest.mark.slow
 def test_a_producer_killed_in_full_flight_goes_on_where_confirms_ended(
-    bench: Bench, tmp_path: Path
+    harness: WorkerHarness, tmp_path: Path
 ) -> None:
     source = f"lines:{lines_file(tmp_path, LINES)}"
-    told: dict[str, Any] = {"source": source, "resume": tmp_path / "mark", "count": LINES}
+    told: dict[str, Any] = {"source": source, "checkpoint_file": tmp_path / "mark", "count": LINES}
     for _ in range(3):
-        producer = bench.start("produce", rate=400, **told)
+        producer = harness.start("produce", rate=400, **told)
         producer.wait_for("confirmed")
         producer.signal(signal.SIGKILL)
         producer.exit_code()
-    last = bench.start("produce", **told)
+    last = harness.start("produce", **told)
     assert last.exit_code() == 0
-    fetched = bench.fetch(bench.queue)
+    fetched = harness.fetch(harness.queue)
     mark = json.loads((tmp_path / "mark").read_text())
     # A killed run may have reserved numbers past the end, and its reservation is kept.
     assert mark["confirmed"] == LINES <= mark["reserved"]
@@ -187,14 +189,14 @@ def test_a_producer_killed_in_full_flight_goes_on_where_confirms_ended(
 
 
 def test_a_run_that_ended_in_good_order_is_gone_on_with_and_nothing_is_marked(
-    bench: Bench, tmp_path: Path
+    harness: WorkerHarness, tmp_path: Path
 ) -> None:
     mark = tmp_path / "mark"
     for count in (70, 150):
-        producer = bench.start("produce", resume=mark, count=count)
+        producer = harness.start("produce", checkpoint_file=mark, count=count)
         assert producer.exit_code() == 0
-    fetched = bench.fetch(bench.queue)
+    fetched = harness.fetch(harness.queue)
     assert [body for _, body in fetched] == [f"Hello World {n}!".encode() for n in range(1, 151)]
     assert not [properties for properties, _ in fetched if is_marked(properties)]
-    assert bench.start("produce", resume=mark, count=150).exit_code() == 0
-    assert bodies(bench) == []
+    assert harness.start("produce", checkpoint_file=mark, count=150).exit_code() == 0
+    assert bodies(harness) == []

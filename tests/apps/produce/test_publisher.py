@@ -14,28 +14,30 @@ import pytest
 from pika import spec
 
 import workers
-from tests.apps.impostor import Conversation, Impostor
+from tests.apps.fake_broker import Conversation, FakeBroker
 from workers import Publisher, Publishing, logs
 from workers.produce.publisher import TIMEOUT, Line, Sending
 from workers.settings import publisher_settings
 
 if TYPE_CHECKING:
-    from tests.apps.conftest import Bench
+    from tests.apps.conftest import WorkerHarness
 
 pytestmark = pytest.mark.needs("broker")
 
 
 @pytest.fixture
-def publisher(bench: Bench) -> Iterator[Publisher]:
-    publisher = Publisher(bench.broker.url())
+def publisher(harness: WorkerHarness) -> Iterator[Publisher]:
+    publisher = Publisher(harness.broker.url())
     yield publisher
     publisher.close()
 
 
-def test_a_message_arrives_with_all_that_it_has(bench: Bench, publisher: Publisher) -> None:
+def test_a_message_arrives_with_all_that_it_has(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
     publisher.publish(
         "hello",
-        bench.queue,
+        harness.queue,
         id="one",
         headers={"x-shop": "north"},
         content_type="text/html",
@@ -44,7 +46,7 @@ def test_a_message_arrives_with_all_that_it_has(bench: Bench, publisher: Publish
         priority=5,
         expiration=60,
     )
-    [(properties, body)] = bench.fetch(bench.queue)
+    [(properties, body)] = harness.fetch(harness.queue)
     assert body == b"hello"
     assert (properties.message_id, properties.headers) == ("one", {"x-shop": "north"})
     assert (properties.content_type, properties.delivery_mode) == ("text/html", 2)
@@ -53,15 +55,15 @@ def test_a_message_arrives_with_all_that_it_has(bench: Bench, publisher: Publish
 
 
 def test_variables_of_workers_say_where_to_and_others_may_be_the_programs_own(
-    bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "MQ_PASSWORD").write_text("guest")
-    monkeypatch.setenv("MQ_URL", bench.broker.url(password="wrong"))
+    monkeypatch.setenv("MQ_URL", harness.broker.url(password="wrong"))
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
     monkeypatch.setenv("MQ_OF_THE_SHOP", "3")
-    workers.publish("hello", bench.queue)
-    workers.publish_many(["a", b"b", Publishing("c", id="own")], bench.queue)
-    assert [body for _, body in bench.fetch(bench.queue)] == [b"hello", b"a", b"b", b"c"]
+    workers.publish("hello", harness.queue)
+    workers.publish_many(["a", b"b", Publishing("c", id="own")], harness.queue)
+    assert [body for _, body in harness.fetch(harness.queue)] == [b"hello", b"a", b"b", b"c"]
     workers.publish.__self__.close()  # type: ignore[attr-defined]
 
 
@@ -72,22 +74,22 @@ def test_settings_that_are_missing_are_named(monkeypatch: pytest.MonkeyPatch) ->
 
 
 def test_many_threads_and_tasks_publish_at_the_same_time(
-    bench: Bench, publisher: Publisher
+    harness: WorkerHarness, publisher: Publisher
 ) -> None:
     async def tasks() -> None:
         await asyncio.gather(
-            *(publisher.publish_async(f"task {n}", bench.queue) for n in range(100))
+            *(publisher.publish_async(f"task {n}", harness.queue) for n in range(100))
         )
 
     with ThreadPoolExecutor(8) as threads:
-        list(threads.map(lambda n: publisher.publish(f"thread {n}", bench.queue), range(100)))
+        list(threads.map(lambda n: publisher.publish(f"thread {n}", harness.queue), range(100)))
     asyncio.run(tasks())
     expected = {f"{kind} {n}".encode() for kind in ("task", "thread") for n in range(100)}
-    assert {body for _, body in bench.fetch(bench.queue)} == expected
+    assert {body for _, body in harness.fetch(harness.queue)} == expected
 
 
 def test_what_the_broker_does_not_take_is_told_at_once_and_harms_no_other(
-    bench: Bench, publisher: Publisher
+    harness: WorkerHarness, publisher: Publisher
 ) -> None:
     """An answer that came only at the timeout would be an UnconfirmedError."""
     with pytest.raises(workers.UnroutableError, match="there is no queue 'nowhere'"):
@@ -95,20 +97,24 @@ def test_what_the_broker_does_not_take_is_told_at_once_and_harms_no_other(
     with pytest.raises(workers.UnroutableError, match=r"exchange 'amq\.direct' has no queue for"):
         publisher.publish("lost", "nowhere", "amq.direct")
     with pytest.raises(ValueError, match="dict is not a message"):
-        publisher.publish({"amount": 3}, bench.queue)  # type: ignore[arg-type]
+        publisher.publish({"amount": 3}, harness.queue)  # type: ignore[arg-type]
     with ThreadPoolExecutor(8) as threads:
-        good = [threads.submit(publisher.publish, f"{n}", bench.queue) for n in range(50)]
+        good = [threads.submit(publisher.publish, f"{n}", harness.queue) for n in range(50)]
         with pytest.raises(workers.RefusedError, match="no exchange 'missing'"):
             publisher.publish("lost", "key", "missing")
-        good += [threads.submit(publisher.publish, f"{n}", bench.queue) for n in range(50, 99)]
+        good += [threads.submit(publisher.publish, f"{n}", harness.queue) for n in range(50, 99)]
         assert [each.result() for each in good] == [None] * 99
-    assert {body for _, body in bench.fetch(bench.queue)} == {f"{n}".encode() for n in range(99)}
+    assert {body for _, body in harness.fetch(harness.queue)} == {
+        f"{n}".encode() for n in range(99)
+    }
 
 
-def test_of_many_messages_the_one_that_the_broker_refuses_fails_alone(bench: Bench) -> None:
-    line = Line(partial(publisher_settings, bench.broker.url()))
-    good = [Sending.of(f"{n}", bench.queue, "") for n in range(20)]
-    bad = Sending.of(Publishing("bad", headers={"CC": "no list"}), bench.queue, "")
+def test_of_many_messages_the_one_that_the_broker_refuses_fails_alone(
+    harness: WorkerHarness,
+) -> None:
+    line = Line(partial(publisher_settings, harness.broker.url()))
+    good = [Sending.of(f"{n}", harness.queue, "") for n in range(20)]
+    bad = Sending.of(Publishing("bad", headers={"CC": "no list"}), harness.queue, "")
     line.send([*good[:10], bad, *good[10:]])
     assert isinstance(bad.confirm.exception(TIMEOUT), workers.RefusedError)
     assert [each.confirm.result(TIMEOUT) for each in good] == [None] * 20
@@ -117,18 +123,18 @@ def test_of_many_messages_the_one_that_the_broker_refuses_fails_alone(bench: Ben
 
 
 def test_a_log_handler_that_publishes_does_not_wait_for_itself(
-    bench: Bench, publisher: Publisher, monkeypatch: pytest.MonkeyPatch
+    harness: WorkerHarness, publisher: Publisher, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     refused: list[str] = []
 
     def publish(_name: str, **_fields: object) -> None:
         try:
-            publisher.publish("a line", bench.queue)
+            publisher.publish("a line", harness.queue)
         except workers.PublishError as error:
             refused.append(str(error))
 
     monkeypatch.setattr(logs, "event", publish)
-    publisher.publish("hello", bench.queue)
+    publisher.publish("hello", harness.queue)
     assert refused == ["a logging handler can't publish the publisher's own log records"]
 
 
@@ -137,20 +143,22 @@ def test_one_text_is_not_taken_for_many_messages(publisher: Publisher) -> None:
         publisher.publish_many("hello", "orders")
 
 
-def test_a_wrong_password_is_told_at_once(bench: Bench) -> None:
+def test_a_wrong_password_is_told_at_once(harness: WorkerHarness) -> None:
     with pytest.raises(workers.RefusedError, match="ACCESS_REFUSED"):
-        Publisher(bench.broker.url(password="wrong")).publish("hello", bench.queue)
+        Publisher(harness.broker.url(password="wrong")).publish("hello", harness.queue)
 
 
-def test_a_full_queue_refuses(bench: Bench, publisher: Publisher) -> None:
-    bench.broker.delete(bench.queue)
-    bench.broker.declare(bench.queue, x_max_length=1, x_overflow="reject-publish")
-    publisher.publish("first", bench.queue)
+def test_a_full_queue_refuses(harness: WorkerHarness, publisher: Publisher) -> None:
+    harness.broker.delete(harness.queue)
+    harness.broker.declare(harness.queue, x_max_length=1, x_overflow="reject-publish")
+    publisher.publish("first", harness.queue)
     with pytest.raises(workers.RefusedError, match="its queue is full"):
-        publisher.publish_many(["second"] * 3, bench.queue)
+        publisher.publish_many(["second"] * 3, harness.queue)
 
 
-def test_what_a_lost_connection_leaves_unconfirmed_is_published_again(bench: Bench) -> None:
+def test_what_a_lost_connection_leaves_unconfirmed_is_published_again(
+    harness: WorkerHarness,
+) -> None:
     def confirm_one_of_two(client: Conversation) -> None:
         client.greet()
         client.open_channel()
@@ -160,13 +168,13 @@ def test_what_a_lost_connection_leaves_unconfirmed_is_published_again(bench: Ben
         client.send(spec.Basic.Ack(1), 1)
         client.wait_for(spec.Basic.Publish)
 
-    broker = bench.broker.amqp_port
-    with Impostor(confirm_one_of_two, lambda client: client.pass_on(broker)) as impostor:
-        publisher = Publisher(f"amqp://guest:guest@127.0.0.1:{impostor.port}/")
-        publisher.publish("one", bench.queue)
-        publisher.publish("two", bench.queue, id="same")
+    broker = harness.broker.amqp_port
+    with FakeBroker(confirm_one_of_two, lambda client: client.pass_on(broker)) as fake_broker:
+        publisher = Publisher(f"amqp://guest:guest@127.0.0.1:{fake_broker.port}/")
+        publisher.publish("one", harness.queue)
+        publisher.publish("two", harness.queue, id="same")
         publisher.close()
-    [(properties, body)] = bench.fetch(bench.queue)
+    [(properties, body)] = harness.fetch(harness.queue)
     assert (body, properties.message_id) == (b"two", "same")
     assert properties.headers == {"x-republished": True}
 
@@ -179,26 +187,28 @@ def test_no_broker_is_told_after_the_time_that_was_given() -> None:
         asyncio.run(publisher.publish_async("hello", "orders", timeout=0.1))
 
 
-def test_a_fork_has_a_connection_of_its_own(bench: Bench, publisher: Publisher) -> None:
-    publisher.publish("parent", bench.queue)
+def test_a_fork_has_a_connection_of_its_own(harness: WorkerHarness, publisher: Publisher) -> None:
+    publisher.publish("parent", harness.queue)
     child = multiprocessing.get_context("fork").Process(
-        target=publisher.publish, args=("child", bench.queue)
+        target=publisher.publish, args=("child", harness.queue)
     )
     child.start()
     child.join()
-    publisher.publish("parent again", bench.queue)
+    publisher.publish("parent again", harness.queue)
     assert child.exitcode == 0
-    bodies = [body for _, body in bench.fetch(bench.queue)]
+    bodies = [body for _, body in harness.fetch(harness.queue)]
     assert bodies == [b"parent", b"child", b"parent again"]
 
 
-def test_a_delay_is_a_queue_that_gives_back(bench: Bench, publisher: Publisher) -> None:
-    later = f"{bench.queue}.later"
-    bench.broker.declare(later, x_dead_letter_exchange="", x_dead_letter_routing_key=bench.queue)
+def test_a_delay_is_a_queue_that_gives_back(harness: WorkerHarness, publisher: Publisher) -> None:
+    later = f"{harness.queue}.later"
+    harness.broker.declare(
+        later, x_dead_letter_exchange="", x_dead_letter_routing_key=harness.queue
+    )
     try:
         publisher.publish("hello", later, expiration=0.5)
-        assert bench.broker.depth(bench.queue) == 0
-        consumer = bench.start("consume", count=1)
+        assert harness.broker.depth(harness.queue) == 0
+        consumer = harness.start("consume", count=1)
         assert consumer.exit_code() == 0
     finally:
-        bench.broker.delete(later)
+        harness.broker.delete(later)

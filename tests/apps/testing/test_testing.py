@@ -15,9 +15,9 @@ from typing import Any
 import pytest
 from pika import BasicProperties
 
-from tests.apps.conftest import DELIVERY_LIMIT, Bench
+from tests.apps.conftest import DELIVERY_LIMIT, WorkerHarness
 from tests.apps.handlers import faithful
-from tests.apps.running import Running
+from tests.apps.worker_process import WorkerProcess
 from workers import Message, Publishing, Reject
 from workers.consume.result import Result
 from workers.dedup import Recent
@@ -81,7 +81,7 @@ SCENARIOS = {
     "a batch and a retry queue": Scenario(DONE, "many", {"batch": 6}, retry_limit=3),
     "a deadline": Scenario(("loop", "ok"), settings={"handler_timeout": 0.3}),
     "one at a time": Scenario(DONE, settings={"prefetch": 1}),
-    "several threads": Scenario(DONE * 3, settings={"threads": 4, "prefetch": 4}),
+    "several threads": Scenario(DONE * 3, settings={"concurrency": 4, "prefetch": 4}),
     "known again": Scenario(
         ("ok", "ok", "ok"), dedup=True, same_id=True, headers={"x-republished": True}
     ),
@@ -96,10 +96,10 @@ SCENARIOS = {
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("scenario", SCENARIOS.values(), ids=list(SCENARIOS))
 def test_the_fake_and_a_broker_agree(
-    scenario: Scenario, bench: Bench, caplog: pytest.LogCaptureFixture
+    scenario: Scenario, harness: WorkerHarness, caplog: pytest.LogCaptureFixture
 ) -> None:
     expected = by_the_fake(scenario, caplog)
-    assert by_a_broker(scenario, bench, expected) == expected
+    assert by_a_broker(scenario, harness, expected) == expected
 
 
 def by_the_fake(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> Course:
@@ -114,7 +114,7 @@ def by_the_fake(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> Course:
         )
     lines = fields_of(caplog, "seen")
     course = Course(by_id(lines), defaultdict(int), {}, defaultdict(int))
-    for fate in consumed.fates:
+    for fate in consumed.results:
         id_ = str(fate.message.id)
         course.handled[id_] += fate.results.count(HANDLED)
         course.failures[id_] += sum(result.failed for result in fate.results)
@@ -127,15 +127,15 @@ def fields_of(caplog: pytest.LogCaptureFixture, event: str) -> list[dict[str, An
     return [vars(record)["fields"] for record in caplog.records if record.msg == event]
 
 
-def by_a_broker(scenario: Scenario, bench: Bench, expected: Course) -> Course:
+def by_a_broker(scenario: Scenario, harness: WorkerHarness, expected: Course) -> Course:
     retries: dict[str, Any] = {}
     if scenario.retry_limit is not None:
-        declare_retry_queue(bench)
-        retries = {"retry_queue": f"{bench.queue}.retry", "retry_limit": scenario.retry_limit}
+        declare_retry_queue(harness)
+        retries = {"retry_queue": f"{harness.queue}.retry", "retry_limit": scenario.retry_limit}
     dedup: dict[str, Any] = {"dedup": "workers.dedup:Recent"} if scenario.dedup else {}
     # The first message makes a worker subscribe anew, and the broker takes back what it has sent.
-    publish(bench, [Message(b"ok", "first")])
-    consumer = bench.start(
+    publish(harness, [Message(b"ok", "first")])
+    consumer = harness.start(
         "consume",
         handler=f"faithful:{scenario.handler}",
         failure_pause=0,  # a pause breaks batches up
@@ -144,26 +144,26 @@ def by_a_broker(scenario: Scenario, bench: Bench, expected: Course) -> Course:
         **scenario.variables,
     )
     consumer.until(lambda: acked(consumer) == 1, "first message")
-    publish(bench, scenario.messages)
+    publish(harness, scenario.messages)
     ends = 1 + len(scenario.bodies)
-    consumer.until(lambda: acked(consumer) + bench.dead_letters == ends, f"{ends} ends")
+    consumer.until(lambda: acked(consumer) + harness.dead_letters == ends, f"{ends} ends")
     assert consumer.stop() == 0
-    assert bench.broker.depth(bench.queue) == 0
+    assert harness.broker.depth(harness.queue) == 0
     if retries:
-        bench.broker.delete(retries["retry_queue"])
+        harness.broker.delete(retries["retry_queue"])
     failed = consumer.find("failed") + consumer.find("timeout")
     handled = consumer.find("taken")
     seen = [line for line in consumer.find("seen") if line["id"] != "first"]
-    dead = {str(each.message_id): plain(each.headers) for each, _ in bench.fetch(bench.dead)}
+    dead = {str(each.message_id): plain(each.headers) for each, _ in harness.fetch(harness.dead)}
     return Course(
-        by_id(seen, bench.queue),
+        by_id(seen, harness.queue),
         {id_: sum(line["id"] == id_ for line in handled) for id_ in expected.handled},
-        {id_: renamed(headers, bench.queue) for id_, headers in dead.items()},
+        {id_: renamed(headers, harness.queue) for id_, headers in dead.items()},
         {id_: sum(line["id"] == id_ for line in failed) for id_ in expected.failures},
     )
 
 
-def acked(consumer: Running) -> float:
+def acked(consumer: WorkerProcess) -> float:
     """Return how many messages were handled now, or known as handled before."""
     return consumer.metric("consumed_total", result="handled") + consumer.metric("duplicates_total")
 
@@ -188,46 +188,46 @@ def renamed(told: dict[str, Any], queue: str) -> dict[str, Any]:
     return json.loads(json.dumps(told).replace(queue, "queue"))  # type: ignore[no-any-return]
 
 
-def publish(bench: Bench, messages: list[Message]) -> None:
-    with bench.broker.channel() as channel:
+def publish(harness: WorkerHarness, messages: list[Message]) -> None:
+    with harness.broker.channel() as channel:
         for each in messages:
-            channel.basic_publish("", bench.queue, each.body, each.properties)
+            channel.basic_publish("", harness.queue, each.body, each.properties)
 
 
-def declare_retry_queue(bench: Bench) -> None:
-    bench.broker.declare(
-        f"{bench.queue}.retry",
+def declare_retry_queue(harness: WorkerHarness) -> None:
+    harness.broker.declare(
+        f"{harness.queue}.retry",
         x_queue_type="quorum",
         x_message_ttl=10,
         x_dead_letter_exchange="",
-        x_dead_letter_routing_key=bench.queue,
+        x_dead_letter_routing_key=harness.queue,
     )
 
 
 @pytest.mark.needs("broker")
 def test_after_a_lost_connection_the_fake_delivers_again_as_a_broker_does(
-    bench: Bench, caplog: pytest.LogCaptureFixture
+    harness: WorkerHarness, caplog: pytest.LogCaptureFixture
 ) -> None:
     scenario = Scenario(("linger",))
     with caplog.at_level(logging.INFO, logger="workers"):
-        [fate] = consume(faithful.single, scenario.messages, lose_connection_after=1).fates
+        [fate] = consume(faithful.single, scenario.messages, lose_connection_after=1).results
     expected = by_id(fields_of(caplog, "seen"))
     assert fate.results == [HANDLED, HANDLED]
-    publish(bench, scenario.messages)
-    consumer = bench.start("consume", handler="faithful:single")
+    publish(harness, scenario.messages)
+    consumer = harness.start("consume", handler="faithful:single")
     consumer.wait_for("seen")
-    bench.broker.disconnect()
+    harness.broker.disconnect()
     consumer.until(lambda: len(consumer.find("taken")) == 2, "a second time")
     assert consumer.stop() == 0
-    assert by_id(consumer.find("seen"), bench.queue) == expected
+    assert by_id(consumer.find("seen"), harness.queue) == expected
 
 
 @pytest.mark.needs("broker")
-def test_what_a_producer_publishes_is_what_the_fake_shows(bench: Bench) -> None:
-    faked = produce(three).taken
-    producer = bench.start("produce", source="sources:three", audit=False)
+def test_what_a_producer_publishes_is_what_the_fake_shows(harness: WorkerHarness) -> None:
+    faked = produce(three).confirmed
+    producer = harness.start("produce", source="sources:three", audit=False)
     assert producer.exit_code() == 0
-    real = bench.fetch(bench.queue)
+    real = harness.fetch(harness.queue)
     assert [body for _, body in real] == [message.body for message in faked]
     for (properties, _), message in zip(real, faked, strict=True):
         assert told(properties) == told(message.properties)
@@ -258,14 +258,14 @@ def handle(message: Message) -> None:
 
 def test_each_message_has_its_fate_in_the_order_in_which_it_was_given() -> None:
     consumed = consume(handle, ["good", b"", "bad", Message(b"good", "own")], delivery_limit=2)
-    assert [fate.acked for fate in consumed.fates] == [True, False, False, True]
-    assert [fate.reason for fate in consumed.fates] == [None, "rejected", "delivery_limit", None]
+    assert [fate.acked for fate in consumed.results] == [True, False, False, True]
+    assert [fate.reason for fate in consumed.results] == [None, "rejected", "delivery_limit", None]
     assert [message.id for message in consumed.acked] == ["test-1", "own"]
     assert [message.body for message in consumed.dead] == [b"", b"bad"]
     assert [message.body for message in consumed.retried] == [b"bad"]
-    assert consumed.fates[2].results == [FAILED] * 3
-    assert str(consumed.fates[2].attempts[0].error) == "bad order"
-    assert [attempt.message.redelivered for attempt in consumed.fates[2].attempts] == [
+    assert consumed.results[2].results == [FAILED] * 3
+    assert str(consumed.results[2].attempts[0].error) == "bad order"
+    assert [attempt.message.redelivered for attempt in consumed.results[2].attempts] == [
         False,
         True,
         True,
@@ -273,7 +273,7 @@ def test_each_message_has_its_fate_in_the_order_in_which_it_was_given() -> None:
 
 
 def test_a_retry_queue_takes_the_place_of_the_delivery_limit() -> None:
-    [fate] = consume(handle, ["bad"], retry_limit=2).fates
+    [fate] = consume(handle, ["bad"], retry_limit=2).results
     assert (fate.retries, fate.reason, len(fate.attempts)) == (2, "rejected", 3)
     assert fate.dead is not None
     assert fate.dead.headers["x-retries"] == 2
@@ -297,7 +297,7 @@ def test_a_de_duplication_keeps_it_from_the_handler() -> None:
         calls.append, ["a", "b"], lose_connection_after=2, dedup=Recent(), prefetch=2
     )
     assert len(calls) == 2
-    assert [fate.results[-1] for fate in consumed.fates] == [Result.DUPLICATE] * 2
+    assert [fate.results[-1] for fate in consumed.results] == [Result.DUPLICATE] * 2
 
 
 def test_no_variable_of_the_machine_has_a_say(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -309,7 +309,7 @@ def test_no_variable_of_the_machine_has_a_say(monkeypatch: pytest.MonkeyPatch) -
 def test_threads_do_not_stay_behind() -> None:
     before = active_count()
     for _ in range(5):
-        consume(handle, ["good"] * 10, threads=4)
+        consume(handle, ["good"] * 10, concurrency=4)
     assert active_count() < before + 4 * 5
 
 
@@ -326,7 +326,7 @@ def test_what_no_worker_would_take_is_told() -> None:
 
 def test_a_handler_that_never_returns_ends_the_test() -> None:
     with pytest.raises(TimeoutError, match=r"no handler has returned for 0\.2 s"):
-        consume(lambda _message: faithful.act(Message(b"linger")), ["x"], patience=0.2)
+        consume(lambda _message: faithful.act(Message(b"linger")), ["x"], timeout=0.2)
 
 
 def endless(start: int) -> Iterator[str]:
@@ -340,11 +340,11 @@ def test_a_source_is_taken_to_its_end_or_to_a_count() -> None:
     assert produce("counter", count=1).bodies == [b"Hello World 1!"]
 
 
-@pytest.mark.parametrize("refusal", ["nack", "give_back"])
+@pytest.mark.parametrize("refusal", ["nack", "unroutable"])
 def test_a_message_that_is_not_taken_comes_again_under_its_id(refusal: str) -> None:
     produced = produce(three, **{refusal: [2]})  # type: ignore[arg-type]
     first, second, third, again = produced.published
-    assert [message.body for message in produced.taken] == [b"one", b"three", b"two"]
+    assert [message.body for message in produced.confirmed] == [b"one", b"three", b"two"]
     assert (again.id, again.body) == (second.id, second.body)
     assert again.headers == {"x-republished": True}
     assert len({first.id, second.id, third.id}) == 3
@@ -353,16 +353,16 @@ def test_a_message_that_is_not_taken_comes_again_under_its_id(refusal: str) -> N
 def test_a_confirm_that_is_lost_with_its_connection_makes_the_message_come_again() -> None:
     produced = produce(three, lose_connection_after=2)
     assert produced.bodies == [b"one", b"two", b"two", b"three"]
-    assert produced.taken[1].id == produced.taken[2].id
-    assert produced.taken[2].repeated
+    assert produced.confirmed[1].id == produced.confirmed[2].id
+    assert produced.confirmed[2].repeated
 
 
 def test_large_bodies_and_headers_come_whole() -> None:
     large = Publishing(b"x" * 300_000, "large", {"n": 1, "list": [1, "two"]}, "text/csv")
-    [message] = produce(lambda: [large]).taken
+    [message] = produce(lambda: [large]).confirmed
     assert (message.body, message.id) == (large.body, "large")
     assert (message.headers, message.content_type) == (large.headers, "text/csv")
-    [empty] = produce(lambda: [b""]).taken
+    [empty] = produce(lambda: [b""]).confirmed
     assert empty.body == b""
 
 
@@ -392,4 +392,4 @@ def test_a_source_that_fails_raises_and_says_what_came_before(source: Any, fault
 
 def test_a_source_that_gives_nothing_ends_the_test() -> None:
     with pytest.raises(SourceFailedError, match=r"message 1: the source timed out after 0\.2 s"):
-        produce(partial(iter, lambda: faithful.act(Message(b"linger")), 1), patience=0.2)
+        produce(partial(iter, lambda: faithful.act(Message(b"linger")), 1), timeout=0.2)

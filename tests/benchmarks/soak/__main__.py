@@ -1,6 +1,6 @@
 """`make soak-workers SECONDS=600 SEED=1`: random faults, and what they cost; JSON in the last line.
 
-Two producers and two consumers work through a relay on one broker. The seed gives the faults, their
+Two producers and two consumers work through a proxy on one broker. The seed gives the faults, their
 order, lengths and pauses. It ends with 1 where a message was lost, or came twice without a mark, or
 a worker that was told to stop did not do so in good order.
 
@@ -16,8 +16,8 @@ from random import Random
 from time import monotonic, sleep
 
 from chartproof.errors import ChartproofError
-from tests.apps.conftest import Bench
-from tests.apps.relay import Relay
+from tests.apps.conftest import WorkerHarness
+from tests.apps.fault_proxy import FaultProxy
 from tests.benchmarks.soak.crowd import IMPATIENT, Crowd
 from tests.benchmarks.soak.faults import FAULTS, Scene
 from tests.support.broker import Broker
@@ -49,24 +49,24 @@ def main() -> None:
 
 def soak(broker: Broker, seconds: float, chance: Random | None) -> tuple[dict[str, int], list[int]]:
     """Return the figures, and the exit codes that should have been 0."""
-    bench = Bench(broker, delivery_limit=DELIVERY_LIMIT)
-    bench.declare()
-    relay = Relay(broker.amqp_port)
-    crowd = Crowd(bench, relay.url, *((IMPATIENT, 150) if chance else ({}, 100)))
+    harness = WorkerHarness(broker, delivery_limit=DELIVERY_LIMIT)
+    harness.declare()
+    proxy = FaultProxy(broker.amqp_port)
+    crowd = Crowd(harness, proxy.url, *((IMPATIENT, 150) if chance else ({}, 100)))
     counted: Counter[str] = Counter()
     try:
         crowd.start(2 if chance else 1)
         if chance:
-            counted = trouble(Scene(broker, relay, crowd, chance), seconds)
+            counted = trouble(Scene(broker, proxy, crowd, chance), seconds)
         else:
             sleep(seconds)
         crowd.finish()
-        dead = broker.depth(bench.dead)
+        dead = broker.depth(harness.dead)
         print(f"{dead} dead letters; faults: {dict(counted.most_common())}")
         return {**crowd.figures(), "faults": counted.total()}, crowd.bad_ends
     finally:
-        bench.end()
-        relay.close()
+        harness.end()
+        proxy.close()
 
 
 def trouble(scene: Scene, seconds: float) -> Counter[str]:

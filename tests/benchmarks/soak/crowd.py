@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from time import monotonic, sleep
 from typing import Any
 
-from tests.apps.conftest import Bench
-from tests.apps.running import Running
+from tests.apps.conftest import WorkerHarness
+from tests.apps.worker_process import WorkerProcess
 
 IMPATIENT = {"reconnect_wait": 1, "heartbeat": 2, "connect_timeout": 2, "confirm_timeout": 5}
 """Variables of workers that find out soon what is wrong."""
@@ -22,13 +22,17 @@ LOOK_S = 0.5
 class Crowd:
     """Producers and consumers; those of `gone` were killed or told to stop."""
 
-    bench: Bench
+    harness: WorkerHarness
     url: str
     settings: dict[str, Any]
     rate: int
     """Messages a second of each producer."""
-    alive: dict[str, list[Running]] = field(default_factory=lambda: {"produce": [], "consume": []})
-    gone: dict[str, list[Running]] = field(default_factory=lambda: {"produce": [], "consume": []})
+    alive: dict[str, list[WorkerProcess]] = field(
+        default_factory=lambda: {"produce": [], "consume": []}
+    )
+    gone: dict[str, list[WorkerProcess]] = field(
+        default_factory=lambda: {"produce": [], "consume": []}
+    )
     bad_ends: list[int] = field(default_factory=list)
     """Exit codes, other than 0, of workers that were told to stop."""
 
@@ -40,8 +44,13 @@ class Crowd:
 
     def add(self, role: str) -> None:
         """Start one more."""
-        given: dict[str, Any] = {**self.settings, "url": self.url, "rate": self.rate, "threads": 4}
-        self.alive[role].append(self.bench.start(role, **given))
+        given: dict[str, Any] = {
+            **self.settings,
+            "url": self.url,
+            "rate": self.rate,
+            "concurrency": 4,
+        }
+        self.alive[role].append(self.harness.start(role, **given))
 
     def kill(self, role: str, number: int) -> None:
         """Kill one at once, and start another in its place."""
@@ -97,7 +106,7 @@ class Crowd:
             ),
         }
 
-    def _all(self, role: str) -> list[Running]:
+    def _all(self, role: str) -> list[WorkerProcess]:
         return self.alive[role] + self.gone[role]
 
     def _end(self, role: str, number: int, how: int) -> int:

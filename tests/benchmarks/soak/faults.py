@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from random import Random
 from time import sleep
 
-from tests.apps.relay import Relay, Way
+from tests.apps.fault_proxy import FaultProxy, Way
 from tests.benchmarks.soak.crowd import Crowd
 from tests.support.broker import Broker
 from tests.support.frozen import frozen
@@ -19,7 +19,7 @@ class Scene:
     """What there is to break, and the chance that all choices come from."""
 
     broker: Broker
-    relay: Relay
+    proxy: FaultProxy
     crowd: Crowd
     random: Random
 
@@ -30,31 +30,31 @@ class Scene:
 
 def network_down(scene: Scene) -> None:
     """Reset every connection, and refuse new ones."""
-    scene.relay.down()
+    scene.proxy.down()
     scene.sleep(3)
-    scene.relay.up()
+    scene.proxy.up()
 
 
 def connections_cut(scene: Scene) -> None:
     """Reset every connection."""
-    scene.relay.cut()
+    scene.proxy.cut()
 
 
 def connections_dead(scene: Scene) -> None:
     """Swallow what goes over the connections there are, for good."""
-    scene.relay.silence()
+    scene.proxy.silence()
 
 
 def black_hole(scene: Scene) -> None:
     """Let nothing through, one way or both."""
-    ways = [scene.relay.to_broker, scene.relay.from_broker]
-    with scene.relay.black_hole(*scene.random.choice([ways, ways[:1], ways[1:]])):
+    ways = [scene.proxy.to_broker, scene.proxy.from_broker]
+    with scene.proxy.black_hole(*scene.random.choice([ways, ways[:1], ways[1:]])):
         scene.sleep(6)
 
 
 def slow_network(scene: Scene) -> None:
     """Let little through."""
-    with changed(scene.relay) as ways:
+    with changed(scene.proxy) as ways:
         for way in ways:
             way.bytes_per_second = scene.random.choice([20_000.0, 100_000.0])
         scene.sleep(4)
@@ -62,7 +62,7 @@ def slow_network(scene: Scene) -> None:
 
 def cut_frames(scene: Scene) -> None:
     """Cut each connection in the midst of something."""
-    with changed(scene.relay) as ways:
+    with changed(scene.proxy) as ways:
         for way in ways:
             way.cut_after = scene.random.randrange(2_000, 40_000)
         scene.sleep(4)
@@ -136,9 +136,9 @@ FAULTS: Mapping[str, Callable[[Scene], None]] = {
 
 
 @contextmanager
-def changed(relay: Relay) -> Iterator[list[Way]]:
+def changed(proxy: FaultProxy) -> Iterator[list[Way]]:
     """Give both ways, and put right afterwards what was changed of them."""
-    ways = [relay.to_broker, relay.from_broker]
+    ways = [proxy.to_broker, proxy.from_broker]
     try:
         yield ways
     finally:

@@ -16,7 +16,7 @@ from typing import Any
 from prometheus_client.parser import text_string_to_metric_families
 
 from chartproof.errors import ChartproofError
-from tests.apps.running import ask
+from tests.apps.worker_process import ask
 from tests.benchmarks.workers.broker import QUEUE, fresh_queue
 from tests.benchmarks.workers.peers import fill
 from tests.benchmarks.workers.sample import Foreign, Sample, memory_mb, processor_seconds
@@ -87,7 +87,7 @@ def started(role: str, url: str, settings: dict[str, Any]) -> Iterator[Worker]:
         port = free.getsockname()[1]
     usual = {
         "url": url,
-        "ch": QUEUE,
+        "queue": QUEUE,
         "rate": 0,
         "prefetch": PREFETCH,
         "source": "bodies:plain",
@@ -134,11 +134,11 @@ def _wait_for_first(worker: Worker) -> None:
 
 
 PUBLISHERS = (
-    Own("workers, 1 in flight", "produce", {"window": 1}),
-    Own("workers, 100 in flight", "produce", {"window": 100}),
-    Own("workers, 500 in flight", "produce", {"window": 500}),
+    Own("workers, 1 in flight", "produce", {"max_unconfirmed": 1}),
+    Own("workers, 100 in flight", "produce", {"max_unconfirmed": 100}),
+    Own("workers, 500 in flight", "produce", {"max_unconfirmed": 500}),
 )
 CONSUMERS = (
-    Own("workers, 1 thread", "consume", {"threads": 1}, 35_000),
-    Own("workers, 8 threads", "consume", {"threads": 8}, 35_000),
+    Own("workers, 1 thread", "consume", {"concurrency": 1}, 35_000),
+    Own("workers, 8 threads", "consume", {"concurrency": 8}, 35_000),
 )

@@ -223,7 +223,7 @@ spec:
             description: '{{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections in 15 minutes. Reason: {{ $labels.reason }}.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#workersessionsend'
             summary: A worker keeps losing its connection
-          expr: 'sum by (worker, reason) (increase(workers_sessions_ended_total{job="workers"}[15m])) > 5'
+          expr: 'sum by (worker, reason) (increase(workers_disconnects_total{job="workers"}[15m])) > 5'
           for: 0m
           labels:
             severity: warning

@@ -18,23 +18,23 @@ data:
   MQ_AUDIT: 'true'
   MQ_BATCH: '50'
   MQ_BATCH_WAIT: '0.5'
-  MQ_CH: orders.urgent
+  MQ_CONCURRENCY: '4'
   MQ_CONNECT_TIMEOUT: '7.5'
   MQ_DEDUP: workers.dedup:Recent
   MQ_FAILURE_PAUSE: '30'
-  MQ_GRACE: '85'
   MQ_HANDLER: orders:handle
   MQ_HANDLER_TIMEOUT: '300'
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '30'
   MQ_LOG_FORMAT: human
   MQ_LOG_LEVEL: debug
-  MQ_MAX_HELD: '67108864'
+  MQ_MAX_BUFFER_BYTES: '67108864'
   MQ_POOL: processes
   MQ_PREFETCH: '300'
+  MQ_QUEUE: orders.urgent
   MQ_RECONNECT_WAIT: '15'
   MQ_REFUSAL_GRACE: '180'
   MQ_RETRY_LIMIT: '20'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
-  MQ_THREADS: '4'
+  MQ_SHUTDOWN_TIMEOUT: '85'
   MQ_TRACE: 'true'

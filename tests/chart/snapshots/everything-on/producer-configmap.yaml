@@ -16,20 +16,20 @@ metadata:
 data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'true'
-  MQ_CH: orders.urgent
+  MQ_CHECKPOINT_FILE: /var/lib/workers/producer.json
   MQ_CONFIRM_TIMEOUT: '7.5'
   MQ_CONNECT_TIMEOUT: '7.5'
-  MQ_GRACE: '55'
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '30'
   MQ_LOG_FORMAT: human
   MQ_LOG_LEVEL: debug
   MQ_MAX_BODY: '1000000'
+  MQ_MAX_UNCONFIRMED: '1000'
+  MQ_QUEUE: orders.urgent
   MQ_RATE: '2.5'
   MQ_RECONNECT_WAIT: '15'
   MQ_REFUSAL_GRACE: '180'
-  MQ_RESUME: /var/lib/workers/producer.json
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
+  MQ_SHUTDOWN_TIMEOUT: '55'
   MQ_SOURCE: orders:read
   MQ_TRACE: 'true'
-  MQ_WINDOW: '1000'

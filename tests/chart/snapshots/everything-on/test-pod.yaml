@@ -31,14 +31,14 @@ spec:
         - workers
         - consume
       env:
-        - name: MQ_CH
-          value: orders.new.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: orders.new.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: NODE_NAME
@@ -85,11 +85,11 @@ spec:
         - workers
         - verify
         - --may-not-declare
-        - --patience
+        - --timeout
         - '120'
         - --management
         - http://orders-broker:15672
-        - --login
+        - --credentials-dir
         - /run/secrets/administrator
         - --username
         - root@orders
@@ -100,14 +100,14 @@ spec:
         - rabbitmq_shovel_management
         - rabbitmq_mqtt
       env:
-        - name: MQ_CH
-          value: orders.new.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: orders.new.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: NODE_NAME
@@ -151,14 +151,14 @@ spec:
         - workers
         - produce
       env:
-        - name: MQ_CH
-          value: orders.new.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: orders.new.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: NODE_NAME

@@ -34,10 +34,10 @@ spec:
         - name: guard
           command:
             - workers
-            - guard
+            - check-upgrade
             - --management
             - http://orders-broker:15672
-            - --login
+            - --credentials-dir
             - /run/secrets/rabbitmq
             - --username
             - root@orders

@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: 87a389a39c6e24fc8a6f854319653fadb8bc7d80c3283decf185a7755322c1be
+        checksum/configmap: d670b20b17806cfefdaddc31e7442af911e2b01aff4acf60c9ba085b20c01576
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

@@ -23,7 +23,7 @@ spec:
     metadata:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: 16da752371c66824c183a5f026d13687c925f884d4d2c282ed414dd69cac6880
+        checksum/configmap: ffe290c5e763dc34ad263cedd2ef632c15bf04619d29cb6d39dfb612dfd52729
       labels:
         app.kubernetes.io/component: producer
         app.kubernetes.io/instance: release-name

@@ -22,14 +22,14 @@ spec:
         - workers
         - consume
       env:
-        - name: MQ_CH
-          value: test.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: PYTHONPATH
@@ -64,25 +64,25 @@ spec:
       command:
         - workers
         - verify
-        - --patience
+        - --timeout
         - '120'
         - --management
         - http://release-name-rabbitmq-workers-broker:15672
-        - --login
+        - --credentials-dir
         - /run/secrets/administrator
         - --username
         - admin
         - --queues
         - '%2F/test=quorum'
       env:
-        - name: MQ_CH
-          value: test.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: PYTHONPATH
@@ -118,14 +118,14 @@ spec:
         - workers
         - produce
       env:
-        - name: MQ_CH
-          value: test.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: PYTHONPATH

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 6bd2ba7451f46dee047edacefbcdf5d6d414e6406e6ba9b164ba44cd3b41593b
-        checksum/configmap: 72dd7448d67c94f228889569d8198689308d47e4704924bf452bf604ac6805df
+        checksum/configmap: c6611f5f3ff09ff378e2e7c1c868a21677973033d5419c879ee47b4893449201
       labels:
         app.kubernetes.io/component: producer
         app.kubernetes.io/instance: release-name

@@ -22,14 +22,14 @@ spec:
         - workers
         - consume
       env:
-        - name: MQ_CH
-          value: orders.new.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: orders.new.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_CA
@@ -68,14 +68,14 @@ spec:
         - workers
         - verify
       env:
-        - name: MQ_CH
-          value: orders.new.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: orders.new.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_CA
@@ -112,14 +112,14 @@ spec:
         - workers
         - produce
       env:
-        - name: MQ_CH
-          value: orders.new.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: orders.new.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_CA

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: df49b1fae63e6cab9f4231def4769c0533244a1b4601014a441053cf029ba888
+        checksum/configmap: c343d7f910609bd88249bd4fae8a1f920115e56593257f1ae50482e2de63f42b
       labels:
         app.kubernetes.io/component: producer
         app.kubernetes.io/instance: release-name

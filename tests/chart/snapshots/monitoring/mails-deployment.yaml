@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: f6cbff2d10f20c6a09412854a61b9ec08c1b0f72060ef8c991017b40019b0de6
+        checksum/configmap: 8e8623c8be50b45072bfab10516b4970eac21bfc7956aa620abcba3753cd392a
       labels:
         app.kubernetes.io/component: mails
         app.kubernetes.io/instance: release-name

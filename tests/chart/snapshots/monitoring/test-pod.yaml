@@ -22,14 +22,14 @@ spec:
         - workers
         - consume
       env:
-        - name: MQ_CH
-          value: test.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_CA
@@ -62,11 +62,11 @@ spec:
         - workers
         - verify
         - --may-not-declare
-        - --patience
+        - --timeout
         - '120'
         - --management
         - https://release-name-rabbitmq-workers-broker:15671
-        - --login
+        - --credentials-dir
         - /run/secrets/administrator
         - --username
         - admin
@@ -78,14 +78,14 @@ spec:
         - '15672'
         - '15692'
       env:
-        - name: MQ_CH
-          value: test.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_CA
@@ -118,14 +118,14 @@ spec:
         - workers
         - produce
       env:
-        - name: MQ_CH
-          value: test.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_TLS_CA

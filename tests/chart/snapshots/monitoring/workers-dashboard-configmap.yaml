@@ -590,7 +590,7 @@ data:
           "targets": [
             {
               "datasource": {"type": "prometheus", "uid": "${datasource}"},
-              "expr": "sum by (worker, reason) (rate(workers_sessions_ended_total{job=\"$job\",worker=~\"$worker\"}[$__rate_interval]))",
+              "expr": "sum by (worker, reason) (rate(workers_disconnects_total{job=\"$job\",worker=~\"$worker\"}[$__rate_interval]))",
               "legendFormat": "{{worker}} {{reason}}",
               "refId": "A",
               "range": true

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: df49b1fae63e6cab9f4231def4769c0533244a1b4601014a441053cf029ba888
+        checksum/configmap: c343d7f910609bd88249bd4fae8a1f920115e56593257f1ae50482e2de63f42b
       labels:
         app.kubernetes.io/component: producer
         app.kubernetes.io/instance: release-name

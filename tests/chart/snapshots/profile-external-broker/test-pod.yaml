@@ -22,14 +22,14 @@ spec:
         - workers
         - consume
       env:
-        - name: MQ_CH
-          value: test.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
       image: rabbitmq-workers:0.2.0
@@ -58,14 +58,14 @@ spec:
         - workers
         - verify
       env:
-        - name: MQ_CH
-          value: test.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
       image: rabbitmq-workers:0.2.0
@@ -92,14 +92,14 @@ spec:
         - workers
         - produce
       env:
-        - name: MQ_CH
-          value: test.helm-test
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
       image: rabbitmq-workers:0.2.0

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: 87a389a39c6e24fc8a6f854319653fadb8bc7d80c3283decf185a7755322c1be
+        checksum/configmap: d670b20b17806cfefdaddc31e7442af911e2b01aff4acf60c9ba085b20c01576
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

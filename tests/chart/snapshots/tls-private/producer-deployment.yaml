@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: df49b1fae63e6cab9f4231def4769c0533244a1b4601014a441053cf029ba888
+        checksum/configmap: c343d7f910609bd88249bd4fae8a1f920115e56593257f1ae50482e2de63f42b
       labels:
         app.kubernetes.io/component: producer
         app.kubernetes.io/instance: release-name

@@ -29,10 +29,10 @@ spec:
         - name: guard
           command:
             - workers
-            - guard
+            - check-upgrade
             - --management
             - https://release-name-rabbitmq-workers-broker:15671
-            - --login
+            - --credentials-dir
             - /run/secrets/rabbitmq
             - --username
             - admin

@@ -13,20 +13,20 @@ metadata:
 data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'false'
-  MQ_CH: mails
+  MQ_CHECKPOINT_FILE: /var/lib/workers/import.json
   MQ_CONFIRM_TIMEOUT: '30'
   MQ_CONNECT_TIMEOUT: '10'
-  MQ_GRACE: '25'
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
   MQ_MAX_BODY: '16777216'
+  MQ_MAX_UNCONFIRMED: '500'
+  MQ_QUEUE: mails
   MQ_RATE: '0'
   MQ_RECONNECT_WAIT: '30'
   MQ_REFUSAL_GRACE: '180'
-  MQ_RESUME: /var/lib/workers/import.json
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
+  MQ_SHUTDOWN_TIMEOUT: '25'
   MQ_SOURCE: lines:/import/mails.txt
   MQ_TRACE: 'false'
-  MQ_WINDOW: '500'

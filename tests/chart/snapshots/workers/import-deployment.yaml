@@ -23,7 +23,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: af2c0a9e62aef0f1369894481d768169e7101787b7411d06308ac6827719ffd5
+        checksum/configmap: d33ef66ae278bd80252ab5f025475220c2a8ae31d776c48f39b83f69f0edf90f
       labels:
         app.kubernetes.io/component: import
         app.kubernetes.io/instance: release-name

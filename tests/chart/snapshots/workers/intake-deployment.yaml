@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 462f9e8671a1044365ae9d6710804a95d4bf03060693d29fa3726f4ea88d6b85
+        checksum/configmap: 3f751377f524a4a44ebf9ae3630b411a650380e42bf3ead21d9041962342f102
       labels:
         app.kubernetes.io/component: intake
         app.kubernetes.io/instance: release-name

@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 16a9501a2cd02380fd572425ccf14379d212879daadd74d96ea9b779843fbcc4
+        checksum/configmap: 07a97c580ab8ec8a22659a216044a587d214aa984895765d96c42011193d337c
         checksum/handler-code: ff29a85157b52dbc8d96882b47f1a1f7c4d8611300718833e02ce4a4e796024f
       labels:
         app.kubernetes.io/component: invoices

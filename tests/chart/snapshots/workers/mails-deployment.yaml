@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 7816517950b107c306bc51c6624457cde2837f8c720edd42c1bf5e8e0df7b4dc
+        checksum/configmap: 5703b5a574870030236b02a14fc7519847db46acaf7edcb154de654e431e77cc
       labels:
         app.kubernetes.io/component: mails
         app.kubernetes.io/instance: release-name

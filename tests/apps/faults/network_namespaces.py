@@ -21,7 +21,7 @@ FIRST = 11
 Made = TypeVar("Made")
 
 
-class Cables:
+class NetworkNamespaces:
     """A hub, which workers are in, and a namespace for each member."""
 
     def __init__(self, members: Sequence[str]) -> None:
@@ -41,7 +41,7 @@ class Cables:
             for network in NETWORKS:
                 self._connect(member, network)
 
-    def __enter__(self) -> Cables:
+    def __enter__(self) -> NetworkNamespaces:
         return self
 
     def __exit__(

@@ -14,7 +14,7 @@ from pydantic.dataclasses import dataclass
 from workers import logs
 from workers.settings import ConfigError
 
-VARIABLE = "MQ_RESUME"
+VARIABLE = "MQ_CHECKPOINT_FILE"
 EVERY = 1.0
 """Seconds between writes, unless the reserved numbers run out first."""
 LEAST_RESERVE = 16
@@ -22,7 +22,7 @@ START_OVER = "delete the file to start over"
 
 
 @dataclass(frozen=True, config=ConfigDict(strict=True, extra="forbid"))
-class Mark:
+class Checkpoint:
     """A producer's progress."""
 
     source: str
@@ -33,13 +33,13 @@ class Mark:
     """No message beyond this number was ever sent."""
 
 
-MARK = TypeAdapter(Mark)
+CHECKPOINT = TypeAdapter(Checkpoint)
 
 
-def load(path: Path, source: str) -> Mark | None:
+def load(path: Path, source: str) -> Checkpoint | None:
     """Load a source's checkpoint, or return None. Raises ConfigError for an invalid file."""
     try:
-        mark = MARK.validate_json(path.read_bytes())
+        progress = CHECKPOINT.validate_json(path.read_bytes())
     except FileNotFoundError:
         return None
     except OSError as error:
@@ -48,18 +48,18 @@ def load(path: Path, source: str) -> Mark | None:
         first = error.errors()[0]
         why = f"{'.'.join(map(str, first['loc']))}: {first['msg']}".removeprefix(": ")
         raise _fault(path, f"it is not a checkpoint: {why}; {START_OVER}") from None
-    if mark.source != source:
+    if progress.source != source:
         raise _fault(
-            path, f"it is the checkpoint of {mark.source!r}, not of {source!r}; {START_OVER}"
+            path, f"it is the checkpoint of {progress.source!r}, not of {source!r}; {START_OVER}"
         )
-    return mark
+    return progress
 
 
-def save(path: Path, mark: Mark) -> None:
+def save(path: Path, progress: Checkpoint) -> None:
     """Write the checkpoint atomically and durably. Raises OSError."""
     draft = path.with_name(path.name + ".tmp")
     with draft.open("wb") as file:
-        file.write(MARK.dump_json(mark))
+        file.write(CHECKPOINT.dump_json(progress))
         file.flush()
         os.fsync(file.fileno())
     draft.replace(path)
@@ -88,27 +88,27 @@ def lock(path: Path) -> IO[bytes]:
     return held
 
 
-class Resume:
+class CheckpointWriter:
     """Reserves message numbers before they are sent, and records how many are `confirmed`."""
 
-    def __init__(self, path: Path, mark: Mark, confirmed: Callable[[], int]) -> None:
+    def __init__(self, path: Path, progress: Checkpoint, confirmed: Callable[[], int]) -> None:
         self._path = path
-        self._mark = mark
+        self._progress = progress
         self._confirmed = confirmed
-        self._reserved_before = mark.reserved
-        self._taken = mark.confirmed
+        self._reserved_before = progress.reserved
+        self._taken = progress.confirmed
         self._next = 0.0
         self._failed = False
 
     def room(self, taken: int, now: float) -> int:
         """Return how many messages may follow `taken`; 0 while the checkpoint is unwritable."""
-        if taken >= self._mark.reserved and (not self._failed or now >= self._next):
+        if taken >= self._progress.reserved and (not self._failed or now >= self._next):
             self._extend(taken, now)
-        return max(0, self._mark.reserved - taken)
+        return max(0, self._progress.reserved - taken)
 
     def tick(self, taken: int, now: float) -> None:
         """Record progress periodically."""
-        if now >= self._next and self._confirmed() != self._mark.confirmed:
+        if now >= self._next and self._confirmed() != self._progress.confirmed:
             self._extend(taken, now)
 
     def close(self, taken: int) -> None:
@@ -125,16 +125,18 @@ class Resume:
     def _write(self, reserved: int) -> bool:
         # Keep the previous run's reservation until this run passes it.
         reserved = max(reserved, self._reserved_before)
-        mark = Mark(self._mark.source, self._mark.instance, self._confirmed(), reserved)
+        progress = Checkpoint(
+            self._progress.source, self._progress.instance, self._confirmed(), reserved
+        )
         try:
-            save(self._path, mark)
+            save(self._path, progress)
         except OSError as error:
             if not self._failed:
-                logs.event("mark_unwritten", logging.WARNING, detail=f"{self._path}: {error}")
+                logs.event("checkpoint_unwritten", logging.WARNING, detail=f"{self._path}: {error}")
             self._failed = True
             return False
         self._failed = False
-        self._mark = mark
+        self._progress = progress
         return True
 
 

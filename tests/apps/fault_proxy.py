@@ -31,7 +31,7 @@ class Way:
         self.open.set()
 
 
-class Relay:
+class FaultProxy:
     """Forwards connections to a port of loopback, without a fault until told otherwise."""
 
     def __init__(self, target: int) -> None:

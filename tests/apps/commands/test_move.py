@@ -19,13 +19,13 @@ import pytest
 from pika import BasicProperties
 
 from tests.apps import program
+from tests.apps.fault_proxy import FaultProxy
 from tests.apps.management import serving
-from tests.apps.relay import Relay
 from tests.support.broker import SERVER_NAME, Broker
 from tests.support.waiting import wait_until
 from workers.amqp.verbatim import verbatim_properties
-from workers.operate.move import broker_settings
-from workers.operate.transfer import LULL
+from workers.commands.move import broker_settings
+from workers.commands.transfer import LULL
 from workers.shutdown import Exit
 
 pytestmark = pytest.mark.needs("broker")
@@ -104,10 +104,10 @@ def pair(broker: Broker) -> Iterator[Pair]:
 
 
 @pytest.fixture
-def relay(broker: Broker) -> Iterator[Relay]:
-    relay = Relay(broker.amqp_port)
-    yield relay
-    relay.close()
+def proxy(broker: Broker) -> Iterator[FaultProxy]:
+    proxy = FaultProxy(broker.amqp_port)
+    yield proxy
+    proxy.close()
 
 
 def take(side: Broker, queue: str = QUEUE) -> list[tuple[int, Any]]:
@@ -141,7 +141,7 @@ def test_all_queues_move_in_order_and_are_counted(pair: Pair) -> None:
         pair.declare(kind, x_queue_type=kind)
         pair.fill(25, kind)
     pair.old.declare("empty")
-    done = pair.move(MQ_WINDOW=10)
+    done = pair.move(MQ_MAX_UNCONFIRMED=10)
     assert done.stdout.splitlines() == [
         "QUEUE    MOVED  MARKED  LEFT",
         "classic  25     0       0",
@@ -271,7 +271,7 @@ def test_a_full_target_uses_up_no_delivery_limit_and_later_runs_keep_the_order(
     pair.fill(150)
     arrived = []
     for left in (100, 50, 0):
-        done = pair.move(MQ_WINDOW=40)
+        done = pair.move(MQ_MAX_UNCONFIRMED=40)
         assert done.stdout.endswith(f"moved 50, left {left}\n")
         assert ("rejects messages" in done.stdout) == bool(done.returncode) == bool(left)
         arrived += numbers(pair.new)
@@ -288,14 +288,16 @@ def test_a_low_delivery_limit_on_the_source_gets_a_warning(pair: Pair) -> None:
     assert warned == [("limit3", "3"), (QUEUE, "0")]
 
 
-def test_messages_for_a_target_that_is_deleted_meanwhile_stay(pair: Pair, relay: Relay) -> None:
+def test_messages_for_a_target_that_is_deleted_meanwhile_stay(
+    pair: Pair, proxy: FaultProxy
+) -> None:
     pair.declare()
     pair.fill(200)
-    relay.to_broker.hold_after = 1200  # within the first message
-    with pair.moving("--to", f"{relay.url}/{pair.new.vhost}") as (_, output):
-        wait_until(lambda: not relay.to_broker.open.is_set())
+    proxy.to_broker.hold_after = 1200  # within the first message
+    with pair.moving("--to", f"{proxy.url}/{pair.new.vhost}") as (_, output):
+        wait_until(lambda: not proxy.to_broker.open.is_set())
         pair.new.delete(QUEUE)
-        relay.to_broker.open.set()
+        proxy.to_broker.open.set()
         assert "the target queue was deleted" in output.read()
     assert numbers(pair.old) == list(range(200))
 
@@ -308,19 +310,21 @@ def test_expired_messages_are_not_waited_for(pair: Pair) -> None:
     assert (done.returncode, done.stdout.splitlines()[-1]) == (Exit.DRAINED, "moved 1, left 0")
 
 
-def test_a_message_that_takes_seconds_to_arrive_is_not_given_back(pair: Pair, relay: Relay) -> None:
+def test_a_message_that_takes_seconds_to_arrive_is_not_given_back(
+    pair: Pair, proxy: FaultProxy
+) -> None:
     pair.declare(x_queue_type="quorum")
     with pair.old.channel() as channel:
         channel.confirm_delivery()
         channel.basic_publish("", QUEUE, b"%500000d" % 0)
-    relay.from_broker.bytes_per_second = 500_000 / (LULL + 0.7)
-    assert pair.move("--from", f"{relay.url}/{pair.old.vhost}").returncode == Exit.DRAINED
+    proxy.from_broker.bytes_per_second = 500_000 / (LULL + 0.7)
+    assert pair.move("--from", f"{proxy.url}/{pair.old.vhost}").returncode == Exit.DRAINED
     [(_, properties)] = take(pair.new)
     assert not properties.headers
 
 
-def test_one_virtual_host_under_two_addresses_is_refused(pair: Pair, relay: Relay) -> None:
-    done = pair.move("--to", f"{relay.url}/{pair.old.vhost}")
+def test_one_virtual_host_under_two_addresses_is_refused(pair: Pair, proxy: FaultProxy) -> None:
+    done = pair.move("--to", f"{proxy.url}/{pair.old.vhost}")
     assert done.returncode == Exit.MISCONFIGURED
     assert done.stderr.endswith("are one virtual host\n")
 
@@ -370,54 +374,57 @@ def test_errors_say_where_and_show_no_password(pair: Pair) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("side", ["--from", "--to"])
-def test_a_connection_cut_mid_batch_loses_nothing(pair: Pair, relay: Relay, side: str) -> None:
+def test_a_connection_cut_mid_batch_loses_nothing(pair: Pair, proxy: FaultProxy, side: str) -> None:
     pair.declare(x_queue_type="quorum")
     pair.fill(200)
-    relay.to_broker.cut_after = relay.from_broker.cut_after = 130_000
+    proxy.to_broker.cut_after = proxy.from_broker.cut_after = 130_000
     vhost = (pair.old if side == "--from" else pair.new).vhost
-    done = pair.move(side, f"{relay.url}/{vhost}", MQ_WINDOW=50)
+    done = pair.move(side, f"{proxy.url}/{vhost}", MQ_MAX_UNCONFIRMED=50)
     assert done.returncode == Exit.FAILED
-    assert f"disconnected  reason=connection_lost  detail=127.0.0.1:{relay.port}" in done.stderr
+    assert f"disconnected  reason=connection_lost  detail=127.0.0.1:{proxy.port}" in done.stderr
     wait_until(lambda: not pair.consumers())
-    assert pair.move(MQ_WINDOW=50).returncode == Exit.DRAINED
+    assert pair.move(MQ_MAX_UNCONFIRMED=50).returncode == Exit.DRAINED
     assert count_duplicates(pair, 200) <= 50
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", TYPES)
 def test_ten_kills_lose_nothing_keep_the_order_and_mark_duplicates(
-    pair: Pair, relay: Relay, kind: str
+    pair: Pair, proxy: FaultProxy, kind: str
 ) -> None:
     total, window = 2000, 50
     pair.declare(x_queue_type=kind)
     pair.fill(total)
-    source = ("--from", f"{relay.url}/{pair.old.vhost}")
-    target = ("--to", f"{relay.url}/{pair.new.vhost}")
+    source = ("--from", f"{proxy.url}/{pair.old.vhost}")
+    target = ("--to", f"{proxy.url}/{pair.new.vhost}")
     # The network stands still after so many bytes, and then comes the kill.
-    deliveries = [(source, relay.from_broker, count) for count in (20_000, 1500, 80_000)]
-    publishes = [(target, relay.to_broker, count) for count in (30_000, 1200, 100_000)]
-    confirms = [(target, relay.from_broker, 850)]
-    cancels_and_acks = [(source, relay.to_broker, count) for count in (800, 850, 900)]
+    deliveries = [(source, proxy.from_broker, count) for count in (20_000, 1500, 80_000)]
+    publishes = [(target, proxy.to_broker, count) for count in (30_000, 1200, 100_000)]
+    confirms = [(target, proxy.from_broker, 850)]
+    cancels_and_acks = [(source, proxy.to_broker, count) for count in (800, 850, 900)]
     for words, way, count in [*deliveries, *publishes, *confirms, *cancels_and_acks]:
         way.hold_after = count
-        with pair.moving(*words, MQ_WINDOW=window):
+        with pair.moving(*words, MQ_MAX_UNCONFIRMED=window):
             wait_until(lambda way=way: not way.open.is_set())
-        relay.cut()
+        proxy.cut()
         way.open.set()
         wait_until(lambda: not pair.consumers())
     assert pair.old.depth(QUEUE) > 0
-    assert pair.move(MQ_WINDOW=window).returncode == Exit.DRAINED
+    assert pair.move(MQ_MAX_UNCONFIRMED=window).returncode == Exit.DRAINED
     assert 0 < count_duplicates(pair, total) <= 10 * window
 
 
-def test_sigterm_finishes_the_batch_and_leaves_no_duplicate(pair: Pair, relay: Relay) -> None:
+def test_sigterm_finishes_the_batch_and_leaves_no_duplicate(pair: Pair, proxy: FaultProxy) -> None:
     pair.declare(x_queue_type="quorum")
     pair.fill(200)
-    relay.to_broker.hold_after = 5000
-    with pair.moving("--to", f"{relay.url}/{pair.new.vhost}", MQ_WINDOW=10) as (process, _):
-        wait_until(lambda: not relay.to_broker.open.is_set())
+    proxy.to_broker.hold_after = 5000
+    with pair.moving("--to", f"{proxy.url}/{pair.new.vhost}", MQ_MAX_UNCONFIRMED=10) as (
+        process,
+        _,
+    ):
+        wait_until(lambda: not proxy.to_broker.open.is_set())
         process.terminate()
-        relay.to_broker.open.set()
+        proxy.to_broker.open.set()
         process.join()
     assert (process.exitcode, pair.new.depth(QUEUE)) == (Exit.FAILED, 10)
     assert pair.move().returncode == Exit.DRAINED

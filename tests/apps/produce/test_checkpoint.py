@@ -14,8 +14,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
-from workers.produce import resume
-from workers.produce.resume import EVERY, Mark, Resume
+from workers.produce import checkpoint
+from workers.produce.checkpoint import EVERY, Checkpoint, CheckpointWriter
 from workers.settings import ConfigError
 
 SOURCE, INSTANCE = "lines:/data/orders", "5f0c"
@@ -42,18 +42,18 @@ class KilledAtAnyMoment(RuleBasedStateMachine):
         self.start()
 
     def start(self) -> None:
-        mark = resume.load(self.path, SOURCE) or Mark(SOURCE, INSTANCE, 0, 0)
+        mark = checkpoint.load(self.path, SOURCE) or Checkpoint(SOURCE, INSTANCE, 0, 0)
         self.mark = mark
         self.taken = mark.confirmed
         self.open: list[int] = []
-        self.resume = Resume(self.path, mark, self.confirmed_through)
+        self.writer = CheckpointWriter(self.path, mark, self.confirmed_through)
 
     def confirmed_through(self) -> int:
         return min(self.open, default=self.taken + 1) - 1
 
     @rule(wanted=st.integers(1, 50))
     def send(self, wanted: int) -> None:
-        for _ in range(min(wanted, self.resume.room(self.taken, self.now))):
+        for _ in range(min(wanted, self.writer.room(self.taken, self.now))):
             self.taken += 1
             marked = self.taken <= self.mark.reserved
             assert marked or self.taken not in self.sent, "a message went out twice, unmarked"
@@ -70,7 +70,7 @@ class KilledAtAnyMoment(RuleBasedStateMachine):
     @rule(seconds=st.floats(0, 3))
     def tick(self, seconds: float) -> None:
         self.now += seconds
-        self.resume.tick(self.taken, self.now)
+        self.writer.tick(self.taken, self.now)
 
     @rule()
     def kill(self) -> None:
@@ -78,12 +78,12 @@ class KilledAtAnyMoment(RuleBasedStateMachine):
 
     @rule()
     def end_in_good_order(self) -> None:
-        self.resume.close(self.taken)
+        self.writer.close(self.taken)
         self.start()
 
     @invariant()
     def what_the_next_run_leaves_out_is_confirmed(self) -> None:
-        if mark := resume.load(self.path, SOURCE):
+        if mark := checkpoint.load(self.path, SOURCE):
             assert set(range(1, mark.confirmed + 1)) <= self.confirmed
             assert max(self.sent, default=0) <= mark.reserved
             assert mark.instance == INSTANCE
@@ -105,14 +105,14 @@ def test_a_mark_is_read_as_it_was_written(
 ) -> None:
     with TemporaryDirectory() as folder:
         path = Path(folder) / "mark"
-        mark = Mark(source, instance, confirmed, confirmed + more)
-        resume.save(path, mark)
-        assert resume.load(path, source) == mark
+        mark = Checkpoint(source, instance, confirmed, confirmed + more)
+        checkpoint.save(path, mark)
+        assert checkpoint.load(path, source) == mark
         assert [each.name for each in path.parent.iterdir()] == ["mark"]
 
 
 def test_where_there_is_no_mark_a_run_begins_anew(tmp_path: Path) -> None:
-    assert resume.load(tmp_path / "mark", SOURCE) is None
+    assert checkpoint.load(tmp_path / "mark", SOURCE) is None
 
 
 NO_MARK = "it is not a checkpoint"
@@ -149,35 +149,35 @@ def test_a_spoilt_mark_or_anothers_is_refused_and_says_what_to_do(
     path = tmp_path / "mark"
     path.write_text(text)
     with pytest.raises(ConfigError) as caught:
-        resume.load(path, SOURCE)
-    assert str(caught.value).startswith(f"MQ_RESUME={path}: {fault}")
+        checkpoint.load(path, SOURCE)
+    assert str(caught.value).startswith(f"MQ_CHECKPOINT_FILE={path}: {fault}")
     assert str(caught.value).endswith("delete the file to start over")
 
 
 def test_a_mark_that_cannot_be_read_is_told(tmp_path: Path) -> None:
     with pytest.raises(ConfigError, match="Is a directory"):
-        resume.load(tmp_path, SOURCE)
+        checkpoint.load(tmp_path, SOURCE)
     with pytest.raises(ConfigError, match="No such file or directory"):
-        resume.lock(tmp_path / "no-such-folder" / "mark")
+        checkpoint.lock(tmp_path / "no-such-folder" / "mark")
 
 
 def test_two_producers_never_share_a_mark(tmp_path: Path) -> None:
-    held = resume.lock(tmp_path / "mark")
+    held = checkpoint.lock(tmp_path / "mark")
     with pytest.raises(ConfigError, match="another producer is using it"):
-        resume.lock(tmp_path / "mark")
+        checkpoint.lock(tmp_path / "mark")
     held.close()
-    resume.lock(tmp_path / "mark").close()
+    checkpoint.lock(tmp_path / "mark").close()
 
 
 def test_the_mark_is_written_seldom_and_never_lags_what_is_sent(tmp_path: Path) -> None:
     path = tmp_path / "mark"
     taken, writes, last = 0, 0, None
-    keeper = Resume(path, Mark(SOURCE, INSTANCE, 0, 0), lambda: taken)
+    keeper = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: taken)
     for _ in range(200):
         room = keeper.room(taken, now=0.0)
         assert room > 0
         taken += min(room, 500)
-        mark = resume.load(path, SOURCE)
+        mark = checkpoint.load(path, SOURCE)
         assert mark
         assert mark.reserved >= taken
         writes += mark != last
@@ -188,7 +188,7 @@ def test_the_mark_is_written_seldom_and_never_lags_what_is_sent(tmp_path: Path) 
 
 def test_at_its_end_a_run_reserves_nothing_that_it_did_not_send(tmp_path: Path) -> None:
     path = tmp_path / "mark"
-    keeper = Resume(path, Mark(SOURCE, INSTANCE, 0, 0), lambda: 3)
+    keeper = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: 3)
     assert keeper.room(0, now=0.0) > 3
     keeper.close(taken=3)
     assert json.loads(path.read_text()) == {
@@ -203,10 +203,10 @@ def test_without_a_place_for_the_mark_nothing_is_sent_until_there_is_one(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     path = tmp_path / "folder" / "mark"
-    keeper = Resume(path, Mark(SOURCE, INSTANCE, 0, 0), lambda: 0)
+    keeper = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: 0)
     assert [keeper.room(0, now) for now in (1.0, 1.1, 1.0 + EVERY)] == [0, 0, 0]
     path.parent.mkdir()
     assert keeper.room(0, 1.5 + EVERY) == 0
     assert keeper.room(0, 1.1 + 2 * EVERY) > 0
     [line] = [record for record in caplog.records if record.levelno == logging.WARNING]
-    assert line.msg == "mark_unwritten"
+    assert line.msg == "checkpoint_unwritten"

@@ -13,7 +13,7 @@ from typing import TypeVar
 from urllib.parse import quote
 
 from chartproof.cluster.processes.container import Container, Mount
-from tests.apps.faults.cables import Cables, inside
+from tests.apps.faults.network_namespaces import NetworkNamespaces, inside
 from tests.support.broker import LOGIN, SETTINGS, START_S, Broker
 from tests.support.waiting import wait_until
 
@@ -29,7 +29,7 @@ Made = TypeVar("Made")
 class Member(Broker):
     """One of the three. It is not started by its constructor."""
 
-    def __init__(self, name: str, cables: Cables) -> None:
+    def __init__(self, name: str, cables: NetworkNamespaces) -> None:
         self.name = name
         self.address = cables.address(name, "clients")
         self._cables = cables
@@ -99,10 +99,10 @@ cluster_formation.target_cluster_size_hint = {len(NAMES)}
 {"".join(nodes)}"""
 
 
-class Trio:
+class BrokerCluster:
     """The three, running as one cluster."""
 
-    def __init__(self, cables: Cables, members: list[Member]) -> None:
+    def __init__(self, cables: NetworkNamespaces, members: list[Member]) -> None:
         self.cables = cables
         self.members = members
         with ThreadPoolExecutor(len(members)) as starts:
@@ -144,9 +144,9 @@ class Trio:
 
 
 @contextmanager
-def running() -> Iterator[Trio]:
+def running() -> Iterator[BrokerCluster]:
     """Give a cluster of three, and take it away again."""
     with ExitStack() as stack:
-        cables = stack.enter_context(Cables(NAMES))
+        cables = stack.enter_context(NetworkNamespaces(NAMES))
         members = [stack.enter_context(Member(name, cables)) for name in NAMES]
-        yield Trio(cables, members)
+        yield BrokerCluster(cables, members)

@@ -20,9 +20,9 @@ from workers.amqp.address import Host, parse_address
 from workers.amqp.faults import Fault, Retry
 from workers.amqp.link import Link, LinkError, shared_loop
 from workers.amqp.verbatim import verbatim_properties
-from workers.operate import terminal
-from workers.operate.management import PORTS, Management, ManagementError, RefusedError
-from workers.operate.transfer import Queue, Transfer
+from workers.commands import terminal
+from workers.commands.management import PORTS, Management, ManagementError, RefusedError
+from workers.commands.transfer import Queue, Transfer
 from workers.settings import NO_QUEUE, SECRETS_DIR, ConfigError, Settings, load_settings
 from workers.shutdown import Drain, Exit
 
@@ -56,7 +56,7 @@ class Move:
             closing(Link(source, loop, self._drain)) as old,
             closing(Link(target, loop, self._drain)) as new,
         ):
-            transfer = Transfer(old, new, source.window)
+            transfer = Transfer(old, new, source.max_unconfirmed)
             if transfer.is_circular():
                 raise ConfigError(f"--from {old.name} and --to {new.name} are one virtual host")
             api = _management(source, old.host, management)
@@ -193,7 +193,7 @@ def move(arguments: argparse.Namespace) -> Exit:
     """Move messages to the queues of the same name on another broker.
 
     A message leaves the source only after the target confirms it. If the command is interrupted,
-    run it again: up to MQ_WINDOW messages may arrive twice, marked with the header x-republished.
+    run it again: up to MQ_MAX_UNCONFIRMED messages may arrive twice, marked with the header x-republished.
     A kill counts towards the delivery limit of a quorum queue. Exits with 1 if messages are left.
 
     Set MQ_PASSWORD to keep the password out of the process list. It applies to both brokers, like
@@ -204,7 +204,7 @@ def move(arguments: argparse.Namespace) -> Exit:
     if "@" in (arguments.management or ""):
         raise ConfigError("--management: expected a URL without a login; that of --from is used")
     terminal.log_to_stderr(source)
-    drain = Drain(source.grace)
+    drain = Drain(source.shutdown_timeout)
     drain.listen()
     job = Move(arguments.queues, drain, arguments.follow)
     fault = None

@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Any
 
 from workers import dedup, handlers, loader, logs
+from workers.commands.terminal import positive
 from workers.handlers import AnyHandler, takes_batches
 from workers.message import Message
-from workers.operate.terminal import positive
 from workers.produce import source
 from workers.produce.source import Origin
 from workers.settings import ConfigError, Settings
@@ -58,17 +58,17 @@ def _try_handler(handler: AnyHandler, messages: Sequence[Message], seconds: floa
             handler_timeout=seconds,
             batch=many if takes_batches(handler) else None,
             prefetch=many,
-            patience=2 * seconds + 1,
+            timeout=2 * seconds + 1,
         )
     except TimeoutError:
         print(f"it is still running after {2 * seconds:g} s, and cannot be interrupted")
         return False
-    for number, fate in enumerate(consumed.fates, 1):
+    for number, fate in enumerate(consumed.results, 1):
         [(_, result, error)] = fate.attempts
         why = f": {type(error).__name__}: {error}{loader.raised_at(error)}" if error else ""
         end = "ack" if fate.acked else "retry" if result.failed else "dead letter"
         print(f"message {number}  {len(fate.message.body)} bytes  {end}{why}")
-    return all(fate.acked for fate in consumed.fates)
+    return all(fate.acked for fate in consumed.results)
 
 
 def _try_source(origin: Origin, count: int, seconds: float) -> bool:
@@ -76,12 +76,12 @@ def _try_source(origin: Origin, count: int, seconds: float) -> bool:
     given = origin.open(1)
     fault = None
     try:
-        produced = produce(lambda: _up_to_a_list(given), count=count, patience=seconds)
+        produced = produce(lambda: _up_to_a_list(given), count=count, timeout=seconds)
     except SourceFailedError as failed:
         produced, fault = failed.produced, str(failed)
-    for number, message in enumerate(produced.taken, 1):
+    for number, message in enumerate(produced.confirmed, 1):
         print(f"message {number}  {'  '.join(_describe(message))}")
-    taken = len(produced.taken)
+    taken = len(produced.confirmed)
     if fault or taken < count:
         print(fault or f"it ended after {taken} message{'' if taken == 1 else 's'}")
     return fault is None
@@ -134,7 +134,7 @@ def check(arguments: argparse.Namespace) -> Exit:
         case "source":
             origin = source.load(spec, LARGEST) if is_named else source.of(found, spec)
             position = "with" if origin.has_position else "without"
-            what = f"a source {position} a position for MQ_RESUME"
+            what = f"a source {position} a position for MQ_CHECKPOINT_FILE"
         case _:
             dedup.load(spec)
             what = "a deduplication store"

@@ -1,4 +1,4 @@
-"""`workers guard`. Sources: https://www.rabbitmq.com/docs/upgrade, release notes 4.0.1, 4.3.0."""
+"""`workers check-upgrade`. Sources: https://www.rabbitmq.com/docs/upgrade, release notes 4.0.1, 4.3.0."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from time import monotonic
 from typing import Any
 
 from workers.amqp.address import TlsFiles
-from workers.operate.management import (
+from workers.commands.management import (
     Management,
     NoHostError,
     RefusedError,
     UnansweredError,
     add_management,
-    patiently,
     read_login,
+    retry_until,
 )
 from workers.settings import ConfigError
 from workers.shutdown import Exit
@@ -87,7 +87,7 @@ def named(series: Series) -> str:
     return f"{series[0]}.{series[1]}"
 
 
-def guard(arguments: argparse.Namespace) -> Exit:
+def check_upgrade(arguments: argparse.Namespace) -> Exit:
     """Check that the running brokers can be upgraded to a RabbitMQ version.
 
     Exits with 1 and says what to do if the upgrade path is unsupported, feature flags are off, a
@@ -102,9 +102,9 @@ def guard(arguments: argparse.Namespace) -> Exit:
         raise ConfigError(f"--ca {arguments.ca}: {fault}")
     login = read_login(arguments)
     management = Management(arguments.management, *login, files, arguments.server_name)
-    end = monotonic() + arguments.patience
+    end = monotonic() + arguments.timeout
     try:
-        cluster = patiently(lambda: read_cluster(management), end, UnansweredError)
+        cluster = retry_until(lambda: read_cluster(management), end, UnansweredError)
     except NoHostError as error:
         print(f"upgrade guard: no brokers yet, so {target} is safe to install ({error})")
         return Exit.DRAINED
@@ -232,8 +232,8 @@ def _flags(flags: tuple[Flag, ...], running: Version, target: Version) -> Iterat
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
-    """Add the arguments of `guard`."""
-    add_management(command, required=True, patience=60.0)
+    """Add the arguments of `check-upgrade`."""
+    add_management(command, required=True, timeout=60.0)
     command.add_argument(
         "--ca", metavar="FILE", type=Path, help="CA certificates to verify the brokers with"
     )

@@ -97,7 +97,7 @@ class Management:
                 raise UnansweredError(f"{self.url}: {error or type(error).__name__}") from None
 
 
-def patiently(ask: Callable[[], Found], end: float, passing: Passing) -> Found:
+def retry_until(ask: Callable[[], Found], end: float, passing: Passing) -> Found:
     """Retry a call on `passing` errors until the monotonic time `end`."""
     while True:
         try:
@@ -108,13 +108,13 @@ def patiently(ask: Callable[[], Found], end: float, passing: Passing) -> Found:
         sleep(AGAIN)
 
 
-def add_management(command: argparse.ArgumentParser, *, required: bool, patience: float) -> None:
+def add_management(command: argparse.ArgumentParser, *, required: bool, timeout: float) -> None:
     """Add the arguments for the API's URL, login and retry time."""
     command.add_argument(
         "--management", metavar="URL", required=required, help="the brokers' management API"
     )
     command.add_argument(
-        "--login",
+        "--credentials-dir",
         metavar="FOLDER",
         type=Path,
         required=required,
@@ -127,18 +127,18 @@ def add_management(command: argparse.ArgumentParser, *, required: bool, patience
         help="the administrator's name, if that folder has no username file",
     )
     command.add_argument(
-        "--patience",
+        "--timeout",
         metavar="SECONDS",
         type=float,
-        default=patience,
+        default=timeout,
         help="how long to retry failing checks (default %(default)g)",
     )
 
 
 def read_login(arguments: argparse.Namespace) -> tuple[str, str]:
     """Return the administrator's name and password. Raises ConfigError."""
-    username = _file(arguments.login / "username") or arguments.username
-    return username, _file(arguments.login / "password")
+    username = _file(arguments.credentials_dir / "username") or arguments.username
+    return username, _file(arguments.credentials_dir / "password")
 
 
 def _file(path: Path) -> str:
@@ -148,4 +148,4 @@ def _file(path: Path) -> str:
     except FileNotFoundError:
         return ""
     except (OSError, UnicodeDecodeError) as error:
-        raise ConfigError(f"--login: {path}: {error}") from None
+        raise ConfigError(f"--credentials-dir: {path}: {error}") from None

@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 
-from tests.apps.conftest import Bench
-from tests.apps.running import Running
+from tests.apps.conftest import WorkerHarness
+from tests.apps.worker_process import WorkerProcess
 from tests.support.broker import Broker
 
 pytestmark = pytest.mark.needs("broker")
@@ -31,9 +31,9 @@ VALID_S = 6
 
 
 @pytest.fixture
-def benches(broker: Broker) -> Iterator[list[Bench]]:
+def harnesses(broker: Broker) -> Iterator[list[WorkerHarness]]:
     """Give queues for workers that do not disturb each other."""
-    given = [Bench(broker) for _ in range(4)]
+    given = [WorkerHarness(broker) for _ in range(4)]
     for each in given:
         each.declare()
     yield given
@@ -42,21 +42,21 @@ def benches(broker: Broker) -> Iterator[list[Bench]]:
 
 
 @pytest.fixture
-def alarmed() -> Iterator[Bench]:
+def alarmed() -> Iterator[WorkerHarness]:
     """Give a queue on a second broker, whose memory alarm blocks publishers."""
     with Broker() as second:
-        bench = Bench(second)
-        bench.declare()
+        harness = WorkerHarness(second)
+        harness.declare()
         second.ctl("set_vm_memory_high_watermark", "0")
-        yield bench
-        bench.end()
+        yield harness
+        harness.end()
 
 
 @pytest.mark.timeout(STEADY_S + 300)
 def test_workers_in_steady_use_keep_their_connections(
-    benches: list[Bench], broker: Broker, alarmed: Bench
+    harnesses: list[WorkerHarness], broker: Broker, alarmed: WorkerHarness
 ) -> None:
-    busy, secure, patient, large = benches
+    busy, secure, patient, large = harnesses
     tls = broker.tls()
     blocked = alarmed.start("produce", rate=100, heartbeat=2)
     blocked.wait_for("blocked")
@@ -82,10 +82,10 @@ def test_workers_in_steady_use_keep_their_connections(
         assert not worker.find("disconnected")
 
 
-def test_messages_without_number_leave_no_memory_and_no_file(bench: Bench) -> None:
-    producer = bench.start("produce")
+def test_messages_without_number_leave_no_memory_and_no_file(harness: WorkerHarness) -> None:
+    producer = harness.start("produce")
     consumers = [
-        bench.start("consume", handler=handler, audit=False)
+        harness.start("consume", handler=handler, audit=False)
         for handler in ("trial:nothing", "trial:nothing_async")
     ]
     before = footprint(producer, consumers, MESSAGES // 3)
@@ -96,7 +96,7 @@ def test_messages_without_number_leave_no_memory_and_no_file(bench: Bench) -> No
 
 
 def footprint(
-    producer: Running, consumers: list[Running], messages: int
+    producer: WorkerProcess, consumers: list[WorkerProcess], messages: int
 ) -> list[tuple[float, float]]:
     """Return the bytes and open files of each, once so many messages are handled."""
     for consumer in consumers:
@@ -109,22 +109,22 @@ def footprint(
 
 
 def test_a_certificate_that_runs_out_is_taken_anew_from_its_files(
-    bench: Bench, tmp_path: Path
+    harness: WorkerHarness, tmp_path: Path
 ) -> None:
     files = {"tls_cert": tmp_path / "crt", "tls_key": tmp_path / "key"}
 
     def renew(valid: timedelta) -> None:
-        issued = bench.broker.authority.issue("worker", valid=valid)
+        issued = harness.broker.authority.issue("worker", valid=valid)
         for new, file in zip(issued, files.values(), strict=True):
             shutil.copyfile(new, file)
 
-    told: dict[str, Any] = bench.broker.tls() | files
+    told: dict[str, Any] = harness.broker.tls() | files
     renew(timedelta(seconds=VALID_S))
-    producer = bench.start("produce", **told, rate=10)
+    producer = harness.start("produce", **told, rate=10)
     producer.wait_for("confirmed")
     sleep(VALID_S + 1)
     assert not producer.find("disconnected")
-    bench.broker.disconnect()
+    harness.broker.disconnect()
     producer.until(lambda: len(producer.find("disconnected")) > 2, "a refusal of what ran out")
     renew(timedelta(days=1))
     producer.until(lambda: len(producer.find("connected")) > 1, "a new connection")

@@ -19,11 +19,11 @@ from pathlib import Path
 import pytest
 from prometheus_client import CollectorRegistry
 
-from tests.apps.conftest import Bench
-from tests.apps.running import WORKERS, ask
+from tests.apps.conftest import WorkerHarness
+from tests.apps.worker_process import WORKERS, ask
 from workers import TraceContext, health, loader, logs
 from workers.health import CONNECTIONS, Status
-from workers.produce import resume
+from workers.produce import checkpoint
 from workers.settings import ConfigError, load_settings, renewed
 
 
@@ -157,7 +157,7 @@ def test_only_a_mark_to_resume_at_needs_file_locks(
     assert done.returncode == 0, done.stderr
     monkeypatch.setitem(sys.modules, "fcntl", None)
     with pytest.raises(ConfigError, match="file locks"):
-        resume.lock(tmp_path / "mark")
+        checkpoint.lock(tmp_path / "mark")
 
 
 def test_a_module_may_go_to_another_folder_and_seed_what_is_random(
@@ -165,9 +165,11 @@ def test_a_module_may_go_to_another_folder_and_seed_what_is_random(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     (tmp_path / "MQ_URL").write_text("amqp://u:p@host")
-    settings = load_settings({"MQ_SECRETS_DIR": ".", "MQ_CH": "orders", "MQ_RESUME": "mark"})
+    settings = load_settings(
+        {"MQ_SECRETS_DIR": ".", "MQ_QUEUE": "orders", "MQ_CHECKPOINT_FILE": "mark"}
+    )
     monkeypatch.chdir("/")
-    assert renewed(settings).resume == tmp_path / "mark"
+    assert renewed(settings).checkpoint_file == tmp_path / "mark"
     traces = set()
     for _ in range(2):
         random.seed(1)
@@ -178,7 +180,7 @@ def test_a_module_may_go_to_another_folder_and_seed_what_is_random(
 def test_a_pool_of_processes_is_refused_on_windows(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delattr(os, "fork")
     with pytest.raises(ConfigError, match="MQ_POOL=processes: not supported on Windows"):
-        load_settings({"MQ_URL": "amqp://u:p@host", "MQ_CH": "orders", "MQ_POOL": "processes"})
+        load_settings({"MQ_URL": "amqp://u:p@host", "MQ_QUEUE": "orders", "MQ_POOL": "processes"})
 
 
 def test_pythons_own_folder_on_the_path_hides_nothing() -> None:
@@ -214,24 +216,26 @@ def test_several_workers_on_one_machine_have_a_port_each() -> None:
 
 
 @pytest.mark.needs("broker")
-def test_a_handler_may_fork_and_use_a_pool_of_processes(bench: Bench) -> None:
-    produced = bench.produce(5)
-    consumer = bench.start("consume", handler="trial:fork", count=5)
+def test_a_handler_may_fork_and_use_a_pool_of_processes(harness: WorkerHarness) -> None:
+    produced = harness.produce(5)
+    consumer = harness.start("consume", handler="trial:fork", count=5)
     assert consumer.exit_code() == 0
     assert consumer.handled == dict.fromkeys(produced, 1)
     assert [line["on_sigterm"] for line in consumer.find("pooled")] == [repr(signal.SIG_DFL)] * 5
 
 
 @pytest.mark.needs("broker")
-def test_a_thread_that_a_handler_leaves_keeps_no_worker_from_its_end(bench: Bench) -> None:
-    bench.produce(1)
-    consumer = bench.start("consume", handler="trial:leave_a_thread", count=1)
+def test_a_thread_that_a_handler_leaves_keeps_no_worker_from_its_end(
+    harness: WorkerHarness,
+) -> None:
+    harness.produce(1)
+    consumer = harness.start("consume", handler="trial:leave_a_thread", count=1)
     assert consumer.exit_code() == 0
     assert consumer.wait_for("left_running")["threads"] == ["MainThread", "forever"]
 
 
 @pytest.mark.needs("broker")
-def test_a_handler_that_lets_nothing_else_run_is_told(bench: Bench) -> None:
-    bench.produce(1)
-    consumer = bench.start("consume", handler="trial:hold_up_all", heartbeat=1)
+def test_a_handler_that_lets_nothing_else_run_is_told(harness: WorkerHarness) -> None:
+    harness.produce(1)
+    consumer = harness.start("consume", handler="trial:hold_up_all", heartbeat=1)
     assert "MQ_POOL=processes" in consumer.wait_for("stalled")["detail"]

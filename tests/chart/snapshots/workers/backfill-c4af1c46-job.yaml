@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-backfill-53322192
+  name: release-name-rabbitmq-workers-backfill-c4af1c46
   labels:
     app.kubernetes.io/component: backfill
     app.kubernetes.io/instance: release-name
@@ -17,7 +17,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 8ffdd63aaa8df8a528fabb7dd8a1afb3aaea821adb03cd6261ead727534e9223
+        checksum/configmap: 20fae5bb31e319bb2d2102c3570476d41786b49148bd6eff0bbe1a788fc2e572
         checksum/source-code: e703081911bc5b64fa4450e04da950d6473e4e9b74495a6fea5693d7fcefbc12
       labels:
         app.kubernetes.io/component: backfill

@@ -16,12 +16,12 @@ from pika.exceptions import AMQPError, ChannelClosedByBroker
 from workers.amqp.address import Host
 from workers.amqp.faults import judge
 from workers.amqp.session import log_in
-from workers.operate.management import (
+from workers.commands.management import (
     Management,
     ManagementError,
     add_management,
-    patiently,
     read_login,
+    retry_until,
 )
 from workers.settings import Settings, load_settings
 from workers.shutdown import Exit
@@ -47,11 +47,11 @@ def verify(arguments: argparse.Namespace) -> Exit:
     To check a handler without a release, use `workers check`.
     """
     settings = load_settings()
-    end = monotonic() + arguments.patience
+    end = monotonic() + arguments.timeout
     failed = False
     for check in _checks(settings, arguments):
         try:
-            print(f"ok      {patiently(check, end, MAY_PASS)}")
+            print(f"ok      {retry_until(check, end, MAY_PASS)}")
         except MAY_PASS as error:
             failed = True
             print(f"FAILED  {error}")
@@ -63,17 +63,21 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument(
         "--may-not-declare", action="store_true", help="fail if the user can declare a queue"
     )
-    add_management(command, required=False, patience=30.0)
+    add_management(command, required=False, timeout=30.0)
     command.add_argument(
         "--queues",
         metavar="VHOST/NAME=TYPE",
         type=_typed_queue,
         nargs="*",
         default=[],
-        help="required queues, percent-encoded, like %%2F/orders=quorum; needs --login",
+        help="required queues, percent-encoded, like %%2F/orders=quorum; needs --credentials-dir",
     )
     command.add_argument(
-        "--plugins", metavar="NAME", nargs="*", default=[], help="required plugins; needs --login"
+        "--plugins",
+        metavar="NAME",
+        nargs="*",
+        default=[],
+        help="required plugins; needs --credentials-dir",
     )
     command.add_argument(
         "--closed",
@@ -96,7 +100,7 @@ def _checks(settings: Settings, expected: argparse.Namespace) -> Iterator[Callab
     """Yield the checks. Each returns a line to print, or raises FailedError."""
     hosts = settings.broker.hosts
     if expected.management:
-        login = read_login(expected) if expected.login else ("", "")
+        login = read_login(expected) if expected.credentials_dir else ("", "")
         management = Management(
             expected.management, *login, settings.tls_files, settings.tls_server_name
         )
@@ -106,7 +110,7 @@ def _checks(settings: Settings, expected: argparse.Namespace) -> Iterator[Callab
         yield partial(_declares_nothing, settings)
     if expected.management:
         yield partial(_all_joined, management)
-    if expected.management and expected.login:
+    if expected.management and expected.credentials_dir:
         yield partial(_all_imported, management)
         if expected.plugins:
             yield partial(_plugins_run, management, expected.plugins)

@@ -31,8 +31,8 @@ def restricted(broker: Broker) -> Iterator[str]:
     broker.delete_user("restricted")
 
 
-def check(url: str, *words: str, patience: float = 0.0) -> CompletedProcess[str]:
-    return program.run("verify", "--patience", patience, *words, MQ_URL=url, MQ_CH="checked")
+def check(url: str, *words: str, timeout: float = 0.0) -> CompletedProcess[str]:
+    return program.run("verify", "--timeout", timeout, *words, MQ_URL=url, MQ_QUEUE="checked")
 
 
 def test_a_release_in_order_passes_with_a_line_for_each_check(
@@ -65,7 +65,7 @@ def test_what_comes_a_little_late_is_waited_for(broker: Broker) -> None:
     late = Timer(1.5, broker.add_user, ("late", PASSWORD))
     late.start()
     try:
-        result = check(broker.url("late", PASSWORD), patience=30)
+        result = check(broker.url("late", PASSWORD), timeout=30)
     finally:
         late.join()
         broker.delete_user("late")
@@ -108,7 +108,7 @@ def test_a_queue_that_was_there_as_a_classic_one_fails_with_what_follows(
     (tmp_path / "password").write_text("guest")
     broker.declare("old", x_queue_type="classic")
     management = f"http://127.0.0.1:{broker.management_port}"
-    login = ("--management", management, "--login", str(tmp_path), "--username", "guest")
+    login = ("--management", management, "--credentials-dir", str(tmp_path), "--username", "guest")
     result = check(broker.url(), *login, "--queues", "%2F/old=quorum")
     broker.delete("old")
     assert result.returncode == Exit.FAILED
@@ -118,6 +118,6 @@ def test_a_queue_that_was_there_as_a_classic_one_fails_with_what_follows(
 
 def test_a_user_who_may_not_ask_fails_and_is_named(broker: Broker, tmp_path: Path) -> None:
     management = f"http://127.0.0.1:{broker.management_port}"
-    login = ("--management", management, "--login", str(tmp_path), "--username", "nobody")
+    login = ("--management", management, "--credentials-dir", str(tmp_path), "--username", "nobody")
     result = check(broker.url(), *login)
     assert f"FAILED  {management} refuses the user nobody (401)" in result.stdout

@@ -18,9 +18,9 @@ from pika.exceptions import AMQPError
 
 from workers.amqp.faults import Fault, judge
 from workers.amqp.session import connect
+from workers.commands import terminal
 from workers.consume.consumer import LINGER
 from workers.consume.retry import RETRIES, reset_properties
-from workers.operate import terminal
 from workers.settings import ConfigError, load_settings
 from workers.shutdown import Drain, Exit
 
@@ -163,7 +163,7 @@ def redrive(arguments: argparse.Namespace) -> Exit:
     """Move dead letters back to their original queues, or to another queue.
 
     Each message leaves FROM only after its copy is confirmed. The copy has no x-death headers,
-    and its x-redrives header is incremented. Uses the MQ_ variables except MQ_CH. Exits with 1 if
+    and its x-redrives header is incremented. Uses the MQ_ variables except MQ_QUEUE. Exits with 1 if
     some messages could not be moved.
     """
     if arguments.to == arguments.source:
@@ -173,7 +173,7 @@ def redrive(arguments: argparse.Namespace) -> Exit:
     settings = load_settings(queue=arguments.source)
     terminal.log_to_stderr(settings)
     job = Redrive(arguments, settings.confirm_timeout)
-    drain = Drain(settings.grace)
+    drain = Drain(settings.shutdown_timeout)
     drain.listen()
     fault = None
     try:

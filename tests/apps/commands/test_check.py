@@ -9,7 +9,7 @@ import pytest
 
 from tests.apps import program
 from tests.apps.places import told
-from workers.testing.check import kind_of
+from workers.commands.check import kind_of
 
 
 class Checked:
@@ -37,15 +37,15 @@ class Checked:
         ),
         (
             "sources:three",
-            "MQ_SOURCE=sources:three is a source without a position for MQ_RESUME"
+            "MQ_SOURCE=sources:three is a source without a position for MQ_CHECKPOINT_FILE"
             " (sources.py: def three() -> Iterator[str | bytes | Publishing]:)",
         ),
         (
             "sources:numbers",
-            "MQ_SOURCE=sources:numbers is a source with a position for MQ_RESUME"
+            "MQ_SOURCE=sources:numbers is a source with a position for MQ_CHECKPOINT_FILE"
             " (sources.py: def numbers(start: int) -> Iterator[str]:)",
         ),
-        ("counter", "MQ_SOURCE=counter is a source with a position for MQ_RESUME"),
+        ("counter", "MQ_SOURCE=counter is a source with a position for MQ_CHECKPOINT_FILE"),
         ("workers.dedup:Recent", "MQ_DEDUP=workers.dedup:Recent is a deduplication store"),
     ],
 )

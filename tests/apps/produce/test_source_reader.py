@@ -12,7 +12,7 @@ import pytest
 from tests.support.waiting import wait_until
 from workers import Publishing
 from workers.message import Outgoing, outgoing
-from workers.produce.source import Intake
+from workers.produce.source import SourceReader
 
 PATIENCE = 60.0
 
@@ -21,11 +21,11 @@ def made(given: object, number: int) -> Outgoing:
     return outgoing(given, f"a-{number}", sequence=number)
 
 
-def intake(given: Iterable[object], ahead: int = 5, limit: int = 0, after: int = 0) -> Intake:
-    return Intake(given, made, ahead, limit, after)
+def reader(given: Iterable[object], ahead: int = 5, limit: int = 0, after: int = 0) -> SourceReader:
+    return SourceReader(given, made, ahead, limit, after)
 
 
-def take_all(source: Intake, at_once: int = 9) -> list[bytes]:
+def take_all(source: SourceReader, at_once: int = 9) -> list[bytes]:
     """Take what comes until the end, as the I/O thread does."""
     taken: list[bytes] = []
 
@@ -44,7 +44,7 @@ def counted(seen: list[int]) -> Iterator[str]:
 
 
 def test_messages_are_numbered_from_where_a_run_goes_on() -> None:
-    source = intake(["a", "b"], after=5)
+    source = reader(["a", "b"], after=5)
     wait_until(lambda: source.at_hand == 2)
     assert [(each.sequence, each.id, each.body) for each in source.take(9)] == [
         (6, "a-6", b"a"),
@@ -54,13 +54,13 @@ def test_messages_are_numbered_from_where_a_run_goes_on() -> None:
 
 
 def test_a_run_that_was_through_takes_nothing() -> None:
-    source = intake(counted([]), limit=9, after=9)
+    source = reader(counted([]), limit=9, after=9)
     assert source.over
     assert take_all(source) == []
 
 
 def test_what_can_be_read_again_is_not_at_hand() -> None:
-    source = Intake(["a"], made, ahead=5, has_position=True)
+    source = SourceReader(["a"], made, ahead=5, has_position=True)
     wait_until(lambda: source.take(0) == [] and not source.over)
     assert source.at_hand == 0
     assert take_all(source) == [b"a"]
@@ -68,7 +68,7 @@ def test_what_can_be_read_again_is_not_at_hand() -> None:
 
 def test_no_more_is_read_ahead_than_the_bound() -> None:
     seen: list[int] = []
-    source = intake(counted(seen))
+    source = reader(counted(seen))
     wait_until(lambda: source.at_hand == 5)
     sleep(0.05)
     assert len(seen) == 5
@@ -79,7 +79,7 @@ def test_no_more_is_read_ahead_than_the_bound() -> None:
 
 
 def test_no_more_bytes_are_held_than_may_be_until_they_are_confirmed() -> None:
-    source = Intake(["a" * 6, "b" * 6, "c" * 6, "d"], made, ahead=5, most_bytes=10)
+    source = SourceReader(["a" * 6, "b" * 6, "c" * 6, "d"], made, ahead=5, most_bytes=10)
     wait_until(lambda: source.at_hand == 2)
     taken = source.take(9)
     sleep(0.05)
@@ -100,7 +100,7 @@ def test_no_more_is_read_than_the_limit_and_the_source_is_closed() -> None:
         finally:
             closed.set()
 
-    assert take_all(intake(source(), ahead=2, limit=3)) == [b"0", b"1", b"2"]
+    assert take_all(reader(source(), ahead=2, limit=3)) == [b"0", b"1", b"2"]
     assert closed.wait(PATIENCE)
 
 
@@ -112,7 +112,7 @@ def noting(*lists: list[str], noted: list[int]) -> Iterator[list[str]]:
 
 def test_a_source_goes_on_after_a_list_once_all_of_it_is_confirmed() -> None:
     noted: list[int] = []
-    source = intake(noting(["a", "b"], ["c"], noted=noted), ahead=1)
+    source = reader(noting(["a", "b"], ["c"], noted=noted), ahead=1)
     wait_until(lambda: source.at_hand == 2)
     source.take(1)
     source.confirm()
@@ -130,7 +130,7 @@ def test_a_source_goes_on_after_a_list_once_all_of_it_is_confirmed() -> None:
 
 def test_a_list_that_the_limit_cuts_is_not_noted_as_confirmed() -> None:
     noted: list[int] = []
-    source = intake(noting(["a", "b"], noted=noted), limit=1)
+    source = reader(noting(["a", "b"], noted=noted), limit=1)
     assert take_all(source) == [b"a"]
     source.confirm()
     source.close()
@@ -144,7 +144,7 @@ def test_news_come_with_the_first_message_after_none_and_with_the_end() -> None:
         go.wait()
         yield "late"
 
-    source = intake(late())
+    source = reader(late())
     source.tell(news.set)
     assert source.take(5) == []
     go.set()
@@ -159,7 +159,7 @@ def test_nobody_hears_of_news_after_the_session() -> None:
         go.wait()
         yield "late"
 
-    source = intake(late())
+    source = reader(late())
     source.tell(lambda: heard.append("news"))
     source.tell(None)
     go.set()
@@ -169,7 +169,7 @@ def test_nobody_hears_of_news_after_the_session() -> None:
 
 def test_after_a_stop_what_was_read_is_still_given_and_nothing_more_is_read() -> None:
     seen: list[int] = []
-    source = intake(counted(seen), ahead=3)
+    source = reader(counted(seen), ahead=3)
     wait_until(lambda: source.at_hand == 3)
     source.stop()
     assert not source.over
@@ -186,7 +186,7 @@ def test_what_the_source_gave_as_it_was_stopped_is_still_given() -> None:
         go.wait()
         return made(given, number)
 
-    source = Intake([["a", "b"], ["c"]], make, ahead=5)
+    source = SourceReader([["a", "b"], ["c"]], make, ahead=5)
     assert begun.wait(PATIENCE)
     stop = Thread(target=source.stop)
     stop.start()
@@ -210,17 +210,17 @@ def test_a_source_holds_the_end_up_no_longer_than_it_may(
         finished.set()
         yield "late"
 
-    intake(source()).close()
+    reader(source()).close()
     assert finished.is_set() == (takes_s < allowed_s)
     released.set()
 
 
 def test_every_message_of_a_fast_source_comes_once_and_in_order() -> None:
     given = [b"%d" % number for number in range(5_000)]
-    assert take_all(intake(given, ahead=50), at_once=30) == given
+    assert take_all(reader(given, ahead=50), at_once=30) == given
 
 
-def failure(source: Intake, caplog: pytest.LogCaptureFixture) -> str:
+def failure(source: SourceReader, caplog: pytest.LogCaptureFixture) -> str:
     """Return what is told of the second message."""
     [fields] = [vars(each)["fields"] for each in caplog.records if each.msg == "source_failed"]
     assert fields["sequence"] == 2
@@ -237,7 +237,7 @@ def fails_after(*given: object, error: BaseException) -> Iterator[object]:
 def test_a_source_that_raises_is_over_after_what_it_gave(
     error: BaseException, caplog: pytest.LogCaptureFixture
 ) -> None:
-    source = intake(fails_after("a", error=error))
+    source = reader(fails_after("a", error=error))
     wait_until(lambda: source.failure)
     assert not source.over
     assert take_all(source) == [b"a"]
@@ -273,10 +273,10 @@ def test_what_cannot_be_published_ends_it_and_says_which_message_it_is(
 ) -> None:
     caplog.set_level(logging.ERROR)
     messages = [b"a", given, b"c"]
-    source = intake([messages] if in_a_list else messages)
+    source = reader([messages] if in_a_list else messages)
     assert take_all(source) == [b"a"]
     assert failure(source, caplog).startswith(detail)
 
 
 def test_any_bytes_are_a_body() -> None:
-    assert take_all(intake([bytearray(b"a"), memoryview(b"b")])) == [b"a", b"b"]
+    assert take_all(reader([bytearray(b"a"), memoryview(b"b")])) == [b"a", b"b"]

@@ -30,7 +30,7 @@ Line = dict[str, Any]
 Found = TypeVar("Found")
 
 
-class Running:
+class WorkerProcess:
     """A worker process. `variables` are given without their MQ_.
 
     It runs in the network namespace `network`, by its file, if there is one.

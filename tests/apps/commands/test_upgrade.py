@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from workers.operate.guard import Cluster, Flag, Version, refusals, route
+from workers.commands.check_upgrade import Cluster, Flag, Version, refusals, route
 
 GOOD = (Flag("khepri_db", enabled=True, stable=True), Flag("rabbitmq_4.2.0", True, True))
 

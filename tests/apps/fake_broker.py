@@ -44,7 +44,7 @@ class Conversation:
             self._read()
         self._data = self._data[HEADER_BYTES:]
         capabilities = {"basic.nack": True, "publisher_confirms": True, "connection.blocked": True}
-        properties = {"product": "impostor", "capabilities": capabilities}
+        properties = {"product": "fake_broker", "capabilities": capabilities}
         self.send(spec.Connection.Start(server_properties=properties, mechanisms="PLAIN"))
 
     def open_channel(self) -> None:
@@ -106,7 +106,7 @@ class Conversation:
 Script = Callable[[Conversation], None]
 
 
-class Impostor:
+class FakeBroker:
     """Has a script for each connection in turn, and the last one for all that follow."""
 
     def __init__(self, *scripts: Script) -> None:
@@ -130,7 +130,7 @@ class Impostor:
         """How many connections there were."""
         return len(self._clients)
 
-    def __enter__(self) -> Impostor:
+    def __enter__(self) -> FakeBroker:
         return self
 
     def __exit__(

@@ -7,10 +7,10 @@ from time import sleep
 
 import pytest
 
+from tests.apps.fake_broker import Conversation, FakeBroker, Script
 from tests.apps.faults import wrong
 from tests.apps.faults.flow import Flow
-from tests.apps.impostor import Conversation, Impostor, Script
-from tests.apps.running import Running
+from tests.apps.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -23,16 +23,16 @@ MAY_GROW = 48 * 1024 * 1024
 def test_a_fake_broker_sends_invalid_frames(flow: Flow) -> None:
     flow.settings["confirm_timeout"] = 1
     flow.settings["reconnect_wait"] = 0.05
-    port = flow.bench.broker.amqp_port
+    port = flow.harness.broker.amqp_port
     with (
-        Impostor(*scripts(wrong.LOGIN), lambda peer: peer.pass_on(port)) as one,
-        Impostor(*scripts(wrong.LOGIN), lambda peer: peer.pass_on(port)) as two,
+        FakeBroker(*scripts(wrong.LOGIN), lambda peer: peer.pass_on(port)) as one,
+        FakeBroker(*scripts(wrong.LOGIN), lambda peer: peer.pass_on(port)) as two,
     ):
         producer, consumer = flow.produce(url=one.url), flow.consume(url=two.url)
         before = {worker: memory(worker) for worker in (producer, consumer)}
-        for worker, impostor in ((producer, one), (consumer, two)):
-            wrongs = len(impostor.scripts) - 1
-            worker.until(lambda: impostor.done >= wrongs, "an end of all conversations")  # noqa: B023
+        for worker, fake_broker in ((producer, one), (consumer, two)):
+            wrongs = len(fake_broker.scripts) - 1
+            worker.until(lambda: fake_broker.done >= wrongs, "an end of all conversations")  # noqa: B023
         flow.recovers(within=10.0)
         for worker in (producer, consumer):
             assert memory(worker) - before[worker] < MAY_GROW
@@ -65,6 +65,6 @@ def staying(script: Script) -> Script:
     return then_stay
 
 
-def memory(worker: Running) -> float:
+def memory(worker: WorkerProcess) -> float:
     """Return the bytes that a worker has in memory."""
     return worker.metric("resident_memory_bytes", of="process")

@@ -1,4 +1,4 @@
-"""`workers guard`, before a real RabbitMQ and before APIs of releases that are older."""
+"""`workers check-upgrade`, before a real RabbitMQ and before APIs of releases that are older."""
 
 from __future__ import annotations
 
@@ -28,8 +28,17 @@ def login(tmp_path: Path) -> Path:
 
 
 def guard(url: str, version: str, login: Path, *more: str) -> CompletedProcess[str]:
-    words = ("--management", url, "--login", login, "--version", version, "--patience", "0")
-    return program.run("guard", *words, *more)
+    words = (
+        "--management",
+        url,
+        "--credentials-dir",
+        login,
+        "--version",
+        version,
+        "--timeout",
+        "0",
+    )
+    return program.run("check-upgrade", *words, *more)
 
 
 @pytest.mark.needs("broker")
