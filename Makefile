@@ -82,7 +82,7 @@ format: .venv/ready ## fix and format the code with ruff
 # because Python 3.11 stalls traced code while an interrupt is pending.
 coverage: .venv/ready ## measure worker coverage; select tests with ONLY; needs a broker
 	$(BIN)/coverage erase
-	$(BIN)/coverage run -m pytest -k "not cannot_be_interrupted" --ignore=tests/apps/amqp/test_leaks.py \
+	$(BIN)/coverage run -m pytest -k "not uninterruptible" --ignore=tests/apps/amqp/test_leaks.py \
 	  $(or $(ONLY),tests/apps tests/pages/test_workers_page.py)
 	$(BIN)/coverage combine --quiet
 	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)

@@ -1,27 +1,24 @@
-"""A RabbitMQ producer and consumer with at-least-once delivery.
-
-Write a Handler, BatchHandler, Source or Dedup, and test it with `workers.testing`.
-"""
-
-from workers.consume.deadline import HandlerTimeout
 from workers.dedup import Dedup
-from workers.handlers import BatchHandler, Handler
-from workers.message import Body, Message, PartialBatchFailure, Publishing, Reject
-from workers.produce.publisher import (
-    Publisher,
+from workers.errors import (
+    BadMessageError,
+    ConfigError,
+    HandlerTimeout,
+    PartialBatchFailure,
     PublishError,
     RefusedError,
+    Reject,
     UnconfirmedError,
     UnroutableError,
-    publish,
-    publish_async,
-    publish_many,
+    WorkersError,
 )
+from workers.handlers import BatchHandler, Handler
+from workers.message import Body, Message, Publishing
 from workers.produce.source import PositionedSource, Source
-from workers.settings import ConfigError
+from workers.publishing import Publisher, publish, publish_async, publish_many
 from workers.tracing import TraceContext
 
 __all__ = [
+    "BadMessageError",
     "BatchHandler",
     "Body",
     "ConfigError",
@@ -40,6 +37,7 @@ __all__ = [
     "TraceContext",
     "UnconfirmedError",
     "UnroutableError",
+    "WorkersError",
     "publish",
     "publish_async",
     "publish_many",

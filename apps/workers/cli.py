@@ -10,26 +10,28 @@ import sys
 import textwrap
 import threading
 from collections.abc import Callable
+from contextlib import closing
 from typing import Any, NoReturn
 
 from workers import dedup, handlers, health, logs
+from workers.amqp.background import BackgroundPublisher
+from workers.amqp.properties import keeping_bytes
 from workers.amqp.session import Role, Session
-from workers.amqp.worker import Worker
-from workers.commands import check, check_upgrade, move, redrive, verify
+from workers.commands import check, check_upgrade, dead, move, verify
 from workers.consume.consumer import Consumer
-from workers.consume.executor import Executor
-from workers.health import ConsumerMetrics, Metrics, ProducerMetrics
+from workers.consume.runners import create_runner
+from workers.errors import ConfigError
+from workers.metrics import ConsumerMetrics, Metrics, ProducerMetrics
 from workers.produce.producer import create_producer
-from workers.produce.publisher import Line
 from workers.settings import (
     NO_QUEUE,
-    ConfigError,
     Settings,
     load_settings,
     renewed,
     variable_groups,
 )
 from workers.shutdown import Drain, Exit, end_children
+from workers.worker import Worker
 
 
 def produce(settings: Settings) -> Exit:
@@ -50,15 +52,15 @@ def consume(settings: Settings) -> Exit:
     finishes the running handlers and requeues the other messages.
     """
     handler = handlers.load(settings.handler)
-    executor = Executor(settings, handler, dedup.load(settings.dedup) if settings.dedup else None)
+    store = dedup.load(settings.dedup) if settings.dedup else None
     metrics = ConsumerMetrics()
     anywhere = settings.model_copy(update={"queue": NO_QUEUE})
-    retries = Line(lambda: renewed(anywhere))
-    try:
-        return _work(settings, Consumer(settings, executor, metrics, retries.send), metrics)
-    finally:
-        executor.close()
-        retries.close()
+    with (
+        keeping_bytes(),
+        closing(BackgroundPublisher(lambda: renewed(anywhere))) as sender,
+        closing(create_runner(settings, handler, store)) as runner,
+    ):
+        return _work(settings, Consumer(settings, runner, metrics, sender), metrics)
 
 
 class Waiter(Role):
@@ -120,16 +122,20 @@ def main() -> None:
     arguments = _parser().parse_args()
     try:
         code = arguments.run(arguments)
+        sys.stdout.flush()
     except ConfigError as error:
         sys.stderr.write(f"{error}\n")
         code = Exit.MISCONFIGURED
+    except BrokenPipeError:  # The reader has gone, as after `| head`.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        code = Exit.FAILED
     except Exception as error:
         logs.event("crashed", logging.CRITICAL, error=error, detail=f"{error}")
         code = Exit.FAILED
-    _leave(code)
+    _exit(code)
 
 
-def _leave(code: Exit) -> NoReturn:
+def _exit(code: Exit) -> NoReturn:
     """Exit, even if a handler left threads or processes running."""
 
     def insist() -> None:
@@ -159,7 +165,7 @@ def _parser() -> argparse.ArgumentParser:
         command.epilog = _variables(worker.__name__)
         command.set_defaults(run=lambda _arguments, worker=worker: worker(_settings()))
     check.add_arguments(_command(commands, check.check))
-    redrive.add_arguments(_command(commands, redrive.redrive))
+    dead.add_arguments(_command(commands, dead.dead))
     move.add_arguments(_command(commands, move.move))
     verify.add_arguments(_command(commands, verify.verify))
     check_upgrade.add_arguments(_command(commands, check_upgrade.check_upgrade))
@@ -170,11 +176,11 @@ def _variables(command: str | None = None) -> str:
     """Return the help for all variables, or for one command's."""
     lines = ["Settings are environment variables. Times are in seconds."]
     for title, group in variable_groups().items():
-        if command and title.startswith("workers ") and title != f"workers {command}":
+        if command and title.startswith("workers ") and not title.startswith(f"workers {command}"):
             continue
         lines += ["", f"{title}:"]
         for name, text in group.items():
-            lines += textwrap.wrap(f"  {name:18}  {text}", WIDTH, subsequent_indent=" " * 22)
+            lines += textwrap.wrap(f"  {name:26}  {text}", WIDTH, subsequent_indent=" " * 30)
     return "\n".join(lines)
 
 

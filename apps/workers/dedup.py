@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import inspect
 from collections import OrderedDict
+from concurrent.futures import Future
 from threading import Lock
 from typing import Any, Protocol
 
 from workers import loader
+from workers.message import Message
 
 VARIABLE = "MQ_DEDUP"
 METHODS = ("seen", "add")
@@ -46,6 +48,28 @@ class Recent:
             self._ids.move_to_end(message_id)
             if len(self._ids) > self._size:
                 self._ids.popitem(last=False)
+
+
+def unseen(dedup: Dedup, messages: list[Message]) -> list[Message]:
+    """Leave out the redelivered and republished messages that the store has seen."""
+    return [it for it in messages if not (it.id and it.repeated and _result(dedup.seen(it.id)))]
+
+
+def record(dedup: Dedup, messages: list[Message]) -> None:
+    """Add handled messages to the store."""
+    for message in messages:
+        if message.id:
+            _result(dedup.add(message.id))  # type: ignore[func-returns-value]
+
+
+def _result(returned: object) -> object:
+    """Refuse an answer that is still to come: it would count as true. Raises TypeError."""
+    if inspect.iscoroutine(returned):
+        returned.close()
+    if inspect.isawaitable(returned) or isinstance(returned, Future):
+        kind = type(returned).__name__
+        raise TypeError(f"the deduplication store returned a {kind}; expected a plain result")
+    return returned
 
 
 def load(spec: str) -> Dedup:

@@ -11,6 +11,7 @@ from workers import loader, logs
 from workers.message import Message
 
 VARIABLE = "MQ_HANDLER"
+LOGGED_BYTES = 1000
 ONE = "one parameter: message: Message, or messages: list[Message]"
 
 
@@ -18,8 +19,8 @@ class Handler(Protocol):
     """A function for MQ_HANDLER that takes one message.
 
     Returning acknowledges it, Reject dead-letters it, and any other exception retries it.
-    `message.repeated` marks a possible duplicate. Plain handlers run in MQ_CONCURRENCY threads. Async
-    handlers share one event loop, up to MQ_PREFETCH at a time.
+    `message.repeated` marks a possible duplicate. Up to MQ_CONCURRENCY run at a time: plain
+    handlers in threads, async handlers as tasks on one event loop.
     """
 
     def __call__(self, message: Message, /) -> object:
@@ -29,7 +30,7 @@ class Handler(Protocol):
 class BatchHandler(Protocol):
     """A handler whose parameter is annotated `list[Message]`. It gets 1 to MQ_BATCH messages.
 
-    Returning acknowledges them all. PartialBatchFailure fails some; any other exception fails all.
+    Returning acknowledges them all. PartialBatchFailure fails some, and other exceptions all.
     """
 
     def __call__(self, messages: list[Message], /) -> object:
@@ -40,8 +41,9 @@ AnyHandler: TypeAlias = Handler | BatchHandler
 
 
 def log_message(message: Message) -> None:
-    """Log the body: the default handler."""
-    logs.event("message", body=message.body.decode(errors="replace"), **logs.about(message))
+    """Log the start of the body and its size: the default handler."""
+    start = message.body[:LOGGED_BYTES].decode(errors="replace")
+    logs.event("message", body=start, size=len(message.body), **logs.about(message))
 
 
 def load(spec: str) -> AnyHandler:
@@ -55,6 +57,11 @@ def check(handler: Callable[..., Any], spec: str) -> None:
     """Raise ConfigError if a callable can't be a handler."""
     if why := _fault(handler):
         raise loader.fault(VARIABLE, spec, f"{why}{loader.where(handler)}")
+
+
+def is_async(handler: Callable[..., Any]) -> bool:
+    """Return True for an `async def`, also in a partial or as an object's `__call__`."""
+    return inspect.iscoroutinefunction(loader.routine(handler))
 
 
 def takes_batches(handler: Callable[..., Any]) -> bool:

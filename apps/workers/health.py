@@ -1,29 +1,20 @@
-"""Liveness, readiness and metrics, and the server that reports them."""
+"""Liveness and readiness, and the server that reports them and the metrics."""
 
 from __future__ import annotations
 
 import os
 import socket
-from collections.abc import Callable
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread
 from time import monotonic
 from typing import Any
 
-from prometheus_client import (
-    REGISTRY,
-    CollectorRegistry,
-    Counter,
-    Gauge,
-    Histogram,
-    generate_latest,
-)
+from prometheus_client import REGISTRY, CollectorRegistry, generate_latest
 from prometheus_client.exposition import CONTENT_TYPE_LATEST
 
 from workers import logs
-from workers.consume.result import Result
-from workers.settings import ConfigError
+from workers.errors import ConfigError
 from workers.shutdown import own
 
 LIVE_WITHIN = 10.0
@@ -150,76 +141,3 @@ def _listen(port: int) -> socket.socket:
     dual = socket.has_dualstack_ipv6()
     family = socket.AF_INET6 if dual else socket.AF_INET
     return socket.create_server(("", port), family=family, dualstack_ipv6=dual)
-
-
-NAMESPACE = "workers"
-LATENCIES = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60)
-
-
-class Metrics:
-    """The connection metrics of producers and consumers."""
-
-    def __init__(self) -> None:
-        self.status = status = Status()
-        """The state behind the probes."""
-        self.registry = CollectorRegistry()
-        self.disconnects = self._counter(
-            "disconnects_total", "Connections that ended with an error", "reason"
-        )
-        self.gauge("connected", "1 while a session is open", lambda: status.connected)
-        self.gauge("blocked", "1 while the broker blocks publishers", lambda: status.blocked)
-        self.gauge("ready", "1 while messages can flow", lambda: status.unready is None)
-
-    def gauge(self, name: str, text: str, value: Callable[[], float]) -> None:
-        """Register a gauge that calls `value` at each scrape."""
-        Gauge(name, text, namespace=NAMESPACE, registry=self.registry).set_function(value)
-
-    def _counter(self, name: str, text: str, *labels: str) -> Counter:
-        return Counter(name, text, labels, namespace=NAMESPACE, registry=self.registry)
-
-    def _histogram(self, name: str, text: str) -> Histogram:
-        return Histogram(name, text, namespace=NAMESPACE, registry=self.registry, buckets=LATENCIES)
-
-
-class ProducerMetrics(Metrics):
-    """A producer's metrics."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self.published = self._counter("published_total", "Messages sent, including resends")
-        self.expected = self._counter(
-            "expected_published_total", "Messages expected at MQ_RATE; 0 without a limit"
-        )
-        self.republished = self._counter("republished_total", "Messages sent again")
-        self.confirmed = self._counter("confirmed_total", "Messages the broker confirmed")
-        self.nacked = self._counter("nacked_total", "Messages the broker refused")
-        self.returned = self._counter("returned_total", "Messages that reached no queue")
-        self.backpressure_seconds = self._counter(
-            "backpressure_seconds_total",
-            "Time spent blocked by an alarm or backing off",
-            "reason",
-        )
-        self.confirm_seconds = self._histogram(
-            "confirm_seconds", "Confirm latency, for the oldest message in each confirm"
-        )
-
-
-class ConsumerMetrics(Metrics):
-    """A consumer's metrics."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self.consumed = self._counter("consumed_total", "Messages by result", "result")
-        self.redelivered = self._counter("redelivered_total", "Redelivered messages")
-        self.duplicates = self._counter("duplicates_total", "Duplicates that were skipped")
-        self.retried = self._counter("retried_total", "Messages sent to the retry queue")
-        self.stale = self._counter("stale_acks_total", "Messages finished after a disconnect")
-        self.handler_seconds = self._histogram("handler_seconds", "How long a handler ran")
-        self._results: dict[Result, Counter] = {Result.DUPLICATE: self.duplicates}
-        for result in set(Result) - {Result.DUPLICATE}:
-            self._results[result] = self.consumed.labels(result.value)
-
-    def count(self, result: Result, seconds: float) -> None:
-        """Count a result and the handler's duration."""
-        self._results[result].inc()
-        self.handler_seconds.observe(seconds)

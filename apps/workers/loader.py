@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, get_type_hints
 
-from workers.settings import ConfigError
+from workers.errors import ConfigError
 
 OWN = (f"{Path(__file__).parent}/", f"{Path(importlib.__file__).parent}/", "<frozen ")
 """Path prefixes of frames that are not user code."""

@@ -11,20 +11,15 @@ from typing import Any, NamedTuple, TypeAlias, TypedDict
 from pika import BasicProperties, spec
 from pika.exceptions import UnsupportedAMQPFieldException
 
+from workers.errors import BadMessageError
+from workers.headers import ORIGINAL_EXCHANGE, ORIGINAL_ROUTING_KEY, REPUBLISHED, read_text
 from workers.tracing import TraceContext
-
-REPUBLISHED = "x-republished"
-"""The header that marks a message as published before, with the same id."""
-ORIGIN = "x-origin"
-"""The header with a republished message's original exchange and routing key."""
-AUDIT_ID = "x-audit-id"
-"""The header with the audit's id, for a message whose source set its own id."""
 
 
 class Message:
     """A delivered message. Two are equal only when they are the same delivery."""
 
-    __slots__ = ("body", "exchange", "properties", "received", "redelivered", "routing_key")
+    __slots__ = ("attempt", "body", "exchange", "properties", "redelivered", "routing_key")
 
     def __init__(
         self,
@@ -33,15 +28,16 @@ class Message:
         redelivered: bool = False,
         content_type: str | None = None,
         headers: Mapping[str, Any] | None = None,
+        attempt: int = 1,
     ) -> None:
         """Create a message, for example to test a handler."""
         self.body = body
-        self.received = body
-        """The original body, which a retry sends even if the handler replaced `body`."""
+        self.attempt = attempt
+        """1 for the first attempt, 2 for the first retry. Crashes and lost connections count."""
         self.redelivered = redelivered
         """True if the broker may have delivered it before."""
         self.exchange = self.routing_key = ""
-        """Where it was published to. The default exchange is the empty string."""
+        """How the broker routed this delivery. The default exchange is the empty string."""
         self.properties = BasicProperties(
             message_id=id, content_type=content_type, headers=dict(headers) if headers else None
         )
@@ -53,9 +49,6 @@ class Message:
         message = cls(body, redelivered=method.redelivered)
         message.exchange, message.routing_key = method.exchange, method.routing_key
         message.properties = properties
-        match message.headers.get(ORIGIN):
-            case [str(exchange), str(routing_key)]:
-                message.exchange, message.routing_key = exchange, routing_key
         return message
 
     @property
@@ -72,6 +65,18 @@ class Message:
     def headers(self) -> Mapping[str, Any]:
         """The headers; empty when there are none."""
         return self.properties.headers or {}
+
+    @property
+    def original_exchange(self) -> str:
+        """The exchange before a retry queue, redrive or move. Any publisher can forge it."""
+        claimed = read_text(self.headers, ORIGINAL_EXCHANGE)
+        return self.exchange if claimed is None else claimed
+
+    @property
+    def original_routing_key(self) -> str:
+        """The routing key before a retry queue, redrive or move. Any publisher can forge it."""
+        claimed = read_text(self.headers, ORIGINAL_ROUTING_KEY)
+        return self.routing_key if claimed is None else claimed
 
     @property
     def repeated(self) -> bool:
@@ -93,21 +98,6 @@ def _text(given: str | bytes | None) -> str | None:
     return given.decode(errors="backslashreplace") if isinstance(given, bytes) else given
 
 
-class Reject(Exception):  # noqa: N818 (an instruction, not an error)
-    """Raise this in a handler to dead-letter a message without retries."""
-
-
-class PartialBatchFailure(Exception):  # noqa: N818 (an answer, not an error)
-    """Raise this in a batch handler to fail some messages and acknowledge the rest.
-
-    `errors` maps messages to exceptions. Reject dead-letters one; anything else retries it.
-    """
-
-    def __init__(self, errors: Mapping[Message, Exception]) -> None:
-        super().__init__(f"{len(errors)} messages failed")
-        self.errors = dict(errors)
-
-
 class Properties(TypedDict, total=False):
     """The optional fields of Publishing, as keyword arguments."""
 
@@ -118,6 +108,12 @@ class Properties(TypedDict, total=False):
     correlation_id: str | None
     priority: int | None
     expiration: float | None
+    content_encoding: str | None
+    type: str | None
+    app_id: str | None
+    user_id: str | None
+    timestamp: int | None
+    persistent: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,6 +134,18 @@ class Publishing:
     """Higher priorities are delivered first. The range depends on the queue type and version."""
     expiration: float | None = None
     """Seconds that it may wait in a queue; then it is dropped, or dead-lettered."""
+    content_encoding: str | None = None
+    """Such as gzip."""
+    type: str | None = None
+    """The kind of message, such as order.placed."""
+    app_id: str | None = None
+    """Default: MQ_APP_ID."""
+    user_id: str | None = None
+    """The broker refuses it unless it is the publisher's username."""
+    timestamp: int | None = None
+    """Seconds since 1970. Default: now."""
+    persistent: bool = True
+    """False lets a classic queue lose it when the broker restarts."""
 
 
 Body: TypeAlias = bytes | str | Publishing
@@ -147,15 +155,26 @@ Body: TypeAlias = bytes | str | Publishing
 CONTENT_TYPE = "text/plain"
 LONGEST_SHORT_STRING = 255
 """Bytes; AMQP 0-9-1 has one byte for the length of an id or a content type."""
-LARGEST_HEADERS = spec.FRAME_MAX_SIZE - 2048
+FRAME_RESERVE = 2048
+"""Bytes of a frame to leave for the other properties, and for what the broker adds."""
+LARGEST_HEADERS = spec.FRAME_MAX_SIZE - FRAME_RESERVE
 """Bytes: all properties have to fit into one frame, and headers are the only large ones."""
 LONGEST_EXPIRATION = (2**32 - 1) // 1000
 """Seconds; RabbitMQ's limit."""
 HIGHEST_PRIORITY = 255
-
-
-class BadMessageError(ValueError):
-    """A message can't be published."""
+LATEST_TIMESTAMP = 2**63 - 1
+PERSISTENT, TRANSIENT = spec.PERSISTENT_DELIVERY_MODE, spec.TRANSIENT_DELIVERY_MODE
+TEXTS = (
+    "id",
+    "content_type",
+    "content_encoding",
+    "reply_to",
+    "correlation_id",
+    "type",
+    "app_id",
+    "user_id",
+)
+"""The fields of Publishing that are short strings."""
 
 
 class Outgoing(NamedTuple):
@@ -164,7 +183,7 @@ class Outgoing(NamedTuple):
     body: bytes
     properties: BasicProperties
     sequence: int = 0
-    """Its position in the source, from 1."""
+    """The sender's own number for it, such as its position in the source."""
 
     @property
     def id(self) -> str:
@@ -196,14 +215,17 @@ def outgoing(
     properties = BasicProperties(
         content_type=message.content_type or CONTENT_TYPE,
         headers=dict(message.headers) if message.headers else None,
-        delivery_mode=spec.PERSISTENT_DELIVERY_MODE,
+        delivery_mode=PERSISTENT if message.persistent else TRANSIENT,
         priority=message.priority,
         correlation_id=message.correlation_id,
         reply_to=message.reply_to,
         expiration=None if message.expiration is None else str(int(message.expiration * 1000)),
         message_id=default_id if message.id is None else message.id,
-        timestamp=int(time()),
-        app_id=app_id,
+        timestamp=int(time()) if message.timestamp is None else message.timestamp,
+        content_encoding=message.content_encoding,
+        type=message.type,
+        app_id=message.app_id or app_id,
+        user_id=message.user_id,
     )
     return Outgoing(_body(message.body), properties, sequence)
 
@@ -219,8 +241,10 @@ def _body(given: object) -> bytes:
 
 def _check(given: Publishing) -> None:
     """Refuse properties that cannot be encoded."""
-    for name in ("id", "content_type", "reply_to", "correlation_id"):
-        check_text(name, getattr(given, name))
+    for name in TEXTS:
+        if (text := getattr(given, name)) is not None:
+            check_text(name, text)
+    _check_number("timestamp", given.timestamp, int, LATEST_TIMESTAMP)
     _check_number("priority", given.priority, int, HIGHEST_PRIORITY)
     _check_number("expiration", given.expiration, int | float, LONGEST_EXPIRATION)
     if given.headers is None:

@@ -22,16 +22,17 @@ from pydantic import (
 from pydantic_core import ErrorDetails
 
 from workers.amqp.address import SHAPE, Address, TlsFiles, parse_address
+from workers.errors import ConfigError
 
 PREFIX = "MQ_"
+APP_ID = "workers"
+LARGEST_PREFETCH = 65535
+"""AMQP 0-9-1 has 16 bits for it."""
 
 Seconds = Annotated[float, Field(gt=0, allow_inf_nan=False)]
+Delay = Annotated[float, Field(ge=0, allow_inf_nan=False)]
 File = Annotated[Path, AfterValidator(Path.absolute)]
 """Absolute, since a handler's module may change the working directory."""
-
-
-class ConfigError(Exception):
-    """The settings are invalid. The message has one line per error."""
 
 
 class Settings(BaseModel):
@@ -62,11 +63,6 @@ class Settings(BaseModel):
     )
     queue: str = Field(max_length=255, description="the queue's name")
     count: int = Field(0, ge=0, description="exit after this many messages; 0: never")
-    max_buffer_bytes: int = Field(
-        64 * 1024 * 1024,
-        ge=1,
-        description="maximum bytes of unhandled or unconfirmed bodies; one is always allowed",
-    )
     rate: float = Field(
         1.0, ge=0, allow_inf_nan=False, description="messages to publish per second; 0: no limit"
     )
@@ -78,7 +74,7 @@ class Settings(BaseModel):
     )
     checkpoint_file: File | None = Field(
         None,
-        description="checkpoint file to resume from after a crash; needs a source with a position",
+        description="checkpoint file to resume from after a crash; needs a resumable source",
     )
     max_body: int = Field(
         16 * 1024 * 1024,
@@ -86,29 +82,34 @@ class Settings(BaseModel):
         description="maximum body size in bytes; the default matches RabbitMQ's max_message_size",
     )
     max_unconfirmed: int = Field(500, ge=1, description="maximum unconfirmed messages")
+    max_buffer_bytes: int = Field(
+        64 * 1024 * 1024,
+        ge=1,
+        description="maximum bytes of unconfirmed bodies; one body is always allowed",
+    )
     confirm_timeout: Seconds = Field(
         30.0, description="reconnect after this long without a confirm"
     )
-    prefetch: int = Field(
-        100,
-        ge=1,
-        le=65535,
-        description="maximum unacknowledged messages; slow handlers get fewer",
-    )
-    failure_pause: float = Field(
-        30.0,
-        ge=0,
-        allow_inf_nan=False,
-        description="maximum pause while handlers keep failing; starts at 0.1 and doubles; 0: none",
-    )
-    concurrency: int = Field(
-        1,
-        ge=1,
-        le=1000,
-        description="concurrent handlers; async handlers use MQ_PREFETCH instead",
-    )
     handler: str = Field(
         "workers.handlers:log_message", description="the handler, as module:function"
+    )
+    concurrency: int | None = Field(
+        None,
+        ge=1,
+        le=10_000,
+        description="handlers that run at the same time; default: 1, or 100 for an async handler",
+    )
+    prefetch: int | None = Field(
+        None,
+        ge=1,
+        le=LARGEST_PREFETCH,
+        description="maximum unacknowledged messages; default: 4 x MQ_CONCURRENCY, or with"
+        " batches 2 x MQ_CONCURRENCY x MQ_BATCH",
+    )
+    single_active_consumer: bool = Field(
+        False,
+        description="the queue has x-single-active-consumer, so keep the order; MQ_CONCURRENCY"
+        " defaults to 1, and MQ_PREFETCH to one message or batch",
     )
     pool: Literal["threads", "processes"] = Field(
         "threads",
@@ -117,7 +118,7 @@ class Settings(BaseModel):
     batch: int | None = Field(
         None,
         ge=1,
-        description="maximum batch size; default: half of MQ_PREFETCH",
+        description="maximum batch size; default: 50, or half of MQ_PREFETCH if that is less",
     )
     batch_wait: Seconds = Field(0.1, description="how long to wait for a full batch")
     handler_timeout: Seconds | None = Field(
@@ -127,16 +128,49 @@ class Settings(BaseModel):
     idle_exit: Seconds | None = Field(
         None, description="exit after being idle this long; default: never"
     )
+    dedup: str | None = Field(
+        None,
+        description="deduplication store, as module:class; workers.dedup:Recent"
+        " remembers the last 100000 ids",
+    )
+    retries: int | None = Field(
+        None,
+        ge=-1,
+        description="retries before the worker dead-letters a message; keep the queue's delivery"
+        " limit a few higher; -1: no limit; default: 20 with MQ_RETRY_QUEUE, otherwise the"
+        " broker decides",
+    )
+    retry_delay: Delay = Field(
+        10.0, description="delay of the first retry; each further one waits this much longer"
+    )
+    retry_max_delay: Delay = Field(300.0, description="maximum delay of a retry")
+    delayed_retry: bool = Field(
+        False,
+        description="the queue delays retries (x-delayed-retry-type, RabbitMQ 4.3); without this"
+        " or MQ_RETRY_QUEUE, failed messages wait in the worker",
+    )
     retry_queue: str | None = Field(
         None,
         max_length=255,
         description="queue that failed messages wait in; it must dead-letter them back to MQ_QUEUE",
     )
-    retry_limit: int = Field(20, ge=0, description="retries before a message is dead-lettered")
-    dedup: str | None = Field(
+    dead_letter_exchange: str | None = Field(
         None,
-        description="deduplication store, as module:class; workers.dedup:Recent"
-        " remembers the last 100000 ids",
+        max_length=255,
+        description="the queue's dead-letter exchange; set this or the routing key to record the"
+        " cause on each dead letter",
+    )
+    dead_letter_routing_key: str | None = Field(
+        None,
+        max_length=255,
+        description="the queue's dead-letter routing key; without an exchange, a queue's name",
+    )
+    dead_letter_traceback: bool = Field(True, description="record the traceback on dead letters")
+    throttle_rate: float = Field(
+        20.0,
+        ge=0,
+        allow_inf_nan=False,
+        description="first attempts per second after ten failures in a row; 0: no limit",
     )
     shutdown_timeout: Seconds = Field(25.0, description="time to drain after SIGTERM")
     refusal_grace: Seconds = Field(
@@ -166,7 +200,7 @@ class Settings(BaseModel):
     name: str = Field(
         default_factory=socket.gethostname, description="connection name; default: the hostname"
     )
-    app_id: str = Field("workers", max_length=255, description="the app_id of each message")
+    app_id: str = Field(APP_ID, max_length=255, description="the app_id of each message")
     trace: bool = Field(
         False,
         description="add a W3C trace context to messages and logs, and create OpenTelemetry spans",
@@ -178,11 +212,6 @@ class Settings(BaseModel):
     def _url_is_an_address(cls, url: SecretStr) -> SecretStr:
         parse_address(url.get_secret_value())
         return url
-
-    @property
-    def batch_size(self) -> int:
-        """The maximum batch size."""
-        return self.batch or max(1, self.prefetch // 2)
 
     @property
     def broker(self) -> Address:
@@ -202,9 +231,10 @@ SECRETS_DIR = "MQ_SECRETS_DIR"
 GROUPS = {
     "url": "the broker",
     "tls_ca": "TLS, for amqps:// URLs",
-    "queue": "queue and limits",
+    "queue": "the queue",
     "rate": "workers produce",
-    "prefetch": "workers consume",
+    "handler": "workers consume",
+    "retries": "workers consume, when a handler fails",
     "shutdown_timeout": "every command",
 }
 """Headings in the help, by the first field of each group."""
@@ -213,6 +243,7 @@ RENAMED = {
     "MQ_GRACE": "MQ_SHUTDOWN_TIMEOUT",
     "MQ_MAX_HELD": "MQ_MAX_BUFFER_BYTES",
     "MQ_RESUME": "MQ_CHECKPOINT_FILE",
+    "MQ_RETRY_LIMIT": "MQ_RETRIES",
     "MQ_THREADS": "MQ_CONCURRENCY",
     "MQ_WINDOW": "MQ_MAX_UNCONFIRMED",
 }
@@ -249,6 +280,11 @@ def publisher_settings(url: str | None) -> Settings:
     if login.username:
         given |= {"username": login.username, "password": login.password}
     return checked({**_of_variables(os.environ), **given})
+
+
+def publisher_app_id() -> str:
+    """Return MQ_APP_ID, which `publish` needs before it connects."""
+    return os.environ.get(_name("app_id")) or APP_ID
 
 
 def checked(given: Mapping[str, Any], faults_before: Iterable[str] = ()) -> Settings:
@@ -378,10 +414,15 @@ def _unusable_together(settings: Settings) -> Iterator[str]:
         yield f"{names}: unused, since MQ_URL has no TLS; expected one that begins with amqps://"
     if settings.pool == "processes" and not hasattr(os, "fork"):
         yield "MQ_POOL=processes: not supported on Windows; expected threads"
-    if settings.batch and settings.batch > settings.prefetch:
+    if settings.batch and settings.prefetch and settings.batch > settings.prefetch:
         yield (
             f"MQ_BATCH={settings.batch}: larger than MQ_PREFETCH={settings.prefetch}, so a batch"
             " could never fill; lower it or raise MQ_PREFETCH"
+        )
+    if settings.dead_letter_routing_key == settings.queue and not settings.dead_letter_exchange:
+        yield (
+            f"MQ_DEAD_LETTER_ROUTING_KEY={settings.queue}: it is the same queue as MQ_QUEUE;"
+            " expected the dead-letter queue"
         )
     if settings.retry_queue == settings.queue:
         yield (

@@ -5,7 +5,8 @@ Conventions: https://opentelemetry.io/docs/specs/semconv/messaging/rabbitmq/.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from opentelemetry.context import Context
@@ -21,7 +22,8 @@ from opentelemetry.trace import (
 )
 
 from workers import logs
-from workers.message import Message, Outgoing, PartialBatchFailure
+from workers.errors import PartialBatchFailure
+from workers.message import Message, Outgoing
 from workers.tracing import TraceContext, carrier
 
 PUBLISH = {"messaging.operation.name": "publish", "messaging.operation.type": "send"}
@@ -50,19 +52,16 @@ class Spans:
         self._propagator.inject(headers, set_span_in_context(span, parent))
         return message.with_headers(headers)
 
-    def over(self, handler: Callable[[Any], object]) -> Callable[[Any], object]:
-        """Wrap a handler in a span. A batch starts its own trace, linked to each message's."""
-
-        def traced(given: Message | list[Message]) -> None:
-            span = self._process(given)
-            with use_span(span, True, record_exception=False, set_status_on_exception=False):
-                try:
-                    handler(given)
-                except BaseException as error:
-                    _fail(span, error)
-                    raise
-
-        return traced
+    @contextmanager
+    def processing(self, given: Message | list[Message]) -> Iterator[None]:
+        """Record a handler's call. A batch starts its own trace, linked to each message's."""
+        span = self._process(given)
+        with use_span(span, True, record_exception=False, set_status_on_exception=False):
+            try:
+                yield
+            except BaseException as error:
+                _fail(span, error)
+                raise
 
     def _process(self, given: Message | list[Message]) -> Span:
         first = given[0] if isinstance(given, list) else given

@@ -59,6 +59,20 @@ class WorkerHarness:
             x_dead_letter_routing_key=self.dead,
         )
 
+    def replace_queue(self, **arguments: Any) -> None:
+        """Recreate the queue with these arguments and the dead-letter route."""
+        self.broker.delete(self.queue)
+        route = {"x_dead_letter_exchange": "", "x_dead_letter_routing_key": self.dead}
+        self.broker.declare(self.queue, **route, **arguments)
+
+    def publish(self, *bodies: bytes, properties: BasicProperties | None = None) -> None:
+        """Publish bodies, and wait until the broker has them."""
+        with self.broker.channel() as channel:
+            for body in bodies[:-1]:
+                channel.basic_publish("", self.queue, body, properties)
+            channel.confirm_delivery()
+            channel.basic_publish("", self.queue, bodies[-1], properties)
+
     def redeclare(self, delivery_limit: int) -> None:
         """Recreate the queues with another limit."""
         self.delivery_limit = delivery_limit
@@ -75,7 +89,7 @@ class WorkerHarness:
             "audit": True,
             "rate": 0,
             "handler": "trial:nothing",
-            "failure_pause": 0.1,  # keeps dead-letter tests fast
+            "retry_delay": 0,  # keeps dead-letter tests fast
             **variables,
         }
         running = WorkerProcess(command, settings, self.network, TRIAL_SECONDS=str(seconds))

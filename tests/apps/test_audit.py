@@ -20,7 +20,7 @@ def message(id_: str | None, redelivered: bool = False) -> Message:
 
 
 @given(st.lists(st.integers(1, 20), max_size=60))
-def test_a_sequence_is_in_as_many_runs_as_it_was_given_times(sequences: list[int]) -> None:
+def test_ranges_cover_each_sequence_number_once_per_occurrence(sequences: list[int]) -> None:
     runs = ranges(message(f"5f0c-{each}") for each in sequences).get("5f0c", [])
     named = Counter(each for first, last in runs for each in range(first, last + 1))
     assert named == Counter(sequences)
@@ -48,7 +48,7 @@ def test_a_handled_line_marks_possible_duplicates(
     ]
 
 
-def test_a_message_with_its_own_id_is_named_by_the_producers_number() -> None:
+def test_message_with_custom_id_is_audited_by_audit_id_header() -> None:
     assert ranges([Message(b"", "order-5512", headers={"x-audit-id": "a-3"})]) == {"a": [[3, 3]]}
 
 
@@ -61,6 +61,8 @@ def test_each_confirm_ack_and_dead_letter_is_audited_once_on_request(
     consumer = harness.start("consume", handler="trial:reject_poison", count=3, audit=audit)
     assert (producer.exit_code(), consumer.exit_code()) == (0, 0)
     confirmed = [line["through"] for line in producer.find("confirmed")]
-    dead = [runs for line in consumer.find("dead_lettered") for runs in line["ranges"].values()]
+    dead = [
+        runs for line in consumer.find("dead_lettered") for runs in line.get("ranges", {}).values()
+    ]
     audited = confirmed.count(4), consumer.handled.total(), dead
     assert audited == ((1, 3, [[[3, 3]]]) if audit else (0, 0, []))

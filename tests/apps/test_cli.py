@@ -20,20 +20,20 @@ def test_help_names_every_command_variable_and_exit_code() -> None:
         assert f"{code.value}  {code.name.lower()}: {code.meaning}" in shown
 
 
-def test_help_lists_the_variables_by_what_they_are_for_with_their_defaults() -> None:
+def test_help_groups_variables_by_purpose_with_defaults() -> None:
     shown = program.run("--help").stdout
     titles = [f"\n{title}:\n" for title in GROUPS.values()]
     assert sorted(titles, key=shown.index) == titles
-    assert "MQ_QUEUE               the queue's name (required)" in shown
+    assert re.search(r"MQ_QUEUE +the queue's name \(required\)", shown)
     assert "unconfirmed messages (default 500)" in shown
     assert set(GROUPS) <= set(Settings.model_fields)
     assert {name for group in variable_groups().values() for name in group} == set(variables())
 
 
 @pytest.mark.parametrize(
-    "command", ["produce", "consume", "wait", "check", "redrive", "move", "verify", "check-upgrade"]
+    "command", ["produce", "consume", "wait", "check", "dead", "move", "verify", "check-upgrade"]
 )
-def test_a_commands_help_says_what_it_does_and_names_its_own_variables(command: str) -> None:
+def test_command_help_has_description_and_relevant_variables(command: str) -> None:
     shown = program.run(command, "--help").stdout
     description = shown.split("\n\n", 1)[1]
     summary, sentences = description.split("\n\n")[:2]
@@ -54,7 +54,7 @@ def test_a_wrong_command_line_exits_with_2(arguments: tuple[str, ...]) -> None:
     assert program.run(*arguments).returncode == Exit.MISCONFIGURED
 
 
-def test_faults_of_the_settings_are_all_that_is_printed() -> None:
+def test_invalid_settings_print_only_config_errors() -> None:
     result = program.run("produce", MQ_URL="amqp://u:s3cret@h", MQ_ZZZ="test")
     assert result.returncode == Exit.MISCONFIGURED
     assert result.stdout == ""
@@ -64,13 +64,13 @@ def test_faults_of_the_settings_are_all_that_is_printed() -> None:
     ]
 
 
-def test_a_handler_that_is_not_there_exits_with_2() -> None:
+def test_missing_handler_module_exits_with_2() -> None:
     result = program.run("consume", MQ_URL="amqp://u:p@h", MQ_QUEUE="test", MQ_HANDLER="nope:f")
     assert result.returncode == Exit.MISCONFIGURED
     assert result.stderr.startswith("MQ_HANDLER=nope:f: there is no module 'nope'")
 
 
-def test_a_bug_in_the_worker_is_one_line_with_its_traceback_and_exits_with_1() -> None:
+def test_worker_crash_logs_one_line_with_traceback_and_exits_with_1() -> None:
     login = {"MQ_URL": "amqp://u:p@h", "MQ_QUEUE": "test"}
     result = program.run("consume", MQ_HANDLER="sabotage:handle", **login)
     assert result.returncode == Exit.FAILED

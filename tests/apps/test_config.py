@@ -10,9 +10,9 @@ from pydantic import SecretStr
 
 from tests.support.certificates import Authority
 from workers.amqp.address import Host
+from workers.errors import ConfigError
 from workers.settings import (
     PREFIX,
-    ConfigError,
     load_settings,
     renewed,
 )
@@ -41,15 +41,16 @@ FAULTS = [
     ("MQ_POOL", "fork", "it should be 'threads' or 'processes'"),
     ("MQ_BATCH", "0", "it should be greater than or equal to 1"),
     (
-        "MQ_BATCH",
-        "101",
-        "larger than MQ_PREFETCH=100, so a batch could never fill; lower it or raise MQ_PREFETCH",
+        "MQ_DEAD_LETTER_ROUTING_KEY",
+        "test",
+        "it is the same queue as MQ_QUEUE; expected the dead-letter queue",
     ),
+    ("MQ_CH", "other", "it contradicts MQ_QUEUE=test; set only MQ_QUEUE"),
     ("MQ_BATCH_WAIT", "0", "it should be greater than 0"),
     ("MQ_HANDLER_TIMEOUT", "0", "it should be greater than 0"),
     ("MQ_CONNECT_TIMEOUT", "0", "it should be greater than 0"),
     ("MQ_RECONNECT_WAIT", "inf", "it should be a finite number"),
-    ("MQ_RETRY_LIMIT", "-1", "it should be greater than or equal to 0"),
+    ("MQ_RETRIES", "-2", "it should be greater than or equal to -1"),
     (
         "MQ_RETRY_QUEUE",
         "test",
@@ -85,6 +86,7 @@ URL_FAULTS = [
     ("amqp://anna@broker", f"it has no password; {SHAPE}, or MQ_PASSWORD"),
 ]
 NAME_FAULTS = [
+    ("MQ_THREADS", "4", "MQ_THREADS: it was renamed; set MQ_CONCURRENCY"),
     ("MQ_QUEUE", "", "MQ_QUEUE is not set; expected the queue's name"),
     ("MQ_URL", "", f"MQ_URL is not set; {URL_WORDS}"),
     ("MQ_PREFECH", "5", "MQ_PREFECH: there is no such variable; did you mean MQ_PREFETCH?"),
@@ -97,7 +99,7 @@ LINES = [
 
 
 @pytest.mark.parametrize(("name", "value", "line"), LINES)
-def test_a_fault_is_exactly_this_line(
+def test_invalid_variable_gives_exact_error_message(
     monkeypatch: pytest.MonkeyPatch, name: str, value: str, line: str
 ) -> None:
     monkeypatch.setenv(name, value)
@@ -107,7 +109,7 @@ def test_a_fault_is_exactly_this_line(
     assert PASSWORD not in line
 
 
-def test_all_faults_are_told_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_all_config_errors_are_reported_together(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MQ_MAX_UNCONFIRMED", "0")
     monkeypatch.setenv("MQ_SHUTDOWN_TIMEOUT", "soon")
     monkeypatch.setenv("MQ_TREADS", "4")
@@ -117,13 +119,15 @@ def test_all_faults_are_told_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     assert sorted(names) == ["MQ_MAX_UNCONFIRMED", "MQ_SHUTDOWN_TIMEOUT", "MQ_TREADS"]
 
 
-def test_a_name_like_no_other_gets_the_list_of_names(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unknown_variable_without_close_match_lists_valid_names(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setenv("MQ_ZZZ", "1")
     with pytest.raises(ConfigError, match=r"MQ_ZZZ: .*choose from MQ_URL, .*MQ_AUDIT"):
         load_settings()
 
 
-def test_what_kubernetes_sets_for_a_service_called_mq_broker_is_no_fault(
+def test_kubernetes_service_link_variables_are_ignored(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_BROKER_SERVICE_HOST", "10.96.0.7")
@@ -132,13 +136,22 @@ def test_what_kubernetes_sets_for_a_service_called_mq_broker_is_no_fault(
     assert load_settings().queue == "test"
 
 
+def test_mq_ch_still_names_the_queue() -> None:
+    assert load_settings({"MQ_URL": URL, "MQ_CH": "orders"}).queue == "orders"
+
+
+def test_batch_larger_than_prefetch_is_refused() -> None:
+    with pytest.raises(ConfigError, match="MQ_BATCH=11: larger than MQ_PREFETCH=10, so a batch"):
+        load_settings({**os.environ, "MQ_BATCH": "11", "MQ_PREFETCH": "10"})
+
+
 def test_the_settings_show_no_password() -> None:
     settings = load_settings()
     assert PASSWORD not in repr(settings)
     assert PASSWORD not in repr(settings.broker)
 
 
-def test_the_url_says_where_and_who() -> None:
+def test_url_sets_host_vhost_and_credentials() -> None:
     broker = load_settings().broker
     assert (broker.hosts, broker.vhost) == ((Host("broker", 5672),), "shop")
     assert (broker.username, broker.password, broker.tls) == ("anna", PASSWORD, False)
@@ -165,7 +178,7 @@ def test_percent_encoding_and_defaults_of_the_url(
     assert broker.hosts == (Host("h", port),)
 
 
-def test_several_hosts_have_one_login_and_ports_of_their_own(
+def test_multi_host_url_shares_credentials_with_per_host_ports(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_URL", f"amqps://anna:{PASSWORD}@A,b:1,[::1]:2,[FE80::2]/shop")
@@ -180,14 +193,14 @@ def test_several_hosts_have_one_login_and_ports_of_their_own(
     assert broker.at(broker.hosts[2]) == "[::1]:2/shop"
 
 
-def test_a_line_break_at_the_end_of_a_url_is_none_of_its_virtual_host(
+def test_trailing_newline_in_url_is_stripped(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_URL", f"{URL}\n")
     assert load_settings().broker.vhost == "shop"
 
 
-def test_user_and_password_of_their_own_need_no_encoding(
+def test_username_and_password_variables_need_no_url_encoding(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_URL", "amqp://broker")
@@ -197,7 +210,7 @@ def test_user_and_password_of_their_own_need_no_encoding(
     assert (broker.username, broker.password) == ("an/na", "a#b/c")
 
 
-def test_files_of_a_folder_win_over_the_variables_of_their_names(
+def test_secrets_dir_files_override_environment_variables(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
@@ -213,7 +226,7 @@ def test_files_of_a_folder_win_over_the_variables_of_their_names(
     )
 
 
-def test_settings_are_renewed_from_the_files_and_from_nothing_else(
+def test_settings_reload_rereads_only_secret_files(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     plain = load_settings()
@@ -235,7 +248,7 @@ def test_settings_are_renewed_from_the_files_and_from_nothing_else(
         (b"amqp://\xff", "MQ_URL: it is not UTF-8"),
     ],
 )
-def test_a_file_that_cannot_be_used_is_a_fault_without_its_content(
+def test_invalid_secret_file_is_config_error_without_its_content(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, content: bytes, fault: str
 ) -> None:
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
@@ -252,7 +265,7 @@ def test_an_unreadable_secrets_folder_is_a_config_error(monkeypatch: pytest.Monk
         load_settings()
 
 
-def test_a_folder_that_is_not_there_is_a_fault(
+def test_missing_secrets_dir_is_config_error(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path / "none"))
@@ -276,7 +289,7 @@ def tls_faults(monkeypatch: pytest.MonkeyPatch, **files: Path) -> list[str]:
     return str(caught.value).splitlines()
 
 
-def test_files_for_tls_that_fit_together_are_taken(
+def test_matching_tls_files_are_accepted(
     monkeypatch: pytest.MonkeyPatch, authority: Authority
 ) -> None:
     certificate, key = authority.issue("worker")
@@ -286,7 +299,7 @@ def test_files_for_tls_that_fit_together_are_taken(
     assert load_settings().tls_files.context().get_ca_certs()
 
 
-def test_files_for_tls_that_are_of_no_use_are_named(
+def test_invalid_tls_files_are_named_in_config_error(
     monkeypatch: pytest.MonkeyPatch, authority: Authority
 ) -> None:
     gone = authority.folder / "gone"
@@ -304,7 +317,7 @@ def test_files_for_tls_that_are_of_no_use_are_named(
     ]
 
 
-def test_settings_for_tls_with_an_address_in_the_clear_are_a_fault(
+def test_tls_settings_with_plaintext_url_are_config_error(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     assert tls_faults(monkeypatch, ca=tmp_path, server_name=Path("broker")) == [

@@ -20,7 +20,7 @@ def test_a_producer_waits_for_its_confirms(harness: WorkerHarness) -> None:
     assert harness.broker.depth(harness.queue) == len(producer.confirmed)
 
 
-def test_a_consumer_finishes_what_runs_and_hands_back_what_waits(harness: WorkerHarness) -> None:
+def test_consumer_drain_finishes_running_and_requeues_prefetched(harness: WorkerHarness) -> None:
     produced = harness.produce(100)
     consumer = harness.start(
         "consume", prefetch=50, concurrency=4, seconds=0.3, handler="trial:slow"
@@ -33,7 +33,7 @@ def test_a_consumer_finishes_what_runs_and_hands_back_what_waits(harness: Worker
     assert not [properties for properties, _ in rest if failed_deliveries(properties)]
 
 
-def test_readiness_goes_before_the_work_does_and_a_signal_that_comes_twice_is_one_request(
+def test_drain_fails_readiness_first_and_ignores_duplicate_signal(
     harness: WorkerHarness,
 ) -> None:
     harness.produce(1)
@@ -47,7 +47,7 @@ def test_readiness_goes_before_the_work_does_and_a_signal_that_comes_twice_is_on
     assert consumer.exit_code() == 0
 
 
-def test_a_handler_longer_than_the_grace_period_costs_the_exit_code_not_the_message(
+def test_shutdown_timeout_exits_with_4_and_requeues_message(
     harness: WorkerHarness,
 ) -> None:
     harness.produce(1)
@@ -58,7 +58,7 @@ def test_a_handler_longer_than_the_grace_period_costs_the_exit_code_not_the_mess
     assert harness.start("consume", count=1).exit_code() == 0
 
 
-def test_a_later_signal_ends_at_once(harness: WorkerHarness) -> None:
+def test_later_second_signal_forces_immediate_exit(harness: WorkerHarness) -> None:
     harness.produce(1)
     consumer = harness.start("consume", seconds=60, handler="trial:slow")
     consumer.until(lambda: consumer.metric("in_flight") == 1, "a handler at work")

@@ -11,7 +11,7 @@ from tests.apps.conftest import WorkerHarness, failed_deliveries
 pytestmark = pytest.mark.needs("broker")
 
 
-def test_what_was_produced_is_consumed_once_each(harness: WorkerHarness) -> None:
+def test_each_produced_message_is_consumed_once(harness: WorkerHarness) -> None:
     produced = harness.produce(500)
     # Handlers finish out of order.
     consumer = harness.start("consume", 0.01, handler="trial:slow", concurrency=8, count=500)
@@ -21,7 +21,7 @@ def test_what_was_produced_is_consumed_once_each(harness: WorkerHarness) -> None
     assert harness.broker.depth(harness.queue) == 0
 
 
-def test_the_audit_knows_messages_that_have_ids_of_their_own(harness: WorkerHarness) -> None:
+def test_audit_tracks_messages_with_custom_ids(harness: WorkerHarness) -> None:
     producer = harness.start("produce", source="sources:three")
     assert producer.exit_code() == 0
     consumer = harness.start("consume", count=3)
@@ -30,7 +30,7 @@ def test_the_audit_knows_messages_that_have_ids_of_their_own(harness: WorkerHarn
     assert consumer.handled == dict.fromkeys(producer.confirmed, 1)
 
 
-def test_a_message_says_all_that_a_consumer_may_need(harness: WorkerHarness) -> None:
+def test_produced_message_has_default_properties(harness: WorkerHarness) -> None:
     before = int(time())
     [id_] = harness.produce(1)
     after = int(time())
@@ -44,7 +44,7 @@ def test_a_message_says_all_that_a_consumer_may_need(harness: WorkerHarness) -> 
     assert properties.headers is None
 
 
-def test_a_consumer_with_a_count_hands_the_rest_back_unharmed(harness: WorkerHarness) -> None:
+def test_consumer_with_count_requeues_rest_without_failed_delivery(harness: WorkerHarness) -> None:
     harness.produce(150)
     consumer = harness.start("consume", count=20, prefetch=100)
     assert consumer.exit_code() == 0
@@ -62,7 +62,7 @@ def test_a_handler_slower_than_two_heartbeats_keeps_its_connection(harness: Work
     assert harness.broker.depth(harness.queue) == 0
 
 
-def test_wait_ends_once_the_queue_is_there(harness: WorkerHarness) -> None:
+def test_wait_exits_once_queue_exists(harness: WorkerHarness) -> None:
     harness.broker.delete(harness.queue)
     waiter = harness.start("wait")
     waiter.wait_for("disconnected", reason="no_queue")
@@ -77,13 +77,13 @@ def test_wait_keeps_trying_every_few_seconds(harness: WorkerHarness) -> None:
     assert max(line["retry_in"] for line in waiter.find("disconnected")) <= 3
 
 
-def test_wait_gives_up_in_time(harness: WorkerHarness) -> None:
+def test_wait_exits_with_1_after_timeout(harness: WorkerHarness) -> None:
     waiter = harness.start("wait", queue="no-such-queue", wait_timeout=1)
     assert waiter.exit_code() == 1
     waiter.wait_for("gave_up", queue="no-such-queue")
 
 
-def test_a_consumer_ends_once_it_had_nothing_to_do_for_so_long(harness: WorkerHarness) -> None:
+def test_consumer_exits_after_idle_timeout(harness: WorkerHarness) -> None:
     harness.produce(3)
     consumer = harness.start("consume", handler="trial:slow", seconds=1.2, idle_exit=1)
     assert consumer.exit_code() == 0
@@ -91,7 +91,7 @@ def test_a_consumer_ends_once_it_had_nothing_to_do_for_so_long(harness: WorkerHa
     assert harness.broker.depth(harness.queue) == 0
 
 
-def test_one_that_waits_for_the_broker_goes_on_waiting(harness: WorkerHarness) -> None:
+def test_idle_exit_does_not_apply_while_disconnected(harness: WorkerHarness) -> None:
     consumer = harness.start("consume", url="amqp://guest:guest@127.0.0.1:1/", idle_exit=0.1)
     for _ in range(3):
         consumer.lines.clear()

@@ -31,7 +31,7 @@ def status() -> Status:
         ("not_ready_reason", "messages reach no queue", "messages reach no queue"),
     ],
 )
-def test_each_hindrance_ends_readiness_but_not_life(
+def test_each_not_ready_reason_fails_readiness_but_not_liveness(
     status: Status, field: str, value: object, reason: str
 ) -> None:
     assert status.unready is None
@@ -40,17 +40,17 @@ def test_each_hindrance_ends_readiness_but_not_life(
     assert status.stuck is None
 
 
-def test_a_loop_that_does_not_turn_ends_life(status: Status) -> None:
+def test_stalled_io_loop_fails_liveness(status: Status) -> None:
     status.ticked_at = monotonic() - LIVE_WITHIN - 1
     assert status.stuck == "the I/O loop has not run for 11 s"
 
 
-def test_a_handler_that_nothing_can_interrupt_ends_life(status: Status) -> None:
+def test_uninterruptible_handler_fails_liveness(status: Status) -> None:
     status.wedged = "a handler has run for 60 s and cannot be interrupted"
     assert status.stuck == status.wedged
 
 
-def test_the_server_answers_what_the_status_says(status: Status) -> None:
+def test_health_endpoints_reflect_status(status: Status) -> None:
     port = health.serve(0, status, CollectorRegistry())
     assert ask(port, "/livez") == (200, "ok\n")
     assert ask(port, "/readyz") == (200, "ok\n")
@@ -64,7 +64,7 @@ def test_the_server_answers_what_the_status_says(status: Status) -> None:
 
 
 @pytest.mark.needs("broker")
-def test_a_port_in_use_is_a_fault_of_the_configuration(harness: WorkerHarness) -> None:
+def test_health_port_in_use_exits_with_2(harness: WorkerHarness) -> None:
     port = harness.start("consume").wait_for("listening")["port"]
     second = harness.start("consume", health_port=port)
     assert second.exit_code() == 2

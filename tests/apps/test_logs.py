@@ -10,7 +10,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from workers import logs
+from workers import Message, logs
+from workers.handlers import log_message
 
 
 @pytest.fixture(autouse=True)
@@ -29,7 +30,7 @@ def test_an_event_is_one_json_object(capsys: pytest.CaptureFixture[str]) -> None
     assert line == {"level": "info", "event": "connected", "queue": "test", "port": 5672}
 
 
-def test_a_traceback_stays_within_its_line(capsys: pytest.CaptureFixture[str]) -> None:
+def test_json_log_keeps_traceback_on_one_line(capsys: pytest.CaptureFixture[str]) -> None:
     logs.set_up("info", "json")
     try:
         raise ValueError("no")
@@ -39,7 +40,7 @@ def test_a_traceback_stays_within_its_line(capsys: pytest.CaptureFixture[str]) -
     assert json.loads(line)["traceback"].endswith("ValueError: no")
 
 
-def test_a_person_gets_a_short_line(capsys: pytest.CaptureFixture[str]) -> None:
+def test_human_format_logs_short_line(capsys: pytest.CaptureFixture[str]) -> None:
     logs.set_up("info", "human")
     logs.event("connected", queue="test")
     assert capsys.readouterr().out[8:] == " info    connected  queue=test\n"
@@ -52,13 +53,42 @@ def test_other_libraries_lines_name_their_logger(capsys: pytest.CaptureFixture[s
     assert (line["logger"], line["event"]) == ("shop.orders", "stock low")
 
 
+def test_extra_fields_are_kept_and_cannot_replace_ours(capsys: pytest.CaptureFixture[str]) -> None:
+    logs.set_up("info", "json")
+    logging.getLogger("shop").info("paid", extra={"order": 4711, "level": "gold"})
+    line = json.loads(capsys.readouterr().out)
+    assert (line["order"], line["level"], line["extra_level"]) == (4711, "info", "gold")
+
+
+def test_json_line_escapes_c1_controls(capsys: pytest.CaptureFixture[str]) -> None:
+    logs.set_up("info", "json")
+    logs.event("failed", id="\x9b2Jé")
+    assert '"id": "\\u009b2Jé"' in capsys.readouterr().out
+
+
+def test_event_is_written_once_by_a_users_console_handler(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    logs.set_up("info", "json")
+    logging.root.handlers[:] = [logging.StreamHandler()]
+    logs.event("failed", logging.ERROR, id="a\x1b")
+    assert capsys.readouterr() == ("", "failed  id=a\\x1b\n")
+
+
+def test_default_handler_logs_only_the_start_of_a_body(capsys: pytest.CaptureFixture[str]) -> None:
+    logs.set_up("info", "json")
+    log_message(Message(b"x" * 100_000))
+    line = json.loads(capsys.readouterr().out)
+    assert (len(line["body"]), line["size"]) == (1000, 100_000)
+
+
 def test_lines_below_the_level_are_left_out(capsys: pytest.CaptureFixture[str]) -> None:
     logs.set_up("warning", "json")
     logs.event("connected")
     assert capsys.readouterr().out == ""
 
 
-def test_what_a_handler_prints_is_in_the_log_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_handler_print_output_is_flushed_immediately(monkeypatch: pytest.MonkeyPatch) -> None:
     written = io.BytesIO()
     monkeypatch.setattr(sys, "stdout", io.TextIOWrapper(written))
     logs.set_up("info", "json")

@@ -28,7 +28,7 @@ def handled(*ranges: tuple[int, int], event: str = "handled") -> dict[str, objec
     return {"event": event, "ranges": {"5f0c": ranges}, "redelivered": 0}
 
 
-def test_the_books_balance_whatever_the_order_overlap_and_gaps() -> None:
+def test_ledger_handles_unordered_overlapping_and_missing_ranges() -> None:
     lines = handled((7, 9), (1, 2)), confirmed(4), handled((2, 3), (2, 2)), confirmed(8)
     result = books(*lines)
     assert result == Result(8, handled=5, duplicates=2, lost_runs=["5f0c-4 to -6"])
@@ -50,18 +50,18 @@ def test_a_message_that_a_consumer_rejected_is_not_lost() -> None:
         *('{"event": "handled", "order": 7}', '{"event": "confirmed", "by": "mail"}'),
     ],
 )
-def test_lines_that_are_no_audit_are_passed_over(line: str) -> None:
+def test_non_audit_lines_are_ignored(line: str) -> None:
     ledger = Ledger()
     ledger.read(line, whole=True)
     assert ledger.result(ledger.through()) == Result(0, 0, 0, lost_runs=[])
 
 
-def test_what_was_confirmed_before_anyone_looked_is_left_out() -> None:
+def test_messages_confirmed_before_observation_are_excluded() -> None:
     result = books(confirmed(1000), confirmed(1010), handled((990, 1009)), whole=False)
     assert result == Result(10, handled=9, duplicates=0, lost_runs=["5f0c-1010"])
 
 
-def test_what_is_confirmed_after_the_end_is_left_out_and_who_is_gone_counts() -> None:
+def test_ledger_excludes_late_confirms_and_counts_exited_producers() -> None:
     ledger = Ledger()
     for entry in (confirmed(5), confirmed(2, "gone"), handled((1, 5))):
         ledger.read(json.dumps(entry), whole=True)
@@ -91,17 +91,17 @@ def test_what_is_confirmed_after_the_end_is_left_out_and_who_is_gone_counts() ->
         ),
     ],
 )
-def test_the_verdict_says_what_is_proven(result: Result, proven: bool, said: str) -> None:
+def test_verdict_summarizes_result(result: Result, proven: bool, said: str) -> None:
     assert (result.proven, verdict(result)) == (proven, said)
 
 
-def test_many_lost_messages_do_not_flood_the_screen() -> None:
+def test_lost_message_list_is_truncated() -> None:
     result = Result(100, 50, 0, lost_runs=[f"a-{odd}" for odd in range(1, 100, 2)])
     assert len(result.lost_lines()) == 21
     assert result.lost_lines()[-1] == "and 30 more runs"
 
 
-def test_the_proof_reads_what_chartproof_records_and_names_the_lost(tmp_path: Path) -> None:
+def test_proof_reads_chartproof_logs_and_lists_lost_messages(tmp_path: Path) -> None:
     lines = [
         Line("p/producer", json.dumps(confirmed(1)), whole=False, early=True),
         Line("c/consumer", json.dumps(handled((11, 12))), whole=False, early=True),

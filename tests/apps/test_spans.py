@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
@@ -55,6 +55,14 @@ def delivered(headers: dict[str, Any] | None = None, id_: str | None = "a-1") ->
     return message
 
 
+def traced(spans: Spans, handler: Callable[[Any], object]) -> Callable[[Any], None]:
+    def call(given: Any) -> None:
+        with spans.processing(given):
+            handler(given)
+
+    return call
+
+
 def only(recorded: InMemorySpanExporter) -> ReadableSpan:
     [span] = recorded.get_finished_spans()
     return span
@@ -66,7 +74,7 @@ def ids(span: ReadableSpan) -> tuple[str, str]:
     return f"{context.trace_id:032x}", f"{context.span_id:016x}"
 
 
-def test_a_publish_is_a_span_that_the_message_carries(
+def test_publish_creates_span_and_injects_trace_headers(
     spans: Spans, recorded: InMemorySpanExporter
 ) -> None:
     sent = spans.outgoing(outgoing(Publishing("body", headers={"kind": "x"}), "a-1"))
@@ -88,7 +96,7 @@ def test_a_publish_is_a_span_that_the_message_carries(
     }
 
 
-def test_a_trace_that_the_source_gives_is_gone_on_with(
+def test_publish_span_continues_trace_from_source(
     spans: Spans, recorded: InMemorySpanExporter
 ) -> None:
     sent = spans.outgoing(outgoing(Publishing("body", headers={**GIVEN, "n": 1}), "a-1"))
@@ -99,7 +107,7 @@ def test_a_trace_that_the_source_gives_is_gone_on_with(
     assert context == TraceContext(TRACE_ID, ids(span)[1], (context and context.flags) or 0, "a=b")
 
 
-def test_a_call_of_a_handler_is_a_span_within_the_trace_of_its_message(
+def test_handler_span_is_child_of_message_trace(
     spans: Spans, recorded: InMemorySpanExporter
 ) -> None:
     inside: list[tuple[object, TraceContext | None]] = []
@@ -107,7 +115,7 @@ def test_a_call_of_a_handler_is_a_span_within_the_trace_of_its_message(
     def handler(_message: Message) -> None:
         inside.append((trace.get_current_span().get_span_context(), current_trace()))
 
-    spans.over(handler)(delivered(GIVEN))
+    traced(spans, handler)(delivered(GIVEN))
     span = only(recorded)
     assert span.parent is not None
     assert f"{span.parent.span_id:016x}" == SPAN_ID
@@ -120,10 +128,10 @@ def test_a_call_of_a_handler_is_a_span_within_the_trace_of_its_message(
     assert dict(span.attributes or {})["messaging.operation.type"] == "process"
 
 
-def test_a_message_of_no_trace_begins_one_whatever_was_handled_before(
+def test_untraced_message_starts_new_trace_after_traced_message(
     spans: Spans, recorded: InMemorySpanExporter
 ) -> None:
-    handler = spans.over(lambda _message: None)
+    handler = traced(spans, lambda _message: None)
     handler(delivered(GIVEN))
     handler(delivered(None, id_=None))
     first, second = recorded.get_finished_spans()
@@ -135,7 +143,7 @@ def test_a_message_of_no_trace_begins_one_whatever_was_handled_before(
 def test_a_batch_is_a_span_with_a_link_to_each_message(
     spans: Spans, recorded: InMemorySpanExporter
 ) -> None:
-    spans.over(lambda _batch: None)([delivered(GIVEN), delivered(), delivered(GIVEN)])
+    traced(spans, lambda _batch: None)([delivered(GIVEN), delivered(), delivered(GIVEN)])
     span = only(recorded)
     assert span.parent is None
     assert [f"{link.context.span_id:016x}" for link in span.links] == [SPAN_ID, SPAN_ID]
@@ -146,9 +154,9 @@ def test_a_batch_is_a_span_with_a_link_to_each_message(
     ("error", "kind", "events"),
     [
         (ValueError("bad"), "ValueError", 1),
-        (Reject("no"), "workers.message.Reject", 1),
+        (Reject("no"), "workers.errors.Reject", 1),
         (SystemExit(1), "SystemExit", 1),
-        (PartialBatchFailure({}), "workers.message.PartialBatchFailure", 0),
+        (PartialBatchFailure({}), "workers.errors.PartialBatchFailure", 0),
     ],
 )
 def test_a_handler_that_raises_fails_its_span(
@@ -158,7 +166,7 @@ def test_a_handler_that_raises_fails_its_span(
         raise error
 
     with pytest.raises(type(error)):
-        spans.over(handler)(delivered())
+        traced(spans, handler)(delivered())
     span = only(recorded)
     assert span.status.status_code is StatusCode.ERROR
     assert (span.attributes or {})["error.type"] == kind
@@ -171,11 +179,11 @@ def test_an_exchange_is_part_of_the_destination(
 ) -> None:
     message = delivered()
     message.exchange, message.routing_key = "shop", "new"
-    spans.over(lambda _message: None)(message)
+    traced(spans, lambda _message: None)(message)
     assert only(recorded).name == "process shop:new:orders"
 
 
-def test_without_an_sdk_messages_carry_a_trace_all_the_same(
+def test_trace_context_propagates_without_sdk(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     silent = trace.NoOpTracerProvider()
@@ -187,8 +195,8 @@ def test_without_an_sdk_messages_carry_a_trace_all_the_same(
     assert kept is not None
     assert kept.trace_id == TRACE_ID
     seen: list[TraceContext | None] = []
-    spans.over(lambda _message: seen.append(current_trace()))(delivered(GIVEN))
-    spans.over(lambda _message: seen.append(current_trace()))(delivered())
+    traced(spans, lambda _message: seen.append(current_trace()))(delivered(GIVEN))
+    traced(spans, lambda _message: seen.append(current_trace()))(delivered())
     assert seen == [TraceContext(TRACE_ID, SPAN_ID, 1, "a=b"), None]
 
 
@@ -198,9 +206,7 @@ def of_kind(running: WorkerProcess, kind: str) -> list[dict[str, Any]]:
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("pool", ["threads", "processes"])
-def test_spans_lead_from_the_producer_to_the_handlers_own_work(
-    harness: WorkerHarness, pool: str
-) -> None:
+def test_trace_links_producer_consumer_and_handler_spans(harness: WorkerHarness, pool: str) -> None:
     producer = harness.start("produce", source="traced:orders", trace=True)
     assert producer.exit_code() == 0
     consumer = harness.start(

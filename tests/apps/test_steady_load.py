@@ -1,4 +1,4 @@
-"""What weeks of work do to workers, within a minute: clocks turn faster."""
+"""Workers under a minute of steady load keep their connections, and leak nothing."""
 
 from __future__ import annotations
 
@@ -82,10 +82,10 @@ def test_workers_in_steady_use_keep_their_connections(
         assert not worker.find("disconnected")
 
 
-def test_messages_without_number_leave_no_memory_and_no_file(harness: WorkerHarness) -> None:
+def test_sustained_load_leaks_no_memory_or_file_descriptors(harness: WorkerHarness) -> None:
     producer = harness.start("produce")
     consumers = [
-        harness.start("consume", handler=handler, audit=False)
+        harness.start("consume", handler=handler, audit=False, prefetch=100)
         for handler in ("trial:nothing", "trial:nothing_async")
     ]
     before = footprint(producer, consumers, MESSAGES // 3)
@@ -108,7 +108,7 @@ def footprint(
     ]
 
 
-def test_a_certificate_that_runs_out_is_taken_anew_from_its_files(
+def test_expired_client_certificate_is_reloaded_from_files(
     harness: WorkerHarness, tmp_path: Path
 ) -> None:
     files = {"tls_cert": tmp_path / "crt", "tls_key": tmp_path / "key"}

@@ -29,11 +29,11 @@ contexts = st.builds(
 
 
 @given(contexts)
-def test_what_is_written_into_headers_is_read_from_them(context: TraceContext) -> None:
+def test_trace_context_round_trips_through_headers(context: TraceContext) -> None:
     assert TraceContext.of(context.headers) == context
 
 
-def test_each_new_one_is_a_trace_of_its_own_that_may_be_recorded() -> None:
+def test_new_trace_context_is_unique_and_sampled() -> None:
     made = [TraceContext.new() for _ in range(100)]
     assert len({each.trace_id for each in made}) == 100
     for each in made:
@@ -74,7 +74,7 @@ def test_a_valid_parent_is_read(parent: str) -> None:
         f"00-{TRACE_ID}-{SPAN_ID}",
     ],
 )
-def test_one_that_is_not_valid_counts_as_none(parent: object) -> None:
+def test_invalid_traceparent_is_ignored(parent: object) -> None:
     assert TraceContext.of({"traceparent": parent}) is None
 
 
@@ -88,7 +88,7 @@ def outgoing(**headers: Any) -> Outgoing:
     return made(Publishing(b"body", headers=headers), "a-1")
 
 
-def test_a_message_of_no_trace_begins_one_and_keeps_its_headers() -> None:
+def test_publish_with_invalid_traceparent_starts_trace_keeps_headers() -> None:
     sent = Spans("orders").outgoing(outgoing(kind="x", traceparent="broken"))
     assert sent.properties.headers is not None
     assert sent.properties.headers["kind"] == "x"
@@ -98,30 +98,32 @@ def test_a_message_of_no_trace_begins_one_and_keeps_its_headers() -> None:
 @pytest.mark.parametrize(
     ("form", "shown"), [("json", f'"trace_id": "{TRACE_ID}"'), ("human", f"trace_id={TRACE_ID}")]
 )
-def test_every_line_that_is_logged_in_a_trace_names_it(form: str, shown: str) -> None:
+def test_log_lines_within_trace_include_trace_id(form: str, shown: str) -> None:
     formatter = logs.JsonFormatter() if form == "json" else logs.HumanFormatter()
     record = logging.LogRecord("user", logging.INFO, "", 0, "hello", None, None)
     lines: list[str] = []
-    handler = Spans("orders").over(lambda _message: lines.append(formatter.format(record)))
-    handler(Message(b"", headers={"traceparent": PARENT}))
+    with Spans("orders").processing(Message(b"", headers={"traceparent": PARENT})):
+        lines.append(formatter.format(record))
     assert shown in lines[0]
     assert "trace_id" not in formatter.format(record)
 
 
-def test_the_line_of_a_failure_names_the_trace_though_nobody_asked(
+def test_failure_log_includes_trace_id_with_tracing_disabled(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     def fails(_message: Message) -> None:
         raise ValueError("bad")
 
-    consume(fails, [Message(b"", "a-1", headers={"traceparent": PARENT})], delivery_limit=0)
-    [fields] = [vars(record)["fields"] for record in caplog.records if record.msg == "failed"]
+    consume(fails, [Message(b"", "a-1", headers={"traceparent": PARENT})], retries=0)
+    [fields] = [
+        vars(record)["fields"] for record in caplog.records if vars(record).get("event") == "failed"
+    ]
     assert (fields["id"], fields["trace_id"]) == ("a-1", TRACE_ID)
 
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("asked", [False, True])
-def test_a_producer_gives_traces_when_asked_and_the_handler_gets_them(
+def test_trace_setting_propagates_trace_from_producer_to_handler(
     harness: WorkerHarness, asked: bool
 ) -> None:
     assert harness.start("produce", count=3, trace=asked).exit_code() == 0

@@ -63,7 +63,7 @@ GOOD = {
         def feed() -> list[Publishing | str | bytes]:
             return [Publishing("one", id="a", headers={"n": 1}), "two", b"three"]
 
-        acked: list[Message] = consume(handle, ["a", b"b", Message(b"c")], delivery_limit=2).acked
+        acked: list[Message] = consume(handle, ["a", b"b", Message(b"c")], retries=2).acked
         first: BaseException | None = consume(store, ["a"], batch=2).results[0].attempts[0].error
         bodies: list[bytes] = produce(feed, nack={1}).bodies
         lines: tuple[Message, ...] = produce("lines:orders", count=2).confirmed
@@ -133,22 +133,20 @@ def errors(built: Path, tmp_path_factory: pytest.TempPathFactory) -> Counter[str
 
 
 @pytest.mark.parametrize("name", GOOD)
-def test_a_dozen_lines_are_enough_and_hold_under_a_strict_check(
-    name: str, errors: Counter[str]
-) -> None:
+def test_valid_examples_pass_strict_type_check(name: str, errors: Counter[str]) -> None:
     assert errors[name] == 0
 
 
 @pytest.mark.parametrize("name", BAD)
-def test_what_no_worker_would_take_does_not_hold(name: str, errors: Counter[str]) -> None:
+def test_invalid_examples_fail_type_check(name: str, errors: Counter[str]) -> None:
     assert errors[name] == 1
 
 
-def test_the_package_says_that_it_has_types(built: Path) -> None:
+def test_built_package_includes_py_typed(built: Path) -> None:
     assert (built / "workers/py.typed").is_file()
     assert (built / "workers/testing/__init__.py").is_file()
 
 
 @pytest.mark.parametrize("name", sorted({*workers.__all__} - {"Body"}))  # an alias has no docstring
-def test_every_public_name_says_what_it_is(name: str) -> None:
+def test_every_public_name_has_docstring(name: str) -> None:
     assert getattr(workers, name).__doc__

@@ -22,9 +22,10 @@ from prometheus_client import CollectorRegistry
 from tests.apps.conftest import WorkerHarness
 from tests.apps.worker_process import WORKERS, ask
 from workers import TraceContext, health, loader, logs
+from workers.errors import ConfigError
 from workers.health import CONNECTIONS, Status
 from workers.produce import checkpoint
-from workers.settings import ConfigError, load_settings, renewed
+from workers.settings import load_settings, renewed
 
 
 def run(script: str, **environment: str) -> subprocess.CompletedProcess[str]:
@@ -50,7 +51,7 @@ def _log() -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("_log")
-def test_no_configuration_of_logging_silences_or_doubles_its_lines(
+def test_user_logging_config_cannot_silence_or_duplicate_worker_logs(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     logs.set_up("info", "json")
@@ -64,7 +65,7 @@ def test_no_configuration_of_logging_silences_or_doubles_its_lines(
 
 
 @pytest.mark.usefixtures("_log")
-def test_a_person_gets_one_line_for_an_event_whatever_is_in_it(
+def test_human_log_format_escapes_control_characters(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     logs.set_up("info", "human")
@@ -96,7 +97,7 @@ os.kill(os.getpid(), 9)
 """
 
 
-def test_a_forked_process_has_the_usual_signals_and_no_socket_of_the_workers() -> None:
+def test_forked_child_has_default_signals_and_no_health_socket() -> None:
     port, child = map(int, run(FORKS).stdout.split())
     try:
         with closing(socket.socket()) as client:
@@ -115,7 +116,7 @@ def test_a_forked_process_has_the_usual_signals_and_no_socket_of_the_workers() -
 @pytest.mark.parametrize(
     "name", ["queue.py", "json.py", "pika.py", "typing_extensions.py", "workers"]
 )
-def test_a_module_that_hides_one_of_the_workers_is_named(tmp_path: Path, name: str) -> None:
+def test_user_module_shadowing_worker_import_is_reported(tmp_path: Path, name: str) -> None:
     (tmp_path / name).mkdir() if name == "workers" else (tmp_path / name).touch()
     (tmp_path / "workers/__init__.py").touch() if name == "workers" else None
     done = run("import rabbitmq_workers; rabbitmq_workers.main()", PYTHONPATH=str(tmp_path))
@@ -127,7 +128,7 @@ def test_a_module_that_hides_one_of_the_workers_is_named(tmp_path: Path, name: s
 
 
 @pytest.mark.needs("root")
-def test_a_worker_that_is_process_1_of_its_pod_ends_while_it_loads_a_handler(
+def test_worker_as_pid_1_exits_on_sigterm_while_loading_handler(
     tmp_path: Path,
 ) -> None:
     stopped = "import os, signal; os.kill(os.getpid(), signal.SIGTERM); os.write(1, b'went on')"
@@ -141,7 +142,7 @@ def test_a_worker_that_is_process_1_of_its_pod_ends_while_it_loads_a_handler(
     assert (done.returncode, done.stdout) == (128 + signal.SIGTERM, b"")
 
 
-def test_a_thread_that_a_module_leaves_keeps_no_fault_from_its_end(tmp_path: Path) -> None:
+def test_thread_started_on_import_does_not_block_error_exit(tmp_path: Path) -> None:
     thread = "import threading, time; threading.Thread(target=time.sleep, args=(3600,)).start()"
     (tmp_path / "busy.py").write_text(thread)
     begin = "import sys, rabbitmq_workers; sys.argv[1:] = ['check', 'busy:handle']"
@@ -150,7 +151,7 @@ def test_a_thread_that_a_module_leaves_keeps_no_fault_from_its_end(tmp_path: Pat
     assert done.returncode == 2
 
 
-def test_only_a_mark_to_resume_at_needs_file_locks(
+def test_only_checkpoint_requires_file_locks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     done = run("import sys; sys.modules['fcntl'] = None; import workers.cli, workers.testing")
@@ -160,7 +161,7 @@ def test_only_a_mark_to_resume_at_needs_file_locks(
         checkpoint.lock(tmp_path / "mark")
 
 
-def test_a_module_may_go_to_another_folder_and_seed_what_is_random(
+def test_chdir_and_random_seed_do_not_affect_paths_or_trace_ids(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
@@ -183,19 +184,19 @@ def test_a_pool_of_processes_is_refused_on_windows(monkeypatch: pytest.MonkeyPat
         load_settings({"MQ_URL": "amqp://u:p@host", "MQ_QUEUE": "orders", "MQ_POOL": "processes"})
 
 
-def test_pythons_own_folder_on_the_path_hides_nothing() -> None:
+def test_stdlib_dir_on_pythonpath_is_not_reported_as_shadowing() -> None:
     folder = str(Path(os.__file__).parent)
     done = run("import rabbitmq_workers; rabbitmq_workers.main()", PYTHONPATH=folder)
     assert "usage: workers" in done.stderr
 
 
-def test_threads_that_a_module_replaces_are_told(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_monkey_patched_threading_raises_config_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("_thread.start_new_thread", lambda *_: None)
     with pytest.raises(ConfigError, match=r"replaces Python's threads.*gevent"):
         loader.load("MQ_HANDLER", "json:loads")
 
 
-def test_unfinished_requests_keep_no_threads_and_no_probe_waiting() -> None:
+def test_incomplete_requests_do_not_exhaust_threads_or_block_probes() -> None:
     port = health.serve(0, Status(), CollectorRegistry())
     before = threading.active_count()
     clients = [socket.create_connection(("127.0.0.1", port)) for _ in range(3 * CONNECTIONS)]
@@ -225,7 +226,7 @@ def test_a_handler_may_fork_and_use_a_pool_of_processes(harness: WorkerHarness) 
 
 
 @pytest.mark.needs("broker")
-def test_a_thread_that_a_handler_leaves_keeps_no_worker_from_its_end(
+def test_thread_left_by_handler_does_not_block_worker_exit(
     harness: WorkerHarness,
 ) -> None:
     harness.produce(1)
@@ -235,7 +236,7 @@ def test_a_thread_that_a_handler_leaves_keeps_no_worker_from_its_end(
 
 
 @pytest.mark.needs("broker")
-def test_a_handler_that_lets_nothing_else_run_is_told(harness: WorkerHarness) -> None:
+def test_handler_holding_gil_is_logged_as_stalled(harness: WorkerHarness) -> None:
     harness.produce(1)
     consumer = harness.start("consume", handler="trial:hold_up_all", heartbeat=1)
     assert "MQ_POOL=processes" in consumer.wait_for("stalled")["detail"]

@@ -32,6 +32,9 @@ class Fault:
     retry: Retry = Retry.ALWAYS
 
 
+MISCONFIGURED = "misconfigured"
+"""The reason if the settings could not be read again."""
+
 # Reply codes of AMQP 0-9-1 and RabbitMQ's extensions to it.
 CHANNEL_REASONS = {
     403: ("refused", Retry.FOR_A_WHILE),
@@ -55,7 +58,7 @@ TIMED_OUT = "timed out"
 """Before 4.3, RabbitMQ reports a consumer timeout as a precondition error. A retry may work."""
 
 
-def judge(error: BaseException) -> Fault:
+def classify(error: BaseException) -> Fault:
     """Classify a pika exception."""
     cause = _innermost(error)
     text = _text(cause)

@@ -1,38 +1,47 @@
-"""Blocking calls on connections that share one I/O loop.
+"""Blocking calls on a session, for commands that run step by step and don't reconnect.
 
-pika's own blocking connections don't fit a transfer between two brokers: BlockingConnection waits
-for each confirm, and Connection doesn't say why the broker closed a channel.
+pika's own blocking connections don't fit: BlockingConnection waits for each confirm, and
+Connection doesn't say why the broker closed a channel.
 """
 
 from __future__ import annotations
 
-import logging
-import re
-from collections.abc import Callable, Iterator
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
 from time import monotonic
-from typing import Any
+from typing import Any, NamedTuple
 
-from pika import SelectConnection
 from pika.adapters.select_connection import IOLoop
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 
-from workers import logs
 from workers.amqp import faults
 from workers.amqp.address import Host
 from workers.amqp.faults import Fault
-from workers.amqp.session import CLOSE_WITHIN, TICK, connection_parameters
-from workers.settings import Settings
-from workers.shutdown import Drain
+from workers.amqp.properties import ReceivedProperties
+from workers.amqp.session import CLOSE_WITHIN, TICK, Role, Session
+from workers.errors import WorkersError
+from workers.settings import NO_QUEUE, Settings
+
+LULL = 2.0
+"""Seconds without a delivery that end a batch: messages can expire after they were counted."""
 
 
-class LinkError(Exception):
+class LinkError(WorkersError):
     """A connection can't be used any longer."""
 
     def __init__(self, broker: str, fault: Fault) -> None:
         super().__init__(f"{broker}: {fault.text}")
-        self.fault = Fault(fault.reason, str(self), fault.retry)
+        self.fault = fault
+
+
+class Received(NamedTuple):
+    """The arguments of pika's delivery callback, under `keeping_bytes()`."""
+
+    method: Any
+    properties: ReceivedProperties
+    body: bytes
 
 
 @contextmanager
@@ -43,20 +52,29 @@ def shared_loop() -> Iterator[IOLoop]:
         yield loop
 
 
-class Link:
-    """A connection to the first host that answers. Waiting on one link serves all of its loop.
+@contextmanager
+def open_link(settings: Settings, hosts: Sequence[Host] = ()) -> Iterator[Link]:
+    """Give a link with a loop of its own. Raises LinkError."""
+    with shared_loop() as loop, closing(Link(settings, loop, hosts)) as link:
+        yield link
 
-    Everything but `close` raises LinkError.
+
+class Link:
+    """A session with the first of `hosts` that answers, by default those of the settings.
+
+    Waiting on one link serves all of its loop. Everything but `close` raises LinkError.
     """
 
-    def __init__(self, settings: Settings, loop: IOLoop, drain: Drain) -> None:
-        self._settings = settings
+    def __init__(self, settings: Settings, loop: IOLoop, hosts: Sequence[Host] = ()) -> None:
+        self.is_stopped: Callable[[], bool] = lambda: False
+        """Returns True to stop waiting for the end of a resource alarm."""
+        self._settings = settings.model_copy(update={"queue": NO_QUEUE})
+        self.timeout = settings.confirm_timeout
+        """Seconds that the broker has to answer."""
         self._loop = loop
-        self._drain = drain
-        self._blocked = False
         self._channel: Channel | None = None
         self._refusal: ChannelClosedByBroker | None = None
-        *others, last = settings.broker.hosts
+        *others, last = hosts or settings.broker.hosts
         for host in others:
             with suppress(LinkError):
                 self._connect(host)
@@ -65,32 +83,18 @@ class Link:
 
     def _connect(self, host: Host) -> None:
         self.host = host
-        self.name = self._settings.broker.at(host)
-        errors: list[BaseException] = []
-        self._errors = errors
-        self._connection = SelectConnection(
-            connection_parameters(self._settings, host),
-            on_open_error_callback=lambda _, error: errors.append(error),
-            on_close_callback=lambda _, error: errors.append(error),
-            custom_ioloop=self._loop,
-        )
-        self._connection.add_on_connection_blocked_callback(self._on_blocked)
-        self._connection.add_on_connection_unblocked_callback(self._on_unblocked)
-        self.expect(lambda: self._connection.is_open)
-
-    @property
-    def version(self) -> tuple[int, ...]:
-        """The broker's version, such as (4, 3, 6)."""
-        text = (self._connection.server_properties or {}).get("version", "")
-        return tuple(map(int, re.findall(r"\d+", text)))
+        self.session = Session(self._settings, host, Role(), self._loop)
+        self.expect(lambda: self.session.begun)
 
     def channel(self) -> Channel:
         """Return the link's channel, or a new one if the broker has closed it."""
         self._check()
         if self._channel is None or not self._channel.is_open:
-            self._channel = channel = self._connection.channel()
-            channel.add_on_close_callback(self._on_channel_closed)
-            self.expect(lambda: channel.is_open)
+            opened: list[Channel] = []
+            self.session.open_channel(opened.append)
+            self.expect(lambda: opened)
+            self._channel = opened[0]
+            self._channel.add_on_close_callback(self._on_channel_closed)
         return self._channel
 
     def call(self, method: Callable[..., object], *arguments: Any, **options: Any) -> Any:
@@ -100,11 +104,28 @@ class Link:
         self.expect(lambda: frames)
         return frames[0].method
 
+    def receive(self, queue: str, count: int) -> Iterator[Received]:
+        """Yield up to `count` messages. Settle them only after the last, or more would come.
+
+        It subscribes, because a quorum queue with a single active consumer refuses `basic.get`.
+        """
+        arrived: deque[Received] = deque()
+        self.call(Channel.basic_qos, prefetch_count=count)
+        reply = self.call(
+            Channel.basic_consume, queue, lambda _, *message: arrived.append(Received(*message))
+        )
+        for _ in range(count):
+            if not self.wait(lambda: arrived, LULL):
+                break
+            yield arrived.popleft()
+        self.call(Channel.basic_cancel, reply.consumer_tag)
+        yield from arrived  # On a slow network, the lull was not the end.
+
     def expect(self, condition: Callable[[], object]) -> None:
         """Like `wait`, but raise LinkError after MQ_CONFIRM_TIMEOUT."""
-        seconds = self._settings.confirm_timeout
+        seconds = self.timeout
         if not self.wait(condition, seconds):
-            raise LinkError(self.name, Fault("timeout", f"no answer in {seconds:g} s"))
+            raise LinkError(self.session.broker, Fault("timeout", f"no answer in {seconds:g} s"))
 
     def wait(self, condition: Callable[[], object], seconds: float) -> bool:
         """Run the loop until the condition holds, and return False if it times out.
@@ -114,31 +135,39 @@ class Link:
         deadline = monotonic() + seconds
         while not condition():
             self._check()
-            if self._blocked:
-                if self._drain.requested:
-                    raise LinkError(self.name, Fault("blocked", "stopped during a resource alarm"))
+            if self.session.blocked:
+                if self.is_stopped():
+                    fault = Fault("blocked", "stopped during a resource alarm")
+                    raise LinkError(self.session.broker, fault)
                 deadline = monotonic() + seconds
             elif monotonic() >= deadline:
                 return False
-            timer = self._loop.call_later(min(seconds, TICK), lambda: None)  # ends the poll
-            try:
-                self._loop.poll()
-                self._loop.process_timeouts()
-            except ValueError as error:
-                self._errors.append(faults.behind(error))
-            self._loop.remove_timeout(timer)
+            self._poll(min(seconds, TICK))
         return True
+
+    def sleep(self, seconds: float) -> None:
+        """Run the loop for a while."""
+        self.wait(lambda: False, seconds)
 
     def close(self) -> None:
         """Close the connection, without waiting long for a broker that doesn't answer."""
-        if self._connection.is_open and not self._blocked:
-            self._connection.close()
-            with suppress(LinkError, ChannelClosedByBroker):
-                self.wait(lambda: self._connection.is_closed, CLOSE_WITHIN)
+        self.session.close(within=0.0 if self.session.blocked else CLOSE_WITHIN)
+        deadline = monotonic() + 2 * CLOSE_WITHIN
+        while not self.session.closed and monotonic() < deadline:
+            self._poll(TICK)
+
+    def _poll(self, seconds: float) -> None:
+        timer = self._loop.call_later(seconds, lambda: None)  # ends the poll
+        try:
+            self._loop.poll()
+            self._loop.process_timeouts()
+        except ValueError as error:
+            self.session.fault = faults.classify(faults.behind(error))
+        self._loop.remove_timeout(timer)
 
     def _check(self) -> None:
-        if self._errors:
-            raise LinkError(self.name, faults.judge(self._errors[0]))
+        if self.session.fault:
+            raise LinkError(self.session.broker, self.session.fault)
         if refusal := self._refusal:
             self._refusal = None
             raise refusal
@@ -146,11 +175,3 @@ class Link:
     def _on_channel_closed(self, _channel: Channel, error: Exception) -> None:
         if isinstance(error, ChannelClosedByBroker):
             self._refusal = error
-
-    def _on_blocked(self, _connection: object, frame: Any) -> None:
-        self._blocked = True
-        logs.event("blocked", logging.WARNING, broker=self.name, reason=frame.method.reason)
-
-    def _on_unblocked(self, _connection: object, _frame: object) -> None:
-        self._blocked = False
-        logs.event("unblocked", broker=self.name)

@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from contextlib import suppress
+import logging
+import os
+import re
+from collections.abc import Callable
 from functools import partial
-from itertools import takewhile
 from time import monotonic
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 import pika
 from pika.adapters.select_connection import IOLoop
 from pika.channel import Channel
-from pika.exceptions import AMQPError
-from pika.spec import Basic
 
 from workers import logs
 from workers.amqp import faults
@@ -27,12 +26,10 @@ TICK = 0.1
 """Seconds between checks of signals, deadlines and pending acks."""
 CLOSE_WITHIN = 2.0
 """Seconds that the broker has to answer a close; a dead peer never does."""
+LINGER = 0.5
+"""Seconds to wait before closing: a quorum queue may miss acks that the channel still buffers."""
 ADDRESSES = 3
 """A host's addresses share the connect timeout; there is time to try this many."""
-
-
-OnFrame = Callable[[Any], None]
-OnReturn = Callable[[Any, Any, Any, bytes], None]
 
 
 class Role:
@@ -56,13 +53,35 @@ class Role:
         """Clean up after a session. Its in-flight messages are unsettled."""
 
 
+class Forked(BaseException):
+    """Ends the copy of a loop in a fork. Threads don't survive a fork, but greenlets do."""
+
+
 class OwnLoop(IOLoop):
-    """An I/O loop whose sockets are not inherited by forks."""
+    """An I/O loop that shares its sockets with no fork."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._process_id = os.getpid()
 
     def add_handler(self, fd: int, handler: Callable[[int, int], None], events: int) -> None:
         """Watch a socket."""
+
+        def handle(fd: int, events: int) -> None:
+            self._check_process()
+            handler(fd, events)
+
         own(fd)
-        super().add_handler(fd, handler, events)
+        super().add_handler(fd, handle, events)
+
+    def process_timeouts(self) -> None:
+        """Run the callbacks that are due."""
+        self._check_process()
+        super().process_timeouts()
+
+    def _check_process(self) -> None:
+        if os.getpid() != self._process_id:
+            raise Forked
 
     def remove_handler(self, fd: int) -> None:
         """Stop watching a socket."""
@@ -73,11 +92,12 @@ class OwnLoop(IOLoop):
 class Session:
     """A single-use connection with one channel. Raises OSError for unreadable TLS files.
 
-    Each has its own I/O loop, so no timer or callback of a lost connection reaches the next.
+    By default each has its own I/O loop, so no timer or callback of a lost connection reaches the
+    next.
     """
 
     def __init__(
-        self, settings: Settings, host: Host, role: Role, on_tick: Callable[[Session], None]
+        self, settings: Settings, host: Host, role: Role, loop: IOLoop | None = None
     ) -> None:
         self.begun = False
         """True once the role has started."""
@@ -86,18 +106,20 @@ class Session:
         self.blocked = False
         """True while a memory or disk alarm blocks publishing."""
         self.unblocked_at = 0.0
+        self.closes_abruptly = False
+        """Set by a role whose subscription must not be cancelled, as pika does before a close."""
         self._role = role
-        self._on_tick = on_tick
         self.queue = settings.queue
         """The queue's name, or NO_QUEUE. The role starts only if the queue exists."""
-        self._broker = settings.broker.at(host)
-        self._fault: Fault | None = None
+        self.broker = settings.broker.at(host)
+        """Its address as host:port/vhost."""
+        self.fault: Fault | None = None
         self._closing = False
         self._connect_timeout = settings.connect_timeout
         self._stage = "the connection"
         """What the broker has to answer next, for logs."""
         parameters = connection_parameters(settings, host)
-        self._loop = OwnLoop()
+        self._loop = loop or OwnLoop()
         self._connection = pika.SelectConnection(
             parameters,
             on_open_callback=self._on_open,
@@ -106,34 +128,40 @@ class Session:
             custom_ioloop=self._loop,
         )
         self.channel: Channel
+        self._loop.call_later(self._connect_timeout, self._on_late)
 
     @property
     def open(self) -> bool:
         """True if the channel is usable."""
         return self.channel.is_open and not self._closing
 
-    def run(self) -> Fault | None:
+    @property
+    def closed(self) -> bool:
+        """True once the connection is gone."""
+        return self._connection.is_closed
+
+    @property
+    def frame_max(self) -> int:
+        """The largest frame that the broker accepts, in bytes."""
+        return self._connection.params.frame_max
+
+    @property
+    def version(self) -> tuple[int, ...]:
+        """The broker's version, such as (4, 3, 6)."""
+        text = (self._connection.server_properties or {}).get("version", "")
+        return tuple(map(int, re.findall(r"\d+", text)))
+
+    def run(self, on_tick: Callable[[Session], None]) -> Fault | None:
         """Run until the connection closes. Returns None if the role finished; raises its errors."""
-        self._tick()
-        self._loop.call_later(self._connect_timeout, self._on_late)
+        self._tick(on_tick)
         try:
             self._loop.start()
         except ValueError as error:
-            self._fault = faults.judge(faults.behind(error))
+            self.fault = faults.classify(faults.behind(error))
         finally:
             self._role.end()
             self._loop.close()
-        return self._fault
-
-    def confirm(self, on_confirm: OnFrame, on_return: OnReturn, then: Callable[[], None]) -> None:
-        """Enable publisher confirms, then mark the session ready."""
-
-        def begin(_frame: object) -> None:
-            self.ready = True
-            then()
-
-        self.channel.add_on_return_callback(on_return)
-        self.channel.confirm_delivery(on_confirm, callback=begin)
+        return self.fault
 
     def open_channel(self, on_open: Callable[[Channel], None]) -> None:
         """Open a second channel, for requests that may close it."""
@@ -171,25 +199,26 @@ class Session:
     def _begin(self) -> None:
         if self.open:
             self.begun = True
-            logs.event("connected", broker=self._broker, queue=self.queue)
+            if self.queue != NO_QUEUE:
+                logs.event("connected", broker=self.broker, queue=self.queue)
             self._role.begin(self)
 
     def _on_blocked(self, _connection: object, frame: Any) -> None:
         self.blocked = True
-        logs.event("blocked", reason=frame.method.reason)
+        logs.event("blocked", logging.WARNING, broker=self.broker, reason=frame.method.reason)
 
     def _on_unblocked(self, _connection: object, _frame: object) -> None:
         self.blocked = False
         self.unblocked_at = monotonic()
-        logs.event("unblocked")
+        logs.event("unblocked", broker=self.broker)
         self._role.tick()
 
     def _on_channel_closed(self, _channel: Channel, error: Exception) -> None:
-        self.close(faults.judge(error))
+        self.close(faults.classify(error))
 
     def _on_closed(self, _connection: object, error: BaseException) -> None:
         if not self._closing:
-            self._fault = faults.judge(error)
+            self.fault = faults.classify(error)
         self._loop.stop()
 
     def close(self, fault: Fault | None = None, within: float = CLOSE_WITHIN) -> None:
@@ -197,16 +226,18 @@ class Session:
         if self._closing:
             return
         self._closing = True
-        self._fault = fault
+        self.fault = fault
         # Stop even if pika is still waiting for something.
         self._loop.call_later(within + CLOSE_WITHIN, self._loop.stop)
-        if not (self._connection.is_closing or self._connection.is_closed):
+        if self.closes_abruptly:
+            within = 0.0
+        elif not (self._connection.is_closing or self._connection.is_closed):
             self._connection.close()
         self._loop.call_later(within, partial(hang_up, self._connection))
 
-    def _tick(self) -> None:
-        self._on_tick(self)
-        self._loop.call_later(TICK, self._tick)
+    def _tick(self, on_tick: Callable[[Session], None]) -> None:
+        on_tick(self)
+        self._loop.call_later(TICK, partial(self._tick, on_tick))
 
 
 def connection_parameters(settings: Settings, host: Host) -> pika.ConnectionParameters:
@@ -227,57 +258,3 @@ def connection_parameters(settings: Settings, host: Host) -> pika.ConnectionPara
         ),
         client_properties={"connection_name": settings.name, "product": "workers"},
     )
-
-
-def connect(settings: Settings) -> pika.Connection:
-    """Log in to the first host that answers. Raises the last host's AMQPError or OSError."""
-    *others, last = settings.broker.hosts
-    for host in others:
-        with suppress(AMQPError, OSError):
-            return log_in(settings, host)
-    return log_in(settings, last)
-
-
-def log_in(settings: Settings, host: Host) -> pika.Connection:
-    """Log in to one host. Raises AMQPError or OSError."""
-    try:
-        return pika.Connection(connection_parameters(settings, host))
-    except ValueError as error:
-        raise faults.behind(error) from None
-
-
-Item = TypeVar("Item")
-
-
-class Unconfirmed(Generic[Item]):
-    """Messages that await a confirm, in publish order."""
-
-    def __init__(self) -> None:
-        self._items: dict[int, Item] = {}
-        """By delivery tag."""
-        self._last_tag = 0
-
-    def __len__(self) -> int:
-        return len(self._items)
-
-    def __iter__(self) -> Iterator[Item]:
-        return iter(self._items.values())
-
-    def add(self, item: Item) -> None:
-        """Track the next publish. Delivery tags count from 1."""
-        self._last_tag += 1
-        self._items[self._last_tag] = item
-
-    def settle(self, answer: Basic.Ack | Basic.Nack) -> list[Item]:
-        """Remove and return the messages that an ack or nack covers."""
-        tags = [answer.delivery_tag]
-        if answer.multiple:
-            tags = list(takewhile(lambda tag: tag <= answer.delivery_tag, self._items))
-        return [self._items.pop(tag) for tag in tags if tag in self._items]
-
-    def lose(self) -> list[Item]:
-        """Remove and return everything, and reset the tags for the next channel."""
-        lost = list(self)
-        self._items.clear()
-        self._last_tag = 0
-        return lost

@@ -11,11 +11,12 @@ from typing import Any
 
 from workers import dedup, handlers, loader, logs
 from workers.commands.terminal import positive
+from workers.errors import ConfigError
 from workers.handlers import AnyHandler, takes_batches
 from workers.message import Message
 from workers.produce import source
 from workers.produce.source import Origin
-from workers.settings import ConfigError, Settings
+from workers.settings import Settings
 from workers.shutdown import Exit
 from workers.testing import SourceFailedError, consume, produce
 
@@ -54,21 +55,22 @@ def _try_handler(handler: AnyHandler, messages: Sequence[Message], seconds: floa
         consumed = consume(
             handler,
             messages,
-            delivery_limit=0,
+            retries=0,
             handler_timeout=seconds,
             batch=many if takes_batches(handler) else None,
             prefetch=many,
+            concurrency=1,
             timeout=2 * seconds + 1,
         )
     except TimeoutError:
         print(f"it is still running after {2 * seconds:g} s, and cannot be interrupted")
         return False
-    for number, fate in enumerate(consumed.results, 1):
-        [(_, result, error)] = fate.attempts
+    for number, history in enumerate(consumed.results, 1):
+        [(_, result, error)] = history.attempts
         why = f": {type(error).__name__}: {error}{loader.raised_at(error)}" if error else ""
-        end = "ack" if fate.acked else "retry" if result.failed else "dead letter"
-        print(f"message {number}  {len(fate.message.body)} bytes  {end}{why}")
-    return all(fate.acked for fate in consumed.results)
+        end = "ack" if history.acked else "retry" if result.failed else "dead letter"
+        print(f"message {number}  {len(history.message.body)} bytes  {end}{why}")
+    return all(history.acked for history in consumed.results)
 
 
 def _try_source(origin: Origin, count: int, seconds: float) -> bool:
@@ -133,8 +135,7 @@ def check(arguments: argparse.Namespace) -> Exit:
                 what = "a batch handler: each call gets up to MQ_BATCH messages"
         case "source":
             origin = source.load(spec, LARGEST) if is_named else source.of(found, spec)
-            position = "with" if origin.has_position else "without"
-            what = f"a source {position} a position for MQ_CHECKPOINT_FILE"
+            what = "a resumable source" if origin.has_position else "a source that cannot resume"
         case _:
             dedup.load(spec)
             what = "a deduplication store"

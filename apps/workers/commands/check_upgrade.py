@@ -1,4 +1,7 @@
-"""`workers check-upgrade`. Sources: https://www.rabbitmq.com/docs/upgrade, release notes 4.0.1, 4.3.0."""
+"""The `workers check-upgrade` command.
+
+Sources: https://www.rabbitmq.com/docs/upgrade, and the release notes of 4.0.1 and 4.3.0.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ from workers.commands.management import (
     read_login,
     retry_until,
 )
-from workers.settings import ConfigError
+from workers.errors import ConfigError
 from workers.shutdown import Exit
 
 Series = tuple[int, int]

@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from workers.amqp.address import TlsFiles
-from workers.settings import ConfigError
+from workers.errors import ConfigError, WorkersError
 
 TIMEOUT = 10.0
 AGAIN = 2.0
@@ -27,7 +27,7 @@ Found = TypeVar("Found")
 Passing = type[Exception] | tuple[type[Exception], ...]
 
 
-class ManagementError(Exception):
+class ManagementError(WorkersError):
     """A request failed."""
 
 

@@ -19,11 +19,12 @@ from workers import logs
 from workers.amqp.address import Host, parse_address
 from workers.amqp.faults import Fault, Retry
 from workers.amqp.link import Link, LinkError, shared_loop
-from workers.amqp.verbatim import verbatim_properties
+from workers.amqp.properties import keeping_bytes
 from workers.commands import terminal
 from workers.commands.management import PORTS, Management, ManagementError, RefusedError
 from workers.commands.transfer import Queue, Transfer
-from workers.settings import NO_QUEUE, SECRETS_DIR, ConfigError, Settings, load_settings
+from workers.errors import ConfigError
+from workers.settings import NO_QUEUE, SECRETS_DIR, Settings, load_settings
 from workers.shutdown import Drain, Exit
 
 POLL = 0.5
@@ -51,17 +52,20 @@ class Move:
     def run(self, source: Settings, target: Settings, management: str | None = None) -> None:
         """Move messages until done or stopped. Raises ConfigError, LinkError or ManagementError."""
         with (
-            verbatim_properties(),
+            keeping_bytes(),
             shared_loop() as loop,
-            closing(Link(source, loop, self._drain)) as old,
-            closing(Link(target, loop, self._drain)) as new,
+            closing(Link(source, loop)) as old,
+            closing(Link(target, loop)) as new,
         ):
+            old.is_stopped = new.is_stopped = lambda: self._drain.requested
             transfer = Transfer(old, new, source.max_unconfirmed)
             if transfer.is_circular():
-                raise ConfigError(f"--from {old.name} and --to {new.name} are one virtual host")
+                sides = f"--from {old.session.broker} and --to {new.session.broker}"
+                raise ConfigError(f"{sides} are one virtual host")
             api = _management(source, old.host, management)
             self._list(api, source.broker.vhost)
-            logs.event("connected", source=old.name, target=new.name, queues=len(self._listed))
+            brokers: dict[str, Any] = {"source": old.session.broker, "target": new.session.broker}
+            logs.event("connected", **brokers, queues=len(self._listed))
             while True:
                 self._pass(transfer)
                 if not self._follow or self._drain.requested:
@@ -193,7 +197,7 @@ def move(arguments: argparse.Namespace) -> Exit:
     """Move messages to the queues of the same name on another broker.
 
     A message leaves the source only after the target confirms it. If the command is interrupted,
-    run it again: up to MQ_MAX_UNCONFIRMED messages may arrive twice, marked with the header x-republished.
+    run it again: up to MQ_MAX_UNCONFIRMED messages may arrive twice, marked x-republished.
     A kill counts towards the delivery limit of a quorum queue. Exits with 1 if messages are left.
 
     Set MQ_PASSWORD to keep the password out of the process list. It applies to both brokers, like
@@ -211,7 +215,7 @@ def move(arguments: argparse.Namespace) -> Exit:
     try:
         job.run(source, target, arguments.management)
     except LinkError as error:
-        fault = error.fault
+        fault = replace(error.fault, text=str(error))
     except RefusedError as error:
         fault = Fault("refused", f"{error}; give it the management tag", Retry.NEVER)
     except ManagementError as error:

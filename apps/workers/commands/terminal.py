@@ -4,15 +4,21 @@ from __future__ import annotations
 
 import argparse
 import logging
+import os
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from math import inf
+from threading import Thread
 
 from workers import logs
 from workers.amqp.faults import Fault, Retry
+from workers.amqp.link import Link
 from workers.settings import Settings
 from workers.shutdown import Exit
+
+LONGEST_NAME = 255
+"""Bytes of a queue's name."""
 
 
 def positive(kind: type[float]) -> Callable[[str], float]:
@@ -27,18 +33,41 @@ def positive(kind: type[float]) -> Callable[[str], float]:
     return parse
 
 
+def name(text: str) -> str:
+    """Parse a queue's name, as an argparse type."""
+    if not text.isprintable() or not 0 < len(text.encode()) <= LONGEST_NAME:
+        raise argparse.ArgumentTypeError(f"{text!r}: expected a name of 1 to {LONGEST_NAME} bytes")
+    return text
+
+
+def confirm(question: str, link: Link, is_stopped: Callable[[], bool]) -> bool:
+    """Ask on standard error, and return True for yes. The link keeps its heartbeats meanwhile."""
+    answers: list[bytes] = []
+
+    def read() -> None:
+        # Not sys.stdin: Python crashes at exit if a thread is blocked reading it.
+        with suppress(OSError):
+            answers.append(os.read(0, 1024))
+        answers.append(b"")
+
+    print(logs.printable(question), end="", file=sys.stderr, flush=True)
+    Thread(target=read, daemon=True).start()
+    link.wait(lambda: answers or is_stopped(), inf)
+    return bool(answers) and answers[0].strip().lower() in (b"y", b"yes")
+
+
 def log_to_stderr(settings: Settings) -> None:
     """Log in the human format, unless MQ_LOG_FORMAT is set."""
     is_set = "log_format" in settings.model_fields_set
     logs.set_up(settings.log_level, settings.log_format if is_set else "human", sys.stderr)
 
 
-def fail(fault: Fault) -> Exit:
+def fail(fault: Fault, detail: str | None = None) -> Exit:
     """Log the fault that ended a command, and return its exit code."""
     # A missing queue is usually a typo, so a retry can't help.
     is_final = fault.retry is not Retry.ALWAYS or fault.reason == "no_queue"
     event = "refused" if is_final else "disconnected"
-    logs.event(event, logging.ERROR, reason=fault.reason, detail=fault.text)
+    logs.event(event, logging.ERROR, reason=fault.reason, detail=detail or fault.text)
     return Exit.REFUSED if is_final else Exit.FAILED
 
 

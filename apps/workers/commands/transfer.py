@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterator
 from dataclasses import dataclass
 from time import monotonic
@@ -12,18 +11,17 @@ from pika import spec
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 
-from workers.amqp.link import Link
-from workers.amqp.session import Unconfirmed
-from workers.amqp.verbatim import VerbatimProperties
-from workers.consume.consumer import LINGER
-from workers.message import ORIGIN, REPUBLISHED
+from workers.amqp.link import Link, Received
+from workers.amqp.properties import forwarded
+from workers.amqp.publisher import ConfirmingPublisher, NackedError, Publication
+from workers.amqp.session import LINGER
+from workers.errors import UnroutableError
+from workers.headers import REPUBLISHED
+from workers.message import Outgoing
+from workers.settings import LARGEST_PREFETCH
 
-LULL = 2.0
-"""Seconds without a delivery that end a batch: messages can expire after they were counted."""
 SETTLE = 5.0
 """Seconds that the source has to apply the acknowledgements of a batch."""
-COUNTERS = ("x-delivery-count", "x-acquired-count")
-"""Headers that count deliveries from the source queue."""
 
 
 @dataclass
@@ -49,19 +47,20 @@ class Queue:
 class Transfer:
     """Publishes batches to the target, and acknowledges at the source what the target confirms.
 
-    Use it under `verbatim_properties()`. All methods raise LinkError.
+    Use it under `keeping_bytes()`. All methods raise LinkError.
     """
 
     def __init__(self, source: Link, target: Link, window: int) -> None:
         self._source = source
         self._target = target
         # Never adapted: to keep the order, a batch must cover all that a killed one gave back.
-        self._window = min(window, 2**16 - 1)
+        self._window = min(window, LARGEST_PREFETCH)
         self._confirming: Channel | None = None
-        self._unconfirmed: Unconfirmed[Any] = Unconfirmed()
+        self._publisher: ConfirmingPublisher
+        self._sent: dict[Publication, Any] = {}
+        """The delivery of each message that the target hasn't answered."""
         self._confirmed: list[Any] = []
         self._rejection = ""
-        self._returned = False
 
     def is_circular(self) -> bool:
         """Return whether both links lead to the same virtual host, under whatever names.
@@ -93,12 +92,11 @@ class Transfer:
     def move_batch(self, queue: Queue) -> None:
         """Move up to a window of the `left` messages; update the counts, and `failure`."""
         size = min(queue.left, self._window)
-        self._confirmed, self._rejection, self._returned = [], "", False
+        self._sent, self._confirmed, self._rejection = {}, [], ""
         try:
-            self._source.call(Channel.basic_qos, prefetch_count=size)
             channel = self._source.channel()
             try:
-                self._publish(queue.name, self._receive(channel, queue.name, size))
+                self._publish(queue.name, self._source.receive(queue.name, size))
             finally:
                 if channel.is_open:  # Delivery tags mean nothing on another channel.
                     self._settle(channel, queue, size)
@@ -108,46 +106,44 @@ class Transfer:
             if "user_id property" in error.reply_text:
                 queue.failure += "; give that user the impersonator tag on the target"
 
-    def _receive(self, channel: Channel, name: str, size: int) -> Iterator[Any]:
-        arrived: deque[Any] = deque()
-        self._source.call(Channel.basic_consume, name, lambda _, *message: arrived.append(message))
-        for _ in range(size):
-            if not self._source.wait(lambda: arrived, LULL):
-                break
-            yield arrived.popleft()
-        # Cancel before acknowledging, which would bring more deliveries.
-        for tag in channel.consumer_tags:
-            self._source.call(Channel.basic_cancel, tag)
-        yield from arrived  # On a slow network, the lull was not the end.
-
-    def _publish(self, name: str, deliveries: Iterator[Any]) -> None:
-        channel = self._target.channel()
-        if channel is not self._confirming:
-            self._confirming = channel
-            self._unconfirmed.lose()
-            channel.add_on_return_callback(self._on_return)
-            self._target.call(Channel.confirm_delivery, self._on_confirm)
+    def _publish(self, name: str, deliveries: Iterator[Received]) -> None:
+        self._enable_confirms()
         try:
             for method, properties, body in deliveries:
-                if channel.is_open and not self._rejection:
-                    _adjust_headers(properties, method)
-                    channel.basic_publish("", name, body, properties, mandatory=True)
-                    self._unconfirmed.add(method)
+                if self._rejection:
+                    continue
+                copy = forwarded(method, properties.encoded)
+                if method.redelivered:
+                    copy.add_header(REPUBLISHED, True)
+                publication = Publication(Outgoing(body, copy), name)
+                self._sent[publication] = method
+                self._publisher.waiting.append(publication)
+                self._publisher.flush()
         finally:  # No confirm may be left to count for the next batch.
-            while waiting := len(self._unconfirmed):
-                self._target.expect(lambda: len(self._unconfirmed) < waiting)
+            while waiting := len(self._sent):
+                self._target.expect(lambda: len(self._sent) < waiting)
+            self._target.channel()  # Raises if the target has refused a message.
 
-    def _on_return(self, *_: object) -> None:
-        # An ack follows, and a return has no delivery tag: from now on no ack can be trusted.
-        self._returned = True
-        self._rejection = "the target queue was deleted"
+    def _enable_confirms(self) -> None:
+        channel = self._target.channel()
+        if channel is self._confirming:
+            return
+        ready: list[bool] = []
+        self._confirming = channel
+        # A new one, since what a closed channel left unconfirmed stays on the source.
+        self._publisher = ConfirmingPublisher(self._on_answered, self._window)
+        self._publisher.attach(channel, lambda: ready.append(True))
+        self._target.expect(lambda: ready)
 
-    def _on_confirm(self, frame: Any) -> None:
-        answered = self._unconfirmed.settle(frame.method)
-        if isinstance(frame.method, spec.Basic.Nack):
-            self._rejection = "the target queue rejects messages; check its length limit"
-        elif not self._returned:
-            self._confirmed += answered
+    def _on_answered(self, answered: list[Publication]) -> None:
+        for publication in answered:
+            method = self._sent.pop(publication)
+            if publication.error is None:
+                self._confirmed.append(method)
+            elif isinstance(publication.error, UnroutableError):
+                self._rejection = "the target queue was deleted"
+            elif isinstance(publication.error, NackedError):
+                self._rejection = "the target queue rejects messages; check its length limit"
 
     def _settle(self, channel: Channel, queue: Queue, size: int) -> None:
         """Acknowledge what is confirmed, give back the rest, and wait until both take effect."""
@@ -157,11 +153,11 @@ class Transfer:
         else:
             for tag in tags:
                 channel.basic_ack(tag)
-            if self._source.version >= (4, 3):
+            if self._source.session.version >= (4, 3):
                 # Unlike a closed channel, this doesn't count towards the delivery limit.
                 channel.basic_nack(0, multiple=True, requeue=True)
             else:  # A nack would send them to the back of a quorum queue.
-                self._source.wait(lambda: False, LINGER)
+                self._source.sleep(LINGER)
                 channel.close()
         queue.moved += len(tags)
         queue.marked += sum(method.redelivered for method in self._confirmed)
@@ -179,14 +175,3 @@ class Transfer:
         if len(tags) < size and channel.is_open:
             # pika hides a delivery that follows the cancel. The next batch must not ack it.
             channel.close()
-
-
-def _adjust_headers(properties: VerbatimProperties, method: Any) -> None:
-    for name in COUNTERS:
-        properties.fields.pop(name, None)
-    if "CC" in properties.fields:  # The target would send copies to these queues again.
-        properties.fields["x-cc"] = properties.fields.pop("CC")
-    if method.exchange:
-        properties.add_header(ORIGIN, [method.exchange, method.routing_key])
-    if method.redelivered:
-        properties.add_header(REPUBLISHED, True)

@@ -6,16 +6,16 @@ import argparse
 import json
 import socket
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from time import monotonic
 from urllib.parse import unquote
 
-import pika
-from pika.exceptions import AMQPError, ChannelClosedByBroker
+from pika.channel import Channel
+from pika.exceptions import ChannelClosedByBroker
 
 from workers.amqp.address import Host
-from workers.amqp.faults import judge
-from workers.amqp.session import log_in
+from workers.amqp.link import Link, LinkError, open_link
 from workers.commands.management import (
     Management,
     ManagementError,
@@ -23,6 +23,7 @@ from workers.commands.management import (
     read_login,
     retry_until,
 )
+from workers.errors import WorkersError
 from workers.settings import Settings, load_settings
 from workers.shutdown import Exit
 
@@ -33,7 +34,7 @@ FAULTS = "chart_faults"
 """The global parameter where the broker's start script records failed imports."""
 
 
-class FailedError(Exception):
+class FailedError(WorkersError):
     """A check failed."""
 
 
@@ -121,20 +122,23 @@ def _checks(settings: Settings, expected: argparse.Namespace) -> Iterator[Callab
             yield partial(_closed, host.name, port)
 
 
-def _connect(settings: Settings, host: Host) -> pika.Connection:
+@contextmanager
+def _connect(settings: Settings, host: Host) -> Iterator[Link]:
     try:
-        return log_in(settings, host)
-    except (AMQPError, OSError) as error:
+        with open_link(settings, [host]) as link:
+            yield link
+    except LinkError as error:
         broker, user = settings.broker.at(host), settings.broker.username
-        fault = judge(error)
-        raise FailedError(
-            f"{user} cannot log in to {broker}: {fault.reason}, {fault.text}"
-        ) from None
+        why = f"{error.fault.reason}, {error.fault.text}"
+        raise FailedError(f"{user} cannot log in to {broker}: {why}") from None
+    except OSError as error:
+        raise FailedError(f"the TLS files cannot be read: {error}") from None
 
 
 def _login(settings: Settings, host: Host) -> str:
     """Check the login and, over TLS, the broker's certificate."""
-    _connect(settings, host).close()
+    with _connect(settings, host):
+        pass
     how = "over TLS, with a valid certificate" if settings.broker.tls else "without TLS"
     return f"{settings.broker.username} can log in to {settings.broker.at(host)}, {how}"
 
@@ -142,18 +146,15 @@ def _login(settings: Settings, host: Host) -> str:
 def _declares_nothing(settings: Settings) -> str:
     """Check that the workers' user can't declare a queue."""
     queue = f"{settings.queue}.must-not-be"
-    connection = _connect(settings, settings.broker.hosts[0])
     try:
-        channel = connection.channel()
-        channel.queue_declare(queue, durable=True, arguments={"x-queue-type": "quorum"})
-        channel.queue_delete(queue)
+        with _connect(settings, settings.broker.hosts[0]) as link:
+            arguments = {"x-queue-type": "quorum"}
+            link.call(Channel.queue_declare, queue, durable=True, arguments=arguments)
+            link.call(Channel.queue_delete, queue)
     except ChannelClosedByBroker as error:
         if error.reply_code == REFUSED:
             return f"{settings.broker.username} cannot declare queues"
         raise FailedError(f"declaring {queue} failed: {error.reply_text}") from None
-    finally:
-        if connection.is_open:
-            connection.close()
     raise FailedError(f"{settings.broker.username} can declare queues; expected a refusal")
 
 
@@ -198,7 +199,7 @@ def _queue(management: Management, queue: str, expected: str) -> str:
     """Check a queue's type: only quorum queues have a delivery limit."""
     name = unquote(queue.partition("/")[2])
     kind = management.ask(f"/api/queues/{queue}?columns=type").get("type")
-    endless = "poison messages are retried forever"
+    endless = "a message that crashes its worker is redelivered forever"
     if kind != expected:
         raise FailedError(
             f"the queue {name} is of type {kind}, but the values say {expected}: it already"

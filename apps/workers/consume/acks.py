@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-import logging
 from collections import defaultdict
 from collections.abc import Iterable
 from itertools import takewhile
 from time import monotonic
 
 from workers import logs
-from workers.amqp.session import Session
-from workers.consume.result import Delivery, Outcome, Result
-from workers.consume.retry import RetryQueue, Send
-from workers.health import ConsumerMetrics
-from workers.message import AUDIT_ID, Message
-from workers.settings import Settings
+from workers.amqp.session import LINGER, Session
+from workers.consume.results import Delivery
+from workers.headers import AUDIT_ID
+from workers.message import Message
 
 
 class OpenTags:
@@ -56,26 +53,18 @@ ACK_SHARE = 10
 
 
 class Acks:
-    """Acknowledges handled messages, and requeues, retries or dead-letters the rest.
+    """Settles the deliveries of the current session.
 
-    Failed messages are rejected, which counts towards the delivery limit. Messages that no handler
-    started are nacked, which doesn't count since RabbitMQ 4.3.
+    Failed messages are rejected, which counts towards the delivery limit and delays their retry.
+    Messages that no handler started are nacked, which does neither since RabbitMQ 4.3.
     """
 
-    def __init__(self, settings: Settings, metrics: ConsumerMetrics, send: Send) -> None:
-        self.handled = 0
-        """How many messages were handled and count towards MQ_COUNT."""
+    def __init__(self, prefetch: int, audits: bool) -> None:
         self.answered_at = 0.0
         """The time of the last ack, nack or reject."""
-        self.ack_every = max(1, settings.prefetch // ACK_SHARE)
-        self._metrics = metrics
-        self._audits = settings.audit
+        self.ack_every = max(1, prefetch // ACK_SHARE)
+        self._audits = audits
         self._unaudited: list[Message] = []
-        self._retry = (
-            RetryQueue(settings.retry_queue, settings.retry_limit, send, self._on_retry)
-            if settings.retry_queue
-            else None
-        )
         self._session: Session | None = None
         self._tags = OpenTags()
 
@@ -86,14 +75,14 @@ class Acks:
         return session if session is not None and session.open else None
 
     @property
-    def pending(self) -> int:
-        """How many messages wait for the retry queue's confirm."""
-        return len(self._retry.pending) if self._retry else 0
-
-    @property
     def due(self) -> bool:
         """True if a batch of acks is ready to send."""
         return self._tags.handled >= self.ack_every
+
+    @property
+    def have_arrived(self) -> bool:
+        """True once the queue has had time to apply every answer."""
+        return not self._tags.handled and monotonic() >= self.answered_at + LINGER
 
     def begin(self, session: Session) -> None:
         """Switch to a new session. Delivery tags restart at 1."""
@@ -103,44 +92,32 @@ class Acks:
     def end(self) -> None:
         """Forget unsettled messages: the broker redelivers them."""
         self._session = None
-        if self._retry:
-            self._retry.end()
 
-    def expect(self, tag: int) -> None:
+    def expect(self, delivery: Delivery) -> None:
         """Track a delivery."""
-        self._tags.add(tag)
+        self._tags.add(delivery.tag)
 
-    def settle(self, outcomes: Iterable[Outcome]) -> None:
-        """Act on the handlers' outcomes. Acks wait for `flush`."""
-        session = self.session
-        for delivery, result, seconds, _ in outcomes:
-            origin, tag, message = delivery
-            self._metrics.count(result, seconds)
-            if self._audits and result is Result.HANDLED:
-                self._unaudited.append(message)
-            if session is None or origin is not session:
-                # The tag belongs to a closed channel. The broker will redeliver the message.
-                self._metrics.stale.inc()
-            elif result is Result.HANDLED:
-                self._tags.handle(tag)
-                self.handled += 1
-            elif result is Result.DUPLICATE:
-                self._tags.handle(tag)
-            elif result is Result.REJECTED:
-                self._dead_letter(delivery)
-            elif self._retry is None:
-                self._reject(session, tag, requeue=True)
-            elif why := self._retry.publish(delivery):
-                logs.event("given_up", logging.ERROR, **logs.about(message), reason=why)
-                self._dead_letter(delivery)
-            else:
-                self._metrics.retried.inc()
+    def audit(self, message: Message) -> None:
+        """Name a handled message in the next audit line, with MQ_AUDIT."""
+        if self._audits:
+            self._unaudited.append(message)
 
-    def hand_back(self, deliveries: Iterable[Delivery]) -> None:
-        """Requeue messages that no handler started."""
-        for session, tag, _ in deliveries:
-            session.channel.basic_nack(tag, requeue=True)
-            self._settled(tag)
+    def ack(self, delivery: Delivery) -> None:
+        """Acknowledge a message with the next `flush`."""
+        self._tags.handle(delivery.tag)
+
+    def reject(self, delivery: Delivery, requeue: bool) -> None:
+        """Return a message as failed, or have the broker dead-letter it."""
+        if delivery.session is self.session:
+            delivery.session.channel.basic_reject(delivery.tag, requeue=requeue)
+            self._settled(delivery.tag)
+
+    def requeue(self, deliveries: Iterable[Delivery]) -> None:
+        """Return messages that no handler started."""
+        for delivery in deliveries:
+            if delivery.session is self.session:
+                delivery.session.channel.basic_nack(delivery.tag, requeue=True)
+                self._settled(delivery.tag)
 
     def flush(self) -> None:
         """Acknowledge handled messages, after writing their audit line."""
@@ -158,25 +135,6 @@ class Acks:
                 session.channel.basic_ack(tag)
             self.answered_at = monotonic()
 
-    def _on_retry(self, tag: int, there: bool) -> None:
-        """Acknowledge a message once the retry queue has it; otherwise requeue it."""
-        session = self.session
-        if session is None:
-            return
-        if there:
-            self._tags.handle(tag)
-        else:
-            self._reject(session, tag, requeue=True)
-
-    def _dead_letter(self, delivery: Delivery) -> None:
-        if self._audits and (ids := ranges([delivery.message])):
-            logs.audit("dead_lettered", ranges=ids)
-        self._reject(delivery.session, delivery.tag, requeue=False)
-
-    def _reject(self, session: Session, tag: int, requeue: bool) -> None:
-        session.channel.basic_reject(tag, requeue=requeue)
-        self._settled(tag)
-
     def _settled(self, tag: int) -> None:
         self._tags.remove(tag)
         self.answered_at = monotonic()
@@ -187,6 +145,12 @@ def audit_handled(messages: list[Message]) -> None:
     marked = ranges(each for each in messages if each.repeated)
     redelivered = sum(each.redelivered for each in messages)
     logs.audit("handled", ranges=ranges(messages), marked=marked, redelivered=redelivered)
+
+
+def audit_dead_letter(message: Message) -> None:
+    """Log that a message is about to be dead-lettered."""
+    if ids := ranges([message]):
+        logs.audit("dead_lettered", ranges=ids)
 
 
 def ranges(messages: Iterable[Message]) -> dict[str, list[list[int]]]:

@@ -1,244 +1,215 @@
-"""The consumer: acknowledges each message after its handler has returned."""
+"""The consumer. A message's path is `_on_delivery`, `_dispatch`, its runner, then `settle`."""
 
 from __future__ import annotations
 
-import logging
-from collections import deque
-from collections.abc import Callable
-from math import inf
 from time import monotonic
 from typing import Any
 
-from pika.channel import Channel
-
-from workers import logs
 from workers.amqp.faults import Fault
 from workers.amqp.session import Role, Session
 from workers.consume.acks import Acks
-from workers.consume.executor import Executor
-from workers.consume.prefetch import Pause, PoisonWatch, Prefetch
-from workers.consume.result import Delivery
-from workers.consume.retry import Send, inspect_queue
-from workers.health import ConsumerMetrics
+from workers.consume.backlog import Backlog, Throttle
+from workers.consume.failures import FailurePath, Sender
+from workers.consume.queue_check import inspect_queue
+from workers.consume.results import Delivery, Outcome, Result
+from workers.consume.runners.base import Runner
+from workers.consume.subscription import Isolation, Subscription
 from workers.message import Message
+from workers.metrics import ConsumerMetrics
 from workers.settings import Settings
 
-LINGER = 0.5
-"""Seconds to wait before closing: a quorum queue may miss acks that the channel still buffers."""
+CANCELLED = (
+    "the broker ended the subscription: the queue is gone, or a message was held for longer than"
+    " the queue's consumer timeout"
+)
 
 
 class Consumer(Role):
-    """Passes deliveries to an executor and settles them. `send` publishes retries."""
+    """Acknowledges each message after its handler has returned. Run it under `keeping_bytes()`."""
 
     def __init__(
-        self, settings: Settings, executor: Executor, metrics: ConsumerMetrics, send: Send
+        self, settings: Settings, runner: Runner, metrics: ConsumerMetrics, sender: Sender
     ) -> None:
-        self._prefetch = Prefetch(settings.prefetch, settings.max_buffer_bytes)
-        self._subscribed = 0
-        """The prefetch of the current subscription."""
-        self._pause = Pause(settings.failure_pause)
-        self._asked = False
-        self._limit = settings.count
-        self._idle_exit = settings.idle_exit
-        self._busy_at = 0.0
-        self._status = metrics.status
+        limits = runner.limits
+        self._settings = settings
+        self._runner = runner
         self._metrics = metrics
-        self._executor = executor
-        self._acks = Acks(settings, metrics, send)
-        executor.start(self._wake, self._acks.ack_every)
-        self._consumer_tag: str | None = None
-        self._surplus: deque[Delivery] = deque()
-        """Deliveries beyond the limit, kept in case one before them fails."""
-        self._poison = PoisonWatch(settings.prefetch)
+        self._acks = Acks(limits.prefetch, settings.audit)
+        self._failures = FailurePath(settings, self._acks, sender, metrics)
+        self._throttle = Throttle(settings.throttle_rate)
+        self._backlog = Backlog(limits.batch, settings.batch_wait, self._throttle)
+        self._subscription = Subscription(self._on_delivery)
+        retries = self._failures.policy.retries
+        self._isolation = Isolation(self._subscription, limits.prefetch, retries)
+        self._handled = 0
+        self._busy_at = 0.0
         self._draining = False
-        metrics.gauge("in_flight", "Messages passed to handlers", lambda: executor.in_flight)
-        metrics.gauge("paused", "1 while paused after failures", lambda: bool(self._pause.until))
-        metrics.gauge("threads", "Handlers that can run at the same time", lambda: executor.size)
+        self._timer_is_set = False
+        self._is_inspected = False
+        runner.start(self._wake, max(1, self._acks.ack_every // limits.batch))
+        metrics.gauge("in_flight", "Messages passed to handlers", lambda: runner.in_flight)
+        metrics.gauge("concurrency", "Handlers that can run at once", lambda: limits.concurrency)
+        metrics.gauge("throttled", "1 while failures slow it down", lambda: self._throttle.is_on)
+
+    def _on_delivery(self, _channel: object, method: Any, properties: Any, body: bytes) -> None:
+        """Step 1: a message arrives, and joins the backlog."""
+        session = self._acks.session
+        if session is None:
+            return
+        message = Message.delivered(method, properties, body)
+        message.attempt = self._failures.attempt(message)
+        delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
+        self._acks.expect(delivery)
+        if message.redelivered:
+            self._metrics.redelivered.inc()
+        if self._draining or not self._subscription.prefetch:
+            self._give_back([delivery])
+        elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
+            self._metrics.count(failure.result, 0.0)
+        elif not self._settings.single_active_consumer and self._isolation.intercept(delivery):
+            self._give_back(self._take_back())
+        else:
+            self._backlog.add(delivery)
+            self._dispatch()
+
+    def _dispatch(self) -> None:
+        """Step 2: the runner gets what the throttle, the batch size and MQ_COUNT allow."""
+        while self._backlog and (job := self._backlog.take(self._wanted, self._runner.has_room)):
+            self._runner.submit(job)
+        session = self._acks.session
+        if session and self._backlog and not self._timer_is_set:
+            seconds = self._backlog.due_in
+            if seconds is not None:
+                self._timer_is_set = True
+                session.call_later(seconds, self._on_timer)
+
+    def settle(self, outcome: Outcome) -> None:
+        """Step 3: the handler has ended, so the message is acknowledged, retried or given up."""
+        delivery, result, seconds, failure = outcome
+        self._metrics.count(result, seconds)
+        self._throttle.count(result)
+        if result is Result.HANDLED:
+            self._acks.audit(delivery.message)
+        if delivery.session is not self._acks.session:
+            self._metrics.stale.inc()  # Its channel is closed, so the broker redelivers it.
+        elif failure is None:
+            self._acks.ack(delivery)
+            self._handled += result is Result.HANDLED
+        else:
+            self._failures.settle(delivery, failure)
+            self._isolation.end(delivery.session)
 
     @property
     def in_flight(self) -> int:
-        """How many messages are with handlers, or on their way to the retry queue."""
-        return self._executor.in_flight + self._acks.pending
+        """How many messages are with handlers, or wait for the confirm of their copies."""
+        return self._runner.in_flight + len(self._failures.copying)
 
     def begin(self, session: Session) -> None:
-        """Subscribe, unless draining or paused."""
+        """Subscribe, unless draining."""
         self._acks.begin(session)
+        self._busy_at = monotonic()
+        session.closes_abruptly = self._settings.single_active_consumer  # See `drain`.
         if self._draining:
             session.ready = True
             return
         session.channel.add_on_cancel_callback(self._on_broker_cancel)
-        if not self._asked:
-            self._asked = True
+        if not self._is_inspected:
+            self._is_inspected = True
             inspect_queue(session)
-        if self._pause.until:
-            session.ready = True
-        else:
-            self._subscribe(session)
+        self._subscription.start(session, self._runner.limits.prefetch)
 
     def tick(self) -> None:
-        """Flush acks, enforce timeouts and adjust the prefetch."""
-        self._status.wedged = self._executor.enforce_deadlines()
+        """Enforce timeouts, flush acks, and go on once everything is settled."""
+        self._metrics.status.wedged = self._runner.enforce_deadlines()
+        self._failures.tick()
         self._collect()
         self._acks.flush()
         if self._is_idle():
             self.drain()
-        self._finish_if_done()
-        self._adapt()
+        if (session := self._acks.session) and self._is_settled:
+            self._continue(session)
 
     def drain(self) -> None:
-        """Cancel the subscription and requeue waiting messages."""
+        """Take no more messages, and give back those that no handler has started."""
         if self._draining:
             return
         self._draining = True
-        self._unsubscribe(self._on_cancelled)
+        waiting = self._take_back()
+        if suspect := self._isolation.suspect:
+            waiting.append(suspect)
+        # A cancel activates the next single consumer, which would overtake what is held here.
+        if (session := self._acks.session) and not self._settings.single_active_consumer:
+            self._subscription.cancel(session)
+        self._give_back(waiting)
 
     def end(self) -> None:
         """Drop waiting messages: the broker redelivers them."""
-        self._consumer_tag = None
         self._take_back()
         self._acks.end()
+        self._failures.end()
+        self._subscription.forget()
+        self._isolation.suspect = None
+        self._timer_is_set = False
+
+    @property
+    def _wanted(self) -> int:
+        """How many more messages handlers may get."""
+        if not self._settings.count:
+            return self._runner.limits.batch
+        return max(0, self._settings.count - self._handled - self._runner.in_flight)
+
+    @property
+    def _is_settled(self) -> bool:
+        """True if no message is on its way here, to a handler or back to the queue."""
+        is_busy = self.in_flight or self._backlog or self._subscription.is_cancelling
+        return not is_busy and self._acks.have_arrived
+
+    def _continue(self, session: Session) -> None:
+        """Finish a drain, or take the next step of an isolation."""
+        if self._draining:
+            session.close()
+        elif not self._subscription.prefetch and (suspect := self._isolation.advance(session)):
+            self._backlog.add(suspect)
+            self._dispatch()
 
     def _is_idle(self) -> bool:
         """Return True after MQ_IDLE_EXIT without work. Time while disconnected doesn't count."""
-        now = monotonic()
-        if self.in_flight or not self._consumer_tag:
+        now, limit = monotonic(), self._settings.idle_exit
+        has_work = self.in_flight or self._backlog or self._failures.delayed
+        if has_work or not self._subscription.prefetch:
             self._busy_at = now
-        idle = now - max(self._busy_at, self._acks.answered_at)
-        return self._idle_exit is not None and idle >= self._idle_exit
+        return limit is not None and now - max(self._busy_at, self._acks.answered_at) >= limit
 
     def _wake(self) -> None:
         """Schedule `_collect`. Runs in a handler's thread."""
         if session := self._acks.session:
             session.call_threadsafe(self._collect)
 
-    def _subscribe(self, session: Session, held: int = 0) -> None:
-        """Subscribe, with the prefetch reduced by the messages already held."""
-        self._subscribed = max(1, self._wanted - held)
-        session.channel.basic_qos(prefetch_count=self._subscribed)
-        self._consumer_tag = session.channel.basic_consume(
-            session.queue, self._on_delivery, callback=self._on_consuming
-        )
+    def _collect(self) -> None:
+        for outcome in self._runner.collect():
+            self.settle(outcome)
+        if 0 < self._settings.count <= self._handled:
+            self.drain()
+        self._dispatch()
+        if self._acks.due or not self._runner.in_flight:
+            self._acks.flush()
 
-    @property
-    def _wanted(self) -> int:
-        """The prefetch: one for suspected poison messages, and few while handlers fail."""
-        if self._poison.due:
-            return 1
-        if self._pause.tries:
-            return self._prefetch.wanted(threads=0, least=self._pause.tries)
-        return self._prefetch.wanted(self._executor.size, self._executor.least)
-
-    def _unsubscribe(self, then: Callable[[Any], None] | None = None) -> None:
-        """Stop deliveries and requeue waiting messages."""
-        # Cancel first, or the broker redelivers the requeued messages here.
-        self._cancel(then)
-        if self._acks.session:
-            self._acks.hand_back(self._take_back())
-
-    def _cancel(self, then: Callable[[Any], None] | None = None) -> None:
-        if (session := self._acks.session) and self._consumer_tag:
-            session.channel.basic_cancel(self._consumer_tag, then)
-            self._consumer_tag = self._consumer_tag if then else None
+    def _on_timer(self) -> None:
+        self._timer_is_set = False
+        self._dispatch()
 
     def _take_back(self) -> list[Delivery]:
-        taken = [*self._executor.take_back(), *self._surplus]
-        self._surplus.clear()
-        self._prefetch.let_go(taken)
-        return taken
+        return [*self._runner.take_back(), *self._backlog.clear()]
 
-    def _adapt(self) -> None:
-        """Resubscribe after a pause, or if the prefetch is far from what handlers need."""
-        session = self._acks.session
-        if session is None or self._draining or (self._pause.until and not self._pause.ends()):
-            return
-        held = self._executor.in_flight + len(self._surplus)
-        if self._consumer_tag is None:
-            # After a pause, wait for the results of the trial messages.
-            if self._status.not_ready_reason or (
-                held < self._wanted and not (held and self._pause.tries)
-            ):
-                self._status.not_ready_reason = None
-                self._subscribe(session, held)
-            return
-        slow = held > self._executor.least and self._prefetch.stalled()
-        if slow or self._prefetch.crowded(held):
-            if held > self._wanted:
-                self._unsubscribe()
-        elif not self._subscribed / 4 < self._wanted < self._subscribed * 2:
-            before = self._consumer_tag
-            self._subscribe(session)  # First, or an auto-delete queue would disappear.
-            session.channel.basic_cancel(before)
-
-    def _rest(self) -> None:
-        """Pause after repeated failures."""
-        pause = self._pause
-        self._unsubscribe()
-        detail = f"handlers have failed {pause.failures} times in a row"
-        self._status.not_ready_reason = f"paused for {pause.seconds:g} s: {detail}"
-        logs.event("paused", logging.WARNING, seconds=pause.seconds, detail=detail)
-
-    def _on_consuming(self, _frame: object) -> None:
-        if (session := self._acks.session) and self._consumer_tag:
-            session.ready = True
-
-    def _on_delivery(self, _channel: Channel, method: Any, properties: Any, body: bytes) -> None:
-        session = self._acks.session
-        if session is None:
-            return
-        message = Message.delivered(method, properties, body)
-        delivery = Delivery(session, method.delivery_tag, message)
-        self._acks.expect(method.delivery_tag)
-        if self._draining or self._consumer_tag is None:
-            self._acks.hand_back([delivery])
-            return
-        if message.redelivered:
-            self._metrics.redelivered.inc()
-        self._prefetch.took(len(body))
-        self._surplus.append(delivery)
-        self._admit()
-        if self._poison.due:
-            self._poison.look_at(message)
-            self._adapt()
-        elif self._prefetch.too_large:
-            self._adapt()
-
-    def _admit(self) -> None:
-        """Pass deliveries to the executor, up to MQ_COUNT."""
-        while self._surplus and self._acks.handled + self.in_flight < (self._limit or inf):
-            self._executor.put([self._surplus.popleft()])
-
-    def _collect(self) -> None:
-        """Settle the messages that handlers have finished."""
-        outcomes = self._executor.collect()
-        if self._pause.tries and any(each.result.failed for each in outcomes):
-            self._cancel()  # Failed messages should wait for the next pause to end.
-        self._acks.settle(outcomes)
-        self._prefetch.measure(outcomes)
-        if self._pause.begins(outcomes, self._executor.in_flight) and not self._draining:
-            self._rest()
-        elif outcomes:
-            self._adapt()
-        self._admit()
-        if 0 < self._limit <= self._acks.handled:
-            self.drain()
-        if self._acks.due or not self._executor.in_flight:
-            self._acks.flush()
-        if self._draining:
-            self._finish_if_done()
-
-    def _on_cancelled(self, _frame: object) -> None:
-        self._consumer_tag = None
-        self._finish_if_done()
+    def _give_back(self, deliveries: list[Delivery]) -> None:
+        """Requeue messages. Without a cancel they would return here, so the close does it."""
+        if not self._subscription.prefetch:
+            self._acks.requeue(deliveries)
 
     def _on_broker_cancel(self, _frame: object) -> None:
         if session := self._acks.session:
+            self._take_back()
+            self._collect()
             self._acks.flush()
-            session.close(Fault("cancelled", "the broker ended the subscription"))
-
-    def _finish_if_done(self) -> None:
-        if not self._draining or self._consumer_tag or self.in_flight:
-            return
-        if session := self._acks.session:
-            self._acks.flush()
-            if monotonic() >= self._acks.answered_at + LINGER:
-                session.close()
+            self._failures.note_taken_back(self._runner.deliveries)
+            session.close(Fault("cancelled", CANCELLED))

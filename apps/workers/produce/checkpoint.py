@@ -12,7 +12,7 @@ from pydantic import ConfigDict, Field, TypeAdapter, ValidationError
 from pydantic.dataclasses import dataclass
 
 from workers import logs
-from workers.settings import ConfigError
+from workers.errors import ConfigError
 
 VARIABLE = "MQ_CHECKPOINT_FILE"
 EVERY = 1.0

@@ -3,28 +3,27 @@
 from __future__ import annotations
 
 import logging
-import re
 import secrets
-from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass
+from itertools import chain
 from math import inf
 from time import monotonic
 from typing import Any
 
-from pika.exceptions import ChannelClosedByBroker
-from pika.spec import Basic
-
 from workers import logs
 from workers.amqp.faults import Backoff, Fault
-from workers.amqp.session import Role, Session, Unconfirmed
-from workers.health import ProducerMetrics, Status
-from workers.message import AUDIT_ID, BadMessageError, Outgoing, outgoing
+from workers.amqp.publisher import ConfirmingPublisher, NackedError, Publication
+from workers.amqp.session import Role, Session
+from workers.errors import BadMessageError, ConfigError, UnroutableError
+from workers.headers import AUDIT_ID
+from workers.health import Status
+from workers.message import Outgoing, outgoing
+from workers.metrics import ProducerMetrics
 from workers.produce import checkpoint, source
 from workers.produce.checkpoint import Checkpoint, CheckpointWriter
 from workers.produce.source import Origin, SourceReader
-from workers.settings import ConfigError, Settings
+from workers.settings import Settings
 from workers.spans import Spans
 
 MAX_LAG = 1.0
@@ -60,7 +59,7 @@ class Pace:
         return int((now - self._start) * self._rate) + 1 if self._rate else 0
 
 
-class Hold:
+class Backpressure:
     """Backs off while the broker refuses or returns messages. Times are in seconds."""
 
     def __init__(self, status: Status) -> None:
@@ -68,18 +67,18 @@ class Hold:
         self._backoff = Backoff()
         self._until = 0.0
 
-    def on(self, now: float) -> bool:
+    def is_on(self, now: float) -> bool:
         """Return True while backing off."""
         return now < self._until
 
-    def back(self, not_ready_reason: str, now: float) -> None:
+    def apply(self, reason: str, now: float) -> None:
         """Start backing off, unless already waiting."""
-        if self.on(now):
+        if self.is_on(now):
             return
         self._until = now + self._backoff.delay()
-        if self._status.not_ready_reason != not_ready_reason:
-            logs.event("held", logging.WARNING, reason=not_ready_reason)
-        self._status.not_ready_reason = not_ready_reason
+        if self._status.not_ready_reason != reason:
+            logs.event("held", logging.WARNING, reason=reason)
+        self._status.not_ready_reason = reason
 
     def release(self) -> None:
         """Reset after a confirm."""
@@ -93,15 +92,8 @@ SHORTEST_WAIT = 0.001
 """Seconds. Above 1,000 messages per second, each timer sends several."""
 REFILL_SHARE = 10
 """Refill the window once a tenth of it is free, for fewer and larger writes."""
-TOO_LARGE = re.compile(r"message size (\d+) is larger")
-"""Matches RabbitMQ's error for a body over max_message_size."""
-
-
-@dataclass(slots=True)
-class _Sent:
-    message: Outgoing
-    at: float
-    returned: bool = False
+TOO_LARGE = "is larger than"
+"""Part of RabbitMQ's error for a body over max_message_size."""
 
 
 class Producer(Role):
@@ -122,23 +114,22 @@ class Producer(Role):
         self._settings = settings
         self._reader = reader
         self._metrics = metrics
-        self._sent: Unconfirmed[_Sent] = Unconfirmed()
-        self._again: deque[Outgoing] = deque()
+        self._publisher = ConfirmingPublisher(self._on_answered, settings.max_unconfirmed)
         self._session: Session | None = None
         self._draining = False
         self._timer_is_set = False
         self._pace = Pace(settings.rate, monotonic())
-        self._hold = Hold(metrics.status)
+        self._backpressure = Backpressure(metrics.status)
         self._instance = instance
         self._audited = 0
         self._ticked_at = monotonic()
         self._asked = 0
-        metrics.gauge("unconfirmed", "Messages not confirmed yet", lambda: self._open)
+        metrics.gauge("unconfirmed", "Messages not confirmed yet", lambda: len(self._publisher))
 
     @property
     def in_flight(self) -> int:
         """How many messages have left the source and are not confirmed."""
-        return self._open + self._reader.at_hand
+        return len(self._publisher) + self._reader.at_hand
 
     @property
     def failure(self) -> str | None:
@@ -146,27 +137,22 @@ class Producer(Role):
         return self._reader.failure
 
     @property
-    def _open(self) -> int:
-        """How many messages are unconfirmed or wait to be republished."""
-        return len(self._sent) + len(self._again)
-
-    @property
-    def _unconfirmed(self) -> Iterator[Outgoing]:
-        yield from (each.message for each in self._sent)
-        yield from self._again
-
-    @property
     def confirmed_through(self) -> int:
         """The number of the message up to which everything is confirmed."""
-        first = min((each.sequence for each in self._unconfirmed), default=self._reader.taken + 1)
-        return first - 1
+        publications = chain(self._publisher.unconfirmed, self._publisher.waiting)
+        sequences = (each.message.sequence for each in publications)
+        return min(sequences, default=self._reader.taken + 1) - 1
 
     def begin(self, session: Session) -> None:
         """Enable confirms, then publish."""
+
+        def ready() -> None:
+            session.ready = True
+            self._publish()
+
         self._session = session
         self._timer_is_set = False
-        session.channel.add_on_close_callback(self._on_channel_closed)
-        session.confirm(self._on_confirm, self._on_return, self._publish)
+        self._publisher.attach(session.channel, ready)
         self._reader.tell(lambda: session.call_threadsafe(self._publish))
 
     def tick(self) -> None:
@@ -178,9 +164,9 @@ class Producer(Role):
         if self.checkpoints is not None:
             self.checkpoints.tick(self._reader.taken, now)
         self._publish()
-        session = self._session
-        if session and self._sent and not session.blocked:
-            waited = now - max(next(iter(self._sent)).at, session.unblocked_at)
+        session, oldest = self._session, next(iter(self._publisher.unconfirmed), None)
+        if session and oldest and not session.blocked:
+            waited = now - max(oldest.sent_at, session.unblocked_at)
             if waited > self._settings.confirm_timeout:
                 text = f"nothing was confirmed for {waited:.0f} s"
                 session.close(Fault("confirm_timeout", text))
@@ -195,9 +181,9 @@ class Producer(Role):
         """Keep unconfirmed messages for the next session."""
         self._reader.tell(None)
         self._session = None
-        if lost := self._sent.lose():
-            self._put_again(lost)
-            logs.event("unconfirmed", logging.WARNING, messages=len(lost))
+        if lost := len(self._publisher.unconfirmed):
+            logs.event("unconfirmed", logging.WARNING, messages=lost)
+        self._publisher.detach()
         self._audit()
 
     def close(self) -> None:
@@ -216,15 +202,11 @@ class Producer(Role):
         session, now = self._session, monotonic()
         if session is None or not (session.ready and session.open):
             return
-        if session.blocked or self._hold.on(now):
+        if session.blocked or self._backpressure.is_on(now):
             return
-        room = self._settings.max_unconfirmed - len(self._sent)
-        if room >= max(1, self._settings.max_unconfirmed // REFILL_SHARE):
-            again = [self._again.popleft() for _ in range(min(room, len(self._again)))]
-            self._send(session, [message.republished() for message in again], now)
-            self._metrics.republished.inc(len(again))
-            if not self._again:
-                self._send(session, self._due(room - len(again), now), now)
+        most = self._settings.max_unconfirmed
+        if most - len(self._publisher.unconfirmed) >= max(1, most // REFILL_SHARE):
+            self._send(now)
         self._finish_if_done()
         if not (self._reader.over or self._timer_is_set) and (wait := self._pace.wait(now)):
             self._timer_is_set = True
@@ -238,59 +220,50 @@ class Producer(Role):
         self._pace.spend(len(taken), now)
         return taken
 
-    def _send(self, session: Session, messages: list[Outgoing], now: float) -> None:
-        for message in messages:
-            self._sent.add(_Sent(message, now))
-            session.channel.basic_publish(
-                "", self._settings.queue, message.body, message.properties, mandatory=True
-            )
-        self._metrics.published.inc(len(messages))
-
-    def _put_again(self, sent: list[_Sent]) -> None:
-        """Queue messages to be republished first, in order."""
-        self._again.extendleft(each.message for each in reversed(sent))
+    def _send(self, now: float) -> None:
+        """Send again what the broker didn't take, then new messages."""
+        publisher = self._publisher
+        count = publisher.flush()
+        self._metrics.republished.inc(count)
+        if not publisher.waiting:
+            due = self._due(self._settings.max_unconfirmed - len(publisher), now)
+            publisher.waiting.extend(Publication(each, self._settings.queue) for each in due)
+            count += publisher.flush()
+        self._metrics.published.inc(count)
 
     def _on_timer(self) -> None:
         self._timer_is_set = False
         self._publish()
 
-    def _on_confirm(self, frame: Any) -> None:
+    def _on_answered(self, answered: list[Publication]) -> None:
         now = monotonic()
-        settled = self._sent.settle(frame.method)
-        if isinstance(frame.method, Basic.Nack):
-            self._put_again(settled)
-            self._metrics.nacked.inc(len(settled))
-            self._hold.back("the broker refuses messages", now)
-            return
-        returned = [each for each in settled if each.returned]
-        self._put_again(returned)
-        self._reader.let_go(sum(len(each.message.body) for each in settled if not each.returned))
-        if confirmed := len(settled) - len(returned):
-            self._metrics.confirmed.inc(confirmed)
-            self._metrics.confirm_seconds.observe(now - settled[0].at)
-        if returned:
-            self._hold.back("messages reach no queue", now)
-        elif confirmed:
-            self._hold.release()
-        if not self._open:
+        confirmed = [each for each in answered if each.error is None]
+        if confirmed:
+            self._reader.let_go(sum(len(each.message.body) for each in confirmed))
+            self._metrics.confirmed.inc(len(confirmed))
+            self._metrics.confirm_seconds.observe(now - confirmed[0].sent_at)
+        if len(confirmed) < len(answered):
+            self._on_failed([each for each in answered if each.error], now)
+        else:
+            self._backpressure.release()
+        if not self._publisher:
             self._reader.confirm()
         self._publish()
 
-    def _on_return(self, _channel: object, _method: object, properties: Any, _body: bytes) -> None:
-        # Users' ids may repeat, so resend every message with this one.
-        self._metrics.returned.inc()
-        for each in self._sent:
-            each.returned |= each.message.id == properties.message_id
-
-    def _on_channel_closed(self, _channel: object, error: Exception) -> None:
-        """Log which message is too large: the broker only names its size."""
-        text = error.reply_text if isinstance(error, ChannelClosedByBroker) else ""
-        size = int(found[1]) if (found := TOO_LARGE.search(text)) else None
-        for message in self._unconfirmed:
-            if len(message.body) == size:
-                fields: dict[str, Any] = {"sequence": message.sequence, "id": message.id}
-                logs.event("too_large", logging.ERROR, **fields, detail=text)
-                return
+    def _on_failed(self, failed: list[Publication], now: float) -> None:
+        """Back off, then send them again."""
+        first = failed[0]
+        reason = "the broker refuses messages"
+        if isinstance(first.error, UnroutableError):
+            reason = "messages reach no queue"
+            self._metrics.returned.inc(len(failed))
+        elif isinstance(first.error, NackedError):
+            self._metrics.nacked.inc(len(failed))
+        elif TOO_LARGE in str(first.error):
+            fields: dict[str, Any] = {"sequence": first.message.sequence, "id": first.message.id}
+            logs.event("too_large", logging.ERROR, **fields, detail=str(first.error))
+        self._backpressure.apply(reason, now)
+        self._publisher.resend(failed)
 
     def _count_time(self, now: float) -> None:
         """Update the metrics for expected messages and blocked time."""
@@ -301,11 +274,11 @@ class Producer(Role):
             self._asked = asked
         if self._session is not None and self._session.blocked:
             self._metrics.backpressure_seconds.labels("blocked").inc(passed)
-        elif self._hold.on(now):
+        elif self._backpressure.is_on(now):
             self._metrics.backpressure_seconds.labels("refused").inc(passed)
 
     def _finish_if_done(self) -> None:
-        if self._session and self._reader.over and not self._open:
+        if self._session and self._reader.over and not self._publisher:
             self._session.close()
 
 
@@ -328,9 +301,9 @@ def create_producer(
         if settings.checkpoint_file:
             if not origin.has_position:
                 raise ConfigError(
-                    f"{checkpoint.VARIABLE}={settings.checkpoint_file}: {source.VARIABLE}={origin.spec} has no"
-                    " position to resume from; expected counter, lines:PATH or a function with"
-                    " start: int"
+                    f"{checkpoint.VARIABLE}={settings.checkpoint_file}:"
+                    f" {source.VARIABLE}={origin.spec} has no position to resume from;"
+                    " expected counter, lines:PATH or a function with start: int"
                 )
             stack.enter_context(checkpoint.lock(settings.checkpoint_file))
             progress = checkpoint.load(settings.checkpoint_file, origin.spec)
@@ -338,7 +311,7 @@ def create_producer(
         ahead = int(settings.rate * READ_AHEAD) if settings.rate else settings.max_unconfirmed
         reader = SourceReader(
             origin.open(progress.confirmed + 1),
-            _maker(settings, progress),
+            _message_factory(settings, progress),
             max(1, min(ahead, settings.max_unconfirmed)),
             settings.count,
             progress.confirmed,
@@ -354,7 +327,7 @@ def create_producer(
         yield producer
 
 
-def _maker(settings: Settings, progress: Checkpoint) -> Callable[[object, int], Outgoing]:
+def _message_factory(settings: Settings, progress: Checkpoint) -> Callable[[object, int], Outgoing]:
     """Return a function that builds a message from a source's item and its number."""
     traced = Spans(settings.queue) if settings.trace else None
 

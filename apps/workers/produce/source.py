@@ -17,7 +17,8 @@ from threading import Event, Lock, Thread
 from typing import Any, BinaryIO, Protocol
 
 from workers import loader, logs
-from workers.message import BadMessageError, Body, Outgoing
+from workers.errors import BadMessageError
+from workers.message import Body, Outgoing
 
 VARIABLE = "MQ_SOURCE"
 COUNTER = "counter"
@@ -39,7 +40,7 @@ class Source(Protocol):
 
 
 class PositionedSource(Protocol):
-    """A source for MQ_CHECKPOINT_FILE. It must yield the same messages in the same order in every run."""
+    """A resumable source. It must yield the same messages in the same order in every run."""
 
     def __call__(self, start: int) -> Iterable[Body | Sequence[Body]]:
         """Yield messages from number `start`, counted from 1."""

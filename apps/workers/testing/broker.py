@@ -8,6 +8,8 @@ from queue import Empty, SimpleQueue
 from time import monotonic
 from typing import Any
 
+from pika import spec
+
 from workers.amqp.faults import Fault
 from workers.amqp.session import Role, Session
 from workers.settings import Settings, checked
@@ -42,6 +44,14 @@ class FakeSession(Session):
 
     def open_channel(self, _on_open: object) -> None:
         """Skip the queue inspection."""
+
+    @property
+    def frame_max(self) -> int:
+        """RabbitMQ's default, in bytes."""
+        return spec.FRAME_MAX_SIZE
+
+    def call_later(self, _seconds: float, _callback: Callable[[], None]) -> None:
+        """Leave it to the next tick."""
 
     def call_threadsafe(self, callback: Callable[[], None]) -> None:
         """Schedule a callback. This is the only thread-safe method."""
@@ -103,4 +113,4 @@ def settings(**fields: Any) -> Settings:
     """Return test settings. None keeps a field's default. Raises ConfigError."""
     given = {name: value for name, value in fields.items() if value is not None}
     url = "amqp://test:test@in-memory"
-    return checked({"url": url, "queue": NAME, "name": "test", "failure_pause": 0, **given})
+    return checked({"url": url, "queue": NAME, "name": "test", **given})

@@ -9,8 +9,9 @@ from typing import Any
 
 from pika import BasicProperties, spec
 
-from workers.health import ProducerMetrics
+from workers.errors import WorkersError
 from workers.message import Message
+from workers.metrics import ProducerMetrics
 from workers.produce import source
 from workers.produce.producer import create_producer
 from workers.produce.source import PositionedSource, Source
@@ -18,7 +19,7 @@ from workers.testing import broker
 from workers.testing.broker import NAME, FakeChannel
 
 
-class SourceFailedError(Exception):
+class SourceFailedError(WorkersError):
     """The source raised, timed out or yielded an invalid message, after `produced`."""
 
     def __init__(self, text: str, produced: Produced) -> None:
@@ -120,7 +121,7 @@ class Exchange(FakeChannel):
         _routing_key: str,
         body: bytes,
         properties: BasicProperties,
-        mandatory: bool,  # noqa: ARG002 (`take` decides which messages are returned)
+        _mandatory: bool,
     ) -> None:
         """Record a message and schedule its confirm."""
         self._last_tag += 1
@@ -146,7 +147,8 @@ class Exchange(FakeChannel):
             return False
         if number in self._give_back:
             self._give_back.remove(number)
-            self._on_return(self, None, message.properties, message.body)
+            method = spec.Basic.Return(exchange="", routing_key=NAME)
+            self._on_return(self, method, message.properties, message.body)
             return True
         self.taken.append(message)
         self.session.lost = len(self.taken) == self._lose_after

@@ -18,13 +18,13 @@ def test_the_ceiling_doubles_from_the_base_up_to_the_cap() -> None:
     assert [backoff.delay() for _ in range(5)] == [0.5, 1.0, 2.0, 3.0, 3.0]
 
 
-def test_only_a_stable_session_starts_over() -> None:
+def test_backoff_resets_only_after_stable_session() -> None:
     backoff = Backoff(base=1.0, stable=10.0, draw=longest)
     assert [backoff.delay(lasted) for lasted in (0, 9.9, 10.0, 0)] == [1.0, 2.0, 1.0, 2.0]
 
 
 @given(lasted=st.lists(st.floats(0, 20), max_size=2000))
-def test_every_wait_lies_between_nothing_and_the_cap(lasted: list[float]) -> None:
+def test_backoff_delay_is_between_zero_and_cap(lasted: list[float]) -> None:
     backoff = Backoff()
     assert all(0 <= backoff.delay(seconds) <= backoff.cap for seconds in lasted)
 
@@ -35,7 +35,7 @@ def test_every_wait_lies_between_nothing_and_the_cap(lasted: list[float]) -> Non
     factor=st.floats(1, 100),
     stable=st.floats(0.1, 20),
 )
-def test_each_ceiling_is_what_the_failures_since_the_last_stable_session_make_it(
+def test_backoff_ceiling_follows_failures_since_last_stable_session(
     lasted: list[float], base: float, factor: float, stable: float
 ) -> None:
     backoff = Backoff(base, base * factor, stable, draw=longest)
@@ -47,6 +47,6 @@ def test_each_ceiling_is_what_the_failures_since_the_last_stable_session_make_it
         failures += 1
 
 
-def test_two_workers_do_not_come_back_at_the_same_time() -> None:
+def test_backoff_jitter_differs_between_workers() -> None:
     first, second = Backoff(), Backoff()
     assert [first.delay() for _ in range(5)] != [second.delay() for _ in range(5)]

@@ -8,19 +8,19 @@ from contextlib import suppress
 from threading import Thread
 
 import pytest
-from pika.exceptions import AMQPError
 
 from tests.apps.conftest import WorkerHarness
 from tests.apps.fake_broker import Conversation, FakeBroker, Script
 from tests.apps.fault_proxy import RESET, FaultProxy
 from tests.support.broker import free_ports
 from workers.amqp.faults import Fault, Retry
-from workers.amqp.session import CLOSE_WITHIN, Session, connect
-from workers.amqp.worker import Worker
+from workers.amqp.link import LinkError, open_link
+from workers.amqp.session import CLOSE_WITHIN, Session
 from workers.cli import Waiter
-from workers.health import Metrics
+from workers.metrics import Metrics
 from workers.settings import Settings
 from workers.shutdown import Drain, Exit
+from workers.worker import Worker
 
 TIMEOUT = 0.5
 
@@ -82,7 +82,7 @@ def settings(url: str, **given: object) -> Settings:
 def session(url: str, timeout: float) -> Fault | None:
     """Run a session, and return its fault."""
     told = settings(url, connect_timeout=timeout)
-    return Session(told, told.broker.hosts[0], Waiter(), lambda _session: None).run()
+    return Session(told, told.broker.hosts[0], Waiter()).run(lambda _session: None)
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,7 @@ def session(url: str, timeout: float) -> Fault | None:
         (without_queue, "the queue lookup"),
     ],
 )
-def test_the_time_ends_wherever_the_host_stops_answering(
+def test_connect_times_out_at_any_handshake_step(
     script: Script, unanswered: str, timers: list[float]
 ) -> None:
     with FakeBroker(stopping(script)) as fake_broker:
@@ -103,14 +103,14 @@ def test_the_time_ends_wherever_the_host_stops_answering(
     assert max(timers) == TIMEOUT
 
 
-def test_over_tls_the_time_ends_too(timers: list[float]) -> None:
+def test_connect_times_out_over_tls(timers: list[float]) -> None:
     with FakeBroker(stopping(silent)) as fake_broker:
         fault = session(fake_broker.url.replace("amqp:", "amqps:"), TIMEOUT)
         assert fault == Fault("connect_timeout", "no answer to the connection in 0.5 s")
         assert max(timers) == TIMEOUT
 
 
-def test_a_host_that_takes_no_connection_is_given_up(timers: list[float]) -> None:
+def test_connect_fails_within_timeout_when_host_drops_packets(timers: list[float]) -> None:
     with socket.create_server(("127.0.0.1", 0), backlog=0) as full, socket.socket() as first:
         # Linux drops what comes to a full queue of connections, as a firewall would.
         address = full.getsockname()
@@ -121,21 +121,19 @@ def test_a_host_that_takes_no_connection_is_given_up(timers: list[float]) -> Non
     assert max(timers) <= TIMEOUT
 
 
-def test_a_host_that_answers_in_time_is_left_alone_by_the_timer() -> None:
+def test_connect_timeout_does_not_close_established_session() -> None:
     class Lingering(Waiter):
         def begin(self, session: Session) -> None:
             session.call_later(2 * TIMEOUT, session.close)
 
     with FakeBroker(stopping(Conversation.be_a_broker)) as fake_broker:
         told = settings(fake_broker.url, connect_timeout=TIMEOUT)
-        fault = Session(told, told.broker.hosts[0], Lingering(), lambda _session: None).run()
+        fault = Session(told, told.broker.hosts[0], Lingering()).run(lambda _session: None)
     assert fault is None
 
 
 @pytest.mark.parametrize("script", [silent, begun, logged_in, without_queue])
-def test_a_worker_told_to_stop_while_a_host_hangs_stops_in_good_order(
-    script: Script, timers: list[float]
-) -> None:
+def test_worker_shuts_down_cleanly_while_host_hangs(script: Script, timers: list[float]) -> None:
     with FakeBroker(stopping(script)) as fake_broker:
         drain = Drain(grace=5.0, after=0.3)
         worker = Worker(settings(fake_broker.url), Waiter(), drain, Metrics(), 60.0)
@@ -143,14 +141,14 @@ def test_a_worker_told_to_stop_while_a_host_hangs_stops_in_good_order(
         assert max(timers) <= CLOSE_WITHIN
 
 
-def test_waits_between_rounds_are_no_longer_than_told(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_reconnect_wait_sets_backoff_cap(monkeypatch: pytest.MonkeyPatch) -> None:
     caps = []
 
     def backoff(cap: float) -> object:
         caps.append(cap)
         raise ZeroDivisionError
 
-    monkeypatch.setattr("workers.amqp.worker.Backoff", backoff)
+    monkeypatch.setattr("workers.amqp.connection.Backoff", backoff)
     told = settings("amqp://guest:guest@127.0.0.1:1", reconnect_wait=7)
     with pytest.raises(ZeroDivisionError):
         Worker(told, Waiter(), Drain(1.0), Metrics(), 60.0).run()
@@ -158,7 +156,7 @@ def test_waits_between_rounds_are_no_longer_than_told(monkeypatch: pytest.Monkey
 
 
 @pytest.mark.needs("broker")
-def test_a_worker_goes_on_from_a_host_that_hangs_to_one_that_answers(
+def test_worker_fails_over_from_hanging_host(
     harness: WorkerHarness,
 ) -> None:
     with FakeBroker(stopping(begun)) as first, FakeBroker(stopping(silent)) as second:
@@ -174,17 +172,17 @@ def test_a_worker_goes_on_from_a_host_that_hangs_to_one_that_answers(
     assert not any(waits)
 
 
-def test_a_proxy_whose_broker_is_away_is_tried_again_each_time(refuser: str) -> None:
+def test_proxy_without_backend_is_always_retryable(refuser: str) -> None:
     for _ in range(100):
         fault = session(refuser, TIMEOUT)
         assert fault
         assert fault.retry is Retry.ALWAYS
-        with pytest.raises((AMQPError, OSError)):
-            connect(settings(refuser))
+        with pytest.raises(LinkError), open_link(settings(refuser)):
+            pass
 
 
 @pytest.mark.needs("broker")
-def test_a_host_that_does_not_answer_costs_no_wait(harness: WorkerHarness) -> None:
+def test_unreachable_host_is_skipped_without_backoff(harness: WorkerHarness) -> None:
     nobody = ",".join(f"127.0.0.1:{port}" for port in free_ports(4))
     url = f"amqp://guest:guest@{nobody},127.0.0.1:{harness.broker.amqp_port}"
     producer = harness.start("produce", url=url, count=10)
@@ -197,7 +195,7 @@ def test_a_host_that_does_not_answer_costs_no_wait(harness: WorkerHarness) -> No
 
 
 @pytest.mark.needs("broker")
-def test_workers_go_over_to_another_host_when_theirs_ends(harness: WorkerHarness) -> None:
+def test_worker_fails_over_when_connected_host_goes_down(harness: WorkerHarness) -> None:
     proxies = {
         proxy.port: proxy for proxy in (FaultProxy(harness.broker.amqp_port) for _ in range(2))
     }

@@ -6,7 +6,7 @@ import pytest
 from pika import exceptions
 from pika.adapters.utils import connection_workflow as workflow
 
-from workers.amqp.faults import Fault, Retry, judge
+from workers.amqp.faults import Fault, Retry, classify
 
 LOGIN = repr(exceptions.ConnectionClosedByBroker(403, "ACCESS_REFUSED - Login was refused"))
 VHOST = repr(exceptions.ConnectionClosedByBroker(530, "NOT_ALLOWED - vhost shop not found"))
@@ -66,13 +66,11 @@ LOST = repr(exceptions.StreamLostError("Stream connection lost: reset by peer"))
         (TimeoutError(), Fault("unreachable", "TimeoutError")),
     ],
 )
-def test_an_error_has_a_reason_and_says_whether_a_retry_can_help(
-    error: Exception, fault: Fault
-) -> None:
-    assert judge(error) == fault
+def test_error_is_classified_by_reason_and_retryability(error: Exception, fault: Fault) -> None:
+    assert classify(error) == fault
 
 
-def test_what_pika_wraps_around_an_error_is_taken_off() -> None:
+def test_pika_wrapper_exceptions_are_unwrapped() -> None:
     inner = workflow.AMQPConnectorSocketConnectError(ConnectionRefusedError("no one listens"))
     wrapped = exceptions.AMQPConnectionError(workflow.AMQPConnectionWorkflowFailed([inner]))
-    assert judge(wrapped) == Fault("unreachable", "no one listens")
+    assert classify(wrapped) == Fault("unreachable", "no one listens")

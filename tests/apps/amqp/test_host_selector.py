@@ -19,7 +19,7 @@ def test_a_round_has_every_host_once() -> None:
     assert hosts_to_try.over
 
 
-def test_the_first_host_is_another_for_each_worker() -> None:
+def test_first_host_is_randomized_per_worker() -> None:
     first = Counter(HostSelector().take(THREE) for _ in range(300))
     assert set(first) == set(THREE)
 
@@ -33,7 +33,7 @@ def test_the_host_that_has_just_failed_is_the_last_of_the_next_round(random: obj
     assert [hosts_to_try.take(THREE) for _ in THREE][-1] == failed
 
 
-def test_other_hosts_begin_another_round() -> None:
+def test_changed_host_list_starts_new_round() -> None:
     hosts_to_try = HostSelector()
     hosts_to_try.take(THREE)
     other = [Host("d", 5672)]

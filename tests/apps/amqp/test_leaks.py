@@ -15,18 +15,19 @@ import pytest
 from tests.apps.conftest import WorkerHarness
 from tests.support.broker import free_ports
 from workers import Message
+from workers.amqp.background import BackgroundPublisher
 from workers.amqp.faults import Backoff, Fault
+from workers.amqp.properties import keeping_bytes
 from workers.amqp.session import Role, Session
-from workers.amqp.worker import Worker
 from workers.consume.consumer import Consumer
-from workers.consume.executor import Executor
-from workers.health import ConsumerMetrics, ProducerMetrics
+from workers.consume.runners import create_runner
 from workers.message import outgoing
+from workers.metrics import ConsumerMetrics, ProducerMetrics
 from workers.produce.producer import Producer
-from workers.produce.publisher import Line
 from workers.produce.source import SourceReader
 from workers.settings import Settings
 from workers.shutdown import Drain, Exit
+from workers.worker import Worker
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -79,10 +80,8 @@ def nothing(_message: Message) -> None:
 
 
 def consumer(settings: Settings) -> tuple[Role, ConsumerMetrics]:
-    metrics = ConsumerMetrics()
-    return Consumer(
-        settings, Executor(settings, nothing, None), metrics, Line(lambda: settings).send
-    ), metrics
+    metrics, runner = ConsumerMetrics(), create_runner(settings, nothing, None)
+    return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: settings)), metrics
 
 
 def producer(settings: Settings) -> tuple[Role, ProducerMetrics]:
@@ -119,12 +118,12 @@ def silence() -> Iterator[None]:
 @pytest.mark.slow
 @pytest.mark.usefixtures("silence")
 @pytest.mark.parametrize("role_of", [consumer, producer])
-def test_hundreds_of_reconnects_leave_no_memory_socket_or_thread(
+def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
     harness: WorkerHarness,
     monkeypatch: pytest.MonkeyPatch,
     role_of: Callable[[Settings], tuple[Role, ConsumerMetrics | ProducerMetrics]],
 ) -> None:
-    monkeypatch.setattr("workers.amqp.worker.Backoff", lambda *_, **__: Backoff(base=0.0))
+    monkeypatch.setattr("workers.amqp.connection.Backoff", lambda *_, **__: Backoff(base=0.0))
     nobody = free_ports(1)[0]
     url = harness.broker.url().replace("127.0.0.1:", f"127.0.0.1:{nobody},127.0.0.1:")
     settings = Settings.model_validate(
@@ -135,7 +134,8 @@ def test_hundreds_of_reconnects_leave_no_memory_socket_or_thread(
     unlucky = Unlucky(role, SESSIONS, footprint.take)
     tracemalloc.start()
     try:
-        end = Worker(settings, unlucky, Drain(1.0), metrics, timeout=0.0).run()
+        with keeping_bytes():
+            end = Worker(settings, unlucky, Drain(1.0), metrics, timeout=0.0).run()
     finally:
         tracemalloc.stop()
     assert end is Exit.DRAINED

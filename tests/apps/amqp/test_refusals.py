@@ -10,11 +10,11 @@ import pytest
 from tests.apps.conftest import WorkerHarness
 from tests.apps.worker_process import Line, WorkerProcess
 from workers.amqp.session import Session
-from workers.amqp.worker import Worker
 from workers.cli import Waiter
-from workers.health import Metrics
+from workers.metrics import Metrics
 from workers.settings import Settings
 from workers.shutdown import Drain, Exit
+from workers.worker import Worker
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -45,13 +45,15 @@ def vhost(harness: WorkerHarness) -> Iterator[str]:
         harness.broker.delete_vhost(name)
 
 
-def test_a_wrong_password_is_tried_for_its_grace_and_then_refused(harness: WorkerHarness) -> None:
+def test_wrong_password_is_fatal_after_refusal_grace(harness: WorkerHarness) -> None:
     line = refusal(harness.start("consume", password="wr0ng", refusal_grace=1))
     assert line["reason"] == "refused"
     assert "ACCESS_REFUSED" in line["detail"]
 
 
-def test_a_queue_that_the_user_may_not_use_is_refused(harness: WorkerHarness, user: str) -> None:
+def test_missing_queue_permission_is_fatal_after_refusal_grace(
+    harness: WorkerHarness, user: str
+) -> None:
     url = harness.broker.url(user, "s3cret")
     for worker in [harness.start(it, url=url, refusal_grace=1) for it in ("produce", "consume")]:
         line = refusal(worker)
@@ -59,7 +61,9 @@ def test_a_queue_that_the_user_may_not_use_is_refused(harness: WorkerHarness, us
         assert harness.queue in line["detail"]
 
 
-def test_a_user_who_is_given_the_right_in_time_is_let_in(harness: WorkerHarness, user: str) -> None:
+def test_worker_recovers_if_permission_is_granted_within_grace(
+    harness: WorkerHarness, user: str
+) -> None:
     worker = harness.start("produce", url=harness.broker.url(user, "s3cret"), count=1)
     worker.wait_for("disconnected", reason="refused")
     harness.broker.permit(user, "^$")
@@ -67,9 +71,7 @@ def test_a_user_who_is_given_the_right_in_time_is_let_in(harness: WorkerHarness,
     assert len(worker.confirmed) == 1
 
 
-def test_a_virtual_host_that_is_not_there_is_refused_after_the_grace(
-    harness: WorkerHarness, vhost: str
-) -> None:
+def test_missing_vhost_is_fatal_after_refusal_grace(harness: WorkerHarness, vhost: str) -> None:
     worker = harness.start("consume", url=harness.broker.url(vhost=vhost), refusal_grace=1)
     line = refusal(worker)
     assert line["reason"] == "refused"
@@ -83,13 +85,13 @@ class Declarer(Waiter):
         session.channel.queue_declare(session.queue, durable=True)
 
 
-def test_what_contradicts_the_broker_s_state_is_refused_at_once(harness: WorkerHarness) -> None:
+def test_conflicting_queue_declaration_is_fatal_immediately(harness: WorkerHarness) -> None:
     settings = Settings.model_validate({"url": harness.broker.url(), "queue": harness.queue})
     worker = Worker(settings, Declarer(), Drain(1.0), Metrics(), timeout=60.0)
     assert worker.run() is Exit.REFUSED
 
 
-def test_a_queue_that_another_connection_owns_is_waited_for(harness: WorkerHarness) -> None:
+def test_worker_waits_for_exclusive_queue_of_other_connection(harness: WorkerHarness) -> None:
     own = f"{harness.queue}-own"
     with harness.broker.channel() as channel:
         channel.queue_declare(own, exclusive=True)
@@ -100,7 +102,7 @@ def test_a_queue_that_another_connection_owns_is_waited_for(harness: WorkerHarne
     harness.broker.delete(own)
 
 
-def test_a_queue_that_is_not_there_yet_is_waited_for_however_long(harness: WorkerHarness) -> None:
+def test_worker_waits_for_missing_queue_beyond_refusal_grace(harness: WorkerHarness) -> None:
     harness.broker.delete(harness.queue)
     worker = harness.start("produce", count=1, refusal_grace=0.1)
     worker.until(lambda: len(worker.find("disconnected", reason="no_queue")) > 1, "two tries")
@@ -108,9 +110,7 @@ def test_a_queue_that_is_not_there_yet_is_waited_for_however_long(harness: Worke
     assert worker.exit_code() == 0
 
 
-def test_a_virtual_host_that_is_removed_and_comes_back_is_taken_up_again(
-    harness: WorkerHarness, vhost: str
-) -> None:
+def test_worker_reconnects_after_vhost_is_recreated(harness: WorkerHarness, vhost: str) -> None:
     def make() -> None:
         harness.broker.add_vhost(vhost)
         with pika.BlockingConnection(pika.URLParameters(url)) as connection:

@@ -16,7 +16,7 @@ from workers.shutdown import Exit
 pytestmark = pytest.mark.needs("broker")
 
 
-def test_messages_flow_when_each_side_shows_a_certificate(harness: WorkerHarness) -> None:
+def test_messages_flow_over_mutual_tls(harness: WorkerHarness) -> None:
     producer = harness.start("produce", count=50, **harness.broker.tls())
     assert producer.exit_code() == 0
     consumer = harness.start("consume", count=50, **harness.broker.tls())
@@ -25,7 +25,7 @@ def test_messages_flow_when_each_side_shows_a_certificate(harness: WorkerHarness
     assert len(producer.confirmed) == 50
 
 
-def test_a_broker_of_another_name_or_authority_gets_no_login(
+def test_worker_rejects_broker_with_wrong_hostname_or_ca(
     harness: WorkerHarness, tmp_path: Path
 ) -> None:
     others = {"tls_server_name": "127.0.0.1"}, {"tls_ca": Authority(tmp_path).ca}
@@ -40,7 +40,7 @@ def test_a_broker_of_another_name_or_authority_gets_no_login(
     assert "self-signed certificate" in unknown["detail"] or "issuer" in unknown["detail"]
 
 
-def test_each_host_has_to_prove_its_own_name(harness: WorkerHarness) -> None:
+def test_tls_hostname_is_verified_per_host(harness: WorkerHarness) -> None:
     port, told = harness.broker.amqps_port, harness.broker.tls()
     del told["tls_server_name"]
     told["url"] = f"amqps://guest:guest@127.0.0.1:{port},127.0.0.2:{port},localhost:{port}"
@@ -52,7 +52,7 @@ def test_each_host_has_to_prove_its_own_name(harness: WorkerHarness) -> None:
         assert line["reason"] in {"untrusted", "unreachable"}
 
 
-def test_a_worker_without_a_certificate_is_let_in_as_soon_as_it_has_one(
+def test_worker_connects_once_untrusted_client_cert_is_replaced(
     harness: WorkerHarness, tmp_path: Path
 ) -> None:
     certificate, key = Authority(tmp_path / "stranger").issue("worker")
@@ -66,7 +66,7 @@ def test_a_worker_without_a_certificate_is_let_in_as_soon_as_it_has_one(
     assert len(producer.confirmed) == 1
 
 
-def test_a_management_api_is_verified_by_the_name_that_workers_expect(
+def test_management_api_cert_is_verified_against_tls_server_name(
     harness: WorkerHarness,
 ) -> None:
     told = {f"MQ_{name.upper()}": value for name, value in harness.broker.tls().items()}

@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pika.spec import Basic
 
-from workers.amqp.session import Unconfirmed
+from workers.amqp.publisher import Unconfirmed
 
 
 @given(
@@ -15,7 +15,7 @@ from workers.amqp.session import Unconfirmed
         | st.tuples(st.sampled_from([Basic.Ack, Basic.Nack]), st.integers(0, 30), st.booleans())
     )
 )
-def test_an_answer_is_about_one_message_or_all_up_to_it(steps: list[object]) -> None:
+def test_confirm_settles_one_tag_or_all_up_to_it_if_multiple(steps: list[object]) -> None:
     sent: Unconfirmed[int] = Unconfirmed()
     published, wire = 0, set[int]()
     for step in steps:
@@ -32,7 +32,7 @@ def test_an_answer_is_about_one_message_or_all_up_to_it(steps: list[object]) -> 
         assert len(sent) == len(wire)
 
 
-def test_the_next_channel_counts_from_1_on() -> None:
+def test_delivery_tags_restart_at_1_on_new_channel() -> None:
     sent: Unconfirmed[str] = Unconfirmed()
     sent.add("a")
     sent.add("b")

@@ -6,13 +6,13 @@ from pathlib import Path
 
 from tests.support.broker import free_ports
 from workers.amqp.session import Role
-from workers.amqp.worker import Worker
-from workers.health import Metrics
+from workers.metrics import Metrics
 from workers.settings import load_settings
 from workers.shutdown import Drain, Exit
+from workers.worker import Worker
 
 
-def test_it_backs_off_if_the_password_file_breaks_between_two_hosts(tmp_path: Path) -> None:
+def test_worker_backs_off_if_password_file_breaks_between_hosts(tmp_path: Path) -> None:
     class BreaksThePassword(Role):
         def end(self) -> None:
             (tmp_path / "MQ_PASSWORD").write_bytes(b"\xff")

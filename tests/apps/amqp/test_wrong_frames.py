@@ -12,7 +12,7 @@ from workers.settings import Settings
 
 
 @pytest.mark.parametrize("name", wrong.LOGIN)
-def test_the_session_ends_with_a_fault_soon(name: str, timers: list[float]) -> None:
+def test_invalid_handshake_frame_ends_session_with_fault(name: str, timers: list[float]) -> None:
     def then_hang_up(peer: Conversation) -> None:
         wrong.LOGIN[name](peer)
         if name not in wrong.UNNOTICED:
@@ -22,7 +22,7 @@ def test_the_session_ends_with_a_fault_soon(name: str, timers: list[float]) -> N
         settings = Settings.model_validate(
             {"url": fake_broker.url, "queue": "queue", "connect_timeout": 1}
         )
-        fault = Session(settings, settings.broker.hosts[0], Waiter(), lambda _session: None).run()
+        fault = Session(settings, settings.broker.hosts[0], Waiter()).run(lambda _session: None)
     assert fault is not None
     assert fault.text
     assert "\n" not in fault.text

@@ -37,19 +37,19 @@ class Checked:
         ),
         (
             "sources:three",
-            "MQ_SOURCE=sources:three is a source without a position for MQ_CHECKPOINT_FILE"
+            "MQ_SOURCE=sources:three is a source that cannot resume"
             " (sources.py: def three() -> Iterator[str | bytes | Publishing]:)",
         ),
         (
             "sources:numbers",
-            "MQ_SOURCE=sources:numbers is a source with a position for MQ_CHECKPOINT_FILE"
+            "MQ_SOURCE=sources:numbers is a resumable source"
             " (sources.py: def numbers(start: int) -> Iterator[str]:)",
         ),
-        ("counter", "MQ_SOURCE=counter is a source with a position for MQ_CHECKPOINT_FILE"),
+        ("counter", "MQ_SOURCE=counter is a resumable source"),
         ("workers.dedup:Recent", "MQ_DEDUP=workers.dedup:Recent is a deduplication store"),
     ],
 )
-def test_it_says_what_a_name_is_and_where_it_goes(name: str, said: str) -> None:
+def test_check_prints_kind_and_variable_of_target(name: str, said: str) -> None:
     checked = Checked(name)
     [line] = checked.lines
     assert line.startswith(said)
@@ -86,7 +86,7 @@ def test_it_says_what_a_name_is_and_where_it_goes(name: str, said: str) -> None:
         ),
     ],
 )
-def test_what_cannot_be_used_exits_with_2_and_is_told_why(arguments: list[str], fault: str) -> None:
+def test_unusable_target_exits_with_2_and_prints_reason(arguments: list[str], fault: str) -> None:
     checked = Checked(*arguments)
     assert checked.errors.startswith(fault)
     assert "Traceback" not in checked.errors
@@ -101,13 +101,13 @@ def test_what_cannot_be_used_exits_with_2_and_is_told_why(arguments: list[str], 
         ["trial:nothing", "--message", "/no/such"],
     ],
 )
-def test_an_argument_that_is_none_exits_with_2(arguments: list[str]) -> None:
+def test_invalid_argument_exits_with_2(arguments: list[str]) -> None:
     checked = Checked(*arguments)
     assert checked.code == 2
     assert f"argument {arguments[1]}: {arguments[2]}" in checked.errors
 
 
-def test_a_handler_that_takes_its_message_ends_in_an_ack(tmp_path: Path) -> None:
+def test_successful_handler_is_reported_as_ack(tmp_path: Path) -> None:
     (tmp_path / "order").write_bytes(b"x" * 1000)
     checked = Checked("trial:fail_on_poison", "--body", "1!", "--message", f"{tmp_path}/order")
     assert checked.lines[1:] == ["message 1  2 bytes  ack", "message 2  1000 bytes  ack"]
@@ -125,38 +125,38 @@ def test_a_handler_that_takes_its_message_ends_in_an_ack(tmp_path: Path) -> None
         ("reject_poison", 'dead letter: Reject: no threes (trial.py: raise Reject("no threes"))'),
     ],
 )
-def test_a_handler_that_raises_is_told_with_its_line(handler: str, end: str) -> None:
+def test_handler_exception_is_reported_with_source_line(handler: str, end: str) -> None:
     checked = Checked(f"trial:{handler}", "--body", "3!")
     assert checked.lines[1:] == [f"message 1  2 bytes  {end}"]
     assert checked.code == 1
 
 
-def test_a_batch_handler_gets_all_messages_at_once_and_each_has_its_own_end() -> None:
+def test_batch_handler_result_is_reported_per_message() -> None:
     bodies = [word for body in ("1!", "3!", "7!", "9!") for word in ("--body", body)]
     checked = Checked("trial:fail_poison_of_many", *bodies)
     assert [line.split("  ", 2)[2] for line in checked.lines[1:]] == [
         "ack",
-        "dead letter: Reject: no threes",
-        "retry: ValueError: cannot digest a 7",
+        "dead letter: Reject: no threes (trial.py: raise PartialBatchFailure(errors))",
+        "retry: ValueError: cannot digest a 7 (trial.py: raise PartialBatchFailure(errors))",
         "ack",
     ]
 
 
 def test_a_handler_that_runs_too_long_is_interrupted() -> None:
     checked = Checked("trial:wait_for_long", "--body", "3!", "--timeout", "0.3")
-    assert checked.lines[1:] == [
-        "message 1  2 bytes  retry: HandlerTimeout: the handler ran longer than 0.3 s"
-    ]
+    [line] = checked.lines[1:]
+    late = "message 1  2 bytes  retry: HandlerTimeout: the handler ran longer than 0.3 s"
+    assert line.startswith(f"{late} (trial.py: ")
     assert checked.code == 1
 
 
-def test_one_that_cannot_be_interrupted_is_left_behind() -> None:
+def test_uninterruptible_handler_is_reported_and_abandoned() -> None:
     checked = Checked("trial:stuck_in_c", "--body", "3!", "--timeout", "0.3")
     assert checked.lines[1:] == ["it is still running after 0.6 s, and cannot be interrupted"]
     assert checked.code == 1
 
 
-def test_a_message_has_the_id_headers_and_mark_that_were_asked_for() -> None:
+def test_options_set_message_id_headers_and_redelivered_flag() -> None:
     asked = ["--id", "a-7", "--header", "kind=x=y", "--header", "n=1", "--redelivered"]
     checked = Checked("trial:tell", "--body", "hello", *asked)
     assert checked.lines[1] == "a-7 {'kind': 'x=y', 'n': '1'} True"
@@ -171,13 +171,13 @@ def test_a_source_shows_its_first_messages() -> None:
     assert checked.code == 0
 
 
-def test_a_source_is_left_after_as_many_as_were_asked_for() -> None:
+def test_source_is_read_only_up_to_count() -> None:
     assert len(Checked("sources:numbers", "--count", "7").lines) == 1 + 7
     # It is not asked for another list, which would tell it of confirms.
     assert Checked("sources:outbox", "--count", "101").lines[-1] == "it ended after 100 messages"
 
 
-def test_of_a_long_body_only_the_beginning_is_shown(tmp_path: Path) -> None:
+def test_long_body_is_truncated_in_output(tmp_path: Path) -> None:
     (tmp_path / "lines").write_text("x" * 100 + "\n")
     checked = Checked(f"lines:{tmp_path}/lines", "--count", "1")
     assert checked.lines[1] == f"message 1  100 bytes  text/plain  '{'x' * 40}'..."
@@ -192,7 +192,7 @@ def test_of_a_long_body_only_the_beginning_is_shown(tmp_path: Path) -> None:
         ("sources:large", 1, "message 2: the body has 17000000 bytes; expected at most 16777216"),
     ],
 )
-def test_a_source_that_fails_is_told_at_which_message(name: str, shown: int, fault: str) -> None:
+def test_source_failure_is_reported_with_message_number(name: str, shown: int, fault: str) -> None:
     checked = Checked(name, "--count", "5", "--timeout", "1.5")
     assert [line.split("  ")[0] for line in checked.lines[1:-1]] == [
         f"message {number}" for number in range(1, shown + 1)
@@ -256,5 +256,5 @@ FOUND: list[tuple[object, str]] = [
 
 
 @pytest.mark.parametrize(("found", "kind"), FOUND)
-def test_it_is_told_by_its_looks_what_it_is_meant_to_be(found: object, kind: str) -> None:
+def test_target_kind_is_inferred_from_its_definition(found: object, kind: str) -> None:
     assert kind_of(found) is kind  # type: ignore[arg-type]

@@ -42,9 +42,7 @@ def guard(url: str, version: str, login: Path, *more: str) -> CompletedProcess[s
 
 
 @pytest.mark.needs("broker")
-def test_a_real_broker_may_be_replaced_by_its_like_and_by_no_older_one(
-    broker: Broker, login: Path
-) -> None:
+def test_real_broker_allows_same_version_and_refuses_downgrade(broker: Broker, login: Path) -> None:
     management = f"http://127.0.0.1:{broker.management_port}"
     like, older = (guard(management, it, login) for it in ("4.3.6-management", "4.2.10"))
     assert like.returncode == Exit.DRAINED, like.stdout + like.stderr
@@ -54,9 +52,7 @@ def test_a_real_broker_may_be_replaced_by_its_like_and_by_no_older_one(
 
 
 @pytest.mark.needs("broker")
-def test_a_password_that_the_broker_does_not_take_is_told_apart(
-    broker: Broker, login: Path
-) -> None:
+def test_wrong_password_is_reported_as_401_without_leaking_it(broker: Broker, login: Path) -> None:
     (login / "password").write_text("s3cret")
     result = guard(f"http://127.0.0.1:{broker.management_port}", "4.3.6", login)
     assert result.returncode == Exit.FAILED
@@ -65,7 +61,7 @@ def test_a_password_that_the_broker_does_not_take_is_told_apart(
     assert "s3cret" not in result.stdout + result.stderr
 
 
-def test_an_older_release_is_left_as_it_is(login: Path) -> None:
+def test_refused_upgrade_lists_every_reason(login: Path) -> None:
     nodes = {"rabbit@0": True, "rabbit@1": False}
     with serving(answers_of("4.1.8", KHEPRI, ("new", "disabled", "stable"), **nodes)) as url:
         result = guard(url, "4.3.6-management", login)
@@ -79,13 +75,13 @@ def test_an_older_release_is_left_as_it_is(login: Path) -> None:
         assert said in result.stdout
 
 
-def test_a_release_in_order_is_let_through(login: Path) -> None:
+def test_healthy_cluster_passes_upgrade_check(login: Path) -> None:
     with serving(answers_of("4.2.10", KHEPRI, ("trial", "disabled", "experimental"))) as url:
         result = guard(url, "4.3.6", login)
     assert (result.returncode, result.stderr) == (Exit.DRAINED, "")
 
 
-def test_where_no_service_is_there_is_nothing_to_guard(login: Path) -> None:
+def test_upgrade_check_passes_when_service_does_not_exist(login: Path) -> None:
     for name in ("username", "password"):
         (login / name).unlink()
     result = guard("http://nothing.invalid:15672", "4.3.6", login)
@@ -93,7 +89,7 @@ def test_where_no_service_is_there_is_nothing_to_guard(login: Path) -> None:
     assert "no brokers yet" in result.stdout
 
 
-def test_a_broker_that_does_not_answer_stops_the_upgrade_and_says_how_to_go_on(
+def test_unreachable_broker_blocks_upgrade_with_override_hint(
     login: Path,
 ) -> None:
     result = guard("http://127.0.0.1:1", "4.3.6", login)
@@ -104,9 +100,7 @@ def test_a_broker_that_does_not_answer_stops_the_upgrade_and_says_how_to_go_on(
         assert "answers 404; expected RabbitMQ's JSON" in guard(url, "4.3.6", login).stdout
 
 
-def test_brokers_that_speak_tls_have_to_be_those_that_the_authority_vouches_for(
-    login: Path, tmp_path: Path
-) -> None:
+def test_broker_certificate_is_verified_against_ca(login: Path, tmp_path: Path) -> None:
     authority, other = Authority(tmp_path / "own"), Authority(tmp_path / "other")
     with serving(answers_of("4.2.10", KHEPRI), authority.issue("localhost")) as url:
         known = guard(url, "4.3.6", login, "--ca", str(authority.ca))
@@ -116,7 +110,9 @@ def test_brokers_that_speak_tls_have_to_be_those_that_the_authority_vouches_for(
     assert "certificate verify failed" in unknown.stdout
 
 
-def test_a_certificate_may_be_for_another_name_than_the_host(tmp_path: Path, login: Path) -> None:
+def test_server_name_option_overrides_host_for_tls_verification(
+    tmp_path: Path, login: Path
+) -> None:
     authority = Authority(tmp_path)
     trusted = ("--ca", str(authority.ca))
     with serving(answers_of("4.2.10", KHEPRI), authority.issue("rabbit.example.com")) as url:

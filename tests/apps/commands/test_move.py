@@ -23,9 +23,9 @@ from tests.apps.fault_proxy import FaultProxy
 from tests.apps.management import serving
 from tests.support.broker import SERVER_NAME, Broker
 from tests.support.waiting import wait_until
-from workers.amqp.verbatim import verbatim_properties
+from workers.amqp.link import LULL
+from workers.amqp.properties import VerbatimProperties, keeping_bytes
 from workers.commands.move import broker_settings
-from workers.commands.transfer import LULL
 from workers.shutdown import Exit
 
 pytestmark = pytest.mark.needs("broker")
@@ -198,8 +198,8 @@ def test_headers_that_pika_would_change_or_discard_arrive_byte_for_byte(pair: Pa
     pair.declare()
     pair.send(properties=Foreign())
     pair.move()
-    with verbatim_properties():
-        assert [properties.fields for _, properties in take(pair.new)] == [fields]
+    with keeping_bytes():
+        assert [VerbatimProperties(it.encoded).raw_headers for _, it in take(pair.new)] == [fields]
 
 
 def test_a_routed_message_names_its_origin_and_is_not_routed_again(pair: Pair) -> None:
@@ -210,7 +210,11 @@ def test_a_routed_message_names_its_origin_and_is_not_routed_again(pair: Pair) -
     pair.send("order.paid", BasicProperties(headers={"CC": ["audit"]}), "amq.topic")
     pair.move()
     [(_, properties)] = take(pair.new)
-    assert properties.headers == {"x-cc": ["audit"], "x-origin": ["amq.topic", "order.paid"]}
+    assert properties.headers == {
+        "x-original-cc": ["audit"],
+        "x-original-exchange": "amq.topic",
+        "x-original-routing-key": "order.paid",
+    }
     assert pair.new.depth("audit") == 0
 
 
@@ -263,9 +267,7 @@ def test_queues_that_cannot_move_stay_untouched_and_the_others_move(pair: Pair) 
 
 
 @pytest.mark.parametrize("limit", [0, pytest.param(-1, marks=pytest.mark.slow)])
-def test_a_full_target_uses_up_no_delivery_limit_and_later_runs_keep_the_order(
-    pair: Pair, limit: int
-) -> None:
+def test_full_target_preserves_delivery_limit_and_order_on_rerun(pair: Pair, limit: int) -> None:
     pair.old.declare(QUEUE, x_queue_type="quorum", x_delivery_limit=limit)
     pair.new.declare(QUEUE, x_max_length=50, x_overflow="reject-publish")
     pair.fill(150)
@@ -288,7 +290,7 @@ def test_a_low_delivery_limit_on_the_source_gets_a_warning(pair: Pair) -> None:
     assert warned == [("limit3", "3"), (QUEUE, "0")]
 
 
-def test_messages_for_a_target_that_is_deleted_meanwhile_stay(
+def test_messages_stay_in_source_if_target_is_deleted_mid_move(
     pair: Pair, proxy: FaultProxy
 ) -> None:
     pair.declare()
@@ -310,9 +312,7 @@ def test_expired_messages_are_not_waited_for(pair: Pair) -> None:
     assert (done.returncode, done.stdout.splitlines()[-1]) == (Exit.DRAINED, "moved 1, left 0")
 
 
-def test_a_message_that_takes_seconds_to_arrive_is_not_given_back(
-    pair: Pair, proxy: FaultProxy
-) -> None:
+def test_slowly_arriving_message_is_not_requeued(pair: Pair, proxy: FaultProxy) -> None:
     pair.declare(x_queue_type="quorum")
     with pair.old.channel() as channel:
         channel.confirm_delivery()
@@ -355,7 +355,7 @@ def test_the_url_overrides_a_sides_variables_which_override_the_shared_ones() ->
         assert (address.username, address.password) == login
 
 
-def test_errors_say_where_and_show_no_password(pair: Pair) -> None:
+def test_errors_give_location_without_leaking_password(pair: Pair) -> None:
     for words, code, text in [
         (["--to", pair.new.url(password="s3cret")], Exit.REFUSED, pair.new.vhost),
         (["--from", "amqp://u:s3cret@127.0.0.1:2,127.0.0.1:1"], Exit.FAILED, "127.0.0.1:1/"),

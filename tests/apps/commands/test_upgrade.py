@@ -47,7 +47,7 @@ def test_a_tag_without_a_version_is_refused(text: str) -> None:
         ("4.3.6", "4.4.0"),
     ],
 )
-def test_a_supported_jump_is_let_through(running: str, target: str) -> None:
+def test_supported_upgrade_is_allowed(running: str, target: str) -> None:
     assert said(running, target) == ""
 
 
@@ -62,15 +62,13 @@ def test_a_supported_jump_is_let_through(running: str, target: str) -> None:
         ("4.3.6", "5.0.0", "this chart doesn't know if"),
     ],
 )
-def test_an_unsupported_jump_is_refused_with_the_way_to_go(
-    running: str, target: str, way: str
-) -> None:
+def test_unsupported_upgrade_is_refused_with_guidance(running: str, target: str, way: str) -> None:
     reason = said(running, target)
     assert f"{running} can" in reason or f"the running {running}" in reason
     assert way in reason
 
 
-def test_3_13_goes_by_4_2() -> None:
+def test_upgrade_from_3_13_to_4_3_requires_4_2_first() -> None:
     off = (Flag("khepri_db", enabled=False, stable=False),)
     assert "upgrade to 4.2, then to 4.3" in said("3.13.7", "4.3.6", flags=off)
     assert said("3.13.7", "4.2.10", flags=off) == ""
@@ -78,12 +76,12 @@ def test_3_13_goes_by_4_2() -> None:
     assert route((3, 11), (4, 3)) == ()
 
 
-def test_khepri_in_3_13_can_go_nowhere() -> None:
+def test_upgrade_from_3_13_with_khepri_is_refused() -> None:
     flags = (Flag("khepri_db", enabled=True, stable=False),)
     assert "Move to a new cluster" in said("3.13.7", "4.2.10", flags=flags)
 
 
-def test_flags_that_are_off_are_named_with_the_command_that_enables_them() -> None:
+def test_disabled_feature_flags_are_listed_with_enable_command() -> None:
     flags = (*GOOD, Flag("b", False, True), Flag("a", False, True), Flag("trial", False, False))
     reason = said("4.2.10", "4.3.6", flags=flags)
     assert "disabled feature flags: a, b." in reason
@@ -92,13 +90,13 @@ def test_flags_that_are_off_are_named_with_the_command_that_enables_them() -> No
     assert said("4.2.9", "4.2.10", flags=flags) == ""
 
 
-def test_4_3_wants_khepri_even_where_it_counts_as_an_experiment() -> None:
+def test_upgrade_to_4_3_requires_khepri_even_if_experimental() -> None:
     flags = (Flag("khepri_db", enabled=False, stable=False),)
     assert "`rabbitmqctl enable_feature_flag khepri_db`" in said("4.2.10", "4.3.6", flags=flags)
     assert said("4.1.8", "4.2.10", flags=flags) == ""
 
 
-def test_a_cluster_out_of_order_is_not_upgraded() -> None:
+def test_unhealthy_cluster_blocks_minor_upgrade() -> None:
     assert "not running: rabbit@1" in said("4.2.10", "4.3.6", down=("rabbit@1",))
     assert "memory alarm on rabbit@0" in said(
         "4.2.10", "4.3.6", alarms=("memory alarm on rabbit@0",)
@@ -106,7 +104,7 @@ def test_a_cluster_out_of_order_is_not_upgraded() -> None:
     assert said("4.3.5", "4.3.6", down=("rabbit@1",)) == ""
 
 
-def test_the_oldest_of_a_half_upgraded_cluster_counts() -> None:
+def test_mixed_version_cluster_is_checked_by_oldest_node() -> None:
     versions = {"a": Version.parse("4.2.10"), "b": Version.parse("4.3.6")}
     assert list(refusals(Cluster(versions, flags=GOOD), Version.parse("4.3.6"))) == []
     versions["c"] = Version.parse("4.1.8")
@@ -114,6 +112,6 @@ def test_the_oldest_of_a_half_upgraded_cluster_counts() -> None:
     assert reason.startswith("4.1.8 cannot be upgraded")
 
 
-def test_every_reason_is_given_at_once() -> None:
+def test_all_refusal_reasons_are_reported_together() -> None:
     reasons = said("4.1.8", "4.3.6", down=("rabbit@1",), flags=(Flag("a", False, True),))
     assert reasons.count("\n") == 2

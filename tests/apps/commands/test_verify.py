@@ -35,9 +35,7 @@ def check(url: str, *words: str, timeout: float = 0.0) -> CompletedProcess[str]:
     return program.run("verify", "--timeout", timeout, *words, MQ_URL=url, MQ_QUEUE="checked")
 
 
-def test_a_release_in_order_passes_with_a_line_for_each_check(
-    broker: Broker, restricted: str
-) -> None:
+def test_healthy_release_passes_with_one_line_per_check(broker: Broker, restricted: str) -> None:
     management = f"http://127.0.0.1:{broker.management_port}"
     result = check(restricted, "--may-not-declare", "--management", management, "--closed", "1")
     assert (result.returncode, result.stderr) == (Exit.DRAINED, "")
@@ -46,14 +44,14 @@ def test_a_release_in_order_passes_with_a_line_for_each_check(
     assert "all brokers have joined" in result.stdout
 
 
-def test_a_user_who_may_declare_is_found_and_leaves_no_queue(broker: Broker) -> None:
+def test_user_with_declare_permission_fails_and_leaves_no_queue(broker: Broker) -> None:
     result = check(broker.url(), "--may-not-declare")
     assert result.returncode == Exit.FAILED
     assert "FAILED  guest can declare queues" in result.stdout
     assert broker.ask("/api/queues/%2F/checked.must-not-be")[0] == 404
 
 
-def test_a_wrong_password_fails_with_its_reason_and_not_its_text(broker: Broker) -> None:
+def test_wrong_password_fails_without_leaking_it(broker: Broker) -> None:
     result = check(broker.url("guest", "s3cret"), "--may-not-declare")
     assert result.returncode == Exit.FAILED
     assert result.stdout.count("FAILED  guest cannot log in") == 2
@@ -61,7 +59,7 @@ def test_a_wrong_password_fails_with_its_reason_and_not_its_text(broker: Broker)
     assert "s3cret" not in result.stdout + result.stderr
 
 
-def test_what_comes_a_little_late_is_waited_for(broker: Broker) -> None:
+def test_verify_retries_until_user_exists(broker: Broker) -> None:
     late = Timer(1.5, broker.add_user, ("late", PASSWORD))
     late.start()
     try:
@@ -72,26 +70,26 @@ def test_what_comes_a_little_late_is_waited_for(broker: Broker) -> None:
     assert result.returncode == Exit.DRAINED, result.stdout
 
 
-def test_a_cluster_that_is_too_small_fails_with_what_the_broker_says(broker: Broker) -> None:
+def test_undersized_cluster_fails_with_broker_reason(broker: Broker) -> None:
     with serving({SIZE: (503, {"status": "failed", "reason": "1 of 3 nodes"})}) as url:
         result = check(broker.url(), "--management", url)
     assert result.returncode == Exit.FAILED
     assert f"FAILED  {url}{SIZE} answers 503: 1 of 3 nodes" in result.stdout
 
 
-def test_a_management_api_under_a_path_is_asked_there(broker: Broker) -> None:
+def test_management_url_path_prefix_is_used(broker: Broker) -> None:
     with serving({f"/rabbitmq{SIZE}": (200, {"status": "ok"})}) as url:
         result = check(broker.url(), "--management", f"{url}/rabbitmq")
     assert "ok      all brokers have joined" in result.stdout
 
 
-def test_a_management_api_that_is_not_there_fails(broker: Broker) -> None:
+def test_unreachable_management_api_fails(broker: Broker) -> None:
     result = check(broker.url(), "--management", "http://127.0.0.1:1")
     assert result.returncode == Exit.FAILED
     assert "FAILED  the management API does not answer" in result.stdout
 
 
-def test_a_port_without_tls_that_is_open_fails(broker: Broker) -> None:
+def test_open_plaintext_port_fails(broker: Broker) -> None:
     result = check(broker.url(), "--closed", str(broker.amqp_port), "1")
     assert result.returncode == Exit.FAILED
     assert f"FAILED  127.0.0.1:{broker.amqp_port} is open" in result.stdout
@@ -102,9 +100,7 @@ def test_a_wrong_address_exits_with_2(tmp_path: Path) -> None:
     assert check("amqp://u:p@h", "--management", str(tmp_path)).returncode == Exit.MISCONFIGURED
 
 
-def test_a_queue_that_was_there_as_a_classic_one_fails_with_what_follows(
-    broker: Broker, tmp_path: Path
-) -> None:
+def test_queue_type_mismatch_fails_and_explains_consequence(broker: Broker, tmp_path: Path) -> None:
     (tmp_path / "password").write_text("guest")
     broker.declare("old", x_queue_type="classic")
     management = f"http://127.0.0.1:{broker.management_port}"
@@ -113,10 +109,10 @@ def test_a_queue_that_was_there_as_a_classic_one_fails_with_what_follows(
     broker.delete("old")
     assert result.returncode == Exit.FAILED
     assert "FAILED  the queue old is of type classic, but the values say quorum" in result.stdout
-    assert "poison messages are retried forever" in result.stdout
+    assert "a message that crashes its worker is redelivered forever" in result.stdout
 
 
-def test_a_user_who_may_not_ask_fails_and_is_named(broker: Broker, tmp_path: Path) -> None:
+def test_unauthorized_management_user_fails_and_is_named(broker: Broker, tmp_path: Path) -> None:
     management = f"http://127.0.0.1:{broker.management_port}"
     login = ("--management", management, "--credentials-dir", str(tmp_path), "--username", "nobody")
     result = check(broker.url(), *login)

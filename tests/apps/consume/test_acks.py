@@ -42,7 +42,7 @@ class Channel:
         assert self.unacked == self.running
 
 
-def test_handlers_may_end_in_any_order_and_acks_may_go_out_at_any_time() -> None:
+def test_acks_are_correct_for_any_completion_order_and_flush_time() -> None:
     booleans = tuple(product((True, False), repeat=len(TAGS)))
     for order, handled, acknowledged in product(permutations(TAGS), booleans, booleans):
         channel = Channel()
@@ -53,11 +53,11 @@ def test_handlers_may_end_in_any_order_and_acks_may_go_out_at_any_time() -> None
         channel.acknowledge()
 
 
-def test_nothing_to_acknowledge_is_none_and_never_tag_0() -> None:
+def test_no_pending_acks_returns_none_instead_of_tag_0() -> None:
     assert OpenTags().take() == (None, [])
 
 
-def test_what_a_slow_handler_holds_up_is_acknowledged_one_by_one() -> None:
+def test_tags_after_slow_handler_are_acked_individually() -> None:
     tags = OpenTags()
     for tag in range(1, 6):
         tags.add(tag)

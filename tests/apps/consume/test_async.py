@@ -18,7 +18,8 @@ import pytest
 from tests.apps.conftest import WorkerHarness
 from tests.support.waiting import wait_until
 from workers import HandlerTimeout, Message, PartialBatchFailure, Reject
-from workers.consume.deadline import Completion
+from workers.consume.runners.event_loop import EventLoop
+from workers.dedup import Recent
 from workers.testing import consume
 
 ran: list[bytes] = []
@@ -99,11 +100,11 @@ async def forgetful(message: Message) -> Awaitable[None]:
         apply_async,
     ],
 )
-def test_what_can_be_awaited_is_done_before_its_message_is_acknowledged(handler: Any) -> None:
+def test_awaitable_completes_before_message_is_acked(handler: Any) -> None:
     assert [m.body for m in consume(handler, ["one"]).acked] == ran == [b"one"]
 
 
-def test_many_run_at_the_same_time_on_one_thread() -> None:
+def test_async_handlers_run_concurrently_on_one_thread() -> None:
     threads, together, most = set(), 0, 0
 
     async def slow(_message: Message) -> None:
@@ -114,7 +115,7 @@ def test_many_run_at_the_same_time_on_one_thread() -> None:
         await asyncio.sleep(0.3)
         together -= 1
 
-    assert len(consume(slow, ["x"] * 30, prefetch=10).acked) == 30
+    assert len(consume(slow, ["x"] * 30, concurrency=10).acked) == 30
     assert (len(threads), most) == (1, 10)
 
 
@@ -136,12 +137,12 @@ async def cancelled(_message: Message) -> None:
 
 
 @pytest.mark.parametrize("handler", [exits, cancelled])
-def test_an_exit_fails_its_message_and_not_the_loop(handler: Any) -> None:
-    [fate] = consume(handler, ["x"], delivery_limit=2).results
-    assert len(fate.attempts) == 3
+def test_exit_or_cancellation_fails_message_but_not_event_loop(handler: Any) -> None:
+    [history] = consume(handler, ["x"], retries=2).results
+    assert len(history.attempts) == 3
 
 
-def test_a_task_is_cancelled_when_its_time_is_over() -> None:
+def test_async_handler_is_cancelled_on_timeout() -> None:
     ended = []
 
     async def forever(_message: Message) -> None:
@@ -150,32 +151,71 @@ def test_a_task_is_cancelled_when_its_time_is_over() -> None:
         finally:
             ended.append(True)
 
-    [fate] = consume(forever, ["x"], delivery_limit=0, handler_timeout=0.1).results
-    assert isinstance(fate.attempts[0].error, HandlerTimeout)
+    [history] = consume(forever, ["x"], retries=0, handler_timeout=0.1).results
+    assert isinstance(history.attempts[0].error, HandlerTimeout)
     assert ended == [True]
 
 
-def test_an_event_loop_that_a_handler_blocks_is_known() -> None:
-    completion, release = Completion(0.05), threading.Event()
+def test_blocked_event_loop_is_detected() -> None:
+    loop, release = EventLoop(0.05), threading.Event()
 
     async def blocking(_message: Message) -> None:
         release.wait(30)
 
-    thread = threading.Thread(target=completion.over(blocking), args=(None,))
+    thread = threading.Thread(target=loop.wait_for, args=(blocking(Message(b"")),))
     thread.start()
-    wait_until(lambda: completion.enforce(time.monotonic()), 20)
+    wait_until(lambda: loop.stuck_for(time.monotonic()), 20)
     release.set()
     thread.join()
-    assert completion.enforce(time.monotonic()) is None
-    completion.close()
+    assert loop.stuck_for(time.monotonic()) is None
+    loop.close()
 
 
-def test_a_batch_may_be_async_and_fail_in_part() -> None:
+def test_async_batch_handler_supports_partial_failure() -> None:
     async def batch(messages: list[Message]) -> None:
         await asyncio.sleep(0)
         raise PartialBatchFailure({messages[0]: Reject("no")})
 
-    assert len(consume(batch, ["a", "b", "c"], batch=3, prefetch=3).dead) >= 1
+    consumed = consume(batch, ["a", "b", "c"], batch=3, prefetch=3)
+    assert [each.acked for each in consumed.results] == [False, True, True]
+
+
+def test_async_handlers_run_as_tasks_without_a_thread_each() -> None:
+    before, counts = threading.active_count(), []
+    together = asyncio.Barrier(100)
+
+    async def meet(_message: Message) -> None:
+        await together.wait()
+        counts.append(threading.active_count())
+
+    assert len(consume(meet, ["x"] * 100).acked) == 100
+    assert max(counts) <= before + 1
+
+
+def test_plain_handler_that_returns_an_awaitable_keeps_its_concurrency() -> None:
+    running: list[Message] = []
+
+    async def alone(message: Message) -> None:
+        running.append(message)
+        await asyncio.sleep(0.002)
+        assert running.pop() is message
+        assert not running
+
+    assert len(consume(lambda message: alone(message), ["x"] * 20, retries=0).acked) == 20
+
+
+def test_handler_that_cancels_all_tasks_runs_once_per_message() -> None:
+    async def cancel(message: Message) -> None:
+        ran.append(message.body)
+        for task in asyncio.all_tasks():
+            task.cancel()
+
+    assert len(consume(cancel, ["a", "b", "c"]).acked) == len(ran) == 3
+
+
+def test_async_handler_skips_duplicates() -> None:
+    consumed = consume(handle, ["a"], lose_connection_after=1, dedup=Recent())
+    assert (ran, consumed.results[0].results[-1].value) == ([b"a"], "duplicate")
 
 
 def generated(_message: Message) -> Iterator[int]:
@@ -190,9 +230,9 @@ def generated(_message: Message) -> Iterator[int]:
         (lambda message: map(slowly, [message]), "map"),
     ],
 )
-def test_what_would_never_run_is_told(handler: Any, kind: str) -> None:
-    [fate] = consume(handler, ["x"], delivery_limit=0).results
-    assert f"returned a {kind}" in str(fate.attempts[0].error)
+def test_handler_returning_lazy_iterator_fails_message(handler: Any, kind: str) -> None:
+    [history] = consume(handler, ["x"], retries=0).results
+    assert f"returned a {kind}" in str(history.attempts[0].error)
 
 
 @pytest.mark.needs("broker")

@@ -11,7 +11,8 @@ from time import monotonic, sleep
 
 import pytest
 
-from workers.consume.deadline import Deadline, HandlerTimeout
+from workers.consume.runners.deadline import Deadline
+from workers.errors import HandlerTimeout
 
 SECONDS = 0.05
 
@@ -39,13 +40,13 @@ def spin(seconds: float) -> None:
         pass
 
 
-def test_one_that_ends_in_time_is_left_alone(deadline: Deadline) -> None:
+def test_handler_within_deadline_is_not_interrupted(deadline: Deadline) -> None:
     limited = deadline.limit(lambda _message: None)
     for _ in range(1000):
         limited(None)
 
 
-def test_one_that_does_not_is_interrupted(deadline: Deadline) -> None:
+def test_handler_past_deadline_is_interrupted(deadline: Deadline) -> None:
     finished = Event()
 
     def endless(_message: object) -> None:
@@ -57,7 +58,7 @@ def test_one_that_does_not_is_interrupted(deadline: Deadline) -> None:
     assert not finished.is_set()
 
 
-def test_no_except_exception_keeps_it_off(deadline: Deadline) -> None:
+def test_handler_timeout_is_not_caught_by_except_exception(deadline: Deadline) -> None:
     def stubborn(_message: object) -> None:
         while True:
             with suppress(Exception):
@@ -67,7 +68,7 @@ def test_no_except_exception_keeps_it_off(deadline: Deadline) -> None:
         deadline.limit(stubborn)(None)
 
 
-def test_a_handler_that_swallows_it_and_returns_has_handled_its_message(
+def test_handler_that_suppresses_timeout_succeeds(
     deadline: Deadline,
 ) -> None:
     def swallow(_message: object) -> None:
@@ -77,7 +78,7 @@ def test_a_handler_that_swallows_it_and_returns_has_handled_its_message(
     deadline.limit(swallow)(None)
 
 
-def test_its_own_exception_is_what_comes_out(deadline: Deadline) -> None:
+def test_handler_exception_propagates_unchanged(deadline: Deadline) -> None:
     def fail(_message: object) -> None:
         raise ValueError("bad")
 
@@ -85,7 +86,7 @@ def test_its_own_exception_is_what_comes_out(deadline: Deadline) -> None:
         deadline.limit(fail)(None)
 
 
-def test_an_interrupt_on_the_way_out_reaches_nothing_after_the_handler() -> None:
+def test_late_interrupt_does_not_escape_handler_call() -> None:
     """Handlers that end just as their time does, against one that enforces without a pause."""
     deadline, over = Deadline(0.001), Event()
     ended, outside = 0, 0
@@ -112,7 +113,7 @@ def test_an_interrupt_on_the_way_out_reaches_nothing_after_the_handler() -> None
     assert (ended, outside) == (300, 0)
 
 
-def test_one_that_cannot_be_interrupted_is_named_after_its_time_again() -> None:
+def test_uninterruptible_handler_is_reported_after_twice_the_timeout() -> None:
     deadline, running, release = Deadline(SECONDS), Event(), Event()
 
     def stuck(_message: object) -> None:
@@ -141,7 +142,8 @@ def suppressing(deadline: Deadline, handler: object) -> None:
 
 TRACED = """
 import sys, threading, time
-from workers.consume.deadline import Deadline, HandlerTimeout
+from workers.consume.runners.deadline import Deadline
+from workers.errors import HandlerTimeout
 
 deadline = Deadline(0.05)
 ended = threading.Event()

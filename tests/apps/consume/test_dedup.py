@@ -9,11 +9,11 @@ from hypothesis import strategies as st
 from tests.apps.places import told
 from workers import dedup
 from workers.dedup import Recent
-from workers.settings import ConfigError
+from workers.errors import ConfigError
 
 
 @given(added=st.lists(st.sampled_from("abcdefgh")), size=st.integers(1, 5))
-def test_the_last_ids_are_known_and_no_others(added: list[str], size: int) -> None:
+def test_recent_store_keeps_only_newest_ids(added: list[str], size: int) -> None:
     recent = Recent(size)
     for message_id in added:
         recent.add(message_id)
@@ -28,11 +28,11 @@ class Written:
     add = staticmethod(max)
 
 
-def test_a_store_that_does_not_say_what_it_takes_is_taken() -> None:
+def test_store_without_inspectable_signatures_is_accepted() -> None:
     assert isinstance(dedup.load(f"{__name__}:Written"), Written)
 
 
-def test_one_is_made_from_what_the_variable_names() -> None:
+def test_dedup_store_is_instantiated_from_spec() -> None:
     assert isinstance(dedup.load("workers.dedup:Recent"), Recent)
 
 
@@ -65,7 +65,7 @@ def test_one_is_made_from_what_the_variable_names() -> None:
         ),
     ],
 )
-def test_a_fault_says_what_is_wrong(spec: str, fault: str) -> None:
+def test_invalid_dedup_spec_raises_descriptive_config_error(spec: str, fault: str) -> None:
     with pytest.raises(ConfigError) as caught:
         dedup.load(spec)
     assert told(caught.value) == f"MQ_DEDUP={spec}: {fault}"

@@ -11,7 +11,7 @@ import pytest
 
 from tests.apps.places import told
 from workers import Message, handlers, loader
-from workers.settings import ConfigError
+from workers.errors import ConfigError
 
 INSTALLED = "is it installed, or its folder on PYTHONPATH?"
 SHAPE = "expected one parameter: message: Message, or messages: list[Message]"
@@ -73,13 +73,13 @@ def test_a_function_is_found_by_module_and_name() -> None:
         ),
     ],
 )
-def test_a_fault_says_which_part_is_wrong_and_where_it_was_written(spec: str, fault: str) -> None:
+def test_invalid_handler_spec_error_gives_cause_and_location(spec: str, fault: str) -> None:
     with pytest.raises(ConfigError) as caught:
         handlers.load(spec)
     assert told(caught.value) == f"MQ_HANDLER={spec}: {fault}"
 
 
-def test_a_module_that_cannot_be_read_is_told_where(
+def test_module_syntax_error_is_reported_with_location(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "unreadable.py").write_text("x = (\n")
@@ -89,7 +89,7 @@ def test_a_module_that_cannot_be_read_is_told_where(
     assert told(caught.value).endswith("SyntaxError: '(' was never closed (unreadable.py: x = ()")
 
 
-def test_a_module_that_ends_the_program_does_not_end_it(
+def test_system_exit_on_import_becomes_config_error(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "ends_at_once.py").write_text("raise SystemExit('no configuration')\n")
@@ -98,7 +98,7 @@ def test_a_module_that_ends_the_program_does_not_end_it(
         handlers.load("ends_at_once:f")
 
 
-def test_a_module_in_this_folder_is_told_to_go_on_the_path(
+def test_module_in_working_directory_gets_pythonpath_hint(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "orders_here.py").touch()
@@ -141,7 +141,7 @@ def takes_an_object(message: object) -> None:
         takes_an_object,
     ],
 )
-def test_whatever_can_be_called_with_one_message_is_taken(handler: Any) -> None:
+def test_any_callable_taking_one_message_is_accepted(handler: Any) -> None:
     handlers.check(handler, "trial:it")
 
 
@@ -152,6 +152,7 @@ def test_the_default_handler_logs_the_body(caplog: pytest.LogCaptureFixture) -> 
     [record] = caplog.records
     assert vars(record)["fields"] == {
         "body": "Hello World 7! \N{REPLACEMENT CHARACTER}",
+        "size": 16,
         "id": "a-7",
     }
 
@@ -201,17 +202,15 @@ def takes_anything(message) -> None:  # type: ignore[no-untyped-def]
         (print, False),
     ],
 )
-def test_a_handler_says_by_its_annotation_that_it_takes_batches(
-    handler: Any, batches: bool
-) -> None:
+def test_batch_handler_is_detected_from_type_annotation(handler: Any, batches: bool) -> None:
     assert handlers.takes_batches(handler) is batches
 
 
-def test_an_object_was_written_where_its_class_was() -> None:
+def test_callable_object_location_is_its_class_definition() -> None:
     assert told(loader.where(Counting())) == " (test_handlers.py: class Counting:)"
 
 
-def test_what_was_written_in_no_file_has_no_place() -> None:
+def test_object_without_source_file_has_empty_location() -> None:
     scope: dict[str, Any] = {}
     exec("def handle(message): ...", scope)  # noqa: S102
     assert loader.where(scope["handle"]) == loader.where(max) == loader.where({}) == ""

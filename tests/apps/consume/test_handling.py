@@ -24,7 +24,7 @@ HEADERS_FLAG = 1 << 13
 
 
 @pytest.mark.parametrize("pool", POOLS)
-def test_a_batch_handler_gets_many_at_once_and_all_is_acknowledged(
+def test_batch_handler_receives_batches_and_all_messages_are_acked(
     harness: WorkerHarness, pool: str
 ) -> None:
     produced = harness.produce(200)
@@ -40,20 +40,22 @@ def test_a_batch_handler_gets_many_at_once_and_all_is_acknowledged(
 
 
 @pytest.mark.parametrize("pool", POOLS)
-def test_a_batch_handler_may_fail_some_and_refuse_some(harness: WorkerHarness, pool: str) -> None:
+def test_batch_handler_can_fail_and_reject_individual_messages(
+    harness: WorkerHarness, pool: str
+) -> None:
     harness.produce(20)
     consumer = harness.start("consume", handler="trial:fail_poison_of_many", pool=pool)
     consumer.until(lambda: harness.dead_letters == 4, "four dead letters")
     assert consumer.stop() == 0
     assert len(consumer.handled) == 16
-    assert len(consumer.find("rejected")) == 2
+    assert len(consumer.find("dead_lettered", detail="Reject: no threes")) == 2
     assert len(consumer.find("failed")) == 2 * (DELIVERY_LIMIT + 1)
     dead = sorted(body for _, body in harness.fetch(harness.dead))
     assert dead == [b"Hello World %d!" % n for n in (13, 17, 3, 7)]
 
 
 @pytest.mark.parametrize("pool", POOLS)
-def test_a_batch_that_fails_as_a_whole_comes_again(harness: WorkerHarness, pool: str) -> None:
+def test_failed_batch_is_retried_until_dead_lettered(harness: WorkerHarness, pool: str) -> None:
     harness.produce(5)
     consumer = harness.start("consume", handler="trial:fail_all", pool=pool, batch_wait=0.01)
     consumer.until(lambda: harness.dead_letters == 5, "all in the dead letters")
@@ -64,7 +66,7 @@ def test_a_batch_that_fails_as_a_whole_comes_again(harness: WorkerHarness, pool:
 @pytest.mark.parametrize(
     ("pool", "handler"), [("threads", "trial:wait_for_long"), ("processes", "trial:stuck_in_c")]
 )
-def test_a_handler_over_its_time_is_ended_and_holds_up_nothing(
+def test_timed_out_handler_is_stopped_without_blocking_others(
     harness: WorkerHarness, pool: str, handler: str
 ) -> None:
     harness.produce(5)
@@ -75,10 +77,10 @@ def test_a_handler_over_its_time_is_ended_and_holds_up_nothing(
     assert len(consumer.handled) == 4
     timeouts = consumer.find("timeout")
     assert len(timeouts) == DELIVERY_LIMIT + 1
-    assert timeouts[0]["detail"] == "the handler ran longer than 0.3 s"
+    assert timeouts[0]["detail"] == "HandlerTimeout: the handler ran longer than 0.3 s"
 
 
-def test_a_thread_that_cannot_be_interrupted_ends_liveness_and_loses_nothing(
+def test_uninterruptible_thread_fails_liveness_and_loses_no_message(
     harness: WorkerHarness,
 ) -> None:
     produced = harness.produce(3)
@@ -93,17 +95,17 @@ def test_a_thread_that_cannot_be_interrupted_ends_liveness_and_loses_nothing(
     assert set(consumer.handled) | set(second.handled) == produced
 
 
-def test_a_process_that_dies_fails_its_message_alone(harness: WorkerHarness) -> None:
+def test_handler_process_crash_fails_only_its_message(harness: WorkerHarness) -> None:
     harness.produce(5)
     consumer = harness.start("consume", handler="trial:die_beside_a_fork", pool="processes")
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
     assert consumer.stop() == 0
     assert len(consumer.handled) == 4
     details = {line["detail"] for line in consumer.find("failed")}
-    assert details == {"the handler's process ended with SIGKILL"}
+    assert details == {"ProcessCrashError: the handler's process ended with SIGKILL"}
 
 
-def test_what_a_handler_raises_in_its_process_is_told_with_its_traceback(
+def test_exception_in_handler_process_is_logged_with_traceback(
     harness: WorkerHarness,
 ) -> None:
     harness.produce(3)
@@ -113,7 +115,7 @@ def test_what_a_handler_raises_in_its_process_is_told_with_its_traceback(
     assert consumer.stop() == 0
 
 
-def test_each_thread_has_a_process_and_it_ends_with_the_worker(harness: WorkerHarness) -> None:
+def test_process_pool_runs_one_process_per_concurrency_slot(harness: WorkerHarness) -> None:
     harness.produce(100)
     # One that is done at once may leave nothing to the other.
     consumer = harness.start(
@@ -138,7 +140,7 @@ def delay_retries(harness: WorkerHarness, milliseconds: int) -> None:
     )
 
 
-def test_a_broker_that_can_delay_a_retry_does_so_for_failed_messages(
+def test_broker_delayed_retry_delays_only_failed_messages(
     harness: WorkerHarness,
 ) -> None:
     delay_retries(harness, 3_600_000)
@@ -176,7 +178,7 @@ def rest(harness: WorkerHarness) -> str:
     return name
 
 
-def test_a_failed_message_rests_in_the_retry_queue_and_comes_back_as_it_was(
+def test_failed_message_returns_unchanged_from_retry_queue(
     harness: WorkerHarness, rest: str
 ) -> None:
     # Another user has signed it, and had a copy sent to a second queue.
@@ -236,14 +238,12 @@ def test_a_message_out_of_retries_is_dead_lettered_with_its_count(
     harness: WorkerHarness, rest: str
 ) -> None:
     harness.produce(5)
-    consumer = harness.start(
-        "consume", handler="trial:fail_on_poison", retry_queue=rest, retry_limit=2
-    )
+    consumer = harness.start("consume", handler="trial:fail_on_poison", retry_queue=rest, retries=2)
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
     assert consumer.metric("retried_total") == 2
     assert consumer.stop() == 0
     assert len(consumer.find("failed")) == 3
-    consumer.wait_for("given_up")
+    consumer.wait_for("dead_lettered", attempts=3)
     [(properties, body)] = harness.fetch(harness.dead)
     assert body == b"Hello World 3!"
     assert properties.headers is not None
@@ -281,7 +281,7 @@ class Odd(BasicProperties):
         return [with_headers(self._table)]
 
 
-def test_headers_of_other_clients_are_read_or_make_a_dead_letter_of_their_message_alone(
+def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(
     harness: WorkerHarness,
 ) -> None:
     produced = harness.produce(10)
@@ -293,21 +293,21 @@ def test_headers_of_other_clients_are_read_or_make_a_dead_letter_of_their_messag
     consumer = harness.start("consume", handler="trial:read_headers")
     consumer.until(lambda: consumer.handled.keys() == produced, "all others")
     assert consumer.metric("consumed_total", result="handled") == 2 + len(produced)
-    assert harness.dead_letters == 1
+    consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
+    consumer.wait_for("dead_lettered", detail="Reject: the header 'n' nests too deeply to be read")
+    assert consumer.metric("consumed_total", result="rejected") == 1
     assert consumer.stop() == 0
     assert not consumer.find("disconnected")
     assert harness.broker.depth(harness.queue) == 0
 
 
-def test_while_the_broker_is_short_of_memory_retries_wait_and_all_else_goes_on(
-    harness: WorkerHarness, rest: str
-) -> None:
+def test_memory_alarm_blocks_retries_but_not_consumption(harness: WorkerHarness, rest: str) -> None:
     produced = harness.produce(40)
     harness.broker.ctl("set_vm_memory_high_watermark", "0")
     try:
         # No more than ten are given out before the broker reads an ack.
         consumer = harness.start(
-            "consume", handler="trial:fail_on_poison", retry_queue=rest, prefetch=10
+            "consume", handler="trial:fail_on_poison", retry_queue=rest, prefetch=10, retry_delay=1
         )
         consumer.until(lambda: len(consumer.handled) == 36, "all but the four that fail")
         consumer.wait_for("blocked")
@@ -326,7 +326,7 @@ def test_a_retry_queue_that_is_missing_loses_no_message(harness: WorkerHarness) 
         channel.basic_publish("", harness.queue, b"without an id 3!")
     consumer = harness.start("consume", handler="trial:fail_on_poison", retry_queue="no-such-queue")
     consumer.until(lambda: harness.dead_letters == 2, "two dead letters")
-    consumer.wait_for("unroutable", queue="no-such-queue")
+    consumer.wait_for("retry_queue_failed", queue="no-such-queue")
     assert consumer.stop() == 0
     assert len(consumer.handled) == 4
     for properties, _ in harness.fetch(harness.dead):
@@ -343,7 +343,7 @@ def test_a_connection_lost_on_the_way_to_the_retry_queue_loses_no_message(
         handler="trial:fail_at_first",
         retry_queue=rest,
         concurrency=4,
-        failure_pause=0,
+        throttle_rate=0,
         reconnect_wait=0.1,
     )
     consumer.wait_for("connected")
@@ -366,7 +366,7 @@ def test_a_connection_lost_on_the_way_to_the_retry_queue_loses_no_message(
     )
 
 
-def test_what_comes_again_after_it_was_handled_is_known(harness: WorkerHarness) -> None:
+def test_dedup_skips_republished_message_already_handled(harness: WorkerHarness) -> None:
     harness.produce(1)
     [(properties, body)] = harness.fetch(harness.queue)
     properties.headers = {"x-republished": True}
@@ -380,7 +380,7 @@ def test_what_comes_again_after_it_was_handled_is_known(harness: WorkerHarness) 
     assert harness.broker.depth(harness.queue) == 0
 
 
-def test_large_and_small_messages_come_in_their_order_and_whole(harness: WorkerHarness) -> None:
+def test_mixed_size_messages_arrive_intact_and_in_order(harness: WorkerHarness) -> None:
     sizes = [0, 1, 200_000, 10, 131_072, 500_000, 3] * 5
     with harness.broker.channel() as channel:
         for size in sizes:
@@ -390,13 +390,12 @@ def test_large_and_small_messages_come_in_their_order_and_whole(harness: WorkerH
     assert [line["size"] for line in consumer.find("measured")] == sizes
 
 
-def test_a_batch_in_the_making_is_handled_before_the_worker_ends(harness: WorkerHarness) -> None:
-    produced = harness.produce(3)
-    consumer = harness.start("consume", handler="trial:add_up", batch=10, batch_wait=2)
-    consumer.until(lambda: consumer.metric("in_flight") == 3, "a batch that waits")
+def test_partial_batch_is_requeued_uncounted_on_sigterm(harness: WorkerHarness) -> None:
+    harness.produce(3)
+    consumer = harness.start("consume", handler="trial:add_up", batch=10, batch_wait=60)
+    consumer.until(lambda: harness.broker.depth(harness.queue) == 0, "a batch that waits")
     assert consumer.stop() == 0
-    assert consumer.handled == dict.fromkeys(produced, 1)
-    assert not [each for each, _ in harness.fetch(harness.queue) if failed_deliveries(each)]
+    assert [failed_deliveries(each) for each, _ in harness.fetch(harness.queue)] == [0, 0, 0]
 
 
 def connected(consumer: WorkerProcess, times: int) -> bool:

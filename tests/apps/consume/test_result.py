@@ -2,14 +2,20 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable
-from typing import Any
+from contextlib import closing
+from typing import Any, cast
 
 import pytest
 
+from tests.support.waiting import wait_until
 from workers import Dedup, Message, PartialBatchFailure, Reject
-from workers.consume.result import Result, judge
+from workers.amqp.session import Session
+from workers.consume.results import Delivery, Outcome, Result
+from workers.consume.runners import create_runner
 from workers.dedup import Recent
+from workers.testing import broker
 
 HANDLED, FAILED, REJECTED, DUPLICATE = (
     Result.HANDLED,
@@ -19,10 +25,27 @@ HANDLED, FAILED, REJECTED, DUPLICATE = (
 )
 
 
+def outcomes(
+    handler: Callable[[Any], object], given: Message | list[Message], dedup: Dedup | None = None
+) -> list[Outcome]:
+    """Run one job in a runner."""
+
+    def in_batches(messages: list[Message]) -> object:
+        return handler(messages)
+
+    messages = given if isinstance(given, list) else [given]
+    job = [Delivery(cast(Session, None), None, b"", b"", 1, each) for each in messages]
+    runner = create_runner(broker.settings(), in_batches if given is messages else handler, dedup)
+    with closing(runner):
+        runner.start(lambda: None)
+        runner.submit(job)
+        return wait_until(runner.collect, every_s=0.001)
+
+
 def results(
     handler: Callable[[Any], object], given: Message | list[Message], dedup: Dedup | None = None
 ) -> list[Result]:
-    return [result for result, _ in judge(handler, given, dedup)]
+    return [each.result for each in outcomes(handler, given, dedup)]
 
 
 def raising(error: BaseException) -> Callable[[object], None]:
@@ -46,11 +69,13 @@ def nothing(_given: object) -> None:
         (PartialBatchFailure({}), FAILED),
     ],
 )
-def test_an_exception_decides(error: BaseException, result: Result) -> None:
-    assert judge(raising(error), Message(b""), None) == [(result, error)]
+def test_exception_type_determines_result(error: BaseException, result: Result) -> None:
+    [outcome] = outcomes(raising(error), Message(b""))
+    assert outcome.failure is not None
+    assert (outcome.result, outcome.failure.error) == (result, error)
 
 
-def test_a_return_handles_whatever_it_returns() -> None:
+def test_handler_return_value_is_ignored() -> None:
     assert results(lambda _message: False, Message(b"")) == [HANDLED]
 
 
@@ -71,7 +96,7 @@ def spoil(message: Message) -> None:
 
 
 @pytest.mark.parametrize("handler", [raising(UnspeakableError()), spoil])
-def test_an_error_that_cannot_be_told_is_a_failure_as_any_other(
+def test_error_that_cannot_be_logged_still_fails_message(
     handler: Callable[[object], None],
 ) -> None:
     assert results(handler, Message(b"")) == [FAILED]
@@ -81,12 +106,12 @@ def test_an_error_that_cannot_be_told_is_a_failure_as_any_other(
 BATCH = [Message(b"%d" % n, f"a-{n}") for n in range(4)]
 
 
-def test_a_batch_is_handled_as_a_whole() -> None:
+def test_successful_batch_marks_all_messages_handled() -> None:
     assert results(nothing, BATCH) == [HANDLED] * 4
 
 
 @pytest.mark.parametrize("end", [None, ValueError("all")])
-def test_a_handler_may_change_the_list_that_it_gets(end: Exception | None) -> None:
+def test_handler_mutating_batch_list_does_not_affect_results(end: Exception | None) -> None:
     def handler(messages: list[Message]) -> None:
         messages.clear()
         if end:
@@ -98,11 +123,11 @@ def test_a_handler_may_change_the_list_that_it_gets(end: Exception | None) -> No
 @pytest.mark.parametrize(
     ("error", "result"), [(ValueError("all"), FAILED), (Reject("all"), REJECTED)]
 )
-def test_an_exception_is_for_the_whole_batch(error: Exception, result: Result) -> None:
+def test_exception_applies_to_whole_batch(error: Exception, result: Result) -> None:
     assert results(raising(error), BATCH) == [result] * 4
 
 
-def test_some_may_fail_and_some_be_refused() -> None:
+def test_partial_batch_failure_sets_result_per_message() -> None:
     errors = {BATCH[1]: ValueError("bad"), BATCH[3]: Reject("no")}
     assert results(raising(PartialBatchFailure(errors)), BATCH) == [
         HANDLED,
@@ -112,7 +137,7 @@ def test_some_may_fail_and_some_be_refused() -> None:
     ]
 
 
-def test_what_a_handler_gives_as_an_error_may_be_a_class_or_a_text() -> None:
+def test_partial_batch_failure_accepts_class_string_or_none() -> None:
     errors: Any = {BATCH[1]: "bad", BATCH[2]: Reject, BATCH[3]: None}
     assert results(raising(PartialBatchFailure(errors)), BATCH) == [
         HANDLED,
@@ -122,12 +147,12 @@ def test_what_a_handler_gives_as_an_error_may_be_a_class_or_a_text() -> None:
     ]
 
 
-def test_a_batch_that_blames_a_message_it_was_not_given_fails_as_a_whole() -> None:
+def test_partial_failure_with_unknown_message_fails_whole_batch() -> None:
     stranger = PartialBatchFailure({Message(b"1", "a-1"): ValueError("bad")})
     assert results(raising(stranger), BATCH) == [FAILED] * 4
 
 
-def test_messages_that_look_alike_are_told_apart() -> None:
+def test_partial_batch_failure_matches_messages_by_identity() -> None:
     twins = [Message(b"same", "a"), Message(b"same", "a")]
     assert results(raising(PartialBatchFailure({twins[1]: ValueError()})), twins) == [
         HANDLED,
@@ -139,7 +164,7 @@ def sent(id_: str | None, again: bool = False) -> Message:
     return Message(b"", id_, redelivered=again)
 
 
-def test_what_was_handled_is_known_when_it_comes_again() -> None:
+def test_redelivery_of_handled_message_is_duplicate() -> None:
     dedup = Recent()
     assert results(nothing, sent("a"), dedup) == [HANDLED]
     assert results(nothing, sent("a", again=True), dedup) == [DUPLICATE]
@@ -147,13 +172,13 @@ def test_what_was_handled_is_known_when_it_comes_again() -> None:
     assert results(nothing, republished, dedup) == [DUPLICATE]
 
 
-def test_what_failed_is_given_to_the_handler_again() -> None:
+def test_redelivery_of_failed_message_is_handled_again() -> None:
     dedup = Recent()
     assert results(raising(ValueError()), sent("a"), dedup) == [FAILED]
     assert results(nothing, sent("a", again=True), dedup) == [HANDLED]
 
 
-def test_a_first_sight_is_never_asked_about() -> None:
+def test_first_delivery_skips_dedup_lookup() -> None:
     dedup = Recent()
     dedup.add("a")
     assert results(nothing, sent("a"), dedup) == [HANDLED]
@@ -163,6 +188,33 @@ def test_a_message_without_an_id_is_always_handled() -> None:
     dedup = Recent()
     assert results(nothing, sent(None, again=True), dedup) == [HANDLED]
     assert results(nothing, sent(None, again=True), dedup) == [HANDLED]
+
+
+def test_empty_store_that_is_falsy_still_deduplicates() -> None:
+    class Store(set[str]):
+        def seen(self, message_id: str) -> bool:
+            return message_id in self
+
+    store: Any = Store()
+    assert results(nothing, sent("a"), store) == [HANDLED]
+    assert results(nothing, sent("a", again=True), store) == [DUPLICATE]
+
+
+def test_store_that_returns_a_coroutine_fails_the_message() -> None:
+    store: Any = Recent()
+    store.seen = lambda _id: asyncio.sleep(0)
+    assert results(nothing, sent("a", again=True), store) == [FAILED]
+
+
+def test_falsy_exception_in_an_awaitable_fails_the_message() -> None:
+    class EmptyError(Exception):
+        def __len__(self) -> int:
+            return 0
+
+    async def fail() -> None:
+        raise EmptyError
+
+    assert results(lambda _message: fail(), sent("a")) == [FAILED]
 
 
 class Broken(Recent):
@@ -178,12 +230,12 @@ class Broken(Recent):
 
 
 @pytest.mark.parametrize("error", [ConnectionError("no store"), SystemExit(1)])
-def test_a_store_that_fails_fails_the_message_and_not_the_thread(error: BaseException) -> None:
+def test_dedup_store_error_fails_message_but_not_thread(error: BaseException) -> None:
     assert results(nothing, sent("a", again=True), Broken(error)) == [FAILED]
     assert results(nothing, [sent("a"), sent("b", again=True)], Broken(error)) == [FAILED, FAILED]
 
 
-def test_a_batch_is_given_without_what_is_known() -> None:
+def test_duplicates_are_removed_from_batch() -> None:
     given: list[list[Message]] = []
     dedup = Recent()
     first, again, other = sent("a"), sent("a", again=True), sent("b")

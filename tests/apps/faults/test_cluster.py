@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.needs("broker", "cables"), pytest.mark.slow]
 ELECTED_WITHIN = 25.0
 """Seconds from the loss of a broker: the others have to miss it and to elect a leader."""
 NOTICED_WITHIN = 28.0
-"""Seconds for those that are cut off without a word: Erlang has to miss its ticks (brokers.TICK_S)."""
+"""Seconds for those that are cut off silently: Erlang has to miss its ticks (TICK_S)."""
 
 
 @pytest.fixture(scope="module")

@@ -40,6 +40,7 @@ def note(message: Message) -> None:
         body=message.body.decode(),
         redelivered=message.redelivered,
         repeated=message.repeated,
+        attempt=message.attempt,
         exchange=message.exchange,
         routing_key=message.routing_key,
         content_type=message.content_type,
@@ -56,7 +57,7 @@ def act(message: Message) -> None:
             raise ValueError("as told")
         case b"fail once" if not message.repeated:
             raise ValueError("the first time")
-        case b"fail twice" if failures(message) < 2:
+        case b"fail twice" if message.attempt < 3:
             raise ValueError("the first two times")
         case b"exit":
             raise SystemExit(1)
@@ -65,8 +66,3 @@ def act(message: Message) -> None:
                 pass
         case b"linger" if not message.repeated:
             time.sleep(2)
-
-
-def failures(message: Message) -> int:
-    """Return how often the message has failed before, by either way to try it again."""
-    return int(message.headers.get("x-delivery-count", message.headers.get("x-retries", 0)))

@@ -14,9 +14,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
+from workers.errors import ConfigError
 from workers.produce import checkpoint
 from workers.produce.checkpoint import EVERY, Checkpoint, CheckpointWriter
-from workers.settings import ConfigError
 
 SOURCE, INSTANCE = "lines:/data/orders", "5f0c"
 
@@ -100,7 +100,7 @@ TestKilledAtAnyMoment = KilledAtAnyMoment.TestCase
 @given(
     source=st.text(), instance=st.text(min_size=1), confirmed=st.integers(0), more=st.integers(0)
 )
-def test_a_mark_is_read_as_it_was_written(
+def test_checkpoint_round_trips_through_file(
     source: str, instance: str, confirmed: int, more: int
 ) -> None:
     with TemporaryDirectory() as folder:
@@ -111,7 +111,7 @@ def test_a_mark_is_read_as_it_was_written(
         assert [each.name for each in path.parent.iterdir()] == ["mark"]
 
 
-def test_where_there_is_no_mark_a_run_begins_anew(tmp_path: Path) -> None:
+def test_missing_checkpoint_loads_as_none(tmp_path: Path) -> None:
     assert checkpoint.load(tmp_path / "mark", SOURCE) is None
 
 
@@ -143,7 +143,7 @@ NO_MARK = "it is not a checkpoint"
         ),
     ],
 )
-def test_a_spoilt_mark_or_anothers_is_refused_and_says_what_to_do(
+def test_corrupt_or_foreign_checkpoint_is_rejected_with_hint(
     tmp_path: Path, text: str, fault: str
 ) -> None:
     path = tmp_path / "mark"
@@ -154,14 +154,14 @@ def test_a_spoilt_mark_or_anothers_is_refused_and_says_what_to_do(
     assert str(caught.value).endswith("delete the file to start over")
 
 
-def test_a_mark_that_cannot_be_read_is_told(tmp_path: Path) -> None:
+def test_inaccessible_checkpoint_raises_config_error(tmp_path: Path) -> None:
     with pytest.raises(ConfigError, match="Is a directory"):
         checkpoint.load(tmp_path, SOURCE)
     with pytest.raises(ConfigError, match="No such file or directory"):
         checkpoint.lock(tmp_path / "no-such-folder" / "mark")
 
 
-def test_two_producers_never_share_a_mark(tmp_path: Path) -> None:
+def test_checkpoint_lock_excludes_second_producer(tmp_path: Path) -> None:
     held = checkpoint.lock(tmp_path / "mark")
     with pytest.raises(ConfigError, match="another producer is using it"):
         checkpoint.lock(tmp_path / "mark")
@@ -169,7 +169,7 @@ def test_two_producers_never_share_a_mark(tmp_path: Path) -> None:
     checkpoint.lock(tmp_path / "mark").close()
 
 
-def test_the_mark_is_written_seldom_and_never_lags_what_is_sent(tmp_path: Path) -> None:
+def test_checkpoint_is_written_rarely_and_covers_all_sent_messages(tmp_path: Path) -> None:
     path = tmp_path / "mark"
     taken, writes, last = 0, 0, None
     keeper = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: taken)
@@ -186,7 +186,7 @@ def test_the_mark_is_written_seldom_and_never_lags_what_is_sent(tmp_path: Path) 
     assert writes < 20
 
 
-def test_at_its_end_a_run_reserves_nothing_that_it_did_not_send(tmp_path: Path) -> None:
+def test_close_releases_unused_checkpoint_reservation(tmp_path: Path) -> None:
     path = tmp_path / "mark"
     keeper = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: 3)
     assert keeper.room(0, now=0.0) > 3
@@ -199,7 +199,7 @@ def test_at_its_end_a_run_reserves_nothing_that_it_did_not_send(tmp_path: Path) 
     }
 
 
-def test_without_a_place_for_the_mark_nothing_is_sent_until_there_is_one(
+def test_unwritable_checkpoint_blocks_publishing_until_writable(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     path = tmp_path / "folder" / "mark"
@@ -209,4 +209,4 @@ def test_without_a_place_for_the_mark_nothing_is_sent_until_there_is_one(
     assert keeper.room(0, 1.5 + EVERY) == 0
     assert keeper.room(0, 1.1 + 2 * EVERY) > 0
     [line] = [record for record in caplog.records if record.levelno == logging.WARNING]
-    assert line.msg == "checkpoint_unwritten"
+    assert vars(line).get("event") == "checkpoint_unwritten"

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from tests.apps.conftest import WorkerHarness
 from workers.amqp.session import Session
-from workers.health import ProducerMetrics
+from workers.metrics import ProducerMetrics
 from workers.produce.producer import MAX_LAG, Pace, create_producer
 from workers.settings import Settings
 
@@ -22,7 +22,7 @@ def send_all_due(pace: Pace, now: float) -> int:
     return count
 
 
-def test_no_rate_never_waits() -> None:
+def test_zero_rate_never_waits() -> None:
     pace = Pace(0, now=0)
     pace.spend(1000, 0)
     assert pace.wait(0) == 0
@@ -39,7 +39,7 @@ def test_the_first_message_is_due_at_once_and_the_next_one_an_interval_later() -
     rate=st.floats(0.1, 1000),
     steps=st.lists(st.floats(0.001, MAX_LAG / 2), min_size=1, max_size=100),
 )
-def test_late_timers_do_not_add_up(rate: float, steps: list[float]) -> None:
+def test_late_timers_do_not_cause_rate_drift(rate: float, steps: list[float]) -> None:
     pace, now, sent = Pace(rate, now=0), 0.0, 0
     for step in steps:
         now += step
@@ -47,12 +47,12 @@ def test_late_timers_do_not_add_up(rate: float, steps: list[float]) -> None:
     assert sent == pytest.approx(now * rate + 1, abs=1.01)
 
 
-def test_an_hour_of_standstill_is_not_made_up_for_in_a_burst() -> None:
+def test_catch_up_burst_after_long_stall_is_capped() -> None:
     pace = Pace(100, now=0)
     assert send_all_due(pace, 3600) <= 100 * MAX_LAG + 1
 
 
-def test_a_late_timer_sends_what_it_missed_in_one_batch() -> None:
+def test_late_timer_sends_missed_messages_in_one_batch() -> None:
     pace = Pace(20_000, now=0)
     assert send_all_due(pace, 0.0) == 1
     assert send_all_due(pace, 0.001) == pytest.approx(20, abs=1)
@@ -66,7 +66,7 @@ def test_a_message_is_due_exactly_when_there_is_no_wait(rate: float, now: float)
         send_all_due(pace, now)
 
 
-def test_what_the_rate_asks_for_goes_on_while_nothing_is_sent() -> None:
+def test_target_message_count_grows_while_nothing_is_sent() -> None:
     pace = Pace(100, now=5)
     assert [pace.asked(now) for now in (5, 5.5, 65)] == [1, 51, 6001]
     assert Pace(0, now=5).asked(65) == 0
@@ -85,6 +85,6 @@ def test_a_producer_keeps_the_rate(harness: WorkerHarness, monkeypatch: pytest.M
     given = {"url": harness.broker.url(), "queue": harness.queue, "rate": 50, "count": 101}
     settings = Settings.model_validate(given)
     with create_producer(settings, ProducerMetrics()) as producer:
-        assert Hurried(settings, settings.broker.hosts[0], producer, lambda _: None).run() is None
+        assert Hurried(settings, settings.broker.hosts[0], producer).run(lambda _: None) is None
     assert harness.broker.depth(harness.queue) == 101
     assert sum(pauses) == pytest.approx(2.0, abs=0.02)

@@ -30,20 +30,20 @@ class Watched(Exchange):
 
 @settings(max_examples=60, deadline=None)
 @given(nack=some, unroutable=some, max_unconfirmed=st.integers(1, 12))
-def test_what_is_refused_or_returned_goes_again_within_the_window(
-    nack: set[int], unroutable: set[int], window: int
+def test_nacked_or_returned_message_is_resent_within_max_unconfirmed(
+    nack: set[int], unroutable: set[int], max_unconfirmed: int
 ) -> None:
     exchange = Watched(nack, unroutable, None)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("workers.produce.producer.Backoff", lambda: Backoff(base=0.0))
         patch.setattr(sys.modules[produce.__module__], "Exchange", lambda *_: exchange)
-        produced = produce("counter", count=COUNT, max_unconfirmed=window)
+        produced = produce("counter", count=COUNT, max_unconfirmed=max_unconfirmed)
     assert len(produced.bodies) == len(set(produced.bodies)) == COUNT
     assert len(produced.published) == COUNT + len(nack) + len(unroutable)
-    assert exchange.most <= window
+    assert exchange.most <= max_unconfirmed
 
 
-def test_a_body_beyond_the_limit_is_told() -> None:
+def test_body_over_max_body_raises_source_failed_error() -> None:
     with pytest.raises(SourceFailedError) as caught:
         produce(lambda: ["\u00e9" * 51], max_body=100)
     told = "the body has 102 bytes; expected at most 100 (MQ_MAX_BODY)"

@@ -35,15 +35,13 @@ def lines_file(folder: Path, count: int) -> Path:
     return file
 
 
-def test_every_line_of_a_file_is_published_in_order_and_by_the_quick_way(
-    harness: WorkerHarness, tmp_path: Path
-) -> None:
+def test_file_lines_are_published_in_order(harness: WorkerHarness, tmp_path: Path) -> None:
     producer = harness.start("produce", source=f"lines:{lines_file(tmp_path, 500)}")
     assert producer.exit_code() == 0
     assert bodies(harness) == [f"line {number}".encode() for number in range(1, 501)]
 
 
-def test_every_line_of_standard_input_is_published_and_its_end_is_not_waited_for(
+def test_stdin_lines_are_published_without_waiting_for_eof(
     harness: WorkerHarness,
 ) -> None:
     told = {"MQ_URL": harness.broker.url(), "MQ_QUEUE": harness.queue, "MQ_SOURCE": "lines:-"}
@@ -61,7 +59,7 @@ def test_every_line_of_standard_input_is_published_and_its_end_is_not_waited_for
     assert b"\n".join(bodies(harness)) == given.strip()
 
 
-def test_a_source_says_all_that_a_message_can_have(harness: WorkerHarness) -> None:
+def test_source_can_set_message_id_headers_and_content_type(harness: WorkerHarness) -> None:
     assert harness.start("produce", source="sources:rich", audit=False).exit_code() == 0
     [(properties, body)] = harness.fetch(harness.queue)
     assert body == b"{}"
@@ -92,7 +90,7 @@ def test_a_source_slower_than_two_heartbeats_keeps_the_connection_and_is_closed(
     assert tidied.exists()
 
 
-def test_a_source_goes_on_after_a_list_once_all_of_it_is_confirmed(
+def test_source_resumes_only_after_whole_batch_is_confirmed(
     harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     noted = tmp_path / "noted"
@@ -106,7 +104,7 @@ def test_a_source_goes_on_after_a_list_once_all_of_it_is_confirmed(
     assert noted.read_text() == "200"
 
 
-def test_what_is_confirmed_is_noted_before_a_producer_ends(
+def test_source_sees_all_confirms_before_producer_exits(
     harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     noted = tmp_path / "noted"
@@ -125,7 +123,7 @@ def test_what_is_confirmed_is_noted_before_a_producer_ends(
         ("gives_a_number", 2, "int is not a message; expected bytes, str or workers.Publishing"),
     ],
 )
-def test_a_source_that_fails_has_what_it_gave_confirmed_and_then_ends_the_producer(
+def test_source_failure_exits_with_1_after_confirming_prior_messages(
     harness: WorkerHarness, source: str, given: int, detail: str
 ) -> None:
     producer = harness.start("produce", source=f"sources:{source}")
@@ -136,7 +134,7 @@ def test_a_source_that_fails_has_what_it_gave_confirmed_and_then_ends_the_produc
     assert len(producer.confirmed) == len(bodies(harness)) == given
 
 
-def test_a_body_that_only_the_broker_finds_too_large_is_named_by_its_number(
+def test_body_over_broker_limit_is_logged_with_sequence_number(
     harness: WorkerHarness,
 ) -> None:
     producer = harness.start("produce", source="sources:large", max_body=20_000_000)
@@ -146,9 +144,7 @@ def test_a_body_that_only_the_broker_finds_too_large_is_named_by_its_number(
     assert "17000000" in line["detail"]
 
 
-def test_an_unusable_source_or_mark_is_a_fault_of_the_configuration(
-    harness: WorkerHarness, tmp_path: Path
-) -> None:
+def test_invalid_source_or_checkpoint_exits_with_2(harness: WorkerHarness, tmp_path: Path) -> None:
     mark = tmp_path / "mark"
     source = harness.start("produce", source="conter")
     no_position = harness.start("produce", source="sources:three", checkpoint_file=mark)
@@ -161,7 +157,7 @@ def test_an_unusable_source_or_mark_is_a_fault_of_the_configuration(
 
 
 @pytest.mark.slow
-def test_a_producer_killed_in_full_flight_goes_on_where_confirms_ended(
+def test_killed_producer_resumes_from_last_confirmed_message(
     harness: WorkerHarness, tmp_path: Path
 ) -> None:
     source = f"lines:{lines_file(tmp_path, LINES)}"
@@ -188,7 +184,7 @@ def test_a_producer_killed_in_full_flight_goes_on_where_confirms_ended(
     assert LINES < len(fetched) < 2 * LINES, "no kill came in full flight"
 
 
-def test_a_run_that_ended_in_good_order_is_gone_on_with_and_nothing_is_marked(
+def test_producer_resumes_after_clean_exit_without_republishing(
     harness: WorkerHarness, tmp_path: Path
 ) -> None:
     mark = tmp_path / "mark"

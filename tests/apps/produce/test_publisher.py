@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import asyncio
 import multiprocessing
+import subprocess
+import sys
+import threading
+import weakref
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import pytest
 from pika import spec
@@ -16,7 +20,10 @@ from pika import spec
 import workers
 from tests.apps.fake_broker import Conversation, FakeBroker
 from workers import Publisher, Publishing, logs
-from workers.produce.publisher import TIMEOUT, Line, Sending
+from workers.amqp.background import BackgroundPublisher
+from workers.amqp.publisher import Publication
+from workers.message import Body, outgoing
+from workers.publishing import TIMEOUT
 from workers.settings import publisher_settings
 
 if TYPE_CHECKING:
@@ -32,7 +39,7 @@ def publisher(harness: WorkerHarness) -> Iterator[Publisher]:
     publisher.close()
 
 
-def test_a_message_arrives_with_all_that_it_has(
+def test_published_message_keeps_all_properties(
     harness: WorkerHarness, publisher: Publisher
 ) -> None:
     publisher.publish(
@@ -54,7 +61,7 @@ def test_a_message_arrives_with_all_that_it_has(
     assert (properties.priority, properties.expiration) == (5, "60000")
 
 
-def test_variables_of_workers_say_where_to_and_others_may_be_the_programs_own(
+def test_publish_reads_env_settings_and_ignores_unknown_variables(
     harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "MQ_PASSWORD").write_text("guest")
@@ -88,7 +95,7 @@ def test_many_threads_and_tasks_publish_at_the_same_time(
     assert {body for _, body in harness.fetch(harness.queue)} == expected
 
 
-def test_what_the_broker_does_not_take_is_told_at_once_and_harms_no_other(
+def test_failed_publish_raises_immediately_without_affecting_others(
     harness: WorkerHarness, publisher: Publisher
 ) -> None:
     """An answer that came only at the timeout would be an UnconfirmedError."""
@@ -109,25 +116,82 @@ def test_what_the_broker_does_not_take_is_told_at_once_and_harms_no_other(
     }
 
 
-def test_of_many_messages_the_one_that_the_broker_refuses_fails_alone(
+def test_refused_message_in_batch_fails_alone(
     harness: WorkerHarness,
 ) -> None:
-    line = Line(partial(publisher_settings, harness.broker.url()))
-    good = [Sending.of(f"{n}", harness.queue, "") for n in range(20)]
-    bad = Sending.of(Publishing("bad", headers={"CC": "no list"}), harness.queue, "")
-    line.send([*good[:10], bad, *good[10:]])
-    assert isinstance(bad.confirm.exception(TIMEOUT), workers.RefusedError)
-    assert [each.confirm.result(TIMEOUT) for each in good] == [None] * 20
-    assert not line._suspects
-    line.close()
+    background = BackgroundPublisher(partial(publisher_settings, harness.broker.url()))
+    bodies: list[Body] = [f"{n}" for n in range(20)]
+    bodies.insert(10, Publishing("bad", headers={"CC": "no list"}))
+    messages = [outgoing(body, f"{number}") for number, body in enumerate(bodies)]
+    confirms = background.send(Publication(each, harness.queue) for each in messages)
+    assert isinstance(confirms.pop(10).exception(TIMEOUT), workers.RefusedError)
+    assert [each.result(TIMEOUT) for each in confirms] == [None] * 20
+    background.close()
 
 
-def test_a_log_handler_that_publishes_does_not_wait_for_itself(
+def test_unroutable_message_is_dropped_if_not_mandatory(publisher: Publisher) -> None:
+    publisher.publish("nobody waits", "gone", mandatory=False)
+    asyncio.run(publisher.publish_async("nobody waits", "gone", mandatory=False))
+
+
+def test_routing_key_none_is_refused_before_it_is_sent(publisher: Publisher) -> None:
+    with pytest.raises(workers.BadMessageError, match="is None; expected str"):
+        publisher.publish("reply", None)  # type: ignore[arg-type]
+
+
+def test_publisher_sets_the_remaining_amqp_properties(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    given: dict[str, Any] = {"type": "order", "content_encoding": "gzip", "app_id": "shop"}
+    given |= {"user_id": "guest", "timestamp": 5}
+    publisher.publish("x", harness.queue, persistent=False, **given)
+    [(properties, _)] = harness.fetch(harness.queue)
+    assert vars(properties).items() >= {**given, "delivery_mode": 1}.items()
+
+
+def test_publisher_in_a_with_block_is_closed_and_freed(harness: WorkerHarness) -> None:
+    before = set(threading.enumerate())
+    with Publisher(harness.broker.url()) as publisher:
+        publisher.publish("x", harness.queue)
+        started = set(threading.enumerate()) - before
+    assert started
+    assert not any(thread.is_alive() for thread in started)
+    reference = weakref.ref(publisher)
+    del publisher
+    assert reference() is None
+
+
+GEVENT = """
+import os, sys
+if sys.argv[1] == "before":
+    import gevent.monkey; gevent.monkey.patch_all()
+import workers
+workers.publish("parent", sys.argv[2])
+if os.fork() == 0:
+    import gevent.monkey; gevent.monkey.patch_all()
+    requests = [gevent.spawn(workers.publish, "child", sys.argv[2]) for _ in range(20)]
+    gevent.joinall(requests, raise_error=True)
+    gevent.sleep(0.3)
+    os._exit(0)
+assert os.wait()[1] == 0
+workers.publish("parent", sys.argv[2])
+"""
+
+
+@pytest.mark.parametrize("patched", ["before", "after"])
+def test_publish_works_in_a_fork_with_gevent(harness: WorkerHarness, patched: str) -> None:
+    command = [sys.executable, "-c", GEVENT, patched, harness.queue]
+    subprocess.run(command, env={"MQ_URL": harness.broker.url()}, check=True, timeout=60)
+    bodies = [body for _, body in harness.fetch(harness.queue)]
+    assert bodies == [b"parent", *[b"child"] * 20, b"parent"]
+
+
+def test_publishing_from_log_handler_raises_instead_of_deadlocking(
     harness: WorkerHarness, publisher: Publisher, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     refused: list[str] = []
 
-    def publish(_name: str, **_fields: object) -> None:
+    def publish(_name: str, *_level: int, **_fields: object) -> None:
         try:
             publisher.publish("a line", harness.queue)
         except workers.PublishError as error:
@@ -138,17 +202,17 @@ def test_a_log_handler_that_publishes_does_not_wait_for_itself(
     assert refused == ["a logging handler can't publish the publisher's own log records"]
 
 
-def test_one_text_is_not_taken_for_many_messages(publisher: Publisher) -> None:
+def test_publish_many_rejects_single_string(publisher: Publisher) -> None:
     with pytest.raises(TypeError, match="expected an iterable of messages"):
         publisher.publish_many("hello", "orders")
 
 
-def test_a_wrong_password_is_told_at_once(harness: WorkerHarness) -> None:
+def test_wrong_password_raises_refused_error_immediately(harness: WorkerHarness) -> None:
     with pytest.raises(workers.RefusedError, match="ACCESS_REFUSED"):
         Publisher(harness.broker.url(password="wrong")).publish("hello", harness.queue)
 
 
-def test_a_full_queue_refuses(harness: WorkerHarness, publisher: Publisher) -> None:
+def test_full_queue_raises_refused_error(harness: WorkerHarness, publisher: Publisher) -> None:
     harness.broker.delete(harness.queue)
     harness.broker.declare(harness.queue, x_max_length=1, x_overflow="reject-publish")
     publisher.publish("first", harness.queue)
@@ -156,7 +220,7 @@ def test_a_full_queue_refuses(harness: WorkerHarness, publisher: Publisher) -> N
         publisher.publish_many(["second"] * 3, harness.queue)
 
 
-def test_what_a_lost_connection_leaves_unconfirmed_is_published_again(
+def test_unconfirmed_message_is_republished_after_connection_loss(
     harness: WorkerHarness,
 ) -> None:
     def confirm_one_of_two(client: Conversation) -> None:
@@ -179,7 +243,7 @@ def test_what_a_lost_connection_leaves_unconfirmed_is_published_again(
     assert properties.headers == {"x-republished": True}
 
 
-def test_no_broker_is_told_after_the_time_that_was_given() -> None:
+def test_unreachable_broker_raises_unconfirmed_error_after_timeout() -> None:
     publisher = Publisher("amqp://guest:guest@127.0.0.1:1/")
     with pytest.raises(workers.UnconfirmedError, match=r"no confirm in 0\.5 s: unreachable: "):
         publisher.publish("hello", "orders", timeout=0.5)
@@ -187,7 +251,9 @@ def test_no_broker_is_told_after_the_time_that_was_given() -> None:
         asyncio.run(publisher.publish_async("hello", "orders", timeout=0.1))
 
 
-def test_a_fork_has_a_connection_of_its_own(harness: WorkerHarness, publisher: Publisher) -> None:
+def test_forked_child_opens_separate_connection(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
     publisher.publish("parent", harness.queue)
     child = multiprocessing.get_context("fork").Process(
         target=publisher.publish, args=("child", harness.queue)
@@ -200,7 +266,9 @@ def test_a_fork_has_a_connection_of_its_own(harness: WorkerHarness, publisher: P
     assert bodies == [b"parent", b"child", b"parent again"]
 
 
-def test_a_delay_is_a_queue_that_gives_back(harness: WorkerHarness, publisher: Publisher) -> None:
+def test_expiration_with_dead_letter_queue_delays_delivery(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
     later = f"{harness.queue}.later"
     harness.broker.declare(
         later, x_dead_letter_exchange="", x_dead_letter_routing_key=harness.queue

@@ -10,8 +10,8 @@ import pytest
 
 from tests.apps.places import told
 from workers import Publishing
+from workers.errors import ConfigError
 from workers.produce import source
-from workers.settings import ConfigError
 
 LARGEST = 100
 
@@ -20,7 +20,7 @@ def give(spec: str, start: int = 1, count: int = 3) -> list[object]:
     return list(islice(source.load(spec, LARGEST).open(start), count))
 
 
-def test_the_tutorials_messages_count_from_where_they_begin() -> None:
+def test_counter_source_counts_from_start_position() -> None:
     assert give("counter", count=2) == [b"Hello World 1!", b"Hello World 2!"]
     assert give("counter", start=7, count=1) == [b"Hello World 7!"]
 
@@ -33,14 +33,14 @@ def test_each_line_of_a_file_is_a_message_without_its_line_break(tmp_path: Path)
     assert give(f"lines:{file}", start=5) == []
 
 
-def test_a_file_that_has_become_shorter_is_no_place_to_go_on(tmp_path: Path) -> None:
+def test_resuming_past_end_of_truncated_file_raises_config_error(tmp_path: Path) -> None:
     file = tmp_path / "lines"
     file.write_bytes(b"one\n")
     with pytest.raises(ConfigError, match="it has 1 lines, and 5 were published before"):
         give(f"lines:{file}", start=6)
 
 
-def test_a_line_without_an_end_is_read_only_as_far_as_it_is_too_long(tmp_path: Path) -> None:
+def test_overlong_line_is_read_only_just_past_size_limit(tmp_path: Path) -> None:
     file = tmp_path / "lines"
     file.write_bytes(b"x" * 10_000)
     [first] = give(f"lines:{file}", count=1)
@@ -48,27 +48,27 @@ def test_a_line_without_an_end_is_read_only_as_far_as_it_is_too_long(tmp_path: P
     assert LARGEST < len(first) <= LARGEST + 2
 
 
-def test_standard_input_has_no_position() -> None:
+def test_stdin_source_is_not_resumable() -> None:
     assert not source.load("lines:-", LARGEST).has_position
 
 
-def test_only_a_regular_file_has_a_position(tmp_path: Path) -> None:
+def test_only_regular_file_source_is_resumable(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe")
     (tmp_path / "file").touch()
     pipe, file = (source.load(f"lines:{tmp_path / name}", LARGEST) for name in ("pipe", "file"))
     assert (pipe.has_position, file.has_position) == (False, True)
 
 
-def test_a_function_gives_what_it_yields() -> None:
+def test_generator_source_yields_messages_and_is_not_resumable() -> None:
     assert give("sources:three") == ["one", b"two", Publishing("three", id="own-3")]
     assert not source.load("sources:three", LARGEST).has_position
 
 
-def test_a_function_that_does_not_say_what_it_takes_is_called_with_nothing() -> None:
+def test_source_without_signature_is_called_without_arguments() -> None:
     assert list(source.of(dict, "trial:it").open(1)) == []
 
 
-def test_a_function_that_takes_start_can_begin_anywhere() -> None:
+def test_function_source_with_start_parameter_is_resumable() -> None:
     assert give("sources:numbers", start=41, count=2) == ["41", "42"]
     assert source.load("sources:numbers", LARGEST).has_position
 
@@ -114,13 +114,13 @@ def test_a_function_that_takes_start_can_begin_anywhere() -> None:
         ),
     ],
 )
-def test_a_bad_name_is_told_what_is_wrong_with_it(spec: str, fault: str) -> None:
+def test_invalid_source_spec_raises_descriptive_config_error(spec: str, fault: str) -> None:
     with pytest.raises(ConfigError) as caught:
         give(spec)
     assert told(caught.value) == f"MQ_SOURCE={spec}: {fault}"
 
 
-def test_a_file_that_vanishes_before_it_is_opened_is_told(tmp_path: Path) -> None:
+def test_file_deleted_before_open_raises_config_error(tmp_path: Path) -> None:
     file = tmp_path / "lines"
     file.touch()
     loaded = source.load(f"lines:{file}", LARGEST)

@@ -43,7 +43,7 @@ def counted(seen: list[int]) -> Iterator[str]:
         yield str(seen[-1])
 
 
-def test_messages_are_numbered_from_where_a_run_goes_on() -> None:
+def test_sequence_numbers_continue_from_resume_position() -> None:
     source = reader(["a", "b"], after=5)
     wait_until(lambda: source.at_hand == 2)
     assert [(each.sequence, each.id, each.body) for each in source.take(9)] == [
@@ -53,20 +53,20 @@ def test_messages_are_numbered_from_where_a_run_goes_on() -> None:
     assert source.taken == 7
 
 
-def test_a_run_that_was_through_takes_nothing() -> None:
+def test_reader_resumed_at_limit_yields_nothing() -> None:
     source = reader(counted([]), limit=9, after=9)
     assert source.over
     assert take_all(source) == []
 
 
-def test_what_can_be_read_again_is_not_at_hand() -> None:
+def test_resumable_source_messages_do_not_count_as_buffered() -> None:
     source = SourceReader(["a"], made, ahead=5, has_position=True)
     wait_until(lambda: source.take(0) == [] and not source.over)
     assert source.at_hand == 0
     assert take_all(source) == [b"a"]
 
 
-def test_no_more_is_read_ahead_than_the_bound() -> None:
+def test_read_ahead_is_bounded() -> None:
     seen: list[int] = []
     source = reader(counted(seen))
     wait_until(lambda: source.at_hand == 5)
@@ -78,7 +78,7 @@ def test_no_more_is_read_ahead_than_the_bound() -> None:
     source.close()
 
 
-def test_no_more_bytes_are_held_than_may_be_until_they_are_confirmed() -> None:
+def test_reader_pauses_at_byte_limit_until_messages_are_confirmed() -> None:
     source = SourceReader(["a" * 6, "b" * 6, "c" * 6, "d"], made, ahead=5, most_bytes=10)
     wait_until(lambda: source.at_hand == 2)
     taken = source.take(9)
@@ -91,7 +91,7 @@ def test_no_more_bytes_are_held_than_may_be_until_they_are_confirmed() -> None:
     assert take_all(source) == [b"c" * 6, b"d"]
 
 
-def test_no_more_is_read_than_the_limit_and_the_source_is_closed() -> None:
+def test_reader_stops_at_limit_and_closes_source() -> None:
     closed = Event()
 
     def source() -> Iterator[str]:
@@ -110,7 +110,7 @@ def noting(*lists: list[str], noted: list[int]) -> Iterator[list[str]]:
         noted.append(len(each))
 
 
-def test_a_source_goes_on_after_a_list_once_all_of_it_is_confirmed() -> None:
+def test_source_resumes_only_after_whole_batch_is_confirmed() -> None:
     noted: list[int] = []
     source = reader(noting(["a", "b"], ["c"], noted=noted), ahead=1)
     wait_until(lambda: source.at_hand == 2)
@@ -128,7 +128,7 @@ def test_a_source_goes_on_after_a_list_once_all_of_it_is_confirmed() -> None:
     assert noted == [2, 1]
 
 
-def test_a_list_that_the_limit_cuts_is_not_noted_as_confirmed() -> None:
+def test_batch_truncated_by_limit_is_not_confirmed_to_source() -> None:
     noted: list[int] = []
     source = reader(noting(["a", "b"], noted=noted), limit=1)
     assert take_all(source) == [b"a"]
@@ -137,7 +137,7 @@ def test_a_list_that_the_limit_cuts_is_not_noted_as_confirmed() -> None:
     assert noted == []
 
 
-def test_news_come_with_the_first_message_after_none_and_with_the_end() -> None:
+def test_listener_is_notified_when_empty_reader_gets_message() -> None:
     go, news = Event(), Event()
 
     def late() -> Iterator[str]:
@@ -152,7 +152,7 @@ def test_news_come_with_the_first_message_after_none_and_with_the_end() -> None:
     assert take_all(source) == [b"late"]
 
 
-def test_nobody_hears_of_news_after_the_session() -> None:
+def test_removed_listener_is_not_notified() -> None:
     go, heard = Event(), []
 
     def late() -> Iterator[str]:
@@ -167,7 +167,7 @@ def test_nobody_hears_of_news_after_the_session() -> None:
     assert heard == []
 
 
-def test_after_a_stop_what_was_read_is_still_given_and_nothing_more_is_read() -> None:
+def test_stop_keeps_buffered_messages_and_reads_no_more() -> None:
     seen: list[int] = []
     source = reader(counted(seen), ahead=3)
     wait_until(lambda: source.at_hand == 3)
@@ -178,7 +178,7 @@ def test_after_a_stop_what_was_read_is_still_given_and_nothing_more_is_read() ->
     assert len(seen) == 3
 
 
-def test_what_the_source_gave_as_it_was_stopped_is_still_given() -> None:
+def test_batch_read_during_stop_is_still_delivered() -> None:
     begun, go = Event(), Event()
 
     def make(given: object, number: int) -> Outgoing:
@@ -199,7 +199,7 @@ def test_what_the_source_gave_as_it_was_stopped_is_still_given() -> None:
 
 
 @pytest.mark.parametrize(("takes_s", "allowed_s"), [(0.02, PATIENCE), (PATIENCE, 0.02)])
-def test_a_source_holds_the_end_up_no_longer_than_it_may(
+def test_close_waits_for_source_only_until_timeout(
     takes_s: float, allowed_s: float, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("workers.produce.source.CLOSE_WITHIN", allowed_s)
@@ -222,7 +222,11 @@ def test_every_message_of_a_fast_source_comes_once_and_in_order() -> None:
 
 def failure(source: SourceReader, caplog: pytest.LogCaptureFixture) -> str:
     """Return what is told of the second message."""
-    [fields] = [vars(each)["fields"] for each in caplog.records if each.msg == "source_failed"]
+    [fields] = [
+        vars(each)["fields"]
+        for each in caplog.records
+        if vars(each).get("event") == "source_failed"
+    ]
     assert fields["sequence"] == 2
     assert source.failure == f"message 2: {fields['detail']}"
     return str(fields["detail"])
@@ -234,7 +238,7 @@ def fails_after(*given: object, error: BaseException) -> Iterator[object]:
 
 
 @pytest.mark.parametrize("error", [ValueError("bad row"), SystemExit("bad row")])
-def test_a_source_that_raises_is_over_after_what_it_gave(
+def test_source_exception_ends_reader_after_buffered_messages(
     error: BaseException, caplog: pytest.LogCaptureFixture
 ) -> None:
     source = reader(fails_after("a", error=error))
@@ -268,7 +272,7 @@ def test_a_source_that_raises_is_over_after_what_it_gave(
         (Publishing("", headers={"n": "x" * 140_000}), "the headers take 140"),
     ],
 )
-def test_what_cannot_be_published_ends_it_and_says_which_message_it_is(
+def test_invalid_message_ends_reader_and_logs_sequence_number(
     given: object, detail: str, in_a_list: bool, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.ERROR)
@@ -278,5 +282,5 @@ def test_what_cannot_be_published_ends_it_and_says_which_message_it_is(
     assert failure(source, caplog).startswith(detail)
 
 
-def test_any_bytes_are_a_body() -> None:
+def test_bytearray_and_memoryview_are_accepted_as_body() -> None:
     assert take_all(reader([bytearray(b"a"), memoryview(b"b")])) == [b"a", b"b"]

@@ -19,9 +19,9 @@ from tests.apps.conftest import DELIVERY_LIMIT, WorkerHarness
 from tests.apps.handlers import faithful
 from tests.apps.worker_process import WorkerProcess
 from workers import Message, Publishing, Reject
-from workers.consume.result import Result
+from workers.consume.results import Result
 from workers.dedup import Recent
-from workers.settings import ConfigError
+from workers.errors import ConfigError
 from workers.testing import SourceFailedError, consume, produce
 
 DONE = ("ok", "fail once", "fail twice", "reject", "fail", "exit")
@@ -35,18 +35,10 @@ class Scenario:
     bodies: tuple[str, ...]
     handler: str = "single"
     settings: dict[str, Any] = field(default_factory=dict)
-    retry_limit: int | None = None
+    retries: int = DELIVERY_LIMIT
     dedup: bool = False
     same_id: bool = False
     headers: dict[str, Any] = field(default_factory=dict)
-
-    @property
-    def variables(self) -> dict[str, Any]:
-        """The settings, with a prefetch so small that it does not follow the handler's speed.
-
-        To change it a worker subscribes again, and the broker redelivers what was on its way.
-        """
-        return {"prefetch": len(DONE), **self.settings}
 
     @property
     def messages(self) -> list[Message]:
@@ -74,11 +66,9 @@ class Course:
 
 
 SCENARIOS = {
-    "the queue counts": Scenario(DONE),
-    "a retry queue": Scenario(DONE, retry_limit=2),
-    "no retry at all": Scenario(DONE, retry_limit=0),
+    "two retries": Scenario(DONE),
+    "no retry at all": Scenario(DONE, retries=0),
     "a batch": Scenario(DONE, handler="many", settings={"batch": 6}),
-    "a batch and a retry queue": Scenario(DONE, "many", {"batch": 6}, retry_limit=3),
     "a deadline": Scenario(("loop", "ok"), settings={"handler_timeout": 0.3}),
     "one at a time": Scenario(DONE, settings={"prefetch": 1}),
     "several threads": Scenario(DONE * 3, settings={"concurrency": 4, "prefetch": 4}),
@@ -87,7 +77,7 @@ SCENARIOS = {
     ),
     "not known again": Scenario(("ok", "ok"), dedup=True, same_id=True),
     "known again in a batch": Scenario(
-        ("ok",) * 4, "many", {"batch": 1}, None, True, True, {"x-republished": True}
+        ("ok",) * 4, "many", {"batch": 1}, DELIVERY_LIMIT, True, True, {"x-republished": True}
     ),
     "headers": Scenario(("fail twice", "reject"), headers={"kind": "x", "n": 7}),
 }
@@ -107,53 +97,46 @@ def by_the_fake(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> Course:
         consumed = consume(
             getattr(faithful, scenario.handler),
             scenario.messages,
-            delivery_limit=DELIVERY_LIMIT,
-            retry_limit=scenario.retry_limit,
+            retries=scenario.retries,
             dedup=Recent() if scenario.dedup else None,
-            **scenario.variables,
+            **scenario.settings,
         )
     lines = fields_of(caplog, "seen")
     course = Course(by_id(lines), defaultdict(int), {}, defaultdict(int))
-    for fate in consumed.results:
-        id_ = str(fate.message.id)
-        course.handled[id_] += fate.results.count(HANDLED)
-        course.failures[id_] += sum(result.failed for result in fate.results)
-        if fate.dead:
-            course.dead[id_] = plain(fate.dead.headers)
+    for history in consumed.results:
+        id_ = str(history.message.id)
+        course.handled[id_] += history.results.count(HANDLED)
+        course.failures[id_] += sum(result.failed for result in history.results)
+        if history.dead:
+            course.dead[id_] = plain(history.dead.headers)
     return course
 
 
 def fields_of(caplog: pytest.LogCaptureFixture, event: str) -> list[dict[str, Any]]:
-    return [vars(record)["fields"] for record in caplog.records if record.msg == event]
+    return [vars(it)["fields"] for it in caplog.records if vars(it).get("event") == event]
 
 
 def by_a_broker(scenario: Scenario, harness: WorkerHarness, expected: Course) -> Course:
-    retries: dict[str, Any] = {}
-    if scenario.retry_limit is not None:
-        declare_retry_queue(harness)
-        retries = {"retry_queue": f"{harness.queue}.retry", "retry_limit": scenario.retry_limit}
+    harness.redeclare(delivery_limit=scenario.retries + 5)
     dedup: dict[str, Any] = {"dedup": "workers.dedup:Recent"} if scenario.dedup else {}
-    # The first message makes a worker subscribe anew, and the broker takes back what it has sent.
-    publish(harness, [Message(b"ok", "first")])
+    publish(harness, scenario.messages)
     consumer = harness.start(
         "consume",
         handler=f"faithful:{scenario.handler}",
-        failure_pause=0,  # a pause breaks batches up
-        **retries,
+        retries=scenario.retries,
+        dead_letter_routing_key=harness.dead,
+        throttle_rate=0,  # It would break batches up.
+        name="test",
         **dedup,
-        **scenario.variables,
+        **scenario.settings,
     )
-    consumer.until(lambda: acked(consumer) == 1, "first message")
-    publish(harness, scenario.messages)
-    ends = 1 + len(scenario.bodies)
+    ends = len(scenario.bodies)
     consumer.until(lambda: acked(consumer) + harness.dead_letters == ends, f"{ends} ends")
     assert consumer.stop() == 0
     assert harness.broker.depth(harness.queue) == 0
-    if retries:
-        harness.broker.delete(retries["retry_queue"])
     failed = consumer.find("failed") + consumer.find("timeout")
     handled = consumer.find("taken")
-    seen = [line for line in consumer.find("seen") if line["id"] != "first"]
+    seen = consumer.find("seen")
     dead = {str(each.message_id): plain(each.headers) for each, _ in harness.fetch(harness.dead)}
     return Course(
         by_id(seen, harness.queue),
@@ -180,7 +163,10 @@ def by_id(lines: list[dict[str, Any]], queue: str = "queue") -> dict[str, list[d
 
 def plain(headers: Any) -> dict[str, Any]:
     """Return headers without the times in them."""
-    text = json.dumps(dict(headers or {}), default=lambda _time: "a time")
+    # A timeout can interrupt a loop in either of its lines.
+    told = {name: value for name, value in headers.items() if name != "x-exception-stacktrace"}
+    told["x-exception-location"] = told["x-exception-location"].partition(":")[0]
+    text = json.dumps(told, default=lambda _time: "a time")
     return json.loads(text)  # type: ignore[no-any-return]
 
 
@@ -194,25 +180,15 @@ def publish(harness: WorkerHarness, messages: list[Message]) -> None:
             channel.basic_publish("", harness.queue, each.body, each.properties)
 
 
-def declare_retry_queue(harness: WorkerHarness) -> None:
-    harness.broker.declare(
-        f"{harness.queue}.retry",
-        x_queue_type="quorum",
-        x_message_ttl=10,
-        x_dead_letter_exchange="",
-        x_dead_letter_routing_key=harness.queue,
-    )
-
-
 @pytest.mark.needs("broker")
 def test_after_a_lost_connection_the_fake_delivers_again_as_a_broker_does(
     harness: WorkerHarness, caplog: pytest.LogCaptureFixture
 ) -> None:
     scenario = Scenario(("linger",))
     with caplog.at_level(logging.INFO, logger="workers"):
-        [fate] = consume(faithful.single, scenario.messages, lose_connection_after=1).results
+        [history] = consume(faithful.single, scenario.messages, lose_connection_after=1).results
     expected = by_id(fields_of(caplog, "seen"))
-    assert fate.results == [HANDLED, HANDLED]
+    assert history.results == [HANDLED, HANDLED]
     publish(harness, scenario.messages)
     consumer = harness.start("consume", handler="faithful:single")
     consumer.wait_for("seen")
@@ -223,7 +199,7 @@ def test_after_a_lost_connection_the_fake_delivers_again_as_a_broker_does(
 
 
 @pytest.mark.needs("broker")
-def test_what_a_producer_publishes_is_what_the_fake_shows(harness: WorkerHarness) -> None:
+def test_fake_produce_matches_real_producer(harness: WorkerHarness) -> None:
     faked = produce(three).confirmed
     producer = harness.start("produce", source="sources:three", audit=False)
     assert producer.exit_code() == 0
@@ -256,10 +232,15 @@ def handle(message: Message) -> None:
         raise ValueError("bad order")
 
 
-def test_each_message_has_its_fate_in_the_order_in_which_it_was_given() -> None:
-    consumed = consume(handle, ["good", b"", "bad", Message(b"good", "own")], delivery_limit=2)
-    assert [fate.acked for fate in consumed.results] == [True, False, False, True]
-    assert [fate.reason for fate in consumed.results] == [None, "rejected", "delivery_limit", None]
+def test_consume_returns_result_per_message_in_input_order() -> None:
+    consumed = consume(handle, ["good", b"", "bad", Message(b"good", "own")], retries=2)
+    assert [history.acked for history in consumed.results] == [True, False, False, True]
+    assert [history.reason for history in consumed.results] == [
+        None,
+        "rejected",
+        "delivery_limit",
+        None,
+    ]
     assert [message.id for message in consumed.acked] == ["test-1", "own"]
     assert [message.body for message in consumed.dead] == [b"", b"bad"]
     assert [message.body for message in consumed.retried] == [b"bad"]
@@ -272,15 +253,14 @@ def test_each_message_has_its_fate_in_the_order_in_which_it_was_given() -> None:
     ]
 
 
-def test_a_retry_queue_takes_the_place_of_the_delivery_limit() -> None:
-    [fate] = consume(handle, ["bad"], retry_limit=2).results
-    assert (fate.retries, fate.reason, len(fate.attempts)) == (2, "rejected", 3)
-    assert fate.dead is not None
-    assert fate.dead.headers["x-retries"] == 2
-    assert not any(attempt.message.redelivered for attempt in fate.attempts)
+def test_dead_letter_of_the_fake_carries_its_cause() -> None:
+    [history] = consume(handle, ["bad"], retries=2).results
+    assert [attempt.message.attempt for attempt in history.attempts] == [1, 2, 3]
+    assert history.dead is not None
+    assert history.dead.headers["x-exception-message"] == "bad order"
 
 
-def test_batches_are_as_full_as_they_can_be() -> None:
+def test_batches_are_filled_to_batch_size() -> None:
     sizes: list[int] = []
 
     def store(messages: list[Message]) -> None:
@@ -291,29 +271,29 @@ def test_batches_are_as_full_as_they_can_be() -> None:
     assert len(consumed.acked) == 7
 
 
-def test_a_de_duplication_keeps_it_from_the_handler() -> None:
+def test_dedup_skips_handler_for_redelivered_messages() -> None:
     calls: list[Message] = []
     consumed = consume(
         calls.append, ["a", "b"], lose_connection_after=2, dedup=Recent(), prefetch=2
     )
     assert len(calls) == 2
-    assert [fate.results[-1] for fate in consumed.results] == [Result.DUPLICATE] * 2
+    assert [history.results[-1] for history in consumed.results] == [Result.DUPLICATE] * 2
 
 
-def test_no_variable_of_the_machine_has_a_say(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("MQ_RETRY_LIMIT", "nonsense")
+def test_consume_ignores_environment_variables(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MQ_RETRIES", "nonsense")
     monkeypatch.setenv("MQ_HANDLER_TIMEOUT", "0.001")
     assert consume(handle, ["good"]).acked
 
 
-def test_threads_do_not_stay_behind() -> None:
+def test_consume_does_not_leak_threads() -> None:
     before = active_count()
     for _ in range(5):
         consume(handle, ["good"] * 10, concurrency=4)
     assert active_count() < before + 4 * 5
 
 
-def test_what_no_worker_would_take_is_told() -> None:
+def test_invalid_settings_handler_or_source_raise_config_error() -> None:
     with pytest.raises(ConfigError, match=r"^MQ_PREFETCH=0: it should be greater than or equal"):
         consume(handle, ["good"], prefetch=0)
     with pytest.raises(ConfigError, match=r"^MQ_BATCH=5: unused"):
@@ -324,7 +304,7 @@ def test_what_no_worker_would_take_is_told() -> None:
         produce(handle)  # type: ignore[arg-type]
 
 
-def test_a_handler_that_never_returns_ends_the_test() -> None:
+def test_hanging_handler_raises_timeout_error() -> None:
     with pytest.raises(TimeoutError, match=r"no handler has returned for 0\.2 s"):
         consume(lambda _message: faithful.act(Message(b"linger")), ["x"], timeout=0.2)
 
@@ -334,14 +314,14 @@ def endless(start: int) -> Iterator[str]:
     yield from map(str, numbers(start))
 
 
-def test_a_source_is_taken_to_its_end_or_to_a_count() -> None:
+def test_produce_reads_source_until_exhausted_or_count() -> None:
     assert produce(three).bodies == [b"one", b"two", b"three"]
     assert produce(endless, count=3).bodies == [b"1", b"2", b"3"]
     assert produce("counter", count=1).bodies == [b"Hello World 1!"]
 
 
 @pytest.mark.parametrize("refusal", ["nack", "unroutable"])
-def test_a_message_that_is_not_taken_comes_again_under_its_id(refusal: str) -> None:
+def test_nacked_or_unroutable_message_is_resent_with_same_id(refusal: str) -> None:
     produced = produce(three, **{refusal: [2]})  # type: ignore[arg-type]
     first, second, third, again = produced.published
     assert [message.body for message in produced.confirmed] == [b"one", b"three", b"two"]
@@ -350,14 +330,14 @@ def test_a_message_that_is_not_taken_comes_again_under_its_id(refusal: str) -> N
     assert len({first.id, second.id, third.id}) == 3
 
 
-def test_a_confirm_that_is_lost_with_its_connection_makes_the_message_come_again() -> None:
+def test_message_is_resent_when_confirm_is_lost_with_connection() -> None:
     produced = produce(three, lose_connection_after=2)
     assert produced.bodies == [b"one", b"two", b"two", b"three"]
     assert produced.confirmed[1].id == produced.confirmed[2].id
     assert produced.confirmed[2].repeated
 
 
-def test_large_bodies_and_headers_come_whole() -> None:
+def test_large_bodies_and_headers_arrive_intact() -> None:
     large = Publishing(b"x" * 300_000, "large", {"n": 1, "list": [1, "two"]}, "text/csv")
     [message] = produce(lambda: [large]).confirmed
     assert (message.body, message.id) == (large.body, "large")
@@ -383,13 +363,13 @@ def gives_a_number() -> Iterator[object]:
         (gives_a_number, "message 2: int is not a message; expected bytes, str or"),
     ],
 )
-def test_a_source_that_fails_raises_and_says_what_came_before(source: Any, fault: str) -> None:
+def test_source_failure_raises_with_messages_produced_so_far(source: Any, fault: str) -> None:
     with pytest.raises(SourceFailedError) as caught:
         produce(source)
     assert str(caught.value).startswith(fault)
     assert caught.value.produced.bodies == [b"one"]
 
 
-def test_a_source_that_gives_nothing_ends_the_test() -> None:
+def test_hanging_source_raises_source_failed_error() -> None:
     with pytest.raises(SourceFailedError, match=r"message 1: the source timed out after 0\.2 s"):
         produce(partial(iter, lambda: faithful.act(Message(b"linger")), 1), timeout=0.2)

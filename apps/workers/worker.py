@@ -1,18 +1,18 @@
-"""The reconnect loop."""
+"""A worker process: it keeps its role connected, reports its health and drains on request."""
 
 from __future__ import annotations
 
 import logging
+from functools import partial
 from time import monotonic, sleep
 from typing import Any
 
 from workers import logs
-from workers.amqp import faults
-from workers.amqp.address import HostSelector
+from workers.amqp.connection import reconnect
 from workers.amqp.faults import Backoff, Fault, Retry
 from workers.amqp.session import TICK, Role, Session
-from workers.health import Metrics
-from workers.settings import ConfigError, Settings, renewed
+from workers.metrics import Metrics
+from workers.settings import Settings, renewed
 from workers.shutdown import Drain, Exit
 
 
@@ -27,58 +27,38 @@ class Worker:
         self._drain = drain
         self._status = metrics.status
         self._metrics = metrics
-        self._patience = timeout
+        self._timeout = timeout
         self._refused_since: float | None = None
-        self._hosts = HostSelector()
-        self._broker: str | None = None
-        """The last broker tried, for logs."""
 
     def run(self) -> Exit:
         """Work and reconnect until the role finishes or the broker refuses for good."""
-        backoff = Backoff(cap=self._settings.reconnect_wait)
         self._status.ticked_at = monotonic()
-        while True:
-            fault, lasted = self._work()
+        settings, max_backoff = partial(renewed, self._settings), self._settings.reconnect_wait
+        for fault, broker, lasted, delay in reconnect(
+            self._role, settings, self._tick, max_backoff
+        ):
             self._status.connected = False
             if fault is None or self._over:
-                return self._end()
+                break
             self._metrics.disconnects.labels(fault.reason).inc()
-            if self._is_final(fault, fresh=lasted >= backoff.stable):
-                logs.event("refused", logging.ERROR, **self._fields(fault))
+            fields: dict[str, Any] = {
+                "reason": fault.reason,
+                "detail": fault.text,
+                "broker": broker,
+            }
+            if self._is_final(fault, lasted or 0.0):
+                logs.event("refused", logging.ERROR, **fields)
                 return Exit.REFUSED
-            delay = backoff.delay(lasted) if self._hosts.over else 0.0
-            retry_in = round(delay, 2)
-            logs.event("disconnected", logging.WARNING, **self._fields(fault), retry_in=retry_in)
+            logs.event("disconnected", logging.WARNING, **fields, retry_in=round(delay, 2))
             self._pause(delay)
             if self._over:
-                return self._end()
-
-    def _work(self) -> tuple[Fault | None, float]:
-        """Run one session with the current credentials. Returns its fault and seconds of work."""
-        try:
-            settings = renewed(self._settings)
-            host = self._hosts.take(settings.broker.hosts)
-            self._broker = settings.broker.at(host)
-            session = Session(settings, host, self._role, self._tick)
-        except ConfigError as error:
-            self._hosts.renew()  # No other host can help, so back off now.
-            return Fault("misconfigured", str(error), Retry.FOR_A_WHILE), 0.0
-        except OSError as error:
-            return faults.judge(error), 0.0
-        started = monotonic()
-        fault = session.run()
-        if not session.begun:
-            return fault, 0.0
-        self._hosts.renew()
-        return fault, monotonic() - started
+                break
+        return self._end()
 
     @property
     def _over(self) -> bool:
         """True once draining has finished or timed out."""
         return self._drain.expired or (self._drain.requested and not self._role.in_flight)
-
-    def _fields(self, fault: Fault) -> dict[str, Any]:
-        return {"reason": fault.reason, "detail": fault.text, "broker": self._broker}
 
     def _tick(self, session: Session) -> None:
         self._status.connected = session.ready
@@ -109,13 +89,13 @@ class Worker:
             sleep(min(left, TICK))
             self._beat()
 
-    def _is_final(self, fault: Fault, fresh: bool) -> bool:
-        """Return True if a refusal is permanent. `fresh` resets the grace period."""
-        if fresh or fault.retry is not Retry.FOR_A_WHILE:
+    def _is_final(self, fault: Fault, lasted: float) -> bool:
+        """Return True if a refusal is permanent. A stable session resets the timeout."""
+        if lasted >= Backoff.stable or fault.retry is not Retry.FOR_A_WHILE:
             self._refused_since = None
         if fault.retry is Retry.FOR_A_WHILE:
             self._refused_since = self._refused_since or monotonic()
-            return monotonic() - self._refused_since >= self._patience
+            return monotonic() - self._refused_since >= self._timeout
         return fault.retry is Retry.NEVER
 
     def _end(self) -> Exit:

@@ -1,0 +1,153 @@
+"""Reads a whole queue, and gives back in order what isn't removed."""
+
+from __future__ import annotations
+
+import logging
+from collections import Counter
+from collections.abc import Hashable, Iterator
+from time import monotonic
+
+from pika.channel import Channel
+
+from workers import logs
+from workers.amqp.background import BackgroundPublisher
+from workers.amqp.link import Link, Received
+from workers.amqp.properties import VerbatimProperties, forwarded
+from workers.amqp.publisher import Publication
+from workers.amqp.session import LINGER, TICK
+from workers.headers import COUNTS, DELIVERY_COUNT, ORIGINAL_USER_ID, REPUBLISHED, read_count
+from workers.message import Outgoing
+
+BATCH = 200
+FRAME_OVERHEAD = 20
+"""Bytes of a content header frame beside its properties (AMQP 0-9-1, 4.2.3 and 4.2.6.1)."""
+AT_RISK = 2
+"""Failed deliveries. Every rejected message has one, and keeping those too would cost memory."""
+RETURN_WITHIN = 3.0
+"""Seconds for returned messages to be counted again."""
+PROGRESS_EVERY = 5.0
+"""Seconds."""
+
+
+def fingerprint(received: Received) -> Hashable:
+    """Return what recognizes a message in another pass."""
+    properties = VerbatimProperties(received.properties.encoded)
+    properties.drop_headers(*COUNTS)
+    return hash((received.body, *properties.encode()))
+
+
+class Scan:
+    """One pass over the messages that a queue holds now. Its methods raise like Link's.
+
+    It always reads to the end: a quorum queue puts returned messages behind those that an earlier
+    pass returned, so stopping halfway would reorder them.
+    """
+
+    def __init__(self, link: Link, publisher: BackgroundPublisher, queue: str) -> None:
+        self.queue = queue
+        self.link = link
+        self._publisher = publisher
+        self.total = self._count_ready()
+        self.seen = 0
+        self.not_returned = 0
+        """Messages that were given back but are not in the queue."""
+        self.largest_properties = link.session.frame_max - FRAME_OVERHEAD
+        self._held: list[list[int]] = []
+        """The delivery tags to give back, by batch."""
+        self._at_risk: dict[int, Received] = {}
+        """Messages that a delivery limit may drop when they are given back, by tag."""
+
+    def batches(self) -> Iterator[list[Received]]:
+        """Yield the messages in order, then give them back. Call `remove` between batches."""
+        logged_at = monotonic()
+        for batch in self._read(self.total):
+            self.seen += len(batch)
+            self._note_at_risk(batch)
+            yield batch
+            if monotonic() >= logged_at + PROGRESS_EVERY:
+                logged_at = monotonic()
+                logs.event("progress", read=self.seen, total=self.total)
+        self._give_back()
+
+    def remove(self, received: Received) -> None:
+        """Delete a message of the current batch from the queue."""
+        tag = received.method.delivery_tag
+        self.link.channel().basic_ack(tag)
+        self._held[-1].remove(tag)
+        self._at_risk.pop(tag, None)
+
+    def publish(self, publications: list[Publication]) -> list[BaseException | None]:
+        """Publish, and return each error, or None for a confirm."""
+        futures = self._publisher.send(publications)
+        for future in futures:
+            future.add_done_callback(lambda _: self.link.session.call_threadsafe(lambda: None))
+        self.link.wait(lambda: all(each.done() for each in futures), self.link.timeout)
+        late = TimeoutError(f"no confirm: {self._publisher.trouble}")
+        return [late if each.cancel() else each.exception() for each in futures]
+
+    def _read(self, count: int) -> Iterator[list[Received]]:
+        while count and (batch := list(self.link.receive(self.queue, min(BATCH, count)))):
+            count -= len(batch)
+            self._held.append([each.method.delivery_tag for each in batch])
+            yield batch
+
+    def _count_ready(self) -> int:
+        return int(self.link.call(Channel.queue_declare, self.queue, passive=True).message_count)
+
+    def _note_at_risk(self, batch: list[Received]) -> None:
+        for each in batch:
+            if read_count(each.properties.headers or {}, DELIVERY_COUNT) >= AT_RISK:
+                self._at_risk[each.method.delivery_tag] = each
+
+    def _give_back(self) -> None:
+        if not self.seen:
+            return
+        at_risk = list(self._at_risk.values())
+        missing = self._nack_all()
+        if at_risk and self.link.session.version >= (4, 3):
+            # New arrivals can hide a loss from the count. Before 4.3, this look would cause more.
+            at_risk = self._find_dropped(at_risk)
+            missing = max(missing, len(at_risk))
+        if missing > 0:
+            self._restore(at_risk, missing)
+
+    def _nack_all(self) -> int:
+        """Give back what is held, and return how many fewer the queue has than it should."""
+        expected = self._count_ready() + sum(map(len, self._held))
+        for tags in filter(None, self._held):  # One nack for all would mix up the batches.
+            self.link.channel().basic_nack(tags[-1], multiple=True, requeue=True)
+        deadline = monotonic() + RETURN_WITHIN
+        self.link.sleep(LINGER)
+        while (missing := expected - self._count_ready()) > 0 and monotonic() < deadline:
+            self.link.sleep(TICK)
+        return missing
+
+    def _find_dropped(self, at_risk: list[Received]) -> list[Received]:
+        """Read the queue again, and return those that are no longer in it."""
+        self._held = []
+        present = Counter(
+            fingerprint(it) for batch in self._read(self._count_ready()) for it in batch
+        )
+        self._nack_all()
+        dropped = []
+        for each in at_risk:
+            present[fingerprint(each)] -= 1
+            if present[fingerprint(each)] < 0:
+                dropped.append(each)
+        return dropped
+
+    def _restore(self, dropped: list[Received], missing: int) -> None:
+        """Publish again what a delivery limit dropped: a dead letter keeps its delivery count."""
+        copies = []
+        for method, properties, body in dropped:
+            copy = forwarded(method, properties.encoded)
+            copy.move_to_header(copy.FLAG_USER_ID, ORIGINAL_USER_ID)
+            copy.add_header(REPUBLISHED, True)
+            copies.append(Publication(Outgoing(body, copy), self.queue))
+        restored = self.publish(copies).count(None) if copies else 0
+        self.not_returned = max(0, missing - restored)
+        detail = (
+            "another reader took them, or the queue's delivery limit dropped them;"
+            " give a dead-letter queue the delivery limit -1"
+        )
+        logs.event("not_returned", logging.WARNING, count=missing, restored=restored, detail=detail)

@@ -1,0 +1,70 @@
+"""The names of the message headers that the broker and the workers write."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+REPUBLISHED = "x-republished"
+"""Marks a message that was published before, with the same id."""
+RETRIES = "x-retries"
+"""Failed attempts before the message last went through a retry queue."""
+REDRIVES = "x-redrives"
+"""How often `workers dead redrive` has sent the message back."""
+AUDIT_ID = "x-audit-id"
+"""The audit's id, for a message whose source set its own."""
+
+# A copy keeps here what would be lost, or would expire or misroute it.
+ORIGINAL_EXCHANGE = "x-original-exchange"
+ORIGINAL_ROUTING_KEY = "x-original-routing-key"
+ORIGINAL_EXPIRATION = "x-original-expiration"
+ORIGINAL_USER_ID = "x-original-user-id"
+ORIGINAL_CC = "x-original-cc"
+
+# The cause of a dead letter. Spring AMQP has the same names for the message and the trace.
+EXCEPTION_TYPE = "x-exception-type"
+EXCEPTION_MESSAGE = "x-exception-message"
+EXCEPTION_LOCATION = "x-exception-location"
+EXCEPTION_STACKTRACE = "x-exception-stacktrace"
+ATTEMPTS = "x-attempts"
+FAILED_AT = "x-failed-at"
+FAILED_BY = "x-failed-by"
+FAILED_QUEUE = "x-failed-queue"
+CAUSE = (
+    EXCEPTION_TYPE,
+    EXCEPTION_MESSAGE,
+    EXCEPTION_LOCATION,
+    EXCEPTION_STACKTRACE,
+    ATTEMPTS,
+    FAILED_AT,
+    FAILED_BY,
+    FAILED_QUEUE,
+)
+
+# RabbitMQ's own (docs: quorum-queues, "Poison Message Handling"; dlx, "Effects").
+DELIVERY_COUNT = "x-delivery-count"
+"""A quorum queue's count of failed deliveries."""
+COUNTS = (DELIVERY_COUNT, "x-acquired-count")
+DEATH = "x-death"
+DEATHS = (
+    DEATH,
+    "x-first-death-exchange",
+    "x-first-death-queue",
+    "x-first-death-reason",
+    "x-last-death-exchange",
+    "x-last-death-queue",
+    "x-last-death-reason",
+    "x-opt-enqueue-time",
+)
+
+
+def read_count(headers: Mapping[str, Any], name: str) -> int:
+    """Return a header that counts something, or 0: publishers can set it to anything."""
+    count = headers.get(name)
+    return int(count) if isinstance(count, int) and 0 < count < 2**31 else 0
+
+
+def read_text(headers: Mapping[str, Any], name: str) -> str | None:
+    """Return a header if it is text, or None."""
+    text = headers.get(name)
+    return text if isinstance(text, str) else None
