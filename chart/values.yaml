@@ -28,17 +28,19 @@ queue:
   # -- Quorum queue between the producer and the consumer (MQ_QUEUE). On an external broker it must
   # already exist
   name: test
-  # -- Failed deliveries allowed before a message is dead-lettered or dropped
+  # -- Retries before a message is dead-lettered or dropped. The consumer counts them, so the
+  # broker's delivery limit on its queue is 5 higher, to catch messages that crash the consumer
   deliveryLimit: 20
-  # Needs RabbitMQ 4.3 or newer. With older versions, use consumer.retryQueue.
+  # With these defaults, retries last 35 minutes. Classic queues and RabbitMQ before 4.3 can't delay
+  # messages, so there the chart adds the queue `<name>.retry`. Unused with an external broker.
   retry:
     # -- Which redeliveries to delay: disabled, failed (the handler failed or the worker was lost),
     # returned (the worker requeued the message) or all
-    type: disabled
+    type: failed
     # -- Delay after the first failure, in milliseconds; each further failure adds the same amount
-    minDelay: 1000
+    minDelay: 10000
     # -- Maximum delay in milliseconds
-    maxDelay: 60000
+    maxDelay: 300000
   deadLetter:
     # -- Move rejected messages and those over the limit to `<name>.dead` instead of dropping them
     enabled: true
@@ -434,7 +436,7 @@ producer:
     # -- Existing volume claim to use; if empty, the chart creates one and keeps it on uninstall
     existingClaim: ""
   # -- Maximum unconfirmed messages
-  window: 500
+  maxUnconfirmed: 500
   # -- Seconds without a confirm before the producer reconnects
   confirmTimeoutSeconds: 30
   # -- Maximum body size, in bytes or as a quantity; must not exceed RabbitMQ's max_message_size
@@ -548,15 +550,12 @@ consumer:
   enabled: true
   # -- Number of pods, unless autoscaling sets it
   replicas: 1
-  # -- Maximum unacknowledged messages per pod; slow handlers get fewer
-  prefetch: 100
-  # -- Maximum total size of the message bodies in a pod, in bytes or as a quantity
-  maxHeld: 64Mi
-  # -- Maximum backoff in seconds when messages keep failing; 0 to disable
-  failurePauseSeconds: 30
-  # -- Concurrent handlers per pod
-  threads: 1
-  # -- Where handlers run: threads, or processes (one per thread) for CPU-bound work
+  # -- Concurrent handlers per pod; 0 for 1, or 100 with an async handler
+  concurrency: 0
+  # -- Maximum unacknowledged messages per pod; 0 for 4 x concurrency, or 2 x concurrency x batch.
+  # Raise it if your handler takes less than a millisecond
+  prefetch: 0
+  # -- Where handlers run: threads, or processes for CPU-bound work
   pool: threads
   # -- Function to call for each message, as module:function
   handler: workers.handlers:log_message
@@ -567,17 +566,18 @@ consumer:
   handlerConfigMap: ""
   # -- Seconds that a handler may run before its message counts as failed; 0 for no limit
   handlerTimeoutSeconds: 0
-  # -- Maximum batch size for a batch handler; 0 for half of prefetch
+  # -- Maximum batch size for a batch handler; 0 for 50, or half of prefetch if that is less
   batch: 0
   # -- Seconds to wait for a batch to fill
   batchWaitSeconds: 0.1
   # -- Deduplication store, as module:class; workers.dedup:Recent remembers the last 100,000 ids per
   # pod
   dedup: ""
-  # -- Retry queue for RabbitMQ before 4.3. Failed messages expire there and are dead-lettered back
+  # -- Your own retry queue, as for an external broker before RabbitMQ 4.3. Failed messages must
+  # expire there and be dead-lettered back
   retryQueue: ""
-  # -- Maximum retries through retryQueue
-  retryLimit: 20
+  # -- Record the traceback on dead letters; turn it off if it could reveal sensitive data
+  deadLetterTraceback: true
   # -- Queue to consume from; empty for queue.name
   queue: ""
   # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`

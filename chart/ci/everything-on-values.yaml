@@ -33,7 +33,7 @@ queue:
   name: orders.new
   deliveryLimit: 5
   retry:
-    type: failed
+    type: all
     minDelay: 500
     maxDelay: 30000
 broker:
@@ -196,7 +196,7 @@ producer:
             start += 1
   resume:
     type: pod
-  window: 1000
+  maxUnconfirmed: 1000
   confirmTimeoutSeconds: 7.5
   maxBody: 1000k
   queue: orders.urgent
@@ -297,7 +297,8 @@ producer:
 consumer:
   replicas: 4
   prefetch: 300
-  threads: 4
+  concurrency: 4
+  deadLetterTraceback: false
   pool: processes
   handlerTimeoutSeconds: 300
   batch: 50

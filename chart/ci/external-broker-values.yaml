@@ -11,6 +11,7 @@ externalBroker:
     serverName: broker.internal
 queue:
   name: orders.new
+  deliveryLimit: 5
 producer:
   image: &image
     registry: ghcr.io
@@ -19,7 +20,6 @@ producer:
 consumer:
   image: *image
   retryQueue: orders.new.retry
-  retryLimit: 5
   autoscaling:
     type: hpa
   podDisruptionBudget:

@@ -1,6 +1,10 @@
 # Every queue type, and application users with minimal permissions.
 vhosts:
   - reports
+queue:
+  retry:
+    minDelay: 1
+    maxDelay: 1
 queues:
   orders:
     maxLength: 1000000
@@ -21,6 +25,12 @@ queues:
     deadLetter:
       exchange: returns
       routingKey: mails
+  thumbnails:
+    type: classic
+    deliveryLimit: 3
+    retry:
+      minDelay: 500
+      maxDelay: 1500
   clicks:
     type: stream
     maxAge: 7D
@@ -91,3 +101,7 @@ broker:
     erlangCookie: erlang-cookie
 consumer:
   retryQueue: pause
+workers:
+  thumbnails:
+    role: consumer
+    queue: thumbnails

@@ -45,7 +45,7 @@ workers:
     queue: mails
     handler: mails.outgoing:send
     handlerConfigMap: mail-handlers
-    threads: 8
+    concurrency: 8
     autoscaling:
       type: hpa
       minReplicas: 2

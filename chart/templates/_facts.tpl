@@ -13,6 +13,7 @@ Computes what the templates share, once per render, and stores it in the root co
   rabbitmq                the definitions that RabbitMQ accepts; loaded on demand
   memory                  {limit, watermark}: bytes as strings; empty if unknown
   workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
+  consumers               the consumers of each queue, by queue name
   missingImage            what to set, if nodes cannot pull the worker image
   queues                  the virtual host of each worker queue, by queue name
   credentials             the data of the broker's Secret; empty with an existing Secret
@@ -21,7 +22,7 @@ Computes what the templates share, once per render, and stores it in the root co
   clientTls               {env, sources}: the workers' TLS settings
 With broker.enabled, also:
   users                   the broker's users
-  described               every queue, in the format of `queues`
+  described               every queue, in the format of `queues`; _retries.tpl adds to it
   topology, policies      RabbitMQ definitions: the chart's, and those from `policies`
 Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}
@@ -43,14 +44,17 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.memory" . -}}
 {{- $_ := set .facts "version" (include "rabbitmq-workers.broker.version" .) -}}
 {{- include "rabbitmq-workers.facts.workers" . -}}
+{{- include "rabbitmq-workers.facts.consumers" . -}}
 {{- include "rabbitmq-workers.facts.missingImage" . -}}
 {{- include "rabbitmq-workers.facts.connection" . -}}
 {{- include "rabbitmq-workers.facts.clientTls" . -}}
 {{- if .Values.broker.enabled -}}
 {{- include "rabbitmq-workers.facts.users" . -}}
 {{- include "rabbitmq-workers.facts.described" . -}}
+{{- include "rabbitmq-workers.facts.retries" . -}}
 {{- include "rabbitmq-workers.facts.topology" . -}}
 {{- end -}}
+{{- range .facts.workers }}{{ include "rabbitmq-workers.worker.settings" . }}{{ end -}}
 {{- end -}}
 {{- end -}}
 

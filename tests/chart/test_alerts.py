@@ -166,6 +166,13 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
     ),
     "messages pile up": (queue("messages_ready", constant(10001)), {"RabbitMQQueueBacklog"}),
     "nobody consumes": (queue("consumers", constant(0)), {"RabbitMQQueueUnconsumed"}),
+    "failed messages wait in a retry queue": (
+        {
+            **queue("messages_ready", constant(5), "test.retry"),
+            **queue("consumers", constant(0), "test.retry"),
+        },
+        set(),
+    ),
     "a message was given up": (
         queue("messages", constant(1), "test.dead"),
         {"RabbitMQDeadLetters"},

@@ -139,7 +139,10 @@ def test_a_message_that_was_given_up_is_kept(release: Release) -> None:
     (exchange,) = defined["exchanges"]
     (binding,) = defined["bindings"]
     assert policy["definition"] == {
-        "delivery-limit": 20,
+        "delivery-limit": 25,
+        "delayed-retry-type": "failed",
+        "delayed-retry-min": 10000,
+        "delayed-retry-max": 300000,
         "dead-letter-exchange": exchange["name"],
         "dead-letter-strategy": "at-least-once",
         "overflow": "reject-publish",

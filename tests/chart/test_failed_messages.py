@@ -46,7 +46,7 @@ def publish(broker: ChartBroker, queue: str, body: bytes) -> None:
 
 
 def assert_that_a_dead_letter_outlives_its_readers(
-    broker: ChartBroker, queue: str = "test", limit: int = 20
+    broker: ChartBroker, queue: str = "test", limit: int = 25
 ) -> None:
     """Have a message fail so often that it is given up, and then a few times more."""
     publish(broker, queue, b"poison")
@@ -63,7 +63,7 @@ def assert_that_a_dead_letter_outlives_its_readers(
         channel.basic_ack(tag)
 
 
-@pytest.mark.parametrize(("queue", "limit"), [("test", 20), ("orders", 3)])
+@pytest.mark.parametrize(("queue", "limit"), [("test", 25), ("orders", 3)])
 def test_a_dead_letter_outlives_whoever_looks_at_it(
     broker: ChartBroker, queue: str, limit: int
 ) -> None:
@@ -92,18 +92,26 @@ def test_dead_letters_are_safe_in_a_queue_that_an_earlier_chart_declared(
     assert_that_a_dead_letter_outlives_its_readers(broker)
 
 
-def test_the_workers_user_may_move_dead_letters_back(broker: ChartBroker) -> None:
-    publish(broker, "test", b"mended")
-    fail(broker, "test", 21)
+def workers_dead(broker: ChartBroker, command: str) -> str:
+    """Run `workers dead COMMAND test` as the workers' user, and return its output."""
     environment = {"MQ_URL": broker.url("worker", "worker-password"), "MQ_QUEUE": "test"}
     done = subprocess.run(
-        [sys.executable, "-c", "from workers.cli import main; main()", "redrive", "test.dead"],
+        [sys.executable, "-c", "from workers.cli import main; main()", "dead", command, "test"],
         env={**os.environ, **environment},
         capture_output=True,
         text=True,
         check=False,
     )
-    assert done.stdout == "moved 1 from test.dead: 1 to test\n", done.stderr
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def test_the_workers_user_may_move_dead_letters_back(broker: ChartBroker) -> None:
+    publish(broker, "test", b"mended")
+    fail(broker, "test", 26)
+    assert workers_dead(broker, "list")
+    assert "mended" in workers_dead(broker, "show")
+    assert workers_dead(broker, "redrive") == "moved 1 from test.dead: 1 to test\n"
     with broker.connection("worker", "worker-password") as connection:
         channel = connection.channel()
         tag, _, body = taken(channel, "test")
@@ -134,3 +142,24 @@ def test_a_queue_that_messages_rest_in_gives_them_back(broker: ChartBroker) -> N
         tag, headers, body = taken(channel, "test")
         assert (headers["x-first-death-queue"], body) == ("pause", b"later")
         channel.basic_ack(tag)
+
+
+def test_the_retry_queue_of_a_classic_queue_returns_a_message_after_its_delay(
+    broker: ChartBroker,
+) -> None:
+    publish(broker, "thumbnails.retry", b"later")
+    with broker.connection("worker", "worker-password") as connection:
+        channel = connection.channel()
+        tag, headers, body = taken(channel, "thumbnails")
+        channel.basic_ack(tag)
+    assert (headers["x-first-death-reason"], body) == ("expired", b"later")
+
+
+def test_a_consumers_classic_queue_dead_letters_a_rejected_message(broker: ChartBroker) -> None:
+    publish(broker, "thumbnails", b"broken")
+    with broker.connection("worker", "worker-password") as connection:
+        channel = connection.channel()
+        channel.basic_reject(taken(channel, "thumbnails")[0], requeue=False)
+        tag, _, body = taken(channel, "thumbnails.dead")
+        channel.basic_ack(tag)
+    assert body == b"broken"

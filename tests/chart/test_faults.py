@@ -248,8 +248,8 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["externalBroker.url is not of the form", "host:5672,other:5672"],
         ),
         (
-            ["consumer.prefetch=2", "consumer.threads=4"],
-            ["consumer.prefetch is 2", "consumer.threads, 4"],
+            ["consumer.prefetch=2", "consumer.concurrency=4"],
+            ["consumer.prefetch is 2", "consumer.concurrency, 4"],
         ),
         (
             ["consumer.prefetch=2", "consumer.batch=4"],
@@ -321,9 +321,9 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             [
                 f"{MAILS}.role=consumer",
                 f"{MAILS}.prefetch=2",
-                f"{MAILS}.threads=4",
+                f"{MAILS}.concurrency=4",
             ],
-            ["workers.mails.prefetch is 2", "workers.mails.threads, 4"],
+            ["workers.mails.prefetch is 2", "workers.mails.concurrency, 4"],
         ),
         (["workers.broker-x.role=consumer"], ["workers.broker-x", "choose another name"]),
         (["workers.consumer.role=consumer"], ["workers.consumer", "choose another name"]),
@@ -500,7 +500,7 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
         render_with(
             "broker.replicas=4",
             "broker.persistence.size=1Gi",
-            "consumer.threads=200",
+            "consumer.prefetch=100,consumer.concurrency=200",
             "externalBroker.url=amqp://user:secret@host/",
         )
     text = str(fault.value)
@@ -552,6 +552,7 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
         [EXTERNAL, "externalBroker.existingSecret=theirs"],
         [EXTERNAL, EXTERNAL_LOGIN, "consumer.retryQueue=theirs"],
         ["consumer.prefetch=4", "consumer.batch=4"],
+        ["consumer.concurrency=200", "consumer.batch=500"],
         [
             "consumer.retryQueue=rest",
             "queues.rest.arguments.x-message-ttl=1000",
@@ -562,7 +563,7 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
         ["producer.resume.type=volume", "producer.replicas=0"],
         ["producer.resume.type=pod", "producer.replicas=9"],
         [EXTERNAL, "producer.existingSecret=one", "consumer.existingSecret=other"],
-        ["consumer.prefetch=4", "consumer.threads=4"],
+        ["consumer.prefetch=4", "consumer.concurrency=4"],
         [
             "producer.serviceAccount.name=one",
             "consumer.serviceAccount.name=one",

@@ -32,14 +32,14 @@ def test_a_worker_has_objects_of_its_own_under_its_name(render: Render) -> None:
 
 def test_a_worker_takes_what_it_does_not_say_from_the_one_of_its_role(render: Render) -> None:
     consumer = {"prefetch": 7, "env": {"TOKEN": "shared"}, "replicas": 3}
-    own = {"role": "consumer", "threads": 2, "env": {"LANGUAGE": "de"}}
+    own = {"role": "consumer", "concurrency": 2, "env": {"LANGUAGE": "de"}}
     release = render({"consumer": consumer, "workers": {"mails": own}})
     told = settings(release, "mails")
     assert (told["MQ_PREFETCH"], told["MQ_CONCURRENCY"]) == ("7", "2")
     env = {v["name"]: v.get("value") for v in container(pod(release, "mails"), "mails")["env"]}
     assert (env["TOKEN"], env["LANGUAGE"]) == ("shared", "de")
     assert release.get("Deployment", "mails").body["spec"]["replicas"] == 3
-    assert settings(release, "consumer")["MQ_CONCURRENCY"] == "1"
+    assert "MQ_CONCURRENCY" not in settings(release, "consumer")
 
 
 @pytest.mark.parametrize(("value", "shown"), [(0, "0"), (0.5, "0.5")])
@@ -317,7 +317,7 @@ def test_what_is_extra_may_name_objects_of_the_release(render: Render) -> None:
         "workers.mails.role=producer,workers.mails.prefetch=5",
         "workers.mails.role=consumer,workers.mails.tpyo=1",
         "workers.mails.role=consumer,workers.mails.autoscaling.type=vpa",
-        "workers.mails.role=consumer,workers.mails.threads=0",
+        "workers.mails.role=consumer,workers.mails.concurrency=-1",
         "workers.Mails.role=consumer",
     ],
 )

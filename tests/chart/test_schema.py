@@ -13,6 +13,7 @@ from chartproof.chart import Chart
 from chartproof.release import Release
 from chartproof.render import ValuesError
 from chartproof.values import load_values
+from tests.chart.refusals import faults
 
 ROOT = Path(__file__).parents[2]
 # What a parent chart's condition reads, and what entries of `workers` say.
@@ -127,9 +128,9 @@ def test_a_typo_anywhere_fails_with_its_path(
         "broker.env=null",
         "consumer.handler=no_module",
         "consumer.pool=null",
-        "producer.window=null",
+        "producer.maxUnconfirmed=null",
         "producer.resume.size=null",
-        "consumer.prefetch=0",
+        "consumer.prefetch=-1",
         "consumer.prefetch=65536",
         "fullnameOverride=Orders",
         "producer.rate=-1",
@@ -144,6 +145,25 @@ def test_a_wrong_value_fails_with_its_path(
     with pytest.raises(ValuesError) as fault:
         render_with(expression)
     assert expression.partition("=")[0] in str(fault.value)
+
+
+@pytest.mark.parametrize(
+    ("path", "successor"),
+    [
+        ("consumer.threads", "concurrency"),
+        ("consumer.retryLimit", "queue.deliveryLimit"),
+        ("consumer.maxHeld", "prefetch"),
+        ("consumer.failurePauseSeconds", "queue.retry"),
+        ("producer.window", "maxUnconfirmed"),
+        ("workers.mails.threads", "concurrency"),
+    ],
+)
+def test_a_removed_value_fails_with_its_successor(
+    render_with: Callable[..., Release], path: str, successor: str
+) -> None:
+    (fault,) = faults(render_with, "workers.mails.role=consumer", f"{path}=0")
+    assert fault.startswith(f"{path} is set, but the chart no longer has that value")
+    assert successor in fault
 
 
 @pytest.mark.parametrize(

@@ -184,13 +184,13 @@ def test_a_workers_queue_may_be_told_more_of(render: Render) -> None:
     more = named(release, "policies", "orders")["definition"]
     assert more.pop("max-length") == 10
     assert more.pop("dead-letter-exchange") == "orders.dead"
-    plain = named(release, "policies", "test")["definition"]
+    plain = named(render({}), "policies", "test")["definition"]
     assert more == {key: plain[key] for key in plain if key != "dead-letter-exchange"}
 
 
-def test_a_workers_queue_of_another_type_is_as_it_is_described(render: Render) -> None:
+def test_a_classic_queue_that_only_a_producer_uses_gets_no_defaults(render: Render) -> None:
     queues = {"orders": {"type": "classic", "maxLength": 10}}
-    release = render({"consumer": {"queue": "orders"}, "queues": queues})
+    release = render({"producer": {"queue": "orders"}, "queues": queues})
     assert named(release, "policies", "orders")["definition"] == {"max-length": 10}
 
 
@@ -204,7 +204,7 @@ def test_what_an_entry_does_not_say_of_its_retries_is_as_for_the_others(render: 
     retry = {"delayed-retry-type": "all", "delayed-retry-min": 5}
     assert named(release, "policies", "orders")["definition"] == {**retry, "delayed-retry-max": 50}
     own = named(release, "policies", "test")["definition"]
-    assert own == {**own, **retry, "delayed-retry-max": 60000}
+    assert own == {**own, **retry, "delayed-retry-max": 300000}
     assert "mails" not in [policy["name"] for policy in definitions(release)["policies"]]
 
 
@@ -303,6 +303,9 @@ def test_a_broker_has_every_queue_with_the_limits_in_force(broker: ChartBroker) 
         "clicks": "stream",
         "letters": "quorum",
         "pause": "quorum",
+        "thumbnails": "classic",
+        "thumbnails.dead": "quorum",
+        "thumbnails.retry": "quorum",
     }
     limits = found["orders"][1]["effective_policy_definition"]
     assert limits["max-length-bytes"] == 1536 * 2**20
@@ -391,18 +394,18 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
         ),
         (
             {"queues": {"a": {"retry": {"type": "failed", "maxDelay": 999}}}},
-            "queues.a.retry.maxDelay is 999, less than queues.a.retry.minDelay, 1000",
+            "queues.a.retry.maxDelay is 999, less than queues.a.retry.minDelay, 10000",
         ),
         (
             {
                 "broker": {"image": {"tag": "4.2.10-management"}},
-                "queue": {"retry": {"type": "failed"}},
+                "queues": {"a": {"retry": {"type": "failed"}}},
             },
-            "queue.retry.type is failed, but broker.image.tag is RabbitMQ 4.2.10, and delayed",
+            "queues.a.retry.type is failed, but broker.image.tag is RabbitMQ 4.2.10, and delayed",
         ),
         (
-            {"queue": {"retry": {"minDelay": 60001}}},
-            "queue.retry.maxDelay is 60000, less than queue.retry.minDelay, 60001",
+            {"queue": {"retry": {"minDelay": 300001}}},
+            "queue.retry.maxDelay is 300000, less than queue.retry.minDelay, 300001",
         ),
         (
             {"queues": {"a": {"deadLetter": {"queue": "b"}}}},
@@ -476,14 +479,6 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
                 "queues": {"a": {}},
             },
             "queues is set, but broker.enabled is false",
-        ),
-        (
-            {
-                "broker": {"enabled": False},
-                "externalBroker": {"url": "amqp://u:p@h/"},
-                "queue": {"retry": {"type": "failed"}},
-            },
-            "queue.retry.type is failed, but broker.enabled is false",
         ),
     ],
     ids=str,

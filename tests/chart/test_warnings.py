@@ -15,6 +15,7 @@ IMAGE = "worker.image.registry=registry.example.com"
 SAFE = ("broker.replicas=3", "broker.auth.existingSecret=mine", IMAGE)
 """Values that take no risk."""
 EXTERNAL = "broker.enabled=false"
+OVERRIDING = ("policies.all.priority=1", "policies.all.definition.dead-letter-exchange=test.dead")
 MQTT = ("broker.extraPorts[0].name=mqtt", "broker.extraPorts[0].port=8883")
 
 
@@ -108,6 +109,22 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
                 "policies.all.priority=1,policies.all.definition.max-length=9",
             ],
             "policies.all overrides the chart's policy for the queue rest",
+        ),
+        (
+            [*OVERRIDING, "policies.all.pattern=^test$"],
+            "for the queue test and has no delayed-retry-type",
+        ),
+        (
+            [*OVERRIDING, "policies.all.pattern=retry$", "broker.image.tag=4.2.10"],
+            "for the queue test.retry: failed messages do not come back",
+        ),
+        (
+            [
+                "broker.image.tag=4.2.10",
+                "consumer.queue=orders",
+                "queues.orders.deadLetter.enabled=false",
+            ],
+            "queues.orders.deadLetter.enabled is false",
         ),
         (
             ["broker.plugins={rabbitmq_delayed_message_exchange,rabbitmq_mqtt}"],
@@ -248,3 +265,12 @@ def test_a_profile_takes_no_risk_but_the_one_it_is_for(
     values = load_values(files=[chart.path / "profiles" / f"{profile}.yaml"], sets=[IMAGE])
     release = render(values)
     assert [each.partition(":")[0] for each in warnings(release)] == warned
+
+
+def test_a_consumers_classic_queue_without_dead_lettering_is_warned_of(
+    render_with: Callable[..., Release],
+) -> None:
+    classic = "queues.orders.type=classic,queues.orders.deadLetter.enabled=false"
+    crashes, drops = warnings(render_with(*SAFE, "consumer.queue=orders", classic))
+    assert "a message that crashes the worker is redelivered forever" in crashes
+    assert "queues.orders.deadLetter.enabled is false" in drops

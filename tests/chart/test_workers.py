@@ -26,6 +26,8 @@ CASES = rendering_cases(Path(__file__).parents[2] / "chart")
 LEFT_OUT = {
     "MQ_COUNT": "the pods of a Deployment are to run on; `helm test` sets it",
     "MQ_IDLE_EXIT": "a Deployment would start the consumer again; it is for Jobs of your own",
+    "MQ_MAX_BUFFER_BYTES": "the default fits the default memory limit and the largest body",
+    "MQ_THROTTLE_RATE": "the default is measured to let good messages through",
     "MQ_WAIT_TIMEOUT": "a container that gives up waiting is started again by the kubelet",
 }
 """Variables that the chart leaves to `env`, each with the reason why no value is for it."""
@@ -87,7 +89,7 @@ def test_every_worker_of_every_case_can_use_what_it_is_told(
     ("worker", "values", "expected"),
     [
         ("producer", {"source": "orders:read"}, {"MQ_SOURCE": "orders:read"}),
-        ("producer", {"window": 50000000}, {"MQ_MAX_UNCONFIRMED": "50000000"}),
+        ("producer", {"maxUnconfirmed": 50000000}, {"MQ_MAX_UNCONFIRMED": "50000000"}),
         ("producer", {"confirmTimeoutSeconds": 2.5}, {"MQ_CONFIRM_TIMEOUT": "2.5"}),
         ("producer", {"maxBody": "2Mi"}, {"MQ_MAX_BODY": "2097152"}),
         ("producer", {"maxBody": 12800000}, {"MQ_MAX_BODY": "12800000"}),
@@ -96,11 +98,8 @@ def test_every_worker_of_every_case_can_use_what_it_is_told(
         ("consumer", {"batchWaitSeconds": 2}, {"MQ_BATCH_WAIT": "2"}),
         ("consumer", {"handlerTimeoutSeconds": 0.5}, {"MQ_HANDLER_TIMEOUT": "0.5"}),
         ("consumer", {"dedup": "mine:Ids"}, {"MQ_DEDUP": "mine:Ids"}),
-        (
-            "consumer",
-            {"retryQueue": "rest", "retryLimit": 0},
-            {"MQ_RETRY_QUEUE": "rest", "MQ_RETRY_LIMIT": "0"},
-        ),
+        ("consumer", {"retryQueue": "rest"}, {"MQ_RETRY_QUEUE": "rest"}),
+        ("consumer", {"deadLetterTraceback": False}, {"MQ_DEAD_LETTER_TRACEBACK": "false"}),
     ],
     ids=str,
 )
@@ -130,6 +129,7 @@ def test_how_all_workers_log_and_connect_is_said_once(render: Render) -> None:
 
 def test_limits_that_nobody_asked_for_are_left_to_the_worker(release: Release) -> None:
     unset = {"MQ_BATCH", "MQ_HANDLER_TIMEOUT", "MQ_DEDUP", "MQ_RETRY_QUEUE", "MQ_CHECKPOINT_FILE"}
+    unset |= {"MQ_CONCURRENCY", "MQ_PREFETCH"}
     assert not unset & {name for _, given in told(release) for name in given}
 
 
@@ -144,7 +144,9 @@ def test_every_variable_is_one_that_the_workers_know(release: Release, worker: s
 
 
 def test_numbers_reach_the_workers_as_they_were_written(render: Render) -> None:
-    release = render({"producer": {"rate": 1000000}, "consumer": {"prefetch": 300, "threads": 8}})
+    release = render(
+        {"producer": {"rate": 1000000}, "consumer": {"prefetch": 300, "concurrency": 8}}
+    )
     assert settings(release, "producer")["MQ_RATE"] == "1000000"
     consumer = settings(release, "consumer")
     assert (consumer["MQ_PREFETCH"], consumer["MQ_CONCURRENCY"]) == ("300", "8")
@@ -237,6 +239,7 @@ def test_helm_test_uses_a_queue_that_the_releases_consumers_leave_alone(release:
     assert publish["env"] == consume["env"]
     env = {variable["name"]: variable.get("value") for variable in publish["env"]}
     assert env["MQ_COUNT"] == "1"
+    assert env["MQ_CH"] == ""  # One from a user's Secret would contradict MQ_QUEUE.
     assert env["MQ_QUEUE"] != settings(release, "consumer")["MQ_QUEUE"]
     topology = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
     assert f'"{env["MQ_QUEUE"]}"' in topology

@@ -37,6 +37,11 @@ MISTAKEN = {
     "broker": {"serviceAccount": {"name": ""}},
     "consumer": {"handler": "workers.handlers:log_message"},
 }
+# The previous chart runs the current image, which refuses these old names unless they are empty.
+NO_OLD_NAMES = {
+    "producer": {"env": {"MQ_GRACE": ""}},
+    "consumer": {"env": {"MQ_GRACE": "", "MQ_THREADS": ""}},
+}
 
 
 @pytest.fixture(scope="module")
@@ -55,7 +60,8 @@ def upgraded(
     """Install the chart before this one with Helm 3, and upgrade it while messages flow."""
     folder = tmp_path_factory.mktemp("everything")
     before, after = folder / "before.yaml", folder / "after.yaml"
-    before.write_text(yaml.safe_dump(merge(known(wanted, Chart.load(PREVIOUS).values), MISTAKEN)))
+    previous = merge(known(wanted, Chart.load(PREVIOUS).values), MISTAKEN)
+    before.write_text(yaml.safe_dump(merge(previous, NO_OLD_NAMES)))
     after.write_text(yaml.safe_dump(wanted))
     target = Target(cluster, EVERYTHING, EVERYTHING)
     try:

@@ -133,8 +133,8 @@ def test_dead_letters_are_moved_back_once_the_handler_is_mended(demo: Reader) ->
     wait_for(lambda: depth(demo, "test") == 0)
     waiting = depth(demo, "test.dead")
     seen, moved = demo.types(section(page("docs/chart.md"), "Messages that fail"))
-    assert f"would move {waiting} from test.dead\n" in seen.printed
-    assert len(re.findall(r"^\S+ +rejected ", seen.printed, re.M)) == waiting
+    (cause,) = (line for line in seen.printed.splitlines() if "Reject" in line)
+    assert str(waiting) in cause.split()
     assert f"moved {waiting} from test.dead: {waiting} to test\n" in moved.printed
     wait_for(lambda: depth(demo, "test.dead") == depth(demo, "test") == 0)
     handled = demo.runs(f"kubectl logs {CONSUMER}")

@@ -36,6 +36,8 @@ ONE = pytest.mark.xdist_group("upgrade of one broker")
 CHART = REPOSITORY / "chart"
 (PREVIOUS,) = (Path(__file__).parent / "previous").glob("*.tgz")
 FLOWING = ("--set", "audit=true,producer.rate=5")
+# The previous chart runs the current image, which refuses these old names unless they are empty.
+NO_OLD_NAMES = ("--set", "producer.env.MQ_GRACE=,consumer.env.MQ_GRACE=,consumer.env.MQ_THREADS=")
 # As docs/chart.md has it for brokers that run without TLS.
 TLS_BESIDE = ("broker.tls.enabled=true", "broker.tls.betweenBrokers=false")
 BOTH_PORTS = "broker.tls.plainListeners=true"
@@ -44,10 +46,11 @@ TLS_ALONE = "broker.tls.plainListeners=false"
 UPGRADE = ("--reset-then-reuse-values", "--wait", "--timeout", "15m")
 
 
-def install(target: Target, chart: Path, *words: str | Path) -> None:
-    """Install a chart with the image that the cluster has, and messages flowing."""
+def install_previous(target: Target, *words: str | Path) -> None:
+    """Install the previous chart with the image that the cluster has, and messages flowing."""
     image = worker_image(target.cluster)
-    all_words = ("install", target.release, chart, "-f", image, *FLOWING, *words, "--wait")
+    values = ("-f", image, *FLOWING, *NO_OLD_NAMES, *words)
+    all_words = ("install", target.release, PREVIOUS, *values, "--wait")
     helm(HELM4, target.cluster, target.namespace, *all_words)
 
 
@@ -91,7 +94,7 @@ def helm_test(target: Target) -> str:
 def default(cluster: NodeCluster) -> Iterator[Target]:
     """Install the chart before this one as it comes."""
     target = namespace_of(cluster, "upgrade")
-    install(target, PREVIOUS, "--set", "broker.auth.workerPassword=worker-password")
+    install_previous(target, "--set", "broker.auth.workerPassword=worker-password")
     yield target
     end(target)
 
@@ -106,7 +109,7 @@ def external(cluster: NodeCluster, default: Target) -> Iterator[Target]:
     target = namespace_of(cluster, "external")
     host = f"upgrade-rabbitmq-workers-broker.{default.namespace}.svc.cluster.local"
     url = f"externalBroker.url=amqp://worker:worker-password@{host}:5672/"
-    install(target, PREVIOUS, "--set", f"broker.enabled=false,{url}")
+    install_previous(target, "--set", f"broker.enabled=false,{url}")
     yield target
     end(target)
 
@@ -115,7 +118,7 @@ def external(cluster: NodeCluster, default: Target) -> Iterator[Target]:
 def production(cluster: NodeCluster) -> Iterator[Target]:
     """Install the chart before this one with three brokers."""
     target = namespace_of(cluster, "production")
-    install(target, PREVIOUS, "--set", "broker.replicas=3,consumer.replicas=2")
+    install_previous(target, "--set", "broker.replicas=3,consumer.replicas=2")
     yield target
     end(target)
 

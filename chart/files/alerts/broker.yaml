@@ -115,7 +115,7 @@
 - alert: RabbitMQQueueUnconsumed
   to: queues
   expr: |
-    max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{$broker,queue!~".+[.](dead|helm-test)"}) > 0
+    max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{$broker,queue!~".+[.](dead|retry|helm-test)"}) > 0
     and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{$broker}) == 0
   for: 15m
   severity: warning

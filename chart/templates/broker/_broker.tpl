@@ -110,3 +110,10 @@ Loads files/broker/definitions.yaml into `.facts.rabbitmq` on first use, and add
 {{- .upgradeGuard.version | default (regexFind "^v?[0-9]+\\.[0-9]+(\\.[0-9]+)?" (.image.tag | default $.Chart.AppVersion)) -}}
 {{- end -}}
 {{- end -}}
+
+{{/* Prints "true" if RabbitMQ is known to be older than a release series. Usage: dict "root" $ "version" "4.3" */}}
+{{- define "rabbitmq-workers.broker.isBefore" -}}
+{{- with .root.facts.version -}}
+{{- if semverCompare (printf "<%s.0-0" $.version) . }}true{{ end -}}
+{{- end -}}
+{{- end -}}

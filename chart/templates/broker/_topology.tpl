@@ -15,14 +15,17 @@ because one invalid policy aborts the import of its file.
 {{- $arguments := merge (dict "x-queue-type" $type) (.arguments | default dict) -}}
 {{- $queues = append $queues (dict "name" $name "vhost" $vhost "durable" true "auto_delete" false "arguments" $arguments) -}}
 {{- $limits := dict -}}
-{{- include "rabbitmq-workers.topology.limits" (dict "into" $limits "queue" .) -}}
+{{- $scope := dict "root" $ "name" $name "queue" . "into" $limits -}}
+{{- include "rabbitmq-workers.topology.limits" $scope -}}
+{{- include "rabbitmq-workers.topology.deadLetters" $scope -}}
+{{- include "rabbitmq-workers.retries.policy" $scope -}}
 {{- if include "rabbitmq-workers.topology.ownDeadLetters" . -}}
 {{- $dead := printf "%s.dead" $name -}}
-{{- $_ := set $limits "dead-letter-exchange" $dead -}}
 {{- /* Dead letters keep their delivery count, so any limit would drop them. The argument survives other policies; the
-       policy covers queues that were declared without the argument. */ -}}
-{{- $arguments := dict "x-queue-type" "quorum" "x-delivery-limit" -1 -}}
-{{- $queues = append $queues (dict "name" $dead "vhost" $vhost "durable" true "auto_delete" false "arguments" $arguments) -}}
+       policy covers queues that were declared without the argument. RabbitMQ 3 has no limit by default, and no -1. */ -}}
+{{- $arguments := dict "x-queue-type" "quorum" -}}
+{{- if not (include "rabbitmq-workers.broker.isBefore" (dict "root" $ "version" "4.0")) -}}
+{{- $_ := set $arguments "x-delivery-limit" -1 -}}
 {{- $policies = append $policies (dict
       "name" $dead
       "vhost" $vhost
@@ -30,6 +33,8 @@ because one invalid policy aborts the import of its file.
       "apply-to" "quorum_queues"
       "priority" 0
       "definition" (dict "delivery-limit" -1)) -}}
+{{- end -}}
+{{- $queues = append $queues (dict "name" $dead "vhost" $vhost "durable" true "auto_delete" false "arguments" $arguments) -}}
 {{- $exchanges = append $exchanges (dict
       "name" $dead
       "vhost" $vhost
@@ -102,34 +107,33 @@ because one invalid policy aborts the import of its file.
 {{- end -}}
 {{- end -}}
 
-{{/*
-Writes a queue's limits into a policy definition. For NAME.dead, the caller fills in the exchange.
-Usage: dict "into" MAP "queue" (an entry of `queues`)
-*/}}
+{{/* Writes a queue's limits into a policy definition. Usage: dict "queue" (an entry of `queues`) "into" MAP */}}
 {{- define "rabbitmq-workers.topology.limits" -}}
 {{- $limits := .into -}}
 {{- with $queue := .queue -}}
 {{- range $key, $limit := dict
       "maxLength" "max-length"
       "messageTtl" "message-ttl"
-      "deliveryLimit" "delivery-limit"
       "overflow" "overflow"
       "maxAge" "max-age" -}}
 {{- if hasKey $queue $key }}{{ $_ := set $limits $limit (get $queue $key) }}{{ end -}}
 {{- end -}}
 {{- with .maxLengthBytes }}{{ $_ := set $limits "max-length-bytes" (include "rabbitmq-workers.bytes" . | int64) }}{{ end -}}
-{{- with .retry -}}
-{{- if ne .type "disabled" -}}
-{{- $_ := set $limits "delayed-retry-type" .type -}}
-{{- $_ := set $limits "delayed-retry-min" .minDelay -}}
-{{- $_ := set $limits "delayed-retry-max" .maxDelay -}}
 {{- end -}}
 {{- end -}}
+
+{{/* Writes a queue's dead-lettering into a policy definition. Usage: dict "name" NAME "queue" (an entry of `queues`) "into" MAP */}}
+{{- define "rabbitmq-workers.topology.deadLetters" -}}
+{{- $limits := .into -}}
+{{- with $queue := .queue -}}
 {{- with .deadLetter -}}
 {{- if or .enabled .exchange .queue -}}
 {{- $overflow := $queue.overflow | default "reject-publish" -}}
 {{- $_ := set $limits "overflow" $overflow -}}
 {{- $_ := set $limits "dead-letter-exchange" (.exchange | default "") -}}
+{{- if include "rabbitmq-workers.topology.ownDeadLetters" $queue -}}
+{{- $_ := set $limits "dead-letter-exchange" (printf "%s.dead" $.name) -}}
+{{- end -}}
 {{- with .queue | default .routingKey }}{{ $_ := set $limits "dead-letter-routing-key" . }}{{ end -}}
 {{- if and (eq ($queue.type | default "quorum") "quorum") (eq $overflow "reject-publish") -}}
 {{- $_ := set $limits "dead-letter-strategy" "at-least-once" -}}
@@ -140,14 +144,15 @@ Usage: dict "into" MAP "queue" (an entry of `queues`)
 {{- end -}}
 
 {{/*
-Sets `.facts.described`, every queue by name. A worker's quorum queue gets its defaults from `queue` and overrides from
-`queues`. NAME.dead is left out even if a worker consumes it, because it is declared along with NAME.
+Sets `.facts.described`, every queue by name. A worker's quorum queue, and a consumer's classic queue, get defaults from
+`queue` and overrides from `queues`. NAME.dead is left out even if a worker consumes it: it is declared along with NAME.
 */}}
 {{- define "rabbitmq-workers.facts.described" -}}
 {{- $queues := dict -}}
 {{- range $name, $vhost := .facts.queues -}}
-{{- $isQuorum := eq (dig $name "type" "quorum" $.Values.queues) "quorum" -}}
-{{- $_ := set $queues $name (merge (dict "vhost" $vhost) ($isQuorum | ternary (omit $.Values.queue "name") dict)) -}}
+{{- $type := dig $name "type" "quorum" $.Values.queues -}}
+{{- $hasDefaults := or (eq $type "quorum") (and (eq $type "classic") (hasKey $.facts.consumers $name)) -}}
+{{- $_ := set $queues $name (merge (dict "vhost" $vhost) ($hasDefaults | ternary (omit $.Values.queue "name") dict)) -}}
 {{- end -}}
 {{- if .Values.tests.enabled -}}
 {{- $vhost := "" -}}

@@ -3,14 +3,33 @@ Runs the checks that the schema cannot express, and fails with all errors at onc
 starting with a dash.
 */}}
 {{- define "rabbitmq-workers.checks" -}}
-{{- $about := list "names" "externalTls" "noBroker" "connection" "workers" "image" "monitoring" "network" -}}
+{{- $about := list "removedValues" "names" "externalTls" "noBroker" "connection" "workers" "image" "monitoring" "network" -}}
 {{- if .Values.broker.enabled -}}
-{{- $about = list "names" "broker" "settings" "guest" "existingSecret" "memory" "keptVolumes" "tls" "externalTls" "placement" "ports"
-      "volumes" "nodeNames" "scaleDown" "topology" "connection" "workers" "image" "monitoring" "network" -}}
+{{- $about = list "removedValues" "names" "broker" "settings" "guest" "existingSecret" "memory" "keptVolumes" "tls" "externalTls"
+      "placement" "ports" "volumes" "nodeNames" "scaleDown" "topology" "connection" "workers" "image" "monitoring" "network" -}}
 {{- end -}}
 {{- $errors := "" -}}
 {{- range $about }}{{ $errors = print $errors (include (printf "rabbitmq-workers.checks.%s" .) $) }}{{ end -}}
 {{- with trim $errors }}{{ fail (printf "invalid values:\n%s" .) }}{{ end -}}
+{{- end -}}
+
+{{/* The schema lets these values of version 0.2 through, because its error could not name their successors. */}}
+{{- define "rabbitmq-workers.checks.removedValues" -}}
+{{- $advice := dict
+      "threads" "rename it to concurrency"
+      "window" "rename it to maxUnconfirmed"
+      "retryLimit" "set queue.deliveryLimit, or deliveryLimit in queues"
+      "maxHeld" "remove it, and limit memory with prefetch"
+      "failurePauseSeconds" "remove it; queue.retry delays failed messages" }}
+{{- $entries := pick .Values "producer" "consumer" }}
+{{- range $name, $own := .Values.workers }}{{ $_ := set $entries (printf "workers.%s" $name) $own }}{{ end }}
+{{- range $path, $values := $entries }}
+{{- range $key, $next := $advice }}
+{{- if not (kindIs "invalid" (dig $key nil $values)) }}
+- {{ $path }}.{{ $key }} is set, but the chart no longer has that value: {{ $next }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.names" -}}
@@ -117,8 +136,5 @@ lists have a resourceVersion, even for a namespace that doesn't exist yet. `helm
 {{- if get $.Values $key }}
 - {{ $key }} is set, but broker.enabled is false: remove it and declare these on the external broker yourself
 {{- end }}
-{{- end }}
-{{- if ne .Values.queue.retry.type "disabled" }}
-- queue.retry.type is {{ .Values.queue.retry.type }}, but broker.enabled is false: set a policy with delayed-retry-type on the external broker, or use consumer.retryQueue
 {{- end }}
 {{- end -}}

@@ -43,31 +43,14 @@
 - queues.{{ $name }} conflicts with the queue that the chart creates for {{ . }}: choose another name
 {{- end }}
 {{- range $key, $types := $only }}
-{{- if and (hasKey $queue $key) (not (has $type $types)) }}
+{{- /* On a classic queue, the chart's consumers enforce these two. */}}
+{{- $isEnforced := and (has $key (list "deliveryLimit" "retry")) (hasKey $.facts.consumers $name) }}
+{{- if and (hasKey $queue $key) (not (has $type $types)) (not $isEnforced) }}
 - queues.{{ $name }}.{{ $key }} is set, but {{ $type }} queues do not support it: it is for {{ join " and " $types }} queues
 {{- end }}
 {{- end }}
 {{- if and (eq $type "quorum") (eq ($queue.overflow | default "") "reject-publish-dlx") }}
 - queues.{{ $name }}.overflow is reject-publish-dlx, which only classic queues support: use reject-publish or drop-head
-{{- end }}
-{{- end }}
-{{- end -}}
-
-{{- define "rabbitmq-workers.checks.retries" -}}
-{{- $queues := .facts.described -}}
-{{- $retries := dict "queue" .Values.queue.retry -}}
-{{- range $name, $queue := .Values.queues -}}
-{{- if $queue.retry -}}
-{{- $_ := set $retries (printf "queues.%s" $name) (get $queues $name).retry -}}
-{{- end -}}
-{{- end -}}
-{{- $version := .facts.version | trimPrefix "v" -}}
-{{- range $path, $retry := $retries -}}
-{{- if and (ne .type "disabled") $version (semverCompare "<4.3.0-0" ($version | default "0")) }}
-- {{ $path }}.retry.type is {{ .type }}, but broker.image.tag is RabbitMQ {{ $version }}, and delayed retries need 4.3: set the type to disabled and use consumer.retryQueue
-{{- end }}
-{{- if lt (int .maxDelay) (int .minDelay) }}
-- {{ $path }}.retry.maxDelay is {{ int .maxDelay }}, less than {{ $path }}.retry.minDelay, {{ int .minDelay }}
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -90,7 +90,7 @@ NOTE: credentials were generated, and `helm upgrade` keeps them. Tools that only
 {{- $queue := .queue -}}
 {{- if eq .role "consumer" -}}
 {{- if eq (dig $queue "type" "" $.Values.queues) "classic" }}
-WARNING: {{ .path }} consumes from {{ $queue }}, and queues.{{ $queue }}.type is classic: a message that always fails is redelivered forever. Use quorum.
+WARNING: {{ .path }} consumes from {{ $queue }}, and queues.{{ $queue }}.type is classic: a message that crashes the worker is redelivered forever. Use quorum.
 {{- end }}
 {{- with dig $queue "deadLetter" dict $.Values.queues }}
 {{- if not (or (dig "enabled" true .) .exchange .queue) }}
@@ -111,6 +111,10 @@ WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and 
 {{- $wins := and $isFor (gt (int $policy.priority) 0) $fits }}
 {{- if and $wins (hasKey $own.definition "dead-letter-exchange") (not (hasKey $policy.definition "dead-letter-exchange")) }}
 WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
+{{- else if and $wins (hasKey $own.definition "delayed-retry-type") (not (hasKey $policy.definition "delayed-retry-type")) }}
+WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }} and has no delayed-retry-type: failed messages use up their retries at once. Add the queue's settings to it, or narrow the pattern.
+{{- else if and $wins (eq $own.name (dig (trimSuffix ".retry" $own.name) "retryQueue" "" $.facts.described)) }}
+WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }}: failed messages do not come back from there. Narrow the pattern.
 {{- end }}
 {{- end }}
 {{- end }}
@@ -133,7 +137,8 @@ WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue 
 {{- $target := get $queues . | default dict -}}
 {{- $its := $target.deadLetter | default dict -}}
 {{- $limited := and (eq ($target.type | default "quorum") "quorum") (ne (int $target.deliveryLimit) -1) -}}
-{{- if and (hasKey $.Values.queues .) $limited (not (or $its.enabled $its.exchange $its.queue)) }}
+{{- $areRetries := eq $from ($target.retryQueue | default "") -}}
+{{- if and (hasKey $.Values.queues .) (not $areRetries) $limited (not (or $its.enabled $its.exchange $its.queue)) }}
 WARNING: queues.{{ . }} receives the dead letters of {{ $from }} and drops them if they fail again: set queues.{{ . }}.deliveryLimit to -1.
 {{- end }}
 {{- end }}

@@ -136,31 +136,14 @@
 {{- if eq (dig $.queue "type" "" $.root.Values.queues) "stream" }}
 - $worker.queue is {{ $.queue }}, but queues.{{ $.queue }}.type is stream, which workers cannot consume: use quorum
 {{- end }}
-{{- if lt (int .prefetch) (int .threads) }}
-- $worker.prefetch is {{ .prefetch }}, less than $worker.threads, {{ .threads }}: some threads would never get a message; raise prefetch
+{{- if and .prefetch (lt (int .prefetch) (int .concurrency)) }}
+- $worker.prefetch is {{ .prefetch }}, less than $worker.concurrency, {{ .concurrency }}: some handlers would never get a message; raise prefetch, or set it to 0
 {{- end }}
-{{- if lt (int .prefetch) (int .batch) }}
-- $worker.batch is {{ .batch }}, more than $worker.prefetch, {{ .prefetch }}: a batch could never fill; raise prefetch
-{{- end }}
-{{- /* Messages only come back from a retry queue that exists, expires them and dead-letters them. */}}
-{{- with .retryQueue }}
-{{- $queue := get $.root.Values.queues . | default dict }}
-{{- $arguments := $queue.arguments | default dict }}
-{{- $back := dig "deadLetter" "queue" $.queue $queue }}
-{{- if eq . $.queue }}
-- $worker.retryQueue is {{ . }}, which the worker consumes from: use a separate queue that dead-letters to it
-{{- else if not $.root.Values.broker.enabled }}
-{{- else if not (and $queue (eq ($queue.vhost | default "/") $.vhost)) }}
-- $worker.retryQueue is {{ . }}, which is not in queues for the virtual host {{ $.vhost }}: add it with messageTtl and deadLetter.queue, or use queue.retry on RabbitMQ 4.3 and later
-{{- else if not (or $queue.messageTtl (hasKey $arguments "x-message-ttl")) }}
-- $worker.retryQueue is {{ . }}, but queues.{{ . }}.messageTtl is not set: messages would stay there forever
-{{- else if not (or $queue.deadLetter (hasKey $arguments "x-dead-letter-exchange")) }}
-- $worker.retryQueue is {{ . }}, but queues.{{ . }}.deadLetter.queue is not set: expired messages would be dropped; set it to {{ $.queue }}
-{{- else if ne $back $.queue }}
-- $worker.retryQueue is {{ . }}, but queues.{{ . }}.deadLetter.queue is {{ $back }}: messages would not return to {{ $.queue }}
+{{- if and .prefetch (lt (int .prefetch) (int .batch)) }}
+- $worker.batch is {{ .batch }}, more than $worker.prefetch, {{ .prefetch }}: a batch could never fill; raise prefetch, or set it to 0
 {{- end }}
 {{- end }}
-{{- end }}
+{{- include "rabbitmq-workers.checks.retryQueue" . }}
 {{- end -}}
 
 {{/* Checks a worker's HPA or KEDA settings. */}}

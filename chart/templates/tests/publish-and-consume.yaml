@@ -2,8 +2,10 @@
 {{- $broker := .Values.broker -}}
 {{- if and .Values.tests.enabled .facts.workers -}}
 {{- $worker := first .facts.workers -}}
+{{- /* The worker refuses an MQ_CH, as a user's Secret may have, that contradicts MQ_QUEUE. */ -}}
 {{- $environment := include "rabbitmq-workers.worker.environment" (merge (dict "env" (dict
       "MQ_QUEUE" (include "rabbitmq-workers.testQueue" .)
+      "MQ_CH" ""
       "MQ_COUNT" 1
       "MQ_SECRETS_DIR" "/run/secrets/rabbitmq")) $worker) -}}
 {{- $scope := merge (dict "environment" $environment) $worker -}}

@@ -39,24 +39,22 @@ Usage: SCOPE
 {{- $unlessEmpty := dict -}}
 {{- if eq $.role "consumer" -}}
 {{- $own = dict
-      "MQ_PREFETCH" .prefetch
-      "MQ_MAX_BUFFER_BYTES" (include "rabbitmq-workers.bytes" .maxHeld)
-      "MQ_FAILURE_PAUSE" .failurePauseSeconds
-      "MQ_CONCURRENCY" .threads
       "MQ_POOL" .pool
       "MQ_HANDLER" .handler
       "MQ_BATCH_WAIT" .batchWaitSeconds
-      "MQ_RETRY_LIMIT" .retryLimit -}}
+      "MQ_DEAD_LETTER_TRACEBACK" .deadLetterTraceback -}}
+{{- range $name, $value := include "rabbitmq-workers.retries.variables" $ | fromYaml }}{{ $_ := set $own $name $value }}{{ end -}}
 {{- $unlessEmpty = dict
+      "MQ_CONCURRENCY" .concurrency
+      "MQ_PREFETCH" .prefetch
       "MQ_BATCH" .batch
       "MQ_HANDLER_TIMEOUT" .handlerTimeoutSeconds
-      "MQ_DEDUP" .dedup
-      "MQ_RETRY_QUEUE" .retryQueue -}}
+      "MQ_DEDUP" .dedup -}}
 {{- else -}}
 {{- $own = dict
       "MQ_RATE" .rate
       "MQ_SOURCE" .source
-      "MQ_MAX_UNCONFIRMED" .window
+      "MQ_MAX_UNCONFIRMED" .maxUnconfirmed
       "MQ_CONFIRM_TIMEOUT" .confirmTimeoutSeconds
       "MQ_MAX_BODY" (include "rabbitmq-workers.bytes" .maxBody) -}}
 {{- /* Named after the worker, because two workers may share a claim. */ -}}

@@ -10,7 +10,7 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   isJob               whether it stops when its source ends
   resume              where a producer stores its checkpoint: pod, volume or empty
   code                {key, text, suffix, configMap}: the module with its handler or source
-  settings            its environment variables, as strings
+  settings            its environment variables, as strings; added once the queues are described
 */}}
 {{- define "rabbitmq-workers.facts.workers" -}}
 {{- $workers := list
@@ -51,7 +51,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
       "isJob" (eq (get . "kind") "Job")
       "resume" (dig "resume" "type" "" . | replace "none" "")) $worker -}}
 {{- include "rabbitmq-workers.worker.code" $worker -}}
-{{- include "rabbitmq-workers.worker.settings" $worker -}}
 {{- $running = append $running $worker -}}
 {{- if and (eq .autoscaling.type "keda") (not .autoscaling.keda.authentication) }}{{ $scaled = $.Values.broker.enabled }}{{ end -}}
 {{- end -}}

@@ -18,10 +18,10 @@ def verdict() -> Verdict:
         return judge(*charts)
 
 
-def test_no_upgrade_fails_and_nobody_has_to_change_a_value(verdict: Verdict) -> None:
+def test_no_upgrade_fails_and_only_the_renamed_value_needs_a_change(verdict: Verdict) -> None:
     assert {"defaults", "ha", "minimal"} <= set(verdict.cases)
-    major = [change for change in verdict.changes if change.level is Level.MAJOR]
-    assert major == []
+    major = [change.field for change in verdict.changes if change.level is Level.MAJOR]
+    assert major == ["consumer.threads"]
     assert not verdict.is_refused
 
 

@@ -160,7 +160,7 @@ spec:
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqqueueunconsumed'
             summary: A queue has messages but no consumers
           expr: |-
-            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.](dead|helm-test)"}) > 0
+            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.](dead|retry|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{job="rabbitmq"}) == 0
           for: 15m
           labels:

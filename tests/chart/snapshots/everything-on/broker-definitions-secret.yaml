@@ -76,7 +76,7 @@ stringData:
             "dead-letter-strategy": "at-least-once",
             "delayed-retry-max": 30000,
             "delayed-retry-min": 500,
-            "delayed-retry-type": "failed",
+            "delayed-retry-type": "all",
             "delivery-limit": 5,
             "overflow": "reject-publish"
           },
@@ -102,8 +102,8 @@ stringData:
             "dead-letter-strategy": "at-least-once",
             "delayed-retry-max": 30000,
             "delayed-retry-min": 500,
-            "delayed-retry-type": "failed",
-            "delivery-limit": 5,
+            "delayed-retry-type": "all",
+            "delivery-limit": 10,
             "overflow": "reject-publish"
           },
           "name": "orders.urgent",

@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: d670b20b17806cfefdaddc31e7442af911e2b01aff4acf60c9ba085b20c01576
+        checksum/configmap: 946783544b2a0e42f1cbc21d7aeaac7d7f517bb214ba6c8d05a65714365a7b88
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 6bd2ba7451f46dee047edacefbcdf5d6d414e6406e6ba9b164ba44cd3b41593b
-        checksum/configmap: 94ae21d8df4d9f150dc6556082e8bd079229908eb9bc7e2b4bc632253dc1e0fb
+        checksum/configmap: a6286a36b22accbfdaa37f16691b17f4a38212e35babbdceb6bc06405cf9546f
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

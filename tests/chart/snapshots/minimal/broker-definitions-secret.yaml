@@ -21,7 +21,10 @@ stringData:
         {
           "apply-to": "quorum_queues",
           "definition": {
-            "delivery-limit": 20
+            "delayed-retry-max": 300000,
+            "delayed-retry-min": 10000,
+            "delayed-retry-type": "failed",
+            "delivery-limit": 25
           },
           "name": "test",
           "pattern": "^test$",

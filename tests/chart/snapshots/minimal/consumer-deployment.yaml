@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: d670b20b17806cfefdaddc31e7442af911e2b01aff4acf60c9ba085b20c01576
+        checksum/configmap: d6b6a25d2c04ba28f2f4e3a9d7c6873def975fc2d440d81fdca0eeaea41bd401
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

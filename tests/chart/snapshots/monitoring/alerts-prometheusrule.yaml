@@ -152,7 +152,7 @@ spec:
             runbook_url: 'docs/alerts.md#rabbitmqqueueunconsumed'
             summary: A queue has messages but no consumers
           expr: |-
-            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|helm-test)"}) > 0
+            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|retry|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{namespace="default",service="release-name-rabbitmq-workers-broker"}) == 0
           for: 15m
           labels:

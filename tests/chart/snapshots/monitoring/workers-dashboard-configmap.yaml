@@ -536,11 +536,69 @@ data:
           }
         },
         {
+          "id": 23,
+          "type": "timeseries",
+          "title": "Dead letters",
+          "description": "Messages that consumers gave up on. With annotated=false, the dead letter does not record its cause",
+          "datasource": {"type": "prometheus", "uid": "${datasource}"},
+          "gridPos": {"x": 16, "y": 23, "w": 8, "h": 8},
+          "fieldConfig": {
+            "defaults": {
+              "unit": "cps",
+              "min": 0,
+              "custom": {"lineWidth": 1, "fillOpacity": 10, "showPoints": "never", "spanNulls": false}
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "datasource": {"type": "prometheus", "uid": "${datasource}"},
+              "expr": "sum by (worker, annotated) (rate(workers_dead_lettered_total{job=\"$job\",worker=~\"$worker\"}[$__rate_interval]))",
+              "legendFormat": "{{worker}} annotated={{annotated}}",
+              "refId": "A",
+              "range": true
+            }
+          ],
+          "options": {
+            "legend": {"displayMode": "list", "placement": "bottom", "showLegend": true},
+            "tooltip": {"mode": "multi", "sort": "desc"}
+          }
+        },
+        {
+          "id": 24,
+          "type": "timeseries",
+          "title": "Throttled pods",
+          "description": "Pods that slow down first attempts, after ten failures in a row",
+          "datasource": {"type": "prometheus", "uid": "${datasource}"},
+          "gridPos": {"x": 0, "y": 31, "w": 8, "h": 8},
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "custom": {"lineWidth": 1, "fillOpacity": 10, "showPoints": "never", "spanNulls": false}
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "datasource": {"type": "prometheus", "uid": "${datasource}"},
+              "expr": "sum by (worker) (workers_throttled{job=\"$job\",worker=~\"$worker\"})",
+              "legendFormat": "{{worker}}",
+              "refId": "A",
+              "range": true
+            }
+          ],
+          "options": {
+            "legend": {"displayMode": "list", "placement": "bottom", "showLegend": true},
+            "tooltip": {"mode": "multi", "sort": "desc"}
+          }
+        },
+        {
           "id": 18,
           "type": "row",
           "title": "Pods",
           "collapsed": false,
-          "gridPos": {"x": 0, "y": 31, "w": 24, "h": 1},
+          "gridPos": {"x": 0, "y": 39, "w": 24, "h": 1},
           "panels": []
         },
         {
@@ -549,7 +607,7 @@ data:
           "title": "Ready",
           "description": "1 if the pod can publish or consume",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
-          "gridPos": {"x": 0, "y": 32, "w": 8, "h": 8},
+          "gridPos": {"x": 0, "y": 40, "w": 8, "h": 8},
           "fieldConfig": {
             "defaults": {
               "unit": "short",
@@ -578,7 +636,7 @@ data:
           "title": "Disconnects",
           "description": "By reason",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
-          "gridPos": {"x": 8, "y": 32, "w": 8, "h": 8},
+          "gridPos": {"x": 8, "y": 40, "w": 8, "h": 8},
           "fieldConfig": {
             "defaults": {
               "unit": "cps",
@@ -607,7 +665,7 @@ data:
           "title": "CPU",
           "description": "CPU cores used by each pod",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
-          "gridPos": {"x": 16, "y": 32, "w": 8, "h": 8},
+          "gridPos": {"x": 16, "y": 40, "w": 8, "h": 8},
           "fieldConfig": {
             "defaults": {
               "unit": "short",
@@ -636,7 +694,7 @@ data:
           "title": "Memory",
           "description": "Resident memory of a pod",
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
-          "gridPos": {"x": 0, "y": 40, "w": 8, "h": 8},
+          "gridPos": {"x": 0, "y": 48, "w": 8, "h": 8},
           "fieldConfig": {
             "defaults": {
               "unit": "bytes",

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: d670b20b17806cfefdaddc31e7442af911e2b01aff4acf60c9ba085b20c01576
+        checksum/configmap: 946783544b2a0e42f1cbc21d7aeaac7d7f517bb214ba6c8d05a65714365a7b88
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

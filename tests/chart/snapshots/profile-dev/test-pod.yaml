@@ -22,6 +22,8 @@ spec:
         - workers
         - consume
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -69,6 +71,8 @@ spec:
         - --queues
         - '%2F/test=quorum'
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -105,6 +109,8 @@ spec:
         - workers
         - produce
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME

@@ -14,21 +14,17 @@ data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'false'
   MQ_BATCH_WAIT: '0.1'
-  MQ_CONCURRENCY: '1'
   MQ_CONNECT_TIMEOUT: '10'
-  MQ_FAILURE_PAUSE: '30'
+  MQ_DEAD_LETTER_TRACEBACK: 'true'
   MQ_HANDLER: workers.handlers:log_message
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
-  MQ_MAX_BUFFER_BYTES: '67108864'
   MQ_POOL: threads
-  MQ_PREFETCH: '100'
   MQ_QUEUE: test
   MQ_RECONNECT_WAIT: '30'
   MQ_REFUSAL_GRACE: '180'
-  MQ_RETRY_LIMIT: '20'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'
   MQ_TRACE: 'false'

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: d670b20b17806cfefdaddc31e7442af911e2b01aff4acf60c9ba085b20c01576
+        checksum/configmap: c75c0b446bcc46afe662108f80af6ea123a855de9086b3d4e70df858e313c907
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

@@ -22,6 +22,8 @@ spec:
         - workers
         - consume
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -58,6 +60,8 @@ spec:
         - workers
         - verify
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -92,6 +96,8 @@ spec:
         - workers
         - produce
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME

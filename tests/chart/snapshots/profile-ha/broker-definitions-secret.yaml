@@ -54,7 +54,10 @@ stringData:
           "definition": {
             "dead-letter-exchange": "test.dead",
             "dead-letter-strategy": "at-least-once",
-            "delivery-limit": 20,
+            "delayed-retry-max": 300000,
+            "delayed-retry-min": 10000,
+            "delayed-retry-type": "failed",
+            "delivery-limit": 25,
             "overflow": "reject-publish"
           },
           "name": "test",

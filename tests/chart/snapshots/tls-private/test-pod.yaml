@@ -22,6 +22,8 @@ spec:
         - workers
         - consume
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -81,6 +83,8 @@ spec:
         - '15672'
         - '15692'
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -125,6 +129,8 @@ spec:
         - workers
         - produce
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME

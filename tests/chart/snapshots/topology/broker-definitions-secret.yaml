@@ -47,6 +47,14 @@ stringData:
         },
         {
           "arguments": {},
+          "destination": "thumbnails.dead",
+          "destination_type": "queue",
+          "routing_key": "",
+          "source": "thumbnails.dead",
+          "vhost": "/"
+        },
+        {
+          "arguments": {},
           "destination": "orders",
           "destination_type": "queue",
           "routing_key": "order.*",
@@ -97,6 +105,15 @@ stringData:
           "durable": true,
           "internal": false,
           "name": "test.dead",
+          "type": "fanout",
+          "vhost": "/"
+        },
+        {
+          "arguments": {},
+          "auto_delete": false,
+          "durable": true,
+          "internal": false,
+          "name": "thumbnails.dead",
           "type": "fanout",
           "vhost": "/"
         },
@@ -213,11 +230,49 @@ stringData:
           "definition": {
             "dead-letter-exchange": "test.dead",
             "dead-letter-strategy": "at-least-once",
-            "delivery-limit": 20,
+            "delayed-retry-max": 1,
+            "delayed-retry-min": 1,
+            "delayed-retry-type": "failed",
+            "delivery-limit": 25,
             "overflow": "reject-publish"
           },
           "name": "test",
           "pattern": "^test$",
+          "priority": 0,
+          "vhost": "/"
+        },
+        {
+          "apply-to": "quorum_queues",
+          "definition": {
+            "delivery-limit": -1
+          },
+          "name": "thumbnails.dead",
+          "pattern": "^thumbnails\\.dead$",
+          "priority": 0,
+          "vhost": "/"
+        },
+        {
+          "apply-to": "classic_queues",
+          "definition": {
+            "dead-letter-exchange": "thumbnails.dead",
+            "overflow": "reject-publish"
+          },
+          "name": "thumbnails",
+          "pattern": "^thumbnails$",
+          "priority": 0,
+          "vhost": "/"
+        },
+        {
+          "apply-to": "quorum_queues",
+          "definition": {
+            "dead-letter-exchange": "",
+            "dead-letter-routing-key": "thumbnails",
+            "dead-letter-strategy": "at-least-once",
+            "message-ttl": 1000,
+            "overflow": "reject-publish"
+          },
+          "name": "thumbnails.retry",
+          "pattern": "^thumbnails\\.retry$",
           "priority": 0,
           "vhost": "/"
         }
@@ -305,6 +360,34 @@ stringData:
           "auto_delete": false,
           "durable": true,
           "name": "test.helm-test",
+          "vhost": "/"
+        },
+        {
+          "arguments": {
+            "x-queue-type": "classic"
+          },
+          "auto_delete": false,
+          "durable": true,
+          "name": "thumbnails",
+          "vhost": "/"
+        },
+        {
+          "arguments": {
+            "x-delivery-limit": -1,
+            "x-queue-type": "quorum"
+          },
+          "auto_delete": false,
+          "durable": true,
+          "name": "thumbnails.dead",
+          "vhost": "/"
+        },
+        {
+          "arguments": {
+            "x-queue-type": "quorum"
+          },
+          "auto_delete": false,
+          "durable": true,
+          "name": "thumbnails.retry",
           "vhost": "/"
         },
         {

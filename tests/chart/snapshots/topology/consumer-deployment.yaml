@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 78194fe08de375c3979cadbc235e4e36ab66a70c8327af7eb91d7f9c0d1aeba6
+        checksum/configmap: 3371e25a9daf5cb678e720e0df1e27e782fa4da638bd91a34327621c74bbe107
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

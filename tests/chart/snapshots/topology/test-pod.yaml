@@ -22,6 +22,8 @@ spec:
         - workers
         - consume
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -68,7 +70,10 @@ spec:
         - admin
         - --queues
         - '%2F/test=quorum'
+        - '%2F/thumbnails=classic'
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -105,6 +110,8 @@ spec:
         - workers
         - produce
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME

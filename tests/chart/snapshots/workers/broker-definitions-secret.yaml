@@ -88,7 +88,10 @@ stringData:
           "definition": {
             "dead-letter-exchange": "invoices.dead",
             "dead-letter-strategy": "at-least-once",
-            "delivery-limit": 20,
+            "delayed-retry-max": 300000,
+            "delayed-retry-min": 10000,
+            "delayed-retry-type": "failed",
+            "delivery-limit": 25,
             "overflow": "reject-publish"
           },
           "name": "invoices",
@@ -111,7 +114,10 @@ stringData:
           "definition": {
             "dead-letter-exchange": "mails.dead",
             "dead-letter-strategy": "at-least-once",
-            "delivery-limit": 20,
+            "delayed-retry-max": 300000,
+            "delayed-retry-min": 10000,
+            "delayed-retry-type": "failed",
+            "delivery-limit": 25,
             "overflow": "reject-publish"
           },
           "name": "mails",
@@ -134,7 +140,10 @@ stringData:
           "definition": {
             "dead-letter-exchange": "test.dead",
             "dead-letter-strategy": "at-least-once",
-            "delivery-limit": 20,
+            "delayed-retry-max": 300000,
+            "delayed-retry-min": 10000,
+            "delayed-retry-type": "failed",
+            "delivery-limit": 25,
             "overflow": "reject-publish"
           },
           "name": "test",

@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 5703b5a574870030236b02a14fc7519847db46acaf7edcb154de654e431e77cc
+        checksum/configmap: d496267e9e978b1e953641699579b38ccd91179fa8ee4eedd91c2d27251871e9
       labels:
         app.kubernetes.io/component: mails
         app.kubernetes.io/instance: release-name

@@ -22,6 +22,8 @@ spec:
         - workers
         - consume
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -71,6 +73,8 @@ spec:
         - '%2F/invoices=quorum'
         - '%2F/mails=quorum'
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME
@@ -107,6 +111,8 @@ spec:
         - workers
         - produce
       env:
+        - name: MQ_CH
+          value: ''
         - name: MQ_COUNT
           value: '1'
         - name: MQ_NAME

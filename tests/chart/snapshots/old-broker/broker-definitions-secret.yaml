@@ -1,0 +1,161 @@
+apiVersion: v1
+kind: Secret
+metadata:
+  name: release-name-rabbitmq-workers-broker-definitions
+  labels:
+    app.kubernetes.io/component: broker
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+stringData:
+  policies.json: |
+    {
+      "policies": []
+    }
+  topology.json: |
+    {
+      "bindings": [
+        {
+          "arguments": {},
+          "destination": "test.dead",
+          "destination_type": "queue",
+          "routing_key": "",
+          "source": "test.dead",
+          "vhost": "/"
+        }
+      ],
+      "exchanges": [
+        {
+          "arguments": {},
+          "auto_delete": false,
+          "durable": true,
+          "internal": false,
+          "name": "test.dead",
+          "type": "fanout",
+          "vhost": "/"
+        }
+      ],
+      "policies": [
+        {
+          "apply-to": "quorum_queues",
+          "definition": {
+            "dead-letter-exchange": "test.dead",
+            "dead-letter-strategy": "at-least-once",
+            "delivery-limit": 25,
+            "overflow": "reject-publish"
+          },
+          "name": "test",
+          "pattern": "^test$",
+          "priority": 0,
+          "vhost": "/"
+        },
+        {
+          "apply-to": "quorum_queues",
+          "definition": {
+            "dead-letter-exchange": "",
+            "dead-letter-routing-key": "test",
+            "dead-letter-strategy": "at-least-once",
+            "message-ttl": 105000,
+            "overflow": "reject-publish"
+          },
+          "name": "test.retry",
+          "pattern": "^test\\.retry$",
+          "priority": 0,
+          "vhost": "/"
+        }
+      ],
+      "queues": [
+        {
+          "arguments": {
+            "x-queue-type": "quorum"
+          },
+          "auto_delete": false,
+          "durable": true,
+          "name": "letters",
+          "vhost": "/"
+        },
+        {
+          "arguments": {
+            "x-queue-type": "quorum"
+          },
+          "auto_delete": false,
+          "durable": true,
+          "name": "test",
+          "vhost": "/"
+        },
+        {
+          "arguments": {
+            "x-queue-type": "quorum"
+          },
+          "auto_delete": false,
+          "durable": true,
+          "name": "test.dead",
+          "vhost": "/"
+        },
+        {
+          "arguments": {
+            "x-queue-type": "quorum"
+          },
+          "auto_delete": false,
+          "durable": true,
+          "name": "test.retry",
+          "vhost": "/"
+        }
+      ]
+    }
+  user-administrator.json: |
+    {
+      "permissions": [
+        {
+          "configure": ".*",
+          "read": ".*",
+          "user": "@username@",
+          "vhost": "/",
+          "write": ".*"
+        }
+      ],
+      "users": [
+        {
+          "name": "@username@",
+          "password": "@password@",
+          "tags": [
+            "administrator"
+          ]
+        }
+      ],
+      "vhosts": [
+        {
+          "name": "/"
+        }
+      ]
+    }
+  user-administrator.name: admin
+  user-worker.json: |
+    {
+      "permissions": [
+        {
+          "configure": "^$",
+          "read": ".*",
+          "user": "@username@",
+          "vhost": "/",
+          "write": ".*"
+        }
+      ],
+      "users": [
+        {
+          "name": "@username@",
+          "password": "@password@",
+          "tags": []
+        }
+      ],
+      "vhosts": [
+        {
+          "name": "/"
+        }
+      ]
+    }
+  user-worker.name: worker
+type: Opaque

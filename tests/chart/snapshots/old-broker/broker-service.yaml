@@ -1,0 +1,31 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: release-name-rabbitmq-workers-broker
+  labels:
+    app.kubernetes.io/component: broker
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+spec:
+  ports:
+    - name: amqp
+      appProtocol: amqp
+      port: 5672
+      targetPort: amqp
+    - name: management
+      appProtocol: http
+      port: 15672
+      targetPort: management
+    - name: metrics
+      appProtocol: http
+      port: 15692
+      targetPort: metrics
+  selector:
+    app.kubernetes.io/component: broker
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/name: rabbitmq-workers
+  type: ClusterIP

@@ -1,0 +1,26 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: release-name-rabbitmq-workers-broker-nodes
+  labels:
+    app.kubernetes.io/component: broker
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+spec:
+  clusterIP: None
+  ports:
+    - name: epmd
+      port: 4369
+      targetPort: epmd
+    - name: distribution
+      port: 25672
+      targetPort: distribution
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/component: broker
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/name: rabbitmq-workers
