@@ -20,5 +20,5 @@ for file in files:
 
 with pika.Connection(pika.URLParameters(os.environ["MQ_URL"])) as connection:
     channel = connection.channel()
-    channel.queue_declare(f"{name}.dead", durable=True, arguments=quorum)
+    channel.queue_declare(f"{name}.dead", durable=True, arguments=quorum | {"x-delivery-limit": -1})
     channel.queue_declare(name, durable=True, arguments=arguments)

@@ -91,8 +91,8 @@ run:
   helm push: tests/tools/publish/test_registry.py::test_what_is_pushed_is_what_helm_pushes_of_the_same_file
   helm verify: tests/tools/publish/test_provenance.py::test_what_is_signed_is_verified_by_both_helms_and_by_chartproof
   helm unittest chart: tests/pages/test_followed.py::test_coming_from_helm_unittest
-  kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers redrive test.dead --dry-run: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
-  kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers redrive test.dead: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
+  kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers dead list test: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
+  kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers dead redrive test: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
   rabbitmqctl delete_queue: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
   kubectl rollout restart: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
   kubectl logs job/<fullname>-upgrade-guard: tests/cluster/test_upgrade.py::test_an_older_rabbitmq_is_refused_before_a_broker_is_touched

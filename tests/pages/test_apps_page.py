@@ -89,7 +89,7 @@ def test_a_handler_of_ones_own_is_checked_and_run(
         r"^```python\n# orders\.py\n(.*?)^```$", PAGE.read_text("utf-8"), re.M | re.S
     )
     (tmp_path / "orders.py").write_text(handler)
-    checked = run(f"PYTHONPATH=.:$PYTHONPATH {typed('workers check')}", tmp_path)
+    checked = run(f"PYTHONPATH=.:$PYTHONPATH {typed('workers check ')}", tmp_path)
     assert checked.code == 0, checked.printed
     assert "ack" in checked.printed
     with queue.channel() as channel:
@@ -116,6 +116,6 @@ def test_a_release_is_looked_at(
     for name in ("username", "password"):
         (tmp_path / name).write_text("guest")
     command = typed("workers check-upgrade").replace("http://broker:15672", management)
-    guarded = run(command.replace("/run/secrets/rabbitmq", str(tmp_path)), tmp_path)
-    assert guarded.code == 0, guarded.printed
-    assert "can be upgraded to" in guarded.printed
+    checked = run(command.replace("/run/secrets/rabbitmq", str(tmp_path)), tmp_path)
+    assert checked.code == 0, checked.printed
+    assert "can be upgraded to" in checked.printed

@@ -20,7 +20,7 @@ from chartproof.render import render
 from tests.pages.commands import commands
 from tests.pages.guide import File, follow, steps
 from tests.support.tools import HELM4
-from workers.health import ConsumerMetrics, Metrics, ProducerMetrics
+from workers.metrics import ConsumerMetrics, Metrics, ProducerMetrics
 from workers.shutdown import Exit
 from workers.testing import consume, produce
 
@@ -31,7 +31,7 @@ ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/workers.md").read_text("utf-8")
 INSTALL = "1. Install"
 QUEUES = ("orders", "orders.dead")
-GAUGES = {"workers_unconfirmed", "workers_in_flight", "workers_concurrency", "workers_paused"}
+GAUGES = {"workers_unconfirmed", "workers_in_flight", "workers_concurrency", "workers_throttled"}
 """Those that a producer and a consumer add themselves."""
 
 
@@ -138,7 +138,7 @@ def exports() -> list[tuple[str, str]]:
         for line in re.findall(r"^export (.*)$", PAGE, re.M)
         for name, text in re.findall(r"(MQ_\w+)=(\S+)", line)
     ]
-    assert len(found) == 4
+    assert len(found) == 7
     return found
 
 

@@ -15,4 +15,4 @@ def send(address: str) -> None:
 def handle(message: Message) -> None:
     address = message.body.decode()
     send(address)  # no loop and no sleep: an exception triggers a retry
-    print(f"sent to {address} on attempt {message.headers.get('x-delivery-count', 0) + 1}")
+    print(f"sent to {address} on attempt {message.attempt}")
