@@ -65,6 +65,7 @@ run:
   make soak-workers SECONDS=600 SEED=1: tests/pages/test_make.py::test_make_soak_workers_loses_nothing_in_a_few_seconds
   make faults: tests/pages/test_make.py::test_make_runs_what_is_named
   make bench-tools: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
+  make bench-bad-deploy: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   make bench-move: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   make bench-workers: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   pip install ./apps: tests/pages/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans

@@ -72,7 +72,15 @@ def test_github_runs_a_command_that_there_is() -> None:
 
 
 @pytest.mark.parametrize(
-    "name", ["bench-tools", "bench-render", "bench-move", "bench-workers", "mutate-rules"]
+    "name",
+    [
+        "bench-tools",
+        "bench-render",
+        "bench-move",
+        "bench-bad-deploy",
+        "bench-workers",
+        "mutate-rules",
+    ],
 )
 def test_a_program_is_where_make_runs_it(name: str) -> None:
     _, _, command = make("--dry-run", name).partition(" -m ")

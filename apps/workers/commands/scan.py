@@ -95,8 +95,10 @@ class Scan:
         return int(self.link.call(Channel.queue_declare, self.queue, passive=True).message_count)
 
     def _note_at_risk(self, batch: list[Received]) -> None:
+        # Before RabbitMQ 4.3, giving a message back is itself a failed delivery.
+        least = AT_RISK if self.link.session.version >= (4, 3) else 0
         for each in batch:
-            if read_count(each.properties.headers or {}, DELIVERY_COUNT) >= AT_RISK:
+            if read_count(each.properties.headers or {}, DELIVERY_COUNT) >= least:
                 self._at_risk[each.method.delivery_tag] = each
 
     def _give_back(self) -> None:
@@ -148,6 +150,6 @@ class Scan:
         self.not_returned = max(0, missing - restored)
         detail = (
             "another reader took them, or the queue's delivery limit dropped them;"
-            " give a dead-letter queue the delivery limit -1"
+            " give a dead-letter queue the delivery limit -1, or none on RabbitMQ 3"
         )
         logs.event("not_returned", logging.WARNING, count=missing, restored=restored, detail=detail)

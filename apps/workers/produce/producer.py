@@ -54,7 +54,7 @@ class Pace:
         if self._rate:
             self._next = max(self._next, now - MAX_LAG) + count / self._rate
 
-    def asked(self, now: float) -> int:
+    def expected(self, now: float) -> int:
         """Return how many messages were due since the start; 0 without a limit."""
         return int((now - self._start) * self._rate) + 1 if self._rate else 0
 
@@ -123,13 +123,13 @@ class Producer(Role):
         self._instance = instance
         self._audited = 0
         self._ticked_at = monotonic()
-        self._asked = 0
+        self._expected = 0
         metrics.gauge("unconfirmed", "Messages not confirmed yet", lambda: len(self._publisher))
 
     @property
     def in_flight(self) -> int:
         """How many messages have left the source and are not confirmed."""
-        return len(self._publisher) + self._reader.at_hand
+        return len(self._publisher) + self._reader.buffered
 
     @property
     def failure(self) -> str | None:
@@ -153,7 +153,7 @@ class Producer(Role):
         self._session = session
         self._timer_is_set = False
         self._publisher.attach(session.channel, ready)
-        self._reader.tell(lambda: session.call_threadsafe(self._publish))
+        self._reader.set_callback(lambda: session.call_threadsafe(self._publish))
 
     def tick(self) -> None:
         """Resume after a backoff, and enforce the confirm timeout."""
@@ -179,7 +179,7 @@ class Producer(Role):
 
     def end(self) -> None:
         """Keep unconfirmed messages for the next session."""
-        self._reader.tell(None)
+        self._reader.set_callback(None)
         self._session = None
         if lost := len(self._publisher.unconfirmed):
             logs.event("unconfirmed", logging.WARNING, messages=lost)
@@ -239,7 +239,7 @@ class Producer(Role):
         now = monotonic()
         confirmed = [each for each in answered if each.error is None]
         if confirmed:
-            self._reader.let_go(sum(len(each.message.body) for each in confirmed))
+            self._reader.release(sum(len(each.message.body) for each in confirmed))
             self._metrics.confirmed.inc(len(confirmed))
             self._metrics.confirm_seconds.observe(now - confirmed[0].sent_at)
         if len(confirmed) < len(answered):
@@ -269,9 +269,9 @@ class Producer(Role):
         """Update the metrics for expected messages and blocked time."""
         passed, self._ticked_at = now - self._ticked_at, now
         if not self._reader.over:
-            asked = self._pace.asked(now)
-            self._metrics.expected.inc(asked - self._asked)
-            self._asked = asked
+            expected = self._pace.expected(now)
+            self._metrics.expected.inc(expected - self._expected)
+            self._expected = expected
         if self._session is not None and self._session.blocked:
             self._metrics.backpressure_seconds.labels("blocked").inc(passed)
         elif self._backpressure.is_on(now):

@@ -148,7 +148,7 @@ CLOSE_WITHIN = 1.0
 class SourceReader:
     """Reads a source in a thread, numbering its messages from `after` + 1 to `limit` (0: no end).
 
-    It buffers up to `ahead` messages and `most_bytes`. A list is read whole, and reading continues
+    It buffers up to `ahead` messages and `max_bytes`. A list is read whole, and reading continues
     once it is confirmed.
     """
 
@@ -160,7 +160,7 @@ class SourceReader:
         limit: int = 0,
         after: int = 0,
         has_position: bool = False,
-        most_bytes: float = inf,
+        max_bytes: float = inf,
     ) -> None:
         self.taken = after
         """The number of the last message that was taken."""
@@ -171,9 +171,9 @@ class SourceReader:
         self._ahead = ahead
         self._limit = limit
         self._has_position = has_position
-        self._most_bytes = most_bytes
+        self._max_bytes = max_bytes
         self._bytes_read = 0
-        self._bytes_let_go = 0
+        self._bytes_released = 0
         self._read = after
         self._confirmed = after
         self._messages: deque[Outgoing] = deque()
@@ -182,13 +182,13 @@ class SourceReader:
         self._stopped = False
         self._closed = False
         self._ended = False
-        self._news: Callable[[], None] | None = None
-        self._news_lock = Lock()
+        self._callback: Callable[[], None] | None = None
+        self._callback_lock = Lock()
         self._reader = Thread(target=self._run, name="source", daemon=True)
         self._reader.start()
 
     @property
-    def at_hand(self) -> int:
+    def buffered(self) -> int:
         """How many buffered messages an exit would lose. A resumable source loses none."""
         return 0 if self._has_position else len(self._messages)
 
@@ -209,11 +209,11 @@ class SourceReader:
         self._confirmed = self.taken
         self._change.set()
 
-    def let_go(self, size: int) -> None:
+    def release(self, size: int) -> None:
         """Free `size` bytes of confirmed bodies."""
-        self._bytes_let_go += size
+        self._bytes_released += size
         # Check after the update, to see concurrent reads. Waking the reader is costly.
-        if self._bytes_read - self._bytes_let_go + size >= self._most_bytes:
+        if self._bytes_read - self._bytes_released + size >= self._max_bytes:
             self._change.set()
 
     def stop(self) -> None:
@@ -222,10 +222,10 @@ class SourceReader:
             self._stopped = True
         self._change.set()
 
-    def tell(self, news: Callable[[], None] | None) -> None:
+    def set_callback(self, callback: Callable[[], None] | None) -> None:
         """Atomically replace the callback that the reader calls for new messages and at the end."""
-        with self._news_lock:
-            self._news = news
+        with self._callback_lock:
+            self._callback = callback
 
     def close(self) -> None:
         """Wait up to CLOSE_WITHIN seconds for the reader to close the source."""
@@ -239,14 +239,14 @@ class SourceReader:
 
     @property
     def _has_room(self) -> bool:
-        held = self._bytes_read - self._bytes_let_go
-        return len(self._messages) < self._ahead and held < self._most_bytes
+        held = self._bytes_read - self._bytes_released
+        return len(self._messages) < self._ahead and held < self._max_bytes
 
     def _run(self) -> None:
         try:
             given = iter(self._given)
             for item in given:
-                if not self._hand_over(item):
+                if not self._buffer(item):
                     break
             if close := getattr(given, "close", None):
                 close()  # Run the generator's `finally` blocks.
@@ -259,7 +259,7 @@ class SourceReader:
             self._ended = True
             self._notify()
 
-    def _hand_over(self, item: object) -> bool:
+    def _buffer(self, item: object) -> bool:
         """Buffer a message, or a list until it is confirmed. Returns True to keep reading."""
         items = item if isinstance(item, list) else [item]
         made: list[Outgoing] = []
@@ -291,9 +291,9 @@ class SourceReader:
                 self._change.wait()
 
     def _notify(self) -> None:
-        with self._news_lock:
-            if self._news is not None:
-                self._news()
+        with self._callback_lock:
+            if self._callback is not None:
+                self._callback()
 
     def _fail(self, why: str) -> None:
         if 0 < self._limit <= self._read:

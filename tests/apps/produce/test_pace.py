@@ -68,8 +68,8 @@ def test_a_message_is_due_exactly_when_there_is_no_wait(rate: float, now: float)
 
 def test_target_message_count_grows_while_nothing_is_sent() -> None:
     pace = Pace(100, now=5)
-    assert [pace.asked(now) for now in (5, 5.5, 65)] == [1, 51, 6001]
-    assert Pace(0, now=5).asked(65) == 0
+    assert [pace.expected(now) for now in (5, 5.5, 65)] == [1, 51, 6001]
+    assert Pace(0, now=5).expected(65) == 0
 
 
 @pytest.mark.needs("broker")

@@ -45,7 +45,7 @@ def counted(seen: list[int]) -> Iterator[str]:
 
 def test_sequence_numbers_continue_from_resume_position() -> None:
     source = reader(["a", "b"], after=5)
-    wait_until(lambda: source.at_hand == 2)
+    wait_until(lambda: source.buffered == 2)
     assert [(each.sequence, each.id, each.body) for each in source.take(9)] == [
         (6, "a-6", b"a"),
         (7, "a-7", b"b"),
@@ -62,32 +62,32 @@ def test_reader_resumed_at_limit_yields_nothing() -> None:
 def test_resumable_source_messages_do_not_count_as_buffered() -> None:
     source = SourceReader(["a"], made, ahead=5, has_position=True)
     wait_until(lambda: source.take(0) == [] and not source.over)
-    assert source.at_hand == 0
+    assert source.buffered == 0
     assert take_all(source) == [b"a"]
 
 
 def test_read_ahead_is_bounded() -> None:
     seen: list[int] = []
     source = reader(counted(seen))
-    wait_until(lambda: source.at_hand == 5)
+    wait_until(lambda: source.buffered == 5)
     sleep(0.05)
     assert len(seen) == 5
     assert len(source.take(3)) == 3
-    wait_until(lambda: source.at_hand == 5)
+    wait_until(lambda: source.buffered == 5)
     assert [each.body for each in source.take(9)] == [b"3", b"4", b"5", b"6", b"7"]
     source.close()
 
 
 def test_reader_pauses_at_byte_limit_until_messages_are_confirmed() -> None:
-    source = SourceReader(["a" * 6, "b" * 6, "c" * 6, "d"], made, ahead=5, most_bytes=10)
-    wait_until(lambda: source.at_hand == 2)
+    source = SourceReader(["a" * 6, "b" * 6, "c" * 6, "d"], made, ahead=5, max_bytes=10)
+    wait_until(lambda: source.buffered == 2)
     taken = source.take(9)
     sleep(0.05)
     assert [each.body[:1] for each in taken] == [b"a", b"b"]
-    assert source.at_hand == 0
-    source.let_go(6)
-    wait_until(lambda: source.at_hand == 1)
-    source.let_go(6)
+    assert source.buffered == 0
+    source.release(6)
+    wait_until(lambda: source.buffered == 1)
+    source.release(6)
     assert take_all(source) == [b"c" * 6, b"d"]
 
 
@@ -113,14 +113,14 @@ def noting(*lists: list[str], noted: list[int]) -> Iterator[list[str]]:
 def test_source_resumes_only_after_whole_batch_is_confirmed() -> None:
     noted: list[int] = []
     source = reader(noting(["a", "b"], ["c"], noted=noted), ahead=1)
-    wait_until(lambda: source.at_hand == 2)
+    wait_until(lambda: source.buffered == 2)
     source.take(1)
     source.confirm()
     source.take(1)
     sleep(0.05)
     assert noted == []
     source.confirm()
-    wait_until(lambda: source.at_hand == 1)
+    wait_until(lambda: source.buffered == 1)
     assert noted == [2]
     source.take(1)
     source.confirm()
@@ -145,7 +145,7 @@ def test_listener_is_notified_when_empty_reader_gets_message() -> None:
         yield "late"
 
     source = reader(late())
-    source.tell(news.set)
+    source.set_callback(news.set)
     assert source.take(5) == []
     go.set()
     assert news.wait(PATIENCE)
@@ -160,17 +160,17 @@ def test_removed_listener_is_not_notified() -> None:
         yield "late"
 
     source = reader(late())
-    source.tell(lambda: heard.append("news"))
-    source.tell(None)
+    source.set_callback(lambda: heard.append("news"))
+    source.set_callback(None)
     go.set()
-    wait_until(lambda: source.at_hand)
+    wait_until(lambda: source.buffered)
     assert heard == []
 
 
 def test_stop_keeps_buffered_messages_and_reads_no_more() -> None:
     seen: list[int] = []
     source = reader(counted(seen), ahead=3)
-    wait_until(lambda: source.at_hand == 3)
+    wait_until(lambda: source.buffered == 3)
     source.stop()
     assert not source.over
     assert take_all(source) == [b"0", b"1", b"2"]
