@@ -108,5 +108,5 @@ def test_make_soak_workers_loses_nothing_in_a_few_seconds() -> None:
 @pytest.mark.slow
 def test_make_coverage_tells_what_the_tests_that_are_named_run(clone: Path) -> None:
     told = make("coverage", "ONLY=tests/apps/consume/test_dedup.py", folder=clone)
-    assert re.search(r"^apps/workers/consume/deadline.py +\d+ +\d+", told, re.M)
+    assert re.search(r"^apps/workers/consume/runners/deadline.py +\d+ +\d+", told, re.M)
     assert "apps/workers/dedup.py" not in told, "what is whole is not listed"

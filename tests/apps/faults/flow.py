@@ -45,7 +45,9 @@ class Flow:
 
     def starts(self, **variables: Any) -> tuple[WorkerProcess, WorkerProcess]:
         """Start one of each, and wait until messages flow."""
-        producer, consumer = self.produce(**variables), self.consume()
+        # At the default prefetch, a consumer can't keep up with a producer without a rate limit.
+        prefetch = 100 if variables.get("rate") == 0 else ""
+        producer, consumer = self.produce(**variables), self.consume(prefetch=prefetch)
         producer.wait_for("confirmed")
         consumer.until(lambda: len(consumer.handled) >= FIRST, f"{FIRST} messages")
         return producer, consumer
@@ -94,7 +96,8 @@ class Flow:
 
     def handled(self) -> Counter[str]:
         """Return how often each message was handled."""
-        return sum((each.handled for each in self.consumers), Counter())
+        # A copy is atomic, and the workers' lines keep arriving in other threads.
+        return sum((each.handled.copy() for each in self.consumers), Counter())
 
     def _dead_letters(self) -> Counter[str]:
         try:

@@ -82,7 +82,7 @@ class Crowd:
 
     def handled(self) -> Counter[str]:
         """Return how often each id was handled."""
-        return sum((each.handled for each in self._all("consume")), Counter())
+        return sum((each.handled.copy() for each in self._all("consume")), Counter())
 
     def lost(self) -> set[str]:
         """Return what was confirmed and not handled."""
