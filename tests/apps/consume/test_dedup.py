@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import asyncio
+from concurrent.futures import Future
+from typing import Any
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.apps.places import told
-from workers import dedup
+from workers import Message, dedup
 from workers.dedup import Recent
 from workers.errors import ConfigError
 
@@ -69,3 +73,18 @@ def test_invalid_dedup_spec_raises_descriptive_config_error(spec: str, fault: st
     with pytest.raises(ConfigError) as caught:
         dedup.load(spec)
     assert told(caught.value) == f"MQ_DEDUP={spec}: {fault}"
+
+
+def test_only_repeated_messages_with_a_recorded_id_are_skipped() -> None:
+    store = Recent()
+    first, again, anonymous = Message(b"", "a"), Message(b"", "a", True), Message(b"", None, True)
+    dedup.record(store, [first, anonymous])
+    assert dedup.unseen(store, [first, again, anonymous]) == [first, anonymous]
+
+
+@pytest.mark.parametrize("answer", [lambda _id: asyncio.sleep(0), lambda _id: Future()])
+def test_store_that_answers_later_is_refused(answer: Any) -> None:
+    store: Any = Recent()
+    store.add = answer
+    with pytest.raises(TypeError, match="expected a plain result"):
+        dedup.record(store, [Message(b"", "a")])
