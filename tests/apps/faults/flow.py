@@ -45,8 +45,8 @@ class Flow:
 
     def starts(self, **variables: Any) -> tuple[WorkerProcess, WorkerProcess]:
         """Start one of each, and wait until messages flow."""
-        # At the default prefetch, a consumer can't keep up with a producer without a rate limit.
-        prefetch = 100 if variables.get("rate") == 0 else ""
+        # At the default prefetch, a consumer can't keep up with a faster producer.
+        prefetch = "" if 0 < variables.get("rate", RATE) <= RATE else 100
         producer, consumer = self.produce(**variables), self.consume(prefetch=prefetch)
         producer.wait_for("confirmed")
         consumer.until(lambda: len(consumer.handled) >= FIRST, f"{FIRST} messages")
@@ -77,6 +77,9 @@ class Flow:
         alive = [each for each in self.consumers if each not in killed]
         alive[0].until(lambda: not confirmed - poison - self.handled().keys(), "all confirmed")
         self._wait_for_dead_letters(len(poison))
+        # Duplicates may still follow the last confirmed message.
+        wait_until(lambda: not self.harness.broker.depth(self.harness.queue), PATIENCE)
+        wait_until(lambda: not any(each.metric("in_flight") for each in alive), PATIENCE)
         for consumer in alive:
             assert consumer.stop() == 0
         marked = sum((each.marked for each in self.consumers), Counter())
