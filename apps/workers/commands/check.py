@@ -68,7 +68,9 @@ def _try_handler(handler: AnyHandler, messages: Sequence[Message], seconds: floa
     for number, history in enumerate(consumed.results, 1):
         [(_, result, error)] = history.attempts
         why = f": {type(error).__name__}: {error}{loader.raised_at(error)}" if error else ""
-        end = "ack" if history.acked else "retry" if result.failed else "dead letter"
+        end = "ack"
+        if not history.acked:
+            end = "retry" if result.failed else "dead letter"
         print(f"message {number}  {len(history.message.body)} bytes  {end}{why}")
     return all(history.acked for history in consumed.results)
 

@@ -28,7 +28,7 @@ from workers.commands import terminal
 from workers.commands.dead_letter import UNKNOWN, DeadLetter
 from workers.commands.scan import Scan, fingerprint
 from workers.errors import ConfigError
-from workers.message import Message, Outgoing
+from workers.message import LONGEST_SHORT_STRING, Message, Outgoing
 from workers.settings import NO_QUEUE, load_settings, renewed
 from workers.shutdown import Drain, Exit
 
@@ -153,7 +153,7 @@ def _copy(run: Run, received: Received, letter: DeadLetter) -> Publication | Non
     arguments = run.arguments
     is_parked = arguments.max_redrives is not None and letter.redrives >= arguments.max_redrives
     target = arguments.parking if is_parked else arguments.to or letter.queue
-    if not target or len(target.encode()) > terminal.LONGEST_NAME:
+    if not target or len(target.encode()) > LONGEST_SHORT_STRING:
         run.skipped["original queue unknown; choose a target with --to"] += 1
         return None
     if target == run.scan.queue:
@@ -258,7 +258,7 @@ def dead(arguments: argparse.Namespace) -> Exit:
 
 
 def _dead_letter_queue(link: Link, name: str) -> str:
-    if len(f"{name}{SUFFIX}".encode()) > terminal.LONGEST_NAME:
+    if len(f"{name}{SUFFIX}".encode()) > LONGEST_SHORT_STRING:
         return name
     try:
         link.call(Channel.queue_declare, f"{name}{SUFFIX}", passive=True)

@@ -14,11 +14,9 @@ from threading import Thread
 from workers import logs
 from workers.amqp.faults import Fault, Retry
 from workers.amqp.link import Link
+from workers.message import LONGEST_SHORT_STRING
 from workers.settings import Settings
 from workers.shutdown import Exit
-
-LONGEST_NAME = 255
-"""Bytes of a queue's name."""
 
 
 def positive(kind: type[float]) -> Callable[[str], float]:
@@ -35,8 +33,9 @@ def positive(kind: type[float]) -> Callable[[str], float]:
 
 def name(text: str) -> str:
     """Parse a queue's name, as an argparse type."""
-    if not text.isprintable() or not 0 < len(text.encode()) <= LONGEST_NAME:
-        raise argparse.ArgumentTypeError(f"{text!r}: expected a name of 1 to {LONGEST_NAME} bytes")
+    if not text.isprintable() or not 0 < len(text.encode()) <= LONGEST_SHORT_STRING:
+        expected = f"expected a name of 1 to {LONGEST_SHORT_STRING} bytes"
+        raise argparse.ArgumentTypeError(f"{text!r}: {expected}")
     return text
 
 
