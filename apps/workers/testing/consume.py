@@ -127,6 +127,8 @@ class Queue(FakeChannel):
         self._held: dict[int, Stored] = {}
         """Unacknowledged messages, by delivery tag. Tags never restart."""
         self._histories: dict[int, MessageResult] = {}
+        self._unsent_acks: list[Stored] = []
+        """Acknowledged before the connection is lost. However fast that was, they come back."""
         self._prefetch = 1
         self._on_message: Callable[..., None] | None = None
 
@@ -134,6 +136,10 @@ class Queue(FakeChannel):
         """Start a session. Messages held in the previous one count as failed."""
         super().connect()
         self._on_message = None
+        while self._unsent_acks:
+            stored = self._unsent_acks.pop(0)
+            stored.failures += 1
+            self._ready.append(stored)
         for tag in list(self._held):
             self.basic_reject(tag)
 
@@ -192,7 +198,9 @@ class Queue(FakeChannel):
     def basic_ack(self, tag: int, multiple: bool = False) -> None:
         """Acknowledge one message, or all up to it."""
         for each in [each for each in self._held if each <= tag] if multiple else [tag]:
-            self._answered(each)
+            stored = self._answered(each)
+            if self._lose_after is not None and not stored.history.dead:
+                self._unsent_acks.append(stored)
 
     def basic_reject(self, tag: int, requeue: bool = True) -> None:
         """Requeue a message as failed, or dead-letter it as it is."""

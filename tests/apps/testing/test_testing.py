@@ -271,10 +271,11 @@ def test_batches_are_filled_to_batch_size() -> None:
     assert len(consumed.acked) == 7
 
 
-def test_dedup_skips_handler_for_redelivered_messages() -> None:
+@pytest.mark.parametrize("prefetch", [1, 2])  # At 1, the first is acknowledged before the second.
+def test_dedup_skips_handler_for_redelivered_messages(prefetch: int) -> None:
     calls: list[Message] = []
     consumed = consume(
-        calls.append, ["a", "b"], lose_connection_after=2, dedup=Recent(), prefetch=2
+        calls.append, ["a", "b"], lose_connection_after=2, dedup=Recent(), prefetch=prefetch
     )
     assert len(calls) == 2
     assert [history.results[-1] for history in consumed.results] == [Result.DUPLICATE] * 2
