@@ -15,6 +15,8 @@ from tests.support.waiting import wait_until
 
 RATE = 300
 """Messages a second, where a test does not say otherwise."""
+PREFETCH = 100
+"""On a busy machine, a consumer at the default of 4 never catches up with that rate."""
 FIRST = 200
 """Messages that are handled before anything is broken."""
 INTERNAL_ERROR = 541
@@ -39,15 +41,13 @@ class Flow:
 
     def consume(self, seconds: float = 0.0, **variables: Any) -> WorkerProcess:
         """Start a consumer; `seconds` is for the handler `trial:slow`."""
-        given = {**self.settings, **variables}
+        given = {"prefetch": PREFETCH, **self.settings, **variables}
         self.consumers.append(self.harness.start("consume", seconds, **given))
         return self.consumers[-1]
 
     def starts(self, **variables: Any) -> tuple[WorkerProcess, WorkerProcess]:
         """Start one of each, and wait until messages flow."""
-        # At the default prefetch, a consumer can't keep up with a faster producer.
-        prefetch = "" if 0 < variables.get("rate", RATE) <= RATE else 100
-        producer, consumer = self.produce(**variables), self.consume(prefetch=prefetch)
+        producer, consumer = self.produce(**variables), self.consume()
         producer.wait_for("confirmed")
         consumer.until(lambda: len(consumer.handled) >= FIRST, f"{FIRST} messages")
         return producer, consumer

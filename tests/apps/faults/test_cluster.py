@@ -45,8 +45,10 @@ def test_the_brokers_restart_one_at_a_time(flow: Flow, brokers: BrokerCluster) -
         brokers.settle()
         leads = brokers.leader(flow.harness.queue) is member
         member.kill() if leads else member.stop()
-        flow.recovers(within=ELECTED_WITHIN)
-        member.start()
+        try:
+            flow.recovers(within=ELECTED_WITHIN)
+        finally:
+            member.start()  # The next tests need all three.
     brokers.settle()
     flow.ends()
 
