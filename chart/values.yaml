@@ -169,7 +169,7 @@ broker:
     # -- Require AMQP clients to present a certificate from the same CA. The workers get one
     verifyClients: false
     # -- Encrypt traffic between brokers too. Changing this requires stopping all brokers
-    betweenBrokers: true
+    interNode: true
     # -- Allowed TLS versions: tlsv1.3, tlsv1.2
     versions:
       - tlsv1.3

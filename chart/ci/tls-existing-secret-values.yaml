@@ -10,7 +10,7 @@ broker:
       ca: ""
     serverName: rabbitmq.example.com
     plainListeners: true
-    betweenBrokers: false
+    interNode: false
   service:
     type: LoadBalancer
     externalTrafficPolicy: Local

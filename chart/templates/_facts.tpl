@@ -3,26 +3,27 @@ Computes what the templates share, once per render, and stores it in the root co
   fullname, broker        the prefix of every name; the name of the broker's objects
   releaseLabels           the labels of every pod in the release, as YAML
   labels, labelsText      the other labels of every object, as a map and as YAML
-  present, leaving        the live StatefulSet, if Helm can reach the cluster; whether it is being deleted
+  liveStatefulSet         the brokers' StatefulSet, if Helm can reach the cluster
+  terminating             whether that is being deleted
   tls                     {server, client, keys, serverName, names}: the broker's certificates
   ports                   client ports: {name, number, protocol, for}, where `for` is a key of networkPolicy.from
   listener                {scheme, port}: the AMQP listener that clients should use
   management              {scheme, port, number, path}: the management API, for probes and monitoring
-  page                    {name, number}: the management port for an Ingress or gateway
+  uiPort                  {name, number}: the management port for an Ingress or gateway
   version                 the RabbitMQ version to install; empty if unknown
   rabbitmq                the definitions that RabbitMQ accepts; loaded on demand
   memory                  {limit, watermark}: bytes as strings; empty if unknown
   workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
   consumers               the consumers of each queue, by queue name
   missingImage            what to set, if nodes cannot pull the worker image
-  queues                  the virtual host of each worker queue, by queue name
+  queueVhosts             the virtual host of each worker queue, by queue name
   credentials             the data of the broker's Secret; empty with an existing Secret
   connection              how the workers reach the broker, see below
   externalPorts           the unique ports in externalBroker.url, as strings
   clientTls               {env, sources}: the workers' TLS settings
 With broker.enabled, also:
   users                   the broker's users
-  described               every queue, in the format of `queues`; _retries.tpl adds to it
+  queues                  every queue, in the format of `queues`; _retries.tpl adds to it
   topology, policies      RabbitMQ definitions: the chart's, and those from `policies`
 Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}
@@ -36,8 +37,8 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- $fullname := include "rabbitmq-workers.fullname" . -}}
 {{- $_ := set . "facts" (dict "fullname" $fullname "broker" (printf "%s-broker" $fullname)) -}}
 {{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace .facts.broker -}}
-{{- $_ := set .facts "leaving" (hasKey ($present.metadata | default dict) "deletionTimestamp") -}}
-{{- $_ := set .facts "present" (.facts.leaving | ternary dict $present) -}}
+{{- $_ := set .facts "terminating" (hasKey ($present.metadata | default dict) "deletionTimestamp") -}}
+{{- $_ := set .facts "liveStatefulSet" (.facts.terminating | ternary dict $present) -}}
 {{- include "rabbitmq-workers.facts.labels" . -}}
 {{- include "rabbitmq-workers.facts.listeners" . -}}
 {{- include "rabbitmq-workers.facts.tls" . -}}
@@ -50,7 +51,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.clientTls" . -}}
 {{- if .Values.broker.enabled -}}
 {{- include "rabbitmq-workers.facts.users" . -}}
-{{- include "rabbitmq-workers.facts.described" . -}}
+{{- include "rabbitmq-workers.facts.queues" . -}}
 {{- include "rabbitmq-workers.facts.retries" . -}}
 {{- include "rabbitmq-workers.facts.topology" . -}}
 {{- end -}}

@@ -15,12 +15,12 @@ worker can't read a queue's policy, so both the policy and the worker's variable
 {{- end -}}
 
 {{/*
-Settles `retry` and `deliveryLimit` in `.facts.described`, and adds one of these to a queue whose retries wait:
+Settles `retry` and `deliveryLimit` in `.facts.queues`, and adds one of these to a queue whose retries wait:
   delaysRetries   true, if the queue delays them itself
   retryQueue      NAME.retry, if they wait there
 */}}
 {{- define "rabbitmq-workers.facts.retries" -}}
-{{- range $name, $queue := .facts.described -}}
+{{- range $name, $queue := .facts.queues -}}
 {{- if $queue.retry -}}
 {{- $scope := dict "root" $ "name" $name "queue" $queue -}}
 {{- include "rabbitmq-workers.retries.keepOrder" $scope -}}
@@ -81,8 +81,8 @@ numbers, so the policy has to repeat the arguments. Usage: an entry of `queues`
 {{- $name := printf "%s.retry" .name -}}
 {{- $_ := set .queue "retryQueue" $name -}}
 {{- /* The checks report a name that is taken. */ -}}
-{{- if not (hasKey .root.facts.described $name) -}}
-{{- $_ := set .root.facts.described $name (dict
+{{- if not (hasKey .root.facts.queues $name) -}}
+{{- $_ := set .root.facts.queues $name (dict
       "vhost" .queue.vhost
       "messageTtl" (include "rabbitmq-workers.retries.meanDelay" .queue | int64)
       "deadLetter" (dict "queue" .name)) -}}
@@ -130,7 +130,7 @@ last equally long. Without a number of retries, it takes the first 20. Usage: an
 {{- define "rabbitmq-workers.retries.variables" -}}
 {{- if .root.Values.broker.enabled }}
 {{- /* Only NAME.dead has no description. Its messages have nowhere else to go. */}}
-{{- $queue := get .root.facts.described .queue | default (dict "deliveryLimit" -1) }}
+{{- $queue := get .root.facts.queues .queue | default (dict "deliveryLimit" -1) }}
 MQ_RETRIES: {{ max $queue.deliveryLimit -1 }}
 {{- if include "rabbitmq-workers.retries.isSingleActive" $queue }}
 MQ_SINGLE_ACTIVE_CONSUMER: true
@@ -148,7 +148,7 @@ MQ_RETRY_QUEUE: {{ toJson .values.retryQueue }}
 {{- $retryQueue := .worker.values.retryQueue | default .queue.retryQueue }}
 {{- $retry := .queue.retry }}
 {{- if $retryQueue }}
-{{- $described := get .worker.root.facts.described $retryQueue | default dict }}
+{{- $described := get .worker.root.facts.queues $retryQueue | default dict }}
 {{- $argument := dig "arguments" "x-message-ttl" nil $described }}
 {{- $ttl := min (coalesce $argument $described.messageTtl) (coalesce $described.messageTtl $argument) }}
 MQ_RETRY_QUEUE: {{ toJson $retryQueue }}

@@ -316,7 +316,7 @@ def test_cert_manager_is_asked_for_the_headless_names_and_for_both_uses(render: 
 def test_a_certificate_may_come_from_a_secret_with_keys_of_its_own(render: Render) -> None:
     keys = {"certificate": "cert.pem", "key": "key.pem", "ca": ""}
     values = tls(
-        source="existingSecret", existingSecret="mine", secretKeys=keys, betweenBrokers=False
+        source="existingSecret", existingSecret="mine", secretKeys=keys, interNode=False
     )
     release = render(values)
     pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
@@ -397,7 +397,7 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
         (tls(source="certManager"), "broker.tls.certManager.issuerRef.name is empty"),
         (
             tls(source="existingSecret", existingSecret="mine", secretKeys={"ca": ""}),
-            "broker.tls.betweenBrokers is true, but broker.tls.secretKeys.ca is empty",
+            "broker.tls.interNode is true, but broker.tls.secretKeys.ca is empty",
         ),
         (
             tls(source="existingSecret", existingSecret="mine", verifyClients=True),

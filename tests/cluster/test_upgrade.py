@@ -39,7 +39,7 @@ FLOWING = ("--set", "audit=true,producer.rate=5")
 # The previous chart runs the current image, which refuses these old names unless they are empty.
 NO_OLD_NAMES = ("--set", "producer.env.MQ_GRACE=,consumer.env.MQ_GRACE=,consumer.env.MQ_THREADS=")
 # As docs/chart.md has it for brokers that run without TLS.
-TLS_BESIDE = ("broker.tls.enabled=true", "broker.tls.betweenBrokers=false")
+TLS_BESIDE = ("broker.tls.enabled=true", "broker.tls.interNode=false")
 BOTH_PORTS = "broker.tls.plainListeners=true"
 TLS_ALONE = "broker.tls.plainListeners=false"
 # The previous chart lacks the new values: keep what was set, and take the new defaults.

@@ -1,6 +1,6 @@
 {{/*
-Sets `.facts.ports`, `listener`, `management` and `page`. An Ingress or gateway needs extra configuration for a TLS
-backend, so `page` prefers the plaintext port.
+Sets `.facts.ports`, `listener`, `management` and `uiPort`. An Ingress or gateway needs extra configuration for a TLS
+backend, so `uiPort` prefers the plaintext port.
 */}}
 {{- define "rabbitmq-workers.facts.listeners" -}}
 {{- $tls := .Values.broker.tls -}}
@@ -21,7 +21,7 @@ backend, so `page` prefers the plaintext port.
       (dict "name" "management-tls" "number" 15671 "protocol" "https" "for" "management")
       (dict "name" "metrics-tls" "number" 15691 "protocol" "https" "for" "metrics")) -}}
 {{- end -}}
-{{- $_ := set .facts "page" (index $ports 1) -}}
+{{- $_ := set .facts "uiPort" (index $ports 1) -}}
 {{- range .Values.broker.extraPorts }}{{ $ports = append $ports (dict "name" .name "number" .port "for" "extraPorts") }}{{ end -}}
 {{- $_ := set .facts "ports" $ports -}}
 {{- $_ := set .facts "listener" $listener -}}

@@ -9,7 +9,7 @@ because one invalid policy aborts the import of its file.
 {{- $bindings := list -}}
 {{- $policies := list -}}
 {{- $appliesTo := dict "quorum" "quorum_queues" "classic" "classic_queues" "stream" "streams" -}}
-{{- range $name, $queue := .facts.described -}}
+{{- range $name, $queue := .facts.queues -}}
 {{- $type := .type | default "quorum" -}}
 {{- $vhost := .vhost | default "/" -}}
 {{- $arguments := merge (dict "x-queue-type" $type) (.arguments | default dict) -}}
@@ -144,12 +144,12 @@ because one invalid policy aborts the import of its file.
 {{- end -}}
 
 {{/*
-Sets `.facts.described`, every queue by name. A worker's quorum queue, and a consumer's classic queue, get defaults from
+Sets `.facts.queues`, every queue by name. A worker's quorum queue, and a consumer's classic queue, get defaults from
 `queue` and overrides from `queues`. NAME.dead is left out even if a worker consumes it: it is declared along with NAME.
 */}}
-{{- define "rabbitmq-workers.facts.described" -}}
+{{- define "rabbitmq-workers.facts.queues" -}}
 {{- $queues := dict -}}
-{{- range $name, $vhost := .facts.queues -}}
+{{- range $name, $vhost := .facts.queueVhosts -}}
 {{- $type := dig $name "type" "quorum" $.Values.queues -}}
 {{- $hasDefaults := or (eq $type "quorum") (and (eq $type "classic") (hasKey $.facts.consumers $name)) -}}
 {{- $_ := set $queues $name (merge (dict "vhost" $vhost) ($hasDefaults | ternary (omit $.Values.queue "name") dict)) -}}
@@ -174,5 +174,5 @@ Sets `.facts.described`, every queue by name. A worker's quorum queue, and a con
 {{- $_ := set $dead (printf "%s %s.dead" $vhost $name) true -}}
 {{- end -}}
 {{- end -}}
-{{- $_ := set .facts "described" $all -}}
+{{- $_ := set .facts "queues" $all -}}
 {{- end -}}

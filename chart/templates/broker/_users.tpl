@@ -11,7 +11,7 @@ Sets `.facts.users`, every broker user by its key in the values:
 {{- range .Values.vhosts }}{{ $_ := set $everywhere . $everything }}{{ end -}}
 {{- $worker := dict -}}
 {{- $scaler := dict -}}
-{{- range $_, $vhost := merge (dict "" "/") .facts.queues -}}
+{{- range $_, $vhost := merge (dict "" "/") .facts.queueVhosts -}}
 {{- $_ := set $worker $vhost (merge (dict "configure" "^$") $everything) -}}
 {{- $_ := set $scaler $vhost dict -}}
 {{- end -}}

@@ -65,7 +65,7 @@ data:
     {{- /* Only AMQP requires client certificates: the kubelet and browsers have none. */}}
     ssl_options.verify = verify_{{ .verifyClients | ternary "peer" "none" }}
     ssl_options.fail_if_no_peer_cert = {{ .verifyClients }}
-  {{- if .betweenBrokers }}
+  {{- if .interNode }}
   inter_node_tls.config: |
     [
     {{- range $side := list "server" "client" }}

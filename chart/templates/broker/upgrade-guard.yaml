@@ -1,7 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- $isGuarded := and .Values.broker.enabled .Values.broker.upgradeGuard.enabled .facts.version .facts.workers -}}
 {{- /* Skip the guard if the image is unchanged, so that an upgrade can still repair broken brokers. */ -}}
-{{- range dig "spec" "template" "spec" "containers" list .facts.present -}}
+{{- range dig "spec" "template" "spec" "containers" list .facts.liveStatefulSet -}}
 {{- if and (eq .name "broker") (eq .image (include "rabbitmq-workers.broker.image" $)) }}{{ $isGuarded = false }}{{ end -}}
 {{- end -}}
 {{- if $isGuarded -}}

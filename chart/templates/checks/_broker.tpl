@@ -1,6 +1,6 @@
 {{- define "rabbitmq-workers.checks.broker" -}}
 {{- /* Helm would adopt it and Kubernetes would still delete it, leaving a release without brokers. */}}
-{{- if .facts.leaving }}
+{{- if .facts.terminating }}
 - the StatefulSet {{ .facts.broker }} from an earlier release is still being deleted: run `kubectl wait --namespace {{ .Release.Namespace }} --for=delete statefulset/{{ .facts.broker }} --timeout=10m`, then install again
 {{- end }}
 {{- with .Values.broker }}
@@ -85,7 +85,7 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
       "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" (uniq $needed)) }}
 {{- end }}
 {{- /* Brokers restart one at a time, and the rest would reject one with a new cookie. */}}
-{{- if and $auth.erlangCookie (gt (int (dig "spec" "replicas" 0 .facts.present)) 1) }}
+{{- if and $auth.erlangCookie (gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1) }}
 {{- $present := (lookup "v1" "Secret" .Release.Namespace .facts.broker).data | default dict }}
 {{- if ne (get $present "erlang-cookie" | b64dec) $auth.erlangCookie }}
 - broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or stop all brokers with `kubectl scale statefulset --namespace {{ .Release.Namespace }} {{ .facts.broker }} --replicas=0` and upgrade again
@@ -141,7 +141,7 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{/* Deleted brokers still count as members: remove three of five, and the rest have no majority. */}}
 {{- define "rabbitmq-workers.checks.scaleDown" -}}
 {{- $name := .facts.broker -}}
-{{- $present := int (dig "spec" "replicas" 0 .facts.present) -}}
+{{- $present := int (dig "spec" "replicas" 0 .facts.liveStatefulSet) -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- if and (lt $replicas $present) (not .Values.broker.allowScaleDown) }}
 {{- $removed := list -}}

@@ -13,7 +13,7 @@
 {{- if and (eq .source "certManager") (not .certManager.issuerRef.name) }}
 - broker.tls.source is certManager, but broker.tls.certManager.issuerRef.name is empty: name the issuer
 {{- end }}
-{{- range $key := list "verifyClients" "betweenBrokers" }}
+{{- range $key := list "verifyClients" "interNode" }}
 {{- if and $existing (not $tls.secretKeys.ca) (get $tls $key) }}
 - broker.tls.{{ $key }} is true, but broker.tls.secretKeys.ca is empty: verifying certificates needs a CA
 {{- end }}
@@ -27,12 +27,12 @@
 {{- end }}
 {{- end }}
 {{- /* Brokers restart one at a time. One that switches protocol never becomes ready, so the upgrade would hang. */}}
-{{- if gt (int (dig "spec" "replicas" 0 $.facts.present)) 1 }}
+{{- if gt (int (dig "spec" "replicas" 0 $.facts.liveStatefulSet)) 1 }}
 {{- $name := $.facts.broker }}
 {{- $isEncrypted := hasKey ((lookup "v1" "ConfigMap" $.Release.Namespace $name).data | default dict) "inter_node_tls.config" }}
-{{- $isWanted := and .enabled .betweenBrokers }}
+{{- $isWanted := and .enabled .interNode }}
 {{- if ne $isEncrypted $isWanted }}
-- broker.tls.betweenBrokers {{ $isWanted | ternary "is true, but the running brokers do not use TLS between them" "is off, but the running brokers use TLS between them" }}: a cluster cannot mix the two. Keep the current setting{{ if $isWanted }} (set it to false){{ end }}, or stop all brokers with `kubectl scale statefulset --namespace {{ $.Release.Namespace }} {{ $name }} --replicas=0` and upgrade again
+- broker.tls.interNode {{ $isWanted | ternary "is true, but the running brokers do not use TLS between them" "is off, but the running brokers use TLS between them" }}: a cluster cannot mix the two. Keep the current setting{{ if $isWanted }} (set it to false){{ end }}, or stop all brokers with `kubectl scale statefulset --namespace {{ $.Release.Namespace }} {{ $name }} --replicas=0` and upgrade again
 {{- end }}
 {{- end }}
 {{- end }}

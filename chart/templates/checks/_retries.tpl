@@ -1,7 +1,7 @@
 {{- define "rabbitmq-workers.checks.retries" -}}
 {{- $retries := dict "queue" .Values.queue.retry -}}
 {{- $isOld := include "rabbitmq-workers.broker.isBefore" (dict "root" . "version" "4.3") -}}
-{{- range $name, $queue := .facts.described -}}
+{{- range $name, $queue := .facts.queues -}}
 {{- $own := get $.Values.queues $name | default dict -}}
 {{- if and $queue.retry (or $own.retry (dig "arguments" "x-delayed-retry-max" nil $own)) -}}
 {{- $_ := set $retries (printf "queues.%s" $name) $queue.retry -}}
@@ -16,11 +16,11 @@
 - {{ $path }}.retry.maxDelay is {{ int .maxDelay }}, less than {{ $path }}.retry.minDelay, {{ int .minDelay }}: raise maxDelay or lower minDelay
 {{- end }}
 {{- end }}
-{{- range $name, $queue := .facts.described -}}
+{{- range $name, $queue := .facts.queues -}}
 {{- with $queue.retryQueue -}}
 {{- if hasKey $.Values.queues . }}
 - queues.{{ . }} conflicts with the queue that the chart creates for the retries of {{ $name }}: choose another name, or make it the consumer's retryQueue
-{{- else if hasKey $.facts.queues . }}
+{{- else if hasKey $.facts.queueVhosts . }}
 - queue.name or a worker's queue is {{ . }}, which the chart creates for the retries of {{ $name }}: choose another name
 {{- end }}
 {{- end }}

@@ -89,7 +89,7 @@ setting are harmful, its pattern includes them.
 {{- end }}
 {{- range $name := list "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS" "RABBITMQ_CTL_ERL_ARGS" }}
 {{- if contains "-proto_dist" (get $env $name | toString) }}
-- broker.env.{{ $name }} has -proto_dist: remove it; the chart derives it from the pod's IP family and broker.tls.betweenBrokers
+- broker.env.{{ $name }} has -proto_dist: remove it; the chart derives it from the pod's IP family and broker.tls.interNode
 {{- end }}
 {{- end }}
 {{- end }}

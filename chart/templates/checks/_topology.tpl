@@ -19,7 +19,7 @@
 
 {{- define "rabbitmq-workers.checks.queues" -}}
 {{- $taken := dict .Values.queue.name "queue.name" -}}
-{{- range $name, $queue := .facts.described -}}
+{{- range $name, $queue := .facts.queues -}}
 {{- if hasKey $.Values.policies $name }}
 - policies.{{ $name }} conflicts with the chart's policy for the queue {{ $name }}: choose another name
 {{- end }}
@@ -100,7 +100,7 @@ dead-letter target or alternate exchange loses messages.
       (list "policies" "definition" "dead-letter-exchange")
       (list "policies" "definition" "alternate-exchange")) -}}
 {{- end -}}
-{{- $entries := dict "queues" .facts.described "exchanges" .Values.exchanges "policies" .Values.policies -}}
+{{- $entries := dict "queues" .facts.queues "exchanges" .Values.exchanges "policies" .Values.policies -}}
 {{- range $path := $targets -}}
 {{- $kind := eq (last $path) "queue" | ternary "queue" "exchange" -}}
 {{- range $name, $entry := get $entries (first $path) -}}

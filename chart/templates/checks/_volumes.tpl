@@ -6,7 +6,7 @@ to the cluster.
 {{- $name := .facts.broker -}}
 {{- $orphanCommand := printf "`kubectl delete statefulset --namespace %s %s --cascade=orphan` (this keeps the pods and volumes)" .Release.Namespace $name -}}
 {{- $wantsClaims := and .Values.broker.persistence.enabled (not .Values.broker.persistence.existingClaim) -}}
-{{- $spec := .facts.present.spec | default dict -}}
+{{- $spec := .facts.liveStatefulSet.spec | default dict -}}
 {{- $present := first ($spec.volumeClaimTemplates | default list) | default dict -}}
 {{- if $wantsClaims }}
 {{- include "rabbitmq-workers.checks.volumeSize" (dict "root" . "present" $present "orphanCommand" $orphanCommand) }}

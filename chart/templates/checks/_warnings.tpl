@@ -113,7 +113,7 @@ WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and 
 WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
 {{- else if and $wins (hasKey $own.definition "delayed-retry-type") (not (hasKey $policy.definition "delayed-retry-type")) }}
 WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }} and has no delayed-retry-type: failed messages use up their retries at once. Add the queue's settings to it, or narrow the pattern.
-{{- else if and $wins (eq $own.name (dig (trimSuffix ".retry" $own.name) "retryQueue" "" $.facts.described)) }}
+{{- else if and $wins (eq $own.name (dig (trimSuffix ".retry" $own.name) "retryQueue" "" $.facts.queues)) }}
 WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }}: failed messages do not come back from there. Narrow the pattern.
 {{- end }}
 {{- end }}
@@ -122,7 +122,7 @@ WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue 
 
 {{/* A dead letter keeps its delivery count, so a queue with a delivery limit drops it on the next failure. */}}
 {{- define "rabbitmq-workers.warnings.deadLetters" -}}
-{{- $queues := .facts.described -}}
+{{- $queues := .facts.queues -}}
 {{- range $from, $queue := $queues -}}
 {{- $letters := $queue.deadLetter | default dict -}}
 {{- $vhost := $queue.vhost | default "/" -}}

@@ -81,7 +81,7 @@
 {{- $vhost := .vhost }}
 {{- $root := .root.Values }}
 {{- if $root.broker.enabled }}
-{{- $other := get .root.facts.queues .queue }}
+{{- $other := get .root.facts.queueVhosts .queue }}
 {{- $described := dig .queue "vhost" $other $root.queues }}
 {{- if not (has $vhost (prepend $root.vhosts "/")) }}
 {{- if .values.vhost }}

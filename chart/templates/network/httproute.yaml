@@ -22,6 +22,6 @@ spec:
       {{ end -}}
       backendRefs:
         - name: {{ include "rabbitmq-workers.componentName" $scope }}
-          port: {{ $.facts.page.number }}
+          port: {{ $.facts.uiPort.number }}
 {{- end }}
 {{- end }}

@@ -21,7 +21,7 @@ spec:
               service:
                 name: {{ include "rabbitmq-workers.componentName" $scope }}
                 port:
-                  name: {{ $.facts.page.name }}
+                  name: {{ $.facts.uiPort.name }}
     {{- end }}
   {{- with .tls }}
   tls:

@@ -58,7 +58,7 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- end -}}
 {{- if not (hasKey $queues .Values.queue.name) }}{{ $_ := set $queues .Values.queue.name "/" }}{{ end -}}
 {{- $_ := set .facts "workers" $running -}}
-{{- $_ := set .facts "queues" $queues -}}
+{{- $_ := set .facts "queueVhosts" $queues -}}
 {{- $_ := set .facts "scaler" $scaled -}}
 {{- end -}}
 

@@ -71,7 +71,7 @@
       <<: *same
       auth: {username: user, workerUsername: user, existingSecret: login, secretKeys: {password: word, erlangCookie: cookie, workerUsername: username, workerPassword: word}}
       persistence: {storageClass: wins}
-      tls: {enabled: true, source: existingSecret, existingSecret: certificate, verifyClients: false, plainListeners: true, betweenBrokers: false}
+      tls: {enabled: true, source: existingSecret, existingSecret: certificate, verifyClients: false, plainListeners: true, interNode: false}
 - old: # defaults that nobody writes down
     auth: {existingPasswordSecret: login, existingErlangSecret: login, tls: {enabled: true}}
     global: {defaultStorageClass: slow}

@@ -28,7 +28,7 @@
       plugins: [rabbitmq_shovel]
       podAnnotations: {pod: b}
       podLabels: {pod: c}
-      tls: {enabled: true, source: existingSecret, existingSecret: certificate, plainListeners: false, betweenBrokers: false}
+      tls: {enabled: true, source: existingSecret, existingSecret: certificate, plainListeners: false, interNode: false}
 - old: {}
   new:
     broker:

@@ -34,7 +34,7 @@ renames:
   auth.tls.enabled: {to: broker.tls.enabled, also: {broker.tls.plainListeners: true}}
   auth.tls.existingSecret:
     to: broker.tls.existingSecret
-    also: {broker.tls.source: existingSecret, broker.tls.betweenBrokers: false}
+    also: {broker.tls.source: existingSecret, broker.tls.interNode: false}
     caveat: add the new Service's name to the certificate, or set broker.tls.serverName
   auth.tls.failIfNoPeerCert: broker.tls.verifyClients
   auth.username: {to: broker.auth.username, form: text}

@@ -27,7 +27,7 @@ renames:
       broker.tls.enabled: true
       broker.tls.source: existingSecret
       broker.tls.plainListeners: true
-      broker.tls.betweenBrokers: false
+      broker.tls.interNode: false
     caveat: add the new Service's name to the certificate, or set broker.tls.serverName
   tls.disableNonTLSListeners: {to: broker.tls.plainListeners, form: negated}
   tolerations: broker.tolerations
