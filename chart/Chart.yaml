@@ -205,6 +205,8 @@ annotations:
   artifacthub.io/images: |
     - name: rabbitmq
       image: docker.io/library/rabbitmq:4.3.6-management
+    - name: python
+      image: docker.io/library/python:3.13-slim
   artifacthub.io/links: |
     - name: RabbitMQ
       url: https://www.rabbitmq.com

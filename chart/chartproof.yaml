@@ -10,6 +10,18 @@ up:
     env:
       PYTHONPATH: /app
 
+# The program in files/admin has its own tests, and would fill every snapshot.
+masks:
+  - &code
+    object: ConfigMap/*-reconciler
+    paths: [/data]
+  - &guard-code
+    object: ConfigMap/*-upgrade-guard
+    paths: [/data]
+  - &code-checksum
+    object: Deployment/*-reconciler
+    paths: [/spec/template/metadata/annotations/checksum~1code]
+
 # Cases that need more than a values file, such as a profile or existing cluster objects.
 cases:
   profile-dev: # the profiles from docs/chart.md, with generated passwords pinned
@@ -27,6 +39,9 @@ cases:
       - broker:
           auth: *pinned
     masks:
+      - *code
+      - *guard-code
+      - *code-checksum
       - object: Secret/broker-ca
         paths: [/stringData/*]
       - object: Secret/broker-tls
@@ -63,6 +78,12 @@ cases:
     expectFailure: use 1 or 3
 
 waivers:
+  - rule: config-map-holds-no-secret
+    object: ConfigMap/*-reconciler
+    reason: &is-code It holds Python code, which reads passwords from files
+  - rule: config-map-holds-no-secret
+    object: ConfigMap/*-upgrade-guard
+    reason: *is-code
   - rule: policy-port-is-a-container-port
     object: NetworkPolicy/*-network-brokers
     reason: Stream replication (6000-6500) and CLI tools (35672-35682) open their ports on demand

@@ -45,8 +45,8 @@ queue:
     # -- Move rejected messages and those over the limit to `<name>.dead` instead of dropping them
     enabled: true
 
-# The broker declares these at startup and when they change. `vhost` defaults to `/`. Removing an
-# entry here doesn't delete it from the broker.
+# The reconciler keeps the broker as these say. `vhost` defaults to `/`. An entry that you remove
+# leaves the broker too, except for queues and virtual hosts, which may hold messages.
 # -- Virtual hosts in addition to `/`
 vhosts: []
 # -- Additional queues by name: `type` (quorum, classic or stream), limits, `retry`, `deadLetter`,
@@ -268,7 +268,7 @@ broker:
     enabled: true
     # -- RabbitMQ version in the image, such as 4.3.6; needed only if the tag doesn't start with it
     version: ""
-  # -- Rebalance queue leaders after the first broker starts. A rollout restarts that broker last
+  # -- Rebalance queue leaders after a broker restarts or queues are declared
   spreadLeaders: true
   # -- Allow an upgrade to lower replicas. First remove the extra brokers from their queues and the
   # cluster; an upgrade without this value prints the steps
@@ -347,6 +347,40 @@ broker:
   hostAliases: []
   # -- The pods' DNS settings, as in a pod's dnsConfig
   dnsConfig: {}
+
+# Makes the broker match the values, and runs Helm's hooks and `doctor`. Its pods take their security
+# contexts, node affinity, priority class and DNS settings from `broker`.
+reconciler:
+  # Any image with Python 3.11 or newer as `python3`.
+  image:
+    # -- Registry
+    registry: docker.io
+    # -- Repository
+    repository: library/python
+    # -- Tag; empty for this chart version's default
+    tag: ""
+    # -- Digest (sha256:...) to pin the image to
+    digest: ""
+    # -- When to pull: Always, IfNotPresent or Never
+    pullPolicy: IfNotPresent
+  # -- Seconds that an install, upgrade or rollback waits for the broker to match. Keep it below
+  # Helm's --timeout, so that Helm can print the reason
+  timeoutSeconds: 240
+  # -- Requests and limits
+  resources:
+    requests:
+      cpu: 10m
+      memory: 48Mi
+    limits:
+      memory: 256Mi
+  # -- Labels of the pods
+  podLabels: {}
+  # -- Annotations of the pods
+  podAnnotations: {}
+  # -- Labels that a node must have; empty for broker.nodeSelector
+  nodeSelector: {}
+  # -- Taints that the pods tolerate; empty for broker.tolerations
+  tolerations: []
 
 # The broker to use when broker.enabled is false.
 externalBroker:
@@ -677,7 +711,7 @@ monitoring:
   # default because `helm template` would need --api-versions
   requireOperator: false
   serviceMonitor:
-    # -- Scrape the brokers
+    # -- Scrape the brokers and the reconciler
     enabled: false
     # -- Labels that Prometheus uses to select the ServiceMonitor
     labels: {}
@@ -734,6 +768,8 @@ monitoring:
       # -- Label matchers for broker metrics, such as job="rabbitmq"; empty to match the
       # ServiceMonitor
       broker: ""
+      # -- Label matchers for the reconciler's metrics; empty to match its ServiceMonitor
+      reconciler: ""
       # -- Label matchers for worker metrics; empty to match the PodMonitor. The `worker` label must
       # identify the worker
       workers: ""
@@ -804,6 +840,6 @@ httpRoute:
   hostnames: []
 
 tests:
-  # -- Have `helm test` send one message through a dedicated queue, `<queue.name>.helm-test`. On an
-  # external broker that queue must already exist
+  # -- Have `helm test` run `doctor` and send one message through a dedicated queue,
+  # `<queue.name>.helm-test`. On an external broker that queue must already exist
   enabled: true

@@ -29,6 +29,14 @@ it equals the release name.
 {{- .root.facts.fullname }}-{{ .component }}{{ with .suffix }}-{{ . }}{{ end -}}
 {{- end -}}
 
+{{/*
+A name for a Job or Pod. Both are immutable, so under `kubectl apply` new content needs a new name.
+Usage: dict "root" $ "suffix" "await" "content" TEXT
+*/}}
+{{- define "rabbitmq-workers.hashedName" -}}
+{{- printf "%s-%s" .root.facts.fullname .suffix | trunc 54 | trimSuffix "-" }}-{{ sha256sum .content | trunc 8 -}}
+{{- end -}}
+
 {{/* `helm test` has its own queue, so that the consumers don't take its message. */}}
 {{- define "rabbitmq-workers.testQueue" -}}
 {{- printf "%s.helm-test" .Values.queue.name -}}

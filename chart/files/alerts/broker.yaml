@@ -129,3 +129,17 @@
   severity: warning
   summary: Messages were dead-lettered
   description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+- alert: RabbitMQDrift
+  to: broker
+  expr: sum(rabbitmq_reconciler_drift{$reconciler}) > 0
+  for: 10m
+  severity: warning
+  summary: The broker doesn't match the values
+  description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
+- alert: RabbitMQReconcilerMissing
+  to: broker
+  expr: absent(rabbitmq_reconciler_drift{$reconciler})
+  for: 10m
+  severity: warning
+  summary: The reconciler is missing
+  description: Password changes don't reach the broker, and a broker that lost its data stays empty.

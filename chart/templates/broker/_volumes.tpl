@@ -1,44 +1,29 @@
+{{/* Where the Erlang cookie is, as YAML: {secret, key}. Usage: root */}}
+{{- define "rabbitmq-workers.cookie" -}}
+{{- with .Values.broker.auth -}}
+{{- if .existingSecret -}}
+secret: {{ quote .existingSecret }}
+key: {{ quote .secretKeys.erlangCookie }}
+{{- else -}}
+secret: {{ $.facts.broker }}
+key: erlang-cookie
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "rabbitmq-workers.broker.volumes" -}}
 - name: config
   configMap:
     name: {{ .facts.broker }}
+{{- $cookie := include "rabbitmq-workers.cookie" . | fromYaml }}
 - name: secrets
-  projected:
+  secret:
+    secretName: {{ quote $cookie.secret }}
     defaultMode: 0440
-    sources:
-      {{- /* Input for start.sh. The chart's definitions share one Secret, so adding some doesn't restart the pod.
-             Users and extra definitions are optional, so a missing Secret doesn't block it. */}}
-      {{- $auth := .Values.broker.auth }}
-      - secret:
-          name: {{ $auth.existingSecret | default .facts.broker | quote }}
-          items:
-            - key: {{ empty $auth.existingSecret | ternary "erlang-cookie" $auth.secretKeys.erlangCookie | quote }}
-              path: erlang-cookie
-      - secret:
-          name: {{ .facts.broker }}-definitions
-      {{- range $name, $user := .facts.users }}
-      {{- with .login }}
-      - secret:
-          name: {{ quote .secret }}
-          optional: true
-          items:
-            - key: {{ quote .usernameKey }}
-              path: users/{{ $name }}/username
-            - key: {{ quote .passwordKey }}
-              path: users/{{ $name }}/password
-      {{- end }}
-      {{- end }}
-      {{- with .Values.broker.definitions }}
-      {{- if .existingSecret }}
-      - secret:
-          name: {{ quote .existingSecret }}
-          optional: true
-          items:
-            - key: {{ quote .secretKey }}
-              path: definitions.json
-      {{- end }}
-      {{- end }}
-# In memory, because it holds every password in plain text.
+    items:
+      - key: {{ quote $cookie.key }}
+        path: erlang-cookie
+# In memory, because it holds the cookie.
 - name: home
   emptyDir:
     medium: Memory

@@ -37,7 +37,7 @@ data:
     management.path_prefix = {{ . }}
     {{- end }}
     definitions.import_backend = local_filesystem
-    definitions.local.path = /var/lib/rabbitmq/definitions
+    definitions.local.path = /var/lib/rabbitmq/reconciler.json
   {{- with .Values.broker.tls }}
   {{- if .enabled }}
   15-tls.conf: |

@@ -59,8 +59,6 @@ spec:
                 "RABBITMQ_NODENAME" (include "rabbitmq-workers.broker.nodeName" $)
                 "RABBITMQ_USE_LONGNAME" "true" }}
           {{- if .advancedConfig }}{{ $_ := set $own "RABBITMQ_ADVANCED_CONFIG_FILE" "/etc/rabbitmq/conf.d/advanced.config" }}{{ end }}
-          {{- if and .spreadLeaders (gt (int .replicas) 1) }}{{ $_ := set $own "SPREAD_LEADERS_OVER" .replicas }}{{ end }}
-          {{- with .definitions.existingSecret }}{{ $_ := set $own "DEFINITIONS_FROM" . }}{{ end }}
           {{- include "rabbitmq-workers.env" (list $own .env) | nindent 10 }}
           ports:
             {{- range $.facts.ports }}

@@ -40,8 +40,8 @@ WARNING: broker.plugins has {{ join ", " . }}, which the official image lacks: t
 {{- if not .upgradeGuard.enabled }}
 WARNING: broker.upgradeGuard.enabled is false: an unsupported RabbitMQ upgrade can leave the brokers unable to start.
 {{- end }}
-{{- if and .upgradeGuard.enabled (not (and $.facts.version $.facts.workers)) }}
-WARNING: broker.upgradeGuard.enabled is true, but upgrades are not guarded: {{ empty $.facts.version | ternary (printf "broker.image.tag %s has no version number, so set broker.upgradeGuard.version" .image.tag) "the guard runs in a worker's image, and no worker is enabled" }}.
+{{- if and .upgradeGuard.enabled (not $.facts.version) }}
+WARNING: broker.upgradeGuard.enabled is true, but upgrades are not guarded: broker.image.tag {{ .image.tag }} has no version number, so set broker.upgradeGuard.version.
 {{- end }}
 {{- if .allowScaleDown }}
 WARNING: broker.allowScaleDown is true: lowering broker.replicas can cost queues their quorum. Turn it off after scaling down.

@@ -3,17 +3,18 @@
 {{- if $rule.enabled -}}
 {{- $broker := $rule.selectors.broker | default (printf "namespace=%q,service=%q" .Release.Namespace .facts.broker) -}}
 {{- $workers := $rule.selectors.workers | default (printf "job=\"%s/%s-workers\"" .Release.Namespace .facts.fullname) -}}
+{{- $reconciler := $rule.selectors.reconciler | default (printf "namespace=%q,service=\"%s-reconciler\"" .Release.Namespace .facts.fullname) -}}
 {{- /* Detect missing workers, except Jobs and those that can scale to zero. */ -}}
 {{- $absent := list -}}
 {{- range .facts.workers -}}
-{{- $fewest := eq .values.autoscaling.type "none" | ternary .values.replicas .values.autoscaling.minReplicas -}}
-{{- if and (gt (int $fewest) 0) (not .isJob) }}{{ $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) }}{{ end -}}
+{{- if include "rabbitmq-workers.worker.alwaysRuns" . }}{{ $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) }}{{ end -}}
 {{- end -}}
 {{- /* Values for the $placeholders in files/alerts. */ -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- $words := dict
       "broker" $broker
       "workers" $workers
+      "reconciler" $reconciler
       "replicas" (toString $replicas)
       "majority" (add1 (div $replicas 2) | toString)
       "absentWorkers" (join " or " $absent) -}}

@@ -50,4 +50,22 @@ spec:
         {{- end }}
       {{- end }}
     {{- end }}
+---
+{{- $scope = dict "root" . "component" "reconciler" }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  {{- include "rabbitmq-workers.metadata" (merge (pick $monitor "labels" "annotations") $scope) | nindent 2 }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 6 }}
+  endpoints:
+    - port: metrics
+      interval: {{ $monitor.interval }}
+      scrapeTimeout: {{ $monitor.scrapeTimeout }}
+      {{- with $monitor.relabelings }}
+      relabelings:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
 {{- end }}

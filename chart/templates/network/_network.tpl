@@ -17,6 +17,17 @@ podSelector:
       values: [broker]
 {{- end -}}
 
+{{/* Selects the pods of some components. Usage: dict "root" $ "names" LIST */}}
+{{- define "rabbitmq-workers.networkPolicy.components" -}}
+podSelector:
+  matchLabels:
+    {{- .root.facts.releaseLabels | nindent 4 }}
+  matchExpressions:
+    - key: app.kubernetes.io/component
+      operator: In
+      values: [{{ join ", " .names }}]
+{{- end -}}
+
 {{/* The broker ports for a key of networkPolicy.from. Usage: dict "root" $ "for" "amqp" */}}
 {{- define "rabbitmq-workers.networkPolicy.ports" -}}
 {{- range .root.facts.ports }}

@@ -1,32 +1,51 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.networkPolicy.enabled .Values.broker.enabled }}
-{{- $callers := dict
-      "matchLabels" (.facts.releaseLabels | fromYaml)
-      "matchExpressions" (list (dict
-        "key" "app.kubernetes.io/component"
-        "operator" "In"
-        "values" (list "test" "upgrade-guard"))) }}
-{{- $ports := include "rabbitmq-workers.networkPolicy.ports" (dict "root" . "for" "management") | trim }}
-# `helm test` and the upgrade guard call the management API.
+{{- $toBrokers := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "reconciler" "doctor" "upgrade-guard")) }}
+{{- $toReconciler := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "await" "doctor")) }}
+{{- $reconciler := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "reconciler")) }}
+{{- $brokers := include "rabbitmq-workers.networkPolicy.brokers" (dict "root" . "operator" "In") }}
+{{- $management := include "rabbitmq-workers.networkPolicy.ports" (dict "root" . "for" "management") | trim }}
+# The reconciler, `helm test` and the guards call the management API.
 {{ include "rabbitmq-workers.networkPolicy.head" (dict "root" . "suffix" "checks") }}
 spec:
-  podSelector:
-    {{- toYaml $callers | nindent 4 }}
+  {{- $toBrokers | nindent 2 }}
   policyTypes: [Egress]
   egress:
     - to:
-        - {{ include "rabbitmq-workers.networkPolicy.brokers" (dict "root" . "operator" "In") | indent 10 | trim }}
+        - {{ $brokers | indent 10 | trim }}
       ports:
-        {{- $ports | nindent 8 }}
+        {{- $management | nindent 8 }}
 ---
 {{ include "rabbitmq-workers.networkPolicy.head" (dict "root" . "suffix" "broker-checks") }}
 spec:
-  {{- include "rabbitmq-workers.networkPolicy.brokers" (dict "root" . "operator" "In") | nindent 2 }}
+  {{- $brokers | nindent 2 }}
   policyTypes: [Ingress]
   ingress:
     - from:
-        - podSelector:
-            {{- toYaml $callers | nindent 12 }}
+        - {{ $toBrokers | indent 10 | trim }}
       ports:
-        {{- $ports | nindent 8 }}
+        {{- $management | nindent 8 }}
+---
+# Helm's hook and `helm test` ask the reconciler for its status.
+{{ include "rabbitmq-workers.networkPolicy.head" (dict "root" . "suffix" "status") }}
+spec:
+  {{- $toReconciler | nindent 2 }}
+  policyTypes: [Egress]
+  egress:
+    - to:
+        - {{ $reconciler | indent 10 | trim }}
+      ports:
+        - protocol: TCP
+          port: 8080
+---
+{{ include "rabbitmq-workers.networkPolicy.head" (dict "root" . "suffix" "reconciler") }}
+spec:
+  {{- $reconciler | nindent 2 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - {{ $toReconciler | indent 10 | trim }}
+      ports:
+        - protocol: TCP
+          port: 8080
 {{- end }}

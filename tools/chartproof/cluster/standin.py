@@ -25,6 +25,11 @@ FILES = {
 }
 
 
+def is_python(reference: str) -> bool:
+    """Return whether a reference names the official Python image, with any registry or tag."""
+    return re.search(r"(^|/)python([:@]|$)", reference) is not None
+
+
 def is_broker(reference: str) -> bool:
     """Return whether a reference names a RabbitMQ image, with any registry or tag."""
     return re.search(r"(^|/)rabbitmq([:@]|$)", reference) is not None

@@ -18,7 +18,7 @@ from chartproof.cluster.node import network
 from chartproof.cluster.node.api import Api
 from chartproof.cluster.node.cluster import NodeCluster
 from chartproof.cluster.node.faults import check_machine, fault
-from chartproof.cluster.node.images import broker_image, pause_image
+from chartproof.cluster.node.images import broker_image, pause_image, python_image
 from chartproof.cluster.node.layout import MOST_NODES, ClusterLayout, NodeLayout, cluster_layout
 from chartproof.cluster.node.machine import (
     boot_process,
@@ -29,7 +29,7 @@ from chartproof.cluster.node.machine import (
 from chartproof.cluster.node.pki import LOOPBACK, kubeconfig, make_pki, save_secret
 from chartproof.cluster.node.programs import programs
 from chartproof.cluster.progress import Progress
-from chartproof.cluster.standin import is_broker
+from chartproof.cluster.standin import is_broker, is_python
 from chartproof.errors import ChartproofError, InputError
 
 ROOT = Root(
@@ -61,12 +61,14 @@ class NodeEngine:
         return boot_process(cluster_layout().node(1)) is not None
 
     def images(self, references: Sequence[str], progress: Progress) -> Sequence[Image]:
-        """Return stand-ins for RabbitMQ images, because the nodes can't pull."""
-        wanted = [reference for reference in references if is_broker(reference)]
-        if not wanted:
+        """Return stand-ins for RabbitMQ and Python images, because the nodes can't pull."""
+        brokers, pythons = filter(is_broker, references), filter(is_python, references)
+        builds = [partial(broker_image, reference) for reference in brokers]
+        builds += [partial(python_image, reference) for reference in pythons]
+        if not builds:
             return []
-        with progress.stage("broker image"):
-            return [broker_image(reference) for reference in wanted]
+        with progress.stage("stand-in images"):
+            return [build() for build in builds]
 
     def start(self, progress: Progress) -> NodeCluster:
         """Start any stopped nodes, wait until all are ready, and return the cluster."""

@@ -48,11 +48,6 @@ def broker_image(reference: str) -> Image:
 
     It has the same user, paths, entry point, defaults and plugins. Raises InputError for a digest.
     """
-    if "@" in reference:
-        raise InputError(
-            f"{reference}: found a digest, expected a tag only: the embedded nodes run a stand-in "
-            "made of Debian's packages"
-        )
     folders = ["etc/rabbitmq", "etc/rabbitmq/conf.d", "var/log/rabbitmq"]
     folders += ["var/lib/rabbitmq", "var/lib/rabbitmq/mnesia"]
     entries = [Entry(folder, mode=0o777, owner=standin.USER) for folder in folders]
@@ -70,8 +65,8 @@ def broker_image(reference: str) -> Image:
     return _image(reference, base, entries, config)
 
 
-def python_image() -> Image:
-    """Return a base image with Python and pip."""
+def python_image(reference: str = PYTHON_BASE) -> Image:
+    """Return a stand-in for the official Python image, named `reference`, with pip."""
     base = Root("python", "trixie", PYTHON_PACKAGES, PYTHON_ACCOUNTS).archive()
     entries = [
         Entry("usr/local/bin/python", link="/usr/bin/python3"),
@@ -79,7 +74,7 @@ def python_image() -> Image:
         Entry("usr/lib/python3.13/.wh.EXTERNALLY-MANAGED", b"", mode=0o644),
     ]
     config = {"Cmd": ["python3"], "Env": [f"PATH={PATH}", "LANG=C.UTF-8"]}
-    return _image(PYTHON_BASE, base, entries, config)
+    return _image(reference, base, entries, config)
 
 
 def python_base() -> str:
@@ -94,7 +89,12 @@ def python_base() -> str:
 def _image(
     reference: str, base: Path | None, entries: Sequence[Entry], config: Mapping[str, object]
 ) -> Image:
-    """Return a cached image made of a base and one layer."""
+    """Return a cached image made of a base and one layer. Raises InputError for a digest."""
+    if "@" in reference:
+        raise InputError(
+            f"{reference}: found a digest, expected a tag only: the embedded nodes run a stand-in "
+            "made of Debian's packages"
+        )
     content = repr((reference, base and base.name, entries, config)).encode()
     key = hashlib.sha256(content).hexdigest()[:12]
     repository, _, tag = reference.rpartition(":")

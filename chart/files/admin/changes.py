@@ -1,0 +1,87 @@
+"""Sends one change to the broker, and describes it for the log."""
+
+from __future__ import annotations
+
+import json
+from http import HTTPStatus
+
+from admin.actual import IMPORTED
+from admin.definitions import Body, Key, key_of
+from admin.errors import ApiError
+from admin.management import Management, path
+from admin.plan import Change, changed_fields
+
+COLLECTIONS = {
+    "vhost": "vhosts",
+    "exchange": "exchanges",
+    "queue": "queues",
+    "policy": "policies",
+    "user": "users",
+    "permission": "permissions",
+}
+NOT_SENT = ("name", "vhost", "role")
+
+
+def apply(api: Management, change: Change) -> None:
+    """Make the change. Raises ApiError with the broker's reason, or UnreachableError."""
+    if change.action == "delete":
+        _delete(api, change.key, change.old)
+    elif change.key.kind == "binding":
+        fields = {name: change.new[name] for name in ("routing_key", "arguments")}
+        api.request("POST", _bindings_path(change.new), fields)
+    elif change.key.kind == "import":
+        api.request("POST", "definitions", change.new["definitions"])
+        api.request("PUT", _path(change.key), {"value": change.new["checksum"]})
+    else:
+        fields = {name: value for name, value in change.new.items() if name not in NOT_SENT}
+        api.request("PUT", _path(change.key), fields)
+
+
+def describe(change: Change) -> str:
+    """Say what was done, without a password."""
+    if change.key.kind == "import":
+        return f"{'forgot' if change.action == 'delete' else 'imported'} the {change.key}"
+    if change.action != "update":
+        return f"{change.action}d {change.key}"
+    fields = changed_fields(change.key.kind, change.new, change.old)
+    details = (_describe_field(change, name) for name in fields)
+    return f"updated {change.key}: {'; '.join(details)}"
+
+
+def _describe_field(change: Change, name: str) -> str:
+    if name == "password":
+        return "new password"
+    return f"{name} {json.dumps(change.old[name])} is now {json.dumps(change.new[name])}"
+
+
+def _delete(api: Management, key: Key, body: Body) -> None:
+    try:
+        if key.kind == "binding":
+            _unbind(api, key, body)
+        elif key.kind == "exchange":
+            api.request("DELETE", f"{_path(key)}?if-unused=true")
+        else:
+            api.request("DELETE", _path(key))
+    except ApiError as error:
+        if error.status != HTTPStatus.NOT_FOUND:
+            raise
+
+
+def _unbind(api: Management, key: Key, binding: Body) -> None:
+    """Delete a binding by its `properties_key`, which only the broker can compute."""
+    siblings = _bindings_path(binding)
+    for found in api.get(siblings):
+        if key_of("binding", found) == key:
+            api.request("DELETE", f"{siblings}/{path(found['properties_key'])}")
+
+
+def _path(key: Key) -> str:
+    if key.kind == "import":
+        return path("global-parameters", f"{IMPORTED}{key.name}")
+    return path(COLLECTIONS[key.kind], *filter(None, [key.vhost, key.name]))
+
+
+def _bindings_path(binding: Body) -> str:
+    source = ("e", binding["source"])
+    destination = (binding["destination_type"][0], binding["destination"])
+    return path("bindings", binding["vhost"], *source, *destination)

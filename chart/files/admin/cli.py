@@ -1,0 +1,108 @@
+"""The command line: `python3 -m admin COMMAND`."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import signal
+import sys
+from collections.abc import Sequence
+from dataclasses import asdict
+
+from admin.cluster import Version
+from admin.doctor import examine_until_healthy, show_report
+from admin.errors import InputError
+from admin.loop import Loop
+from admin.reconciler import Reconciler
+from admin.server import Server
+from admin.settings import Settings
+from admin.upgrade import check_rollback, check_upgrade
+from admin.wait import wait_for_match
+
+INTERRUPTED = 130
+
+
+def main(words: Sequence[str] | None = None) -> int:
+    """Run a command. Returns 0 if all is well, 1 if not, and 2 for bad input."""
+    arguments = _parser().parse_args(words)
+    try:
+        is_well = arguments.run(Settings.from_environment(os.environ), arguments)
+    except InputError as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 2
+    except (KeyboardInterrupt, BrokenPipeError):
+        return INTERRUPTED
+    return 0 if is_well else 1
+
+
+def _reconcile(settings: Settings, arguments: argparse.Namespace) -> None:
+    # As process 1 we would ignore SIGTERM, and the next reconciler waits for our end.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    loop = Loop(Reconciler(settings))
+    Server(loop, arguments.port)
+    loop.run()
+
+
+def _doctor(settings: Settings, arguments: argparse.Namespace) -> bool:
+    report = examine_until_healthy(settings, arguments.timeout)
+    if arguments.json:
+        print(json.dumps(asdict(report), indent=2))
+    else:
+        show_report(report)
+    return report.healthy
+
+
+def _wait(settings: Settings, arguments: argparse.Namespace) -> bool:
+    return wait_for_match(settings, arguments.timeout)
+
+
+def _check_upgrade(settings: Settings, arguments: argparse.Namespace) -> bool:
+    return check_upgrade(settings, arguments.version, arguments.timeout)
+
+
+def _check_rollback(settings: Settings, arguments: argparse.Namespace) -> bool:
+    return check_rollback(settings, arguments.version, arguments.replicas)
+
+
+def _version(text: str) -> Version:
+    try:
+        return Version.parse(text)
+    except ValueError as error:
+        raise argparse.ArgumentTypeError(str(error)) from None
+
+
+def _parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(prog="python3 -m admin")
+    commands = parser.add_subparsers(required=True, metavar="COMMAND")
+
+    doctor = commands.add_parser("doctor", help="report on brokers, queues and drift")
+    doctor.add_argument("--json", action="store_true", help="print JSON")
+    _add_timeout(doctor, 0)
+    doctor.set_defaults(run=_doctor)
+
+    reconcile = commands.add_parser("reconcile", help="keep the broker as the values say")
+    reconcile.add_argument("--port", type=int, default=8080, help="port of /status and /metrics")
+    reconcile.set_defaults(run=_reconcile)
+
+    wait = commands.add_parser("wait", help="wait until the broker matches the values")
+    _add_timeout(wait, 240)
+    wait.set_defaults(run=_wait)
+
+    upgrade = commands.add_parser("check-upgrade", help="check that RabbitMQ can be upgraded")
+    upgrade.add_argument("--version", type=_version, required=True, help="the target version")
+    _add_timeout(upgrade, 60)
+    upgrade.set_defaults(run=_check_upgrade)
+
+    rollback = commands.add_parser("check-rollback", help="check that a rollback does no harm")
+    rollback.add_argument("--version", type=_version, help="the target version")
+    rollback.add_argument("--replicas", type=int, required=True, help="the target broker count")
+    rollback.set_defaults(run=_check_rollback)
+    return parser
+
+
+def _add_timeout(command: argparse.ArgumentParser, default: float) -> None:
+    description = "how long to try again (default: %(default)g)"
+    command.add_argument(
+        "--timeout", metavar="SECONDS", type=float, default=default, help=description
+    )

@@ -1,0 +1,72 @@
+"""The objects in a broker, in the format of https://www.rabbitmq.com/docs/definitions."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
+
+Body = Mapping[str, Any]
+SECTIONS = {
+    "vhosts": "vhost",
+    "exchanges": "exchange",
+    "queues": "queue",
+    "bindings": "binding",
+    "policies": "policy",
+    "users": "user",
+    "permissions": "permission",
+}
+"""The sections of a definitions file that the chart manages, and the kind of their objects."""
+BINDING_FIELDS = ("source", "destination_type", "destination", "routing_key")
+
+
+class Key(NamedTuple):
+    """An object's identity. A permission is named after its user, a binding by all its fields."""
+
+    kind: str
+    vhost: str
+    name: str
+
+    def __str__(self) -> str:
+        """Name the object for a person."""
+        where = "" if self.vhost in ("", "/") else f" in vhost {self.vhost}"
+        if self.kind == "binding":
+            source, _, destination, routing_key, _ = json.loads(self.name)
+            return f"binding from {source} to {destination} with key {routing_key!r}{where}"
+        if self.kind == "permission":
+            return f"permissions of {self.name}{where}"
+        if self.kind == "import":
+            return f"{self.name} of broker.definitions"
+        return f"{self.kind} {self.name}{where}"
+
+
+Definitions = Mapping[Key, Body]
+
+
+def key_of(kind: str, body: Body) -> Key:
+    """Return an object's key. Raises KeyError if it lacks a field."""
+    if kind == "binding":
+        fields = [*(body[name] for name in BINDING_FIELDS), body.get("arguments") or {}]
+        return Key(kind, body["vhost"], json.dumps(fields, sort_keys=True))
+    if kind == "permission":
+        return Key(kind, body["vhost"], body["user"])
+    return Key(kind, body.get("vhost", ""), body["name"])
+
+
+def index(document: Body) -> dict[Key, Body]:
+    """Return the objects of a definitions file by their keys."""
+    return {
+        key_of(kind, body): body
+        for section, kind in SECTIONS.items()
+        for body in document.get(section, [])
+    }
+
+
+def of_kind(definitions: Definitions, kind: str) -> Iterator[tuple[Key, Body]]:
+    """Yield the objects of one kind."""
+    return ((key, body) for key, body in definitions.items() if key.kind == kind)
+
+
+def queue_type(queue: Body) -> str:
+    """Return quorum, classic or stream. Old brokers export only the argument."""
+    return str(queue.get("type") or queue["arguments"].get("x-queue-type", "classic"))

@@ -1,0 +1,96 @@
+"""Which changes must wait when another one was not applied. All others go ahead."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+from admin.definitions import Body, Definitions, Key
+from admin.plan import Change
+from admin.settings import RECONCILER_USER
+
+ACCESS = ("user", "permission")
+
+
+def blocker(change: Change, unapplied: Mapping[Key, Change], actual: Definitions) -> Change | None:
+    """Return a change that this one needs, or that was to replace what this one removes."""
+    for key in _references(change):
+        if key in unapplied and unapplied[key].action == "create":
+            return unapplied[key]
+    if change.action == "create":
+        return None
+    others = (other for other in unapplied.values() if other.action != "delete")
+    return next((other for other in others if _replaces(other, change, actual)), None)
+
+
+def admits_clients(change: Change) -> bool:
+    """Return whether a change lets new clients in, so that the topology has to be there first."""
+    kind, _, name = change.key
+    if kind == "import":
+        return name == "users"
+    return change.action == "create" and kind in ACCESS and name != RECONCILER_USER
+
+
+def _references(change: Change) -> Iterator[Key]:
+    """Yield the objects that the new body names."""
+    kind, vhost, name = change.key
+    body = change.new
+    if not body:
+        return
+    yield Key("vhost", "", vhost)
+    if kind == "permission":
+        yield Key("user", "", name)
+    elif kind == "binding":
+        yield Key("exchange", vhost, body["source"])
+        yield Key(body["destination_type"], vhost, body["destination"])
+    elif kind == "policy":
+        definition = body["definition"]
+        yield Key("exchange", vhost, str(definition.get("alternate-exchange")))
+        if exchange := definition.get("dead-letter-exchange"):
+            yield Key("exchange", vhost, str(exchange))
+        else:
+            yield Key("queue", vhost, str(definition.get("dead-letter-routing-key")))
+    elif change.key == Key("import", "", "users"):
+        yield Key("import", "", "topology")
+
+
+def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
+    """Return whether `other` may be the successor of something that `change` takes away."""
+    kinds = (other.key.kind, change.key.kind)
+    is_same_vhost = other.key.vhost == change.key.vhost
+    if change.action == "update":
+        # Workers keep their old queue while the new one can't be declared.
+        return kinds == ("queue", "permission") and is_same_vhost and _gains(change, other.key.name)
+    if kinds == ("binding", "binding"):
+        ends = ("source", "destination")
+        return is_same_vhost and any(other.new[end] == change.old[end] for end in ends)
+    if kinds == ("policy", "policy"):
+        return is_same_vhost and _policies_overlap(other.new, change.old, actual)
+    if kinds == ("permission", "permission"):
+        return other.key.name == change.key.name
+    # Any new login could be the successor: the key in `users` may have changed with the name.
+    return other.key.kind in ACCESS and change.key.kind == "user" and other.action == "create"
+
+
+def _gains(permission: Change, queue: str) -> bool:
+    return _matches(permission.new["read"], queue) and not _matches(permission.old["read"], queue)
+
+
+def _policies_overlap(new: Body, old: Body, actual: Definitions) -> bool:
+    if new["pattern"] == old["pattern"]:
+        return True
+    if not new["definition"].keys() & old["definition"].keys():
+        return False
+    return any(
+        _matches(old["pattern"], key.name) and _matches(new["pattern"], key.name)
+        for key in actual
+        if key.kind in ("queue", "exchange") and key.vhost == old["vhost"]
+    )
+
+
+def _matches(pattern: str, name: str) -> bool:
+    """Match as RabbitMQ does. A pattern that Python can't read may have meant any name."""
+    try:
+        return re.search(pattern or "^$", name) is not None
+    except re.error:
+        return True

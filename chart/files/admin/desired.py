@@ -1,0 +1,165 @@
+"""The desired state: desired.json from the chart, and the Secrets that it refers to."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from admin.actual import PARAMETER_PREFIX
+from admin.definitions import SECTIONS, Body, Key, index, key_of
+from admin.errors import InputError
+from admin.findings import REFUSED, WAITING, Finding
+from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Settings
+
+IMPORT_ROLE = "broker.definitions"
+IMPORTED_LAST = ("users", "permissions", "topic_permissions", "parameters")
+"""Sections that wait for the chart's users. Parameters start shovels, which publish."""
+EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
+SHORTEST_COOKIE = 16
+
+
+@dataclass
+class Desired:
+    """What the broker should have."""
+
+    objects: dict[Key, Body] = field(default_factory=dict)
+    """Users, their permissions and imports also have a `role`."""
+    unknown_roles: set[str] = field(default_factory=set)
+    """Roles whose Secret is missing or unusable. Their objects stay as they are."""
+    imported: set[Key] = field(default_factory=set)
+    """Objects in broker.definitions. They are not the chart's to remove."""
+    findings: list[Finding] = field(default_factory=list)
+
+
+def read_desired(settings: Settings) -> Desired:
+    """Read the mounted files. Raises InputError if they belong to another revision."""
+    text = settings.read("desired.json")
+    if hashlib.sha256(text + settings.read("release.json")).hexdigest() != settings.checksum:
+        raise InputError("the mounted values are not those of this pod's revision")
+    document = json.loads(text)
+    users = document.pop("users")
+    desired = Desired(index(document))
+    for user in sorted(users, key=lambda user: user["role"] != ADMINISTRATOR):
+        _add_user(desired, user, settings)
+    if secret := document.get("importSecret"):
+        _add_import(desired, secret, settings.read("import.json"))
+    desired.findings += _cookie_warnings(settings)
+    return desired
+
+
+def _add_user(desired: Desired, user: Body, settings: Settings) -> None:
+    role = user["role"]
+    login = _read_login(user, settings)
+    if isinstance(login, Finding):
+        _set_unknown(desired, role, login)
+        return
+    key = Key("user", "", login.username)
+    namesake = desired.objects.get(key, {})
+    if namesake.get("password") == login.password and namesake["role"] == ADMINISTRATOR:
+        return  # A Secret with one login for everything.
+    if problem := _name_problem(user, login, namesake):
+        step = "Choose another username."
+        _set_unknown(desired, role, Finding("error", REFUSED, user["path"], problem, step))
+        return
+    desired.findings += _whitespace_warnings(user, login)
+    desired.objects[key] = {"role": role, "password": login.password, "tags": user["tags"]}
+    for vhost, patterns in user["permissions"].items():
+        desired.objects[Key("permission", vhost, login.username)] = {"role": role, **patterns}
+
+
+def _set_unknown(desired: Desired, role: str, finding: Finding) -> None:
+    desired.unknown_roles.add(role)
+    desired.findings.append(finding)
+
+
+def _read_login(user: Body, settings: Settings) -> Login | Finding:
+    if "password" in user:
+        return Login(user["username"], user["password"])
+    secret = f"the Secret {user['secret']}"
+    try:
+        username = settings.read(f"users/{user['role']}/username").decode()
+        password = settings.read(f"users/{user['role']}/password").decode()
+    except UnicodeDecodeError:
+        message = f"the login in {secret} is not UTF-8 text"
+        return Finding("error", REFUSED, user["path"], message, "Store it as text.")
+    if not password:
+        message = f"{secret} is missing, or its key {user['passwordKey']} is missing or empty"
+        step = "Create it. The user follows within two minutes."
+        return Finding("error", WAITING, user["path"], message, step)
+    return Login(username or user["username"], password)
+
+
+def _name_problem(user: Body, login: Login, namesake: Body) -> str:
+    if namesake:
+        return f"the username {login.username} is also that of the user {namesake['role']}"
+    if login.username == RECONCILER_USER:
+        return f"the username {RECONCILER_USER} is the reconciler's"
+    if ":" in login.username and user["role"] == ADMINISTRATOR:
+        return f"the username {login.username} has a colon, so it can't use the management API"
+    return ""
+
+
+def _whitespace_warnings(user: Body, login: Login) -> Iterator[Finding]:
+    for part, text in login._asdict().items():
+        if text != text.strip():
+            message = f"the {part} begins or ends with a newline or space, and clients must send it"
+            step = "If that is a mistake, store it again with `printf %s` instead of `echo`."
+            yield Finding("warning", "whitespace", user["path"], message, step)
+
+
+def _cookie_warnings(settings: Settings) -> Iterator[Finding]:
+    if len(settings.read("erlang-cookie")) < SHORTEST_COOKIE:
+        message = "it is short enough to guess, and the reconciler's password is derived from it"
+        step = f"Use at least {SHORTEST_COOKIE} random characters."
+        yield Finding("warning", "cookie", "the Erlang cookie", message, step)
+
+
+def _add_import(desired: Desired, secret: str, text: bytes) -> None:
+    if not text:
+        message = f"the Secret {secret} is missing, or its key is missing or empty"
+        step = "Create it. The import follows within two minutes."
+        _set_unknown(desired, IMPORT_ROLE, Finding("error", WAITING, IMPORT_ROLE, message, step))
+        return
+    try:
+        document = _without_chart_objects(json.loads(text), desired)
+        desired.imported = set(index(document))
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        message = f"the Secret {secret} holds no valid definitions ({type(error).__name__})"
+        if isinstance(error, json.JSONDecodeError):
+            message = f"the Secret {secret} is not JSON: line {error.lineno}: {error.msg}"
+        step = "Use the output of `rabbitmqctl export_definitions`."
+        _set_unknown(desired, IMPORT_ROLE, Finding("error", REFUSED, IMPORT_ROLE, message, step))
+        return
+    # The broker lets us define a shovel only where we have permissions.
+    document["permissions"] += [
+        {"user": RECONCILER_USER, "vhost": vhost["name"], **EVERYTHING}
+        for vhost in document["vhosts"]
+    ]
+    access = {section: document.pop(section, []) for section in IMPORTED_LAST}
+    for name, part in {"topology": document, "users": access}.items():
+        checksum = hashlib.sha256(json.dumps(part, sort_keys=True).encode()).hexdigest()
+        body = {"role": IMPORT_ROLE, "checksum": checksum, "definitions": part}
+        desired.objects[Key("import", "", name)] = body
+
+
+def _without_chart_objects(
+    document: dict[str, list[Body]], desired: Desired
+) -> dict[str, list[Body]]:
+    """Drop what would overwrite the values, our login or our record."""
+
+    def is_ours(key: Key) -> bool:
+        is_own_login = key.kind in ("user", "permission") and key.name == RECONCILER_USER
+        return is_own_login or key in desired.objects
+
+    kept = {
+        section: [body for body in document.get(section, []) if not is_ours(key_of(kind, body))]
+        for section, kind in SECTIONS.items()
+    }
+    kept["global_parameters"] = [
+        parameter
+        for parameter in document.get("global_parameters", [])
+        if not parameter["name"].startswith(PARAMETER_PREFIX)
+    ]
+    return document | kept

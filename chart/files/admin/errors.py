@@ -1,0 +1,29 @@
+"""The errors that this program reports without a traceback."""
+
+
+class AdminError(Exception):
+    """The root of them all."""
+
+
+class InputError(AdminError):
+    """A variable or a mounted file is missing or invalid."""
+
+
+class UnreachableError(AdminError):
+    """No management API answered."""
+
+
+class NoHostError(UnreachableError):
+    """The hostname doesn't resolve, so the release has no Service yet."""
+
+
+class ApiError(AdminError):
+    """The broker answered with an error. The message is its reason."""
+
+    def __init__(self, status: int, reason: str) -> None:
+        super().__init__(reason)
+        self.status = status
+
+
+class LoginError(AdminError):
+    """The broker accepts none of our logins."""

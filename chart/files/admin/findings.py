@@ -1,0 +1,45 @@
+"""What the commands tell a person, and how it is printed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Literal
+
+REFUSED = "refused"
+"""The broker refuses a change, or the values ask for one that can't work."""
+WAITING = "waiting"
+"""A change is not applied yet, but may be without anyone's help."""
+LEFTOVER = "leftover"
+"""An object left the values, and deleting it could lose messages."""
+DIFFERS = "differs"
+"""An object exists with settings that can't be changed."""
+
+
+@dataclass(frozen=True)
+class Finding:
+    """Something that is wrong or risky, and what to do about it."""
+
+    severity: Literal["error", "warning"]
+    code: str
+    subject: str
+    message: str
+    next_step: str = ""
+
+    def lines(self) -> list[str]:
+        """Format it for a terminal."""
+        first = f"{self.severity}: {self.subject}: {self.message}"
+        return [first, f"  {self.next_step}"] if self.next_step else [first]
+
+
+def show(*lines: str) -> None:
+    """Print lines with their control characters escaped, since names come from anyone."""
+    for line in lines:
+        escaped = (char if char.isprintable() else ascii(char)[1:-1] for char in line)
+        print("".join(escaped), flush=True)
+
+
+def show_findings(findings: Iterable[Finding]) -> None:
+    """Print findings, with the errors last: that is where a reader of a log looks."""
+    for finding in sorted(findings, key=lambda each: each.severity == "error"):
+        show(*finding.lines())

@@ -1,0 +1,106 @@
+"""Runs the reconciler again and again, and logs what is new."""
+
+from __future__ import annotations
+
+from threading import Condition, Event
+from time import monotonic, sleep, time
+
+from admin.errors import AdminError, LoginError
+from admin.findings import LEFTOVER, WAITING, Finding, show, show_findings
+from admin.reconciler import Reconciler
+from admin.status import PASS_TIMEOUT, Status
+
+SHORTEST_PAUSE = 0.5
+"""Seconds between two passes, however often someone asks for one."""
+RETRY_PAUSE = 1.0
+USUAL_PAUSE = 5.0
+LONGEST_PAUSE = 30.0
+IDLE_FACTOR = 10
+"""A pass over many objects is followed by a pause this many times as long, to spare the broker."""
+
+
+class Loop:
+    """The passes of one reconciler. Other threads may read it and call `fresh_status`."""
+
+    def __init__(self, reconciler: Reconciler) -> None:
+        self.reconciler = reconciler
+        self.status = self._waiting("the first pass has not ended")
+        self.is_ready = False
+        """True after the first pass that reached the broker, even if it refused something."""
+        self.failed_passes = 0
+        self.matched_at = 0.0
+        """When the broker last matched the values, as Unix time."""
+        self._started = 0
+        self._finished = 0
+        self._pass_finished = Condition()
+        self._wake = Event()
+
+    def run(self) -> None:
+        """Reconcile until the process ends."""
+        while True:
+            pause = self.run_once()
+            sleep(SHORTEST_PAUSE)
+            self._wake.wait(pause - SHORTEST_PAUSE)
+
+    def run_once(self) -> float:
+        """Run one pass, and return the seconds until the next."""
+        with self._pass_finished:
+            self._wake.clear()
+            self._started += 1
+        began, applied = monotonic(), self.reconciler.applied
+        status = self._reconcile()
+        self._log(status)
+        with self._pass_finished:
+            self.status = status
+            self._finished = self._started
+            self._pass_finished.notify_all()
+        if not status.drift:
+            self.matched_at = time()
+        # Workers wait for an empty broker to be filled, so look for it often.
+        if any(finding.subject == "brokers" for finding in status.drift):
+            return RETRY_PAUSE
+        if self.reconciler.applied > applied:
+            return USUAL_PAUSE
+        return min(max(USUAL_PAUSE, IDLE_FACTOR * (monotonic() - began)), LONGEST_PAUSE)
+
+    def fresh_status(self) -> Status:
+        """Return the result of a pass that begins after this call: a broker may have restarted."""
+        with self._pass_finished:
+            wanted = self._started + 1
+            self._wake.set()
+            if self._pass_finished.wait_for(lambda: self._finished >= wanted, PASS_TIMEOUT):
+                return self.status
+        return self._waiting(f"a pass has been running for more than {PASS_TIMEOUT:g} seconds")
+
+    def _reconcile(self) -> Status:
+        try:
+            findings = self.reconciler.reconcile()
+        except LoginError as error:
+            step = "Restart a broker: it takes the reconciler's login from the Erlang cookie."
+            failure = Finding("error", WAITING, "login", str(error), step)
+        except AdminError as error:
+            step = "Check that the brokers' pods are ready."
+            failure = Finding("error", WAITING, "brokers", str(error), step)
+        except Exception as error:  # An answer that we don't understand may not come again.
+            message = f"a pass failed: {type(error).__name__}: {error}"
+            failure = Finding("error", WAITING, "reconciler", message, "Please report this.")
+        else:
+            self.is_ready = True
+            return Status(self.reconciler.settings.checksum, findings)
+        self.failed_passes += 1
+        return Status(self.reconciler.settings.checksum, [failure])
+
+    def _log(self, status: Status) -> None:
+        known = set(map(_identity, self.status.findings))
+        show_findings(each for each in status.findings if _identity(each) not in known)
+        if self.status.drift and not status.drift:
+            show("the broker matches the values")
+
+    def _waiting(self, message: str) -> Status:
+        finding = Finding("error", WAITING, "reconciler", message)
+        return Status(self.reconciler.settings.checksum, [finding])
+
+
+def _identity(finding: Finding) -> tuple[str, str]:
+    """A leftover is not news each time that its message count changes."""
+    return finding.subject, LEFTOVER if finding.code == LEFTOVER else finding.message

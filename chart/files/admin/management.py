@@ -1,0 +1,144 @@
+"""A client for RabbitMQ's management API: https://www.rabbitmq.com/docs/http-api-reference."""
+
+from __future__ import annotations
+
+import json
+import re
+import socket
+import ssl
+from base64 import b64encode
+from collections.abc import Sequence
+from http import HTTPStatus
+from http.client import HTTPConnection, HTTPException
+from typing import Any
+from urllib.parse import quote, urlsplit
+
+from admin.errors import ApiError, InputError, LoginError, NoHostError, UnreachableError
+from admin.settings import Login, Settings
+
+CONNECT_TIMEOUT = 3.0
+READ_TIMEOUT = 60.0
+"""Seconds. An import of many definitions is slow."""
+LONGEST_REASON = 500
+
+
+def path(*names: str) -> str:
+    """Join names into an API path."""
+    return "/".join(quote(name, safe="") for name in names)
+
+
+class Management:
+    """One connection, so that one broker answers all requests, even behind a Service.
+
+    Requests raise ApiError or UnreachableError. `host` replaces that of the Service.
+    """
+
+    def __init__(self, settings: Settings, login: Login, host: str = "") -> None:
+        self._url = urlsplit(settings.management_url)
+        if self._url.scheme not in ("http", "https") or not self._url.hostname:
+            found = settings.management_url
+            raise InputError(f"MANAGEMENT_URL is {found!r}; expected an HTTP or HTTPS URL")
+        self._settings = settings
+        self._connection = HTTPConnection(host or self._url.hostname, self._url.port)
+        self.login = login
+        self.certificate_expiry: float | None = None
+        """When the broker's certificate expires, as Unix time; known after the first request."""
+
+    def get(self, path: str) -> Any:
+        """Return the JSON at a path below /api."""
+        answer = self.request("GET", path)
+        try:
+            return json.loads(answer)
+        except ValueError:
+            raise UnreachableError(f"{self}: /api/{path} is not RabbitMQ's JSON") from None
+
+    def request(self, method: str, path: str, body: object = None) -> bytes:
+        """Send a request, and return the body of the response."""
+        headers = {
+            "Authorization": f"Basic {b64encode(':'.join(self.login).encode()).decode()}",
+            "Content-Type": "application/json",
+        }
+        content = None if body is None else json.dumps(body)
+        try:
+            if self._connection.sock is None:
+                self._connection.sock = self._connect()
+            self._connection.request(method, f"{self._url.path}/api/{path}", content, headers)
+            response = self._connection.getresponse()
+            answer = response.read()
+        except (OSError, HTTPException) as error:
+            self.close()
+            if isinstance(error, socket.gaierror) and error.errno == socket.EAI_NONAME:
+                raise NoHostError(f"{self}: {error.strerror}") from None
+            raise UnreachableError(f"{self}: {error or type(error).__name__}") from None
+        if response.status >= HTTPStatus.MULTIPLE_CHOICES:
+            raise ApiError(response.status, _reason(response.status, answer))
+        return answer
+
+    def accepts_login(self) -> bool:
+        """Return whether the login is that of an administrator."""
+        try:
+            self.get(path("users", self.login.username))
+        except ApiError as error:
+            if error.status == HTTPStatus.UNAUTHORIZED:
+                return False
+            raise UnreachableError(f"{self}: {error}") from None
+        return True
+
+    def close(self) -> None:
+        """Close the connection. The next request opens another."""
+        self._connection.close()
+
+    def __str__(self) -> str:
+        """Return the address."""
+        return f"{self._url.scheme}://{self._connection.host}:{self._connection.port}"
+
+    def _connect(self) -> socket.socket:
+        context = self._tls_context()
+        address = (self._connection.host, self._connection.port)
+        connection = socket.create_connection(address, CONNECT_TIMEOUT)
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        connection.settimeout(READ_TIMEOUT)
+        if context is None:
+            return connection
+        name = self._settings.server_name or self._url.hostname
+        secured = context.wrap_socket(connection, server_hostname=name)
+        certificate = secured.getpeercert() or {}
+        self.certificate_expiry = ssl.cert_time_to_seconds(str(certificate["notAfter"]))
+        return secured
+
+    def _tls_context(self) -> ssl.SSLContext | None:
+        if self._url.scheme != "https":
+            return None
+        ca = self._settings.folder / "ca.crt"
+        return ssl.create_default_context(cafile=ca if ca.exists() else None)
+
+
+def log_in(settings: Settings, logins: Sequence[Login], host: str = "") -> Management:
+    """Connect with the first login that works. Raises LoginError or UnreachableError."""
+    # Even without a login, the caller needs to know whether a broker is there.
+    for login in logins or [Login(settings.administrator, "")]:
+        api = Management(settings, login, host)
+        if api.accepts_login():
+            return api
+        api.close()
+    names = " and ".join(dict.fromkeys(login.username for login in logins))
+    raise LoginError(f"{api} refuses the login of {names or 'a user without a password'} (401)")
+
+
+def _reason(status: int, answer: bytes) -> str:
+    """Return the broker's reason for an error on one line, without the passwords of URLs."""
+    try:
+        reason = _text(json.loads(answer)["reason"])
+    except (ValueError, KeyError, TypeError):
+        return f"HTTP status {status}; the broker's log may say why"
+    reason = re.sub(r"(://[^:/@\s]*):[^@\s]*@", r"\1:***@", reason)
+    return " ".join(reason.split())[:LONGEST_REASON]
+
+
+def _text(term: object) -> str:
+    """Format an Erlang term from JSON, where a string may be a list of code points."""
+    if not isinstance(term, list):
+        return str(term)
+    if all(isinstance(item, int) and 0 < item < 0xD800 for item in term):
+        return "".join(map(chr, term))
+    return " ".join(map(_text, term))

@@ -1,0 +1,112 @@
+"""The doctor's view of the queues. The broker's figures are up to five seconds old."""
+
+from __future__ import annotations
+
+import shlex
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from admin.definitions import Body
+from admin.findings import Finding
+from admin.leftovers import is_retry_queue
+from admin.management import Management
+from admin.settings import Release
+
+COLUMNS = (
+    "vhost,name,type,state,arguments,effective_policy_definition,consumers,members,online,"
+    "messages,messages_ready,messages_unacknowledged,messages_delayed,"
+    "message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
+)
+HEALTHY_STATES = ("running", "idle", "flow")
+MOST_REPLICAS = 3
+"""The chart replicates a queue to at most this many brokers."""
+
+Name = tuple[str, str]
+"""A virtual host, and the name of a queue or exchange in it."""
+
+
+@dataclass(frozen=True)
+class Queue:
+    """A queue's figures. Rates are messages per second."""
+
+    vhost: str
+    name: str
+    type: str
+    state: str
+    ready: int
+    unacknowledged: int
+    delayed: int
+    """Failed messages that wait for a retry, in the queue or in NAME.retry."""
+    dead: int
+    """Messages in the queues that it dead-letters to."""
+    consumers: int
+    publish_rate: float
+    deliver_rate: float
+    replicas: int
+    replicas_online: int
+
+
+def read_queues(api: Management) -> list[Queue]:
+    """Fetch every queue of the broker, also those that the chart doesn't own."""
+    rows = {(row["vhost"], row["name"]): row for row in api.get(f"queues?columns={COLUMNS}")}
+    bound: dict[Name, set[str]] = defaultdict(set)
+    for binding in api.get("bindings?columns=vhost,source,destination,destination_type"):
+        if binding["destination_type"] == "queue":
+            bound[binding["vhost"], binding["source"]].add(binding["destination"])
+    return [_queue(row, rows, bound) for _, row in sorted(rows.items())]
+
+
+def _queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]]) -> Queue:
+    vhost, name = row["vhost"], row["name"]
+    retry_queue = rows.get((vhost, f"{name}.retry"), {})
+    dead_letter_queues = [rows.get((vhost, each), {}) for each in _dead_letter_queues(row, bound)]
+    rates = row.get("message_stats") or {}
+    replicas = len(row.get("members") or [name])
+    return Queue(
+        vhost,
+        name,
+        type=row["type"],
+        state=row.get("state", "running"),
+        ready=row.get("messages_ready", 0),
+        unacknowledged=row.get("messages_unacknowledged", 0),
+        delayed=row.get("messages_delayed", 0) + retry_queue.get("messages", 0),
+        dead=sum(queue.get("messages", 0) for queue in dead_letter_queues),
+        consumers=row.get("consumers", 0),
+        publish_rate=rates.get("publish_details", {}).get("rate", 0.0),
+        deliver_rate=rates.get("deliver_get_details", {}).get("rate", 0.0),
+        replicas=replicas,
+        replicas_online=len(row["online"]) if "online" in row else replicas,
+    )
+
+
+def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
+    arguments = {name.removeprefix("x-"): value for name, value in row["arguments"].items()}
+    settings = (row.get("effective_policy_definition") or {}) | arguments
+    if "dead-letter-exchange" not in settings or is_retry_queue(row["name"], settings):
+        return set()
+    if exchange := settings["dead-letter-exchange"]:
+        return bound.get((row["vhost"], exchange), set())
+    return {settings.get("dead-letter-routing-key", "")}
+
+
+def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
+    """Yield what is wrong with one queue."""
+    subject = f"queue {queue.name}" + ("" if queue.vhost == "/" else f" in vhost {queue.vhost}")
+    if queue.state not in HEALTHY_STATES:
+        step = f"Start all brokers, then read their logs: {release.kubectl('get', 'pods')}"
+        yield Finding("error", "queue", subject, f"its state is {queue.state}", step)
+    wanted = min(len(release.hosts), MOST_REPLICAS)
+    if queue.type != "classic" and queue.replicas < wanted:
+        tool = "rabbitmq-streams add_replica" if queue.type == "stream" else "rabbitmq-queues grow"
+        message = f"it has {queue.replicas} of {wanted} replicas, so one failure can lose it"
+        yield Finding("warning", "replicas", subject, message, f"Add some with `{tool}`.")
+    if queue.ready and not queue.consumers and [queue.vhost, queue.name] in release.consumed_queues:
+        message = f"it has no consumer, and its backlog is {queue.ready}"
+        step = f"Look at the consumers' pods and logs: {release.kubectl('get', 'pods')}"
+        yield Finding("error", "consumers", subject, message, step)
+    if queue.dead:
+        step = (
+            f"List them by cause in a consumer's pod: workers dead list {shlex.quote(queue.name)}"
+        )
+        yield Finding("warning", "dead-letters", subject, f"dead letters: {queue.dead}", step)

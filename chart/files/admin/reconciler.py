@@ -1,0 +1,234 @@
+"""One pass: read both states, plan, and apply what can be applied."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+from http import HTTPStatus
+from time import monotonic
+
+from admin import changes
+from admin.actual import Actual, read_actual, write_owned
+from admin.cluster import Node, Version, read_nodes
+from admin.definitions import Key, of_kind
+from admin.dependencies import admits_clients, blocker
+from admin.desired import Desired, read_desired
+from admin.errors import ApiError, InputError
+from admin.findings import REFUSED, WAITING, Finding, show
+from admin.management import Management, log_in, path
+from admin.notices import notices
+from admin.plan import Change, Plan, make_plan
+from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
+
+HANDOVER_SECONDS = 60.0
+"""How long a renamed user outlives its successor's creation while clients still use it."""
+SETTLED_SECONDS = 15.0
+"""A broker that has run this long is not in the middle of a rollout."""
+IMPORT_TOPOLOGY = Key("import", "", "topology")
+
+
+class Reconciler:
+    """Makes the broker match the mounted files. It may be stopped at any moment."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.settings = settings
+        self.applied = 0
+        """How many changes it has made."""
+        self.obsolete_since: dict[Key, float] = {}
+        """When each renamed user was first due for deletion, in monotonic seconds."""
+        self._last_login: Login | None = None
+        self._leaders_need_spreading = True
+
+    def reconcile(self) -> list[Finding]:
+        """Run one pass. The broker matches if no finding is REFUSED or WAITING.
+
+        Raises AdminError if the files or the broker can't be read.
+        """
+        desired = read_desired(self.settings)
+        release = self.settings.release()
+        with closing(self._log_in()) as api:
+            nodes = read_nodes(api)
+            running = sum(node.running for node in nodes)
+            if running <= len(nodes) / 2:
+                message = f"{running} of {len(nodes)} are running, and changes need a majority"
+                step = f"See why: {release.kubectl('describe', 'statefulset', release.broker)}"
+                return [Finding("error", WAITING, "brokers", message, step)]
+            this_pass = Pass(self, api, desired, release, nodes)
+            plan = this_pass.converge()
+            self._spread_leaders(api, release, nodes, this_pass.declared_queues)
+            return [*desired.findings, *this_pass.findings(plan), *notices(api, plan, release)]
+
+    def _log_in(self) -> Management:
+        """Connect with our own login. Restore it first if it was deleted, or the cookie changed."""
+        own = self.settings.own_login()
+        if own is None:
+            raise InputError("the Erlang cookie is empty; set it in the broker's Secret")
+        logins = dict.fromkeys([own, self._last_login or own, *self.settings.logins()])
+        api = log_in(self.settings, list(logins))
+        if api.login != own:
+            with closing(api):
+                user = {"password": own.password, "tags": ["administrator"]}
+                api.request("PUT", path("users", RECONCILER_USER), user)
+            show(f"restored the user {RECONCILER_USER}, logged in as {api.login.username}")
+            api.login = own
+        self._last_login = own
+        return api
+
+    def _spread_leaders(
+        self, api: Management, release: Release, nodes: list[Node], declared_queues: bool
+    ) -> None:
+        """Rebalance: we declare all queues on one broker, and one that restarts leads none."""
+        if not release.spread_leaders or len(release.hosts) == 1:
+            return
+        is_settled = len(nodes) >= len(release.hosts) and all(
+            node.uptime >= SETTLED_SECONDS for node in nodes
+        )
+        if declared_queues or not is_settled:
+            self._leaders_need_spreading = True
+        elif self._leaders_need_spreading:
+            api.request("POST", "rebalance/queues", {})
+            show("rebalancing queue leaders")
+            self._leaders_need_spreading = False
+
+
+class Pass:
+    """Tries each change once, and remembers why some were not applied."""
+
+    def __init__(
+        self,
+        reconciler: Reconciler,
+        api: Management,
+        desired: Desired,
+        release: Release,
+        nodes: list[Node],
+    ) -> None:
+        self._reconciler = reconciler
+        self._api = api
+        self._desired = desired
+        self._release = release
+        self._nodes = nodes
+        self._tried: set[Key] = set()
+        self._unapplied: dict[Key, Change] = {}
+        self._reasons: dict[Key, Finding] = {}
+        self._topology_waits: Finding | None = None
+        self.declared_queues = False
+
+    def converge(self) -> Plan:
+        """Apply plans until one has nothing new, and return that one.
+
+        An exchange can go only after its bindings have, and the last plan proves the result.
+        """
+        while True:
+            actual = read_actual(self._api)
+            plan = make_plan(self._desired, actual)
+            if plan.owned != actual.owned:
+                write_owned(self._api, plan.owned)
+            untried = [change for change in plan.changes if change.key not in self._tried]
+            if not untried:
+                return plan
+            for change in untried:
+                self._try(change, actual)
+
+    def findings(self, plan: Plan) -> Iterator[Finding]:
+        """Explain each change that the last plan still has. Changes may share a reason."""
+        reasons = (self._reasons.get(change.key) or _not_kept(change) for change in plan.changes)
+        yield from dict.fromkeys(reasons)
+
+    def _try(self, change: Change, actual: Actual) -> None:
+        self._tried.add(change.key)
+        reason = self._reason_to_wait(change, actual) or self._apply(change)
+        if reason is None:
+            return
+        self._unapplied[change.key] = change
+        self._reasons[change.key] = reason
+        if reason.code == WAITING and _declares_queues(change):
+            self._topology_waits = reason
+
+    def _apply(self, change: Change) -> Finding | None:
+        try:
+            changes.apply(self._api, change)
+        except ApiError as error:
+            return self._refusal(change, error)
+        show(changes.describe(change))
+        self._reconciler.applied += 1
+        self.declared_queues |= _declares_queues(change)
+        return None
+
+    def _refusal(self, change: Change, error: ApiError) -> Finding:
+        """Tell a refusal from a bad moment. Some invalid values get a bare 500."""
+        message = f"the broker refuses to {change.action} it: {error}"
+        if error.status > HTTPStatus.INTERNAL_SERVER_ERROR:
+            return Finding("error", WAITING, str(change.key), message)
+        if rollout := self._pending_rollout(error):
+            step = f"It may accept it later: {rollout}."
+            return Finding("error", WAITING, str(change.key), message, step)
+        step = "Correct the values and upgrade again, or roll back."
+        return Finding("error", REFUSED, str(change.key), message, step)
+
+    def _pending_rollout(self, error: ApiError) -> str:
+        """Say why the brokers are not yet the ones that the values were written for."""
+        target = Version.parse(self._release.version).series if self._release.version else (0, 0)
+        for node in self._nodes:
+            if not node.running:
+                if error.status == HTTPStatus.INTERNAL_SERVER_ERROR:
+                    return f"{node.name} is not running"
+            elif missing := sorted(set(self._release.plugins) - node.applications):
+                return f"{node.name} does not run {', '.join(missing)}"
+            elif node.version and node.version.series < target:
+                return f"{node.name} still runs RabbitMQ {node.version}"
+        return ""
+
+    def _reason_to_wait(self, change: Change, actual: Actual) -> Finding | None:
+        joined, replicas = len(self._nodes), len(self._release.hosts)
+        if _declares_queues(change) and joined < replicas:
+            message = f"{joined} of {replicas} have joined; new queues wait to get all replicas"
+            step = (
+                f"See why: {self._release.kubectl('describe', 'statefulset', self._release.broker)}"
+            )
+            return Finding("error", WAITING, "brokers", message, step)
+        if self._topology_waits and admits_clients(change):
+            return self._topology_waits
+        if other := blocker(change, self._unapplied, actual.objects):
+            if self._reasons[other.key] is self._topology_waits:
+                return self._topology_waits
+            return _held(change, f"it waits for the {other.key}")
+        if change.action == "delete" and change.key.kind == "user":
+            return self._handover(change)
+        return None
+
+    def _handover(self, change: Change) -> Finding | None:
+        """Delay the deletion of a renamed user, which would close its connections."""
+        role = change.old["role"]
+        users = of_kind(self._desired.objects, "user")
+        successors = [
+            Login(key.name, user["password"]) for key, user in users if user["role"] == role
+        ]
+        if not successors:
+            return None
+        if role == ADMINISTRATOR and not self._can_log_in(successors[0]):
+            return _held(change, f"the new administrator {successors[0].username} can't log in")
+        since = self._reconciler.obsolete_since.setdefault(change.key, monotonic())
+        is_early = monotonic() - since < HANDOVER_SECONDS
+        if is_early and self._api.get(path("connections", "username", change.key.name)):
+            return _held(change, f"its clients have {HANDOVER_SECONDS:g} seconds to switch over")
+        return None
+
+    def _can_log_in(self, login: Login) -> bool:
+        with closing(Management(self._reconciler.settings, login)) as api:
+            return api.accepts_login()
+
+
+def _declares_queues(change: Change) -> bool:
+    return change.action != "delete" and (
+        change.key.kind == "queue" or change.key == IMPORT_TOPOLOGY
+    )
+
+
+def _held(change: Change, why: str) -> Finding:
+    return Finding("error", WAITING, str(change.key), f"not {change.action}d yet: {why}")
+
+
+def _not_kept(change: Change) -> Finding:
+    message = f"it was {change.action}d, but the broker has something else again"
+    step = "Look for another tool that manages it, or for characters that RabbitMQ drops."
+    return Finding("error", REFUSED, str(change.key), message, step)

@@ -1,0 +1,98 @@
+"""The reconciler's HTTP endpoints: /status, /metrics, /readyz and /livez."""
+
+from __future__ import annotations
+
+import json
+import socket
+from collections.abc import Iterator
+from dataclasses import asdict
+from http import HTTPStatus
+from http.server import BaseHTTPRequestHandler
+from socketserver import ThreadingTCPServer
+from threading import Thread
+
+from admin.findings import DIFFERS, LEFTOVER, REFUSED, WAITING
+from admin.loop import Loop
+
+PREFIX = "rabbitmq_reconciler"
+
+
+class Server(ThreadingTCPServer):
+    """Serves a loop's state in the background, on every address of the pod."""
+
+    daemon_threads = True
+
+    def __init__(self, loop: Loop, port: int) -> None:
+        super().__init__(("", port), Handler, bind_and_activate=False)
+        self.socket.close()
+        if socket.has_dualstack_ipv6():
+            self.socket = socket.create_server(
+                ("", port), family=socket.AF_INET6, dualstack_ipv6=True
+            )
+        else:
+            self.socket = socket.create_server(("", port))
+        self.loop = loop
+        Thread(target=self.serve_forever, args=[5.0], daemon=True).start()
+
+    def handle_error(self, _request: object, _address: object) -> None:
+        """Ignore a client that hangs up."""
+
+
+class Handler(BaseHTTPRequestHandler):
+    """Answers one request."""
+
+    server: Server
+    timeout = 10
+
+    def do_GET(self) -> None:
+        """Route by path."""
+        loop = self.server.loop
+        if self.path == "/status":
+            self._send(json.dumps(asdict(loop.fresh_status())), "application/json")
+        elif self.path == "/metrics":
+            self._send("".join(metrics(loop)), "text/plain; version=0.0.4")
+        elif self.path == "/livez" or (self.path == "/readyz" and loop.is_ready):
+            self._send("ok\n", "text/plain")
+        elif self.path == "/readyz":
+            self.send_error(HTTPStatus.SERVICE_UNAVAILABLE)
+        else:
+            self.send_error(HTTPStatus.NOT_FOUND)
+
+    def log_message(self, *_arguments: object) -> None:
+        """Keep probes out of the log."""
+
+    def _send(self, text: str, content_type: str) -> None:
+        self.send_response(HTTPStatus.OK)
+        self.send_header("Content-Type", content_type)
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+
+def metrics(loop: Loop) -> Iterator[str]:
+    """Yield lines in Prometheus's text format."""
+    status = loop.status
+    codes = [finding.code for finding in status.findings]
+    yield from _metric(
+        "drift",
+        "Reasons why the broker doesn't match the values.",
+        {f'{{reason="{code}"}}': codes.count(code) for code in (REFUSED, WAITING)},
+    )
+    yield from _metric(
+        "unmanaged",
+        "Leftovers, and settings that can't be changed.",
+        {f'{{reason="{code}"}}': codes.count(code) for code in (LEFTOVER, DIFFERS)},
+    )
+    yield from _metric("changes_total", "Changes applied.", {"": loop.reconciler.applied})
+    yield from _metric("failed_passes_total", "Passes that ended early.", {"": loop.failed_passes})
+    yield from _metric(
+        "last_match_timestamp_seconds",
+        "When the broker last matched the values.",
+        {"": loop.matched_at},
+    )
+
+
+def _metric(name: str, description: str, samples: dict[str, float]) -> Iterator[str]:
+    yield f"# HELP {PREFIX}_{name} {description}\n"
+    yield f"# TYPE {PREFIX}_{name} {'counter' if name.endswith('_total') else 'gauge'}\n"
+    for labels, value in samples.items():
+        yield f"{PREFIX}_{name}{labels} {value}\n"

@@ -1,0 +1,113 @@
+"""What a pod is told: its variables, and the files that templates/reconciler mounts."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import shlex
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import NamedTuple
+
+from admin.errors import InputError
+
+RECONCILER_USER = "chart-reconciler"
+ADMINISTRATOR = "administrator"
+"""The administrator's role. A role is a user's key in the values, which outlives a rename."""
+
+
+class Login(NamedTuple):
+    """A username and its password."""
+
+    username: str
+    password: str
+
+
+@dataclass(frozen=True)
+class Release:
+    """The content of release.json, which holds no secret."""
+
+    namespace: str
+    broker: str
+    """The name of the StatefulSet."""
+    hosts: list[str]
+    """The DNS name of each broker."""
+    version: str = ""
+    """The RabbitMQ version in the values; empty if unknown."""
+    plugins: list[str] = field(default_factory=list)
+    spread_leaders: bool = False
+    closed_ports: list[int] = field(default_factory=list)
+    consumed_queues: list[list[str]] = field(default_factory=list)
+    """The virtual host and name of each queue that should always have a consumer."""
+    warnings: list[str] = field(default_factory=list)
+
+    def kubectl(self, verb: str, *words: str) -> str:
+        """Format a kubectl command in the release's namespace."""
+        return shlex.join(["kubectl", verb, "--namespace", self.namespace, *words])
+
+    def on_broker(self, *words: str) -> str:
+        """Format a command that runs in the first broker's pod."""
+        return self.kubectl("exec", f"{self.broker}-0", "--", *words)
+
+
+@dataclass(frozen=True)
+class Settings:
+    """A pod's variables. Its files are read on every call, because Kubernetes updates them."""
+
+    folder: Path
+    management_url: str = ""
+    server_name: str = ""
+    """The name to verify in a broker's certificate."""
+    administrator: str = ""
+    """The administrator's name, if its Secret has none."""
+    reconciler_url: str = ""
+    checksum: str = ""
+    """The SHA-256 of desired.json and release.json in the pod's revision."""
+
+    @classmethod
+    def from_environment(cls, environment: Mapping[str, str]) -> Settings:
+        """Read the variables."""
+        return cls(
+            folder=Path(environment.get("SECRETS_DIR", "/run/secrets/rabbitmq")),
+            management_url=environment.get("MANAGEMENT_URL", ""),
+            server_name=environment.get("MANAGEMENT_SERVER_NAME", ""),
+            administrator=environment.get("ADMINISTRATOR", ""),
+            reconciler_url=environment.get("RECONCILER_URL", ""),
+            checksum=environment.get("CHECKSUM", ""),
+        )
+
+    def read(self, name: str) -> bytes:
+        """Return a mounted file, or nothing if it is missing. Raises InputError."""
+        try:
+            return (self.folder / name).read_bytes()
+        except FileNotFoundError:
+            return b""
+        except OSError as error:
+            raise InputError(f"{self.folder / name}: {error.strerror}") from None
+
+    def release(self) -> Release:
+        """Read release.json. Raises InputError."""
+        try:
+            return Release(**json.loads(self.read("release.json")))
+        except (ValueError, TypeError):
+            why = "missing or invalid; run this in the reconciler's pod"
+            raise InputError(f"{self.folder / 'release.json'}: {why}") from None
+
+    def own_login(self) -> Login | None:
+        """Derive the reconciler's login from the Erlang cookie, as start.sh does.
+
+        Whoever has the cookie controls the brokers anyway, and it outlives every other password.
+        """
+        cookie = self.read("erlang-cookie")
+        if not cookie:
+            return None
+        password = hashlib.sha256(f"{RECONCILER_USER}:".encode() + cookie).hexdigest()
+        return Login(RECONCILER_USER, password)
+
+    def logins(self) -> list[Login]:
+        """Return the logins to try. Brokers started by chart 0.2.0 know only the second."""
+        username = self.read(f"users/{ADMINISTRATOR}/username").decode(errors="replace")
+        password = self.read(f"users/{ADMINISTRATOR}/password").decode(errors="replace")
+        candidates = [self.own_login(), Login(username or self.administrator, password)]
+        return [login for login in candidates if login and login.password]

@@ -1,0 +1,43 @@
+"""The result of the reconciler's last pass, as the other commands fetch it."""
+
+from __future__ import annotations
+
+import json
+from contextlib import closing
+from dataclasses import dataclass
+from http.client import HTTPConnection, HTTPException
+from urllib.parse import urlsplit
+
+from admin.errors import UnreachableError
+from admin.findings import REFUSED, WAITING, Finding
+
+PASS_TIMEOUT = 30.0
+"""Seconds that a request for the status waits for a pass."""
+CONNECT_TIMEOUT = 2.0
+
+
+@dataclass(frozen=True)
+class Status:
+    """What one pass found."""
+
+    checksum: str
+    """Identifies the revision of the values."""
+    findings: list[Finding]
+
+    @property
+    def drift(self) -> list[Finding]:
+        """The reasons why the broker doesn't match the values."""
+        return [finding for finding in self.findings if finding.code in (REFUSED, WAITING)]
+
+
+def fetch_status(url: str) -> Status:
+    """Ask the reconciler for a pass, and return its result. Raises UnreachableError."""
+    with closing(HTTPConnection(urlsplit(url).netloc, timeout=CONNECT_TIMEOUT)) as connection:
+        try:
+            connection.connect()
+            connection.sock.settimeout(PASS_TIMEOUT + CONNECT_TIMEOUT)
+            connection.request("GET", "/status")
+            answer = json.load(connection.getresponse())
+            return Status(answer["checksum"], [Finding(**each) for each in answer["findings"]])
+        except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
+            raise UnreachableError(f"{url} does not answer: {error}") from None

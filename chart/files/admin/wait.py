@@ -1,0 +1,54 @@
+"""The hook after an install, upgrade or rollback: `--wait` alone would only time out."""
+
+from __future__ import annotations
+
+from time import monotonic, sleep
+
+from admin.errors import UnreachableError
+from admin.findings import REFUSED, WAITING, Finding, show, show_findings
+from admin.settings import Settings
+from admin.status import Status, fetch_status
+
+PAUSE = 0.5
+CONFIRMATIONS = 3
+"""How many passes in a row must see a refusal. One may have met a broker that was restarting."""
+
+
+def wait_for_match(settings: Settings, timeout: float) -> bool:
+    """Wait until the broker matches this revision, print the findings, and return whether it does.
+
+    Gives up on a refusal, or after `timeout` seconds.
+    """
+    deadline = monotonic() + timeout
+    refusals = 0
+    while True:
+        status = revision_status(settings)
+        is_refused = any(finding.code == REFUSED for finding in status.findings)
+        refusals = refusals + 1 if is_refused else 0
+        if not status.drift or refusals >= CONFIRMATIONS or monotonic() > deadline:
+            break
+        sleep(PAUSE)
+    show_findings(status.findings)
+    if not status.drift:
+        show("The broker matches the values.")
+    elif is_refused:
+        show("The broker does not match the values. All other changes were applied.")
+    else:
+        show(
+            f"The broker does not match the values after {timeout:g} s (reconciler.timeoutSeconds)."
+        )
+    return not status.drift
+
+
+def revision_status(settings: Settings) -> Status:
+    """Fetch the reconciler's status, or say why it has none for this revision."""
+    try:
+        status = fetch_status(settings.reconciler_url)
+    except UnreachableError as error:
+        message = str(error)
+    else:
+        if not settings.checksum or status.checksum == settings.checksum:
+            return status
+        message = "it still runs with other values"
+    step = "Look at its pod: kubectl describe pod --selector app.kubernetes.io/component=reconciler"
+    return Status(settings.checksum, [Finding("error", WAITING, "reconciler", message, step)])

@@ -1,0 +1,106 @@
+{{/* What the reconciler reads. files/admin/desired.py and settings.py are the other end. */}}
+
+{{/* Stores `desired`, `release` and their `checksum` in `.facts.state`, on first use. Usage: root */}}
+{{- define "rabbitmq-workers.facts.state" -}}
+{{- if not (hasKey .facts "state") -}}
+{{- $desired := printf "%s\n" (include "rabbitmq-workers.state.desired" .) -}}
+{{- $release := printf "%s\n" (include "rabbitmq-workers.state.release" .) -}}
+{{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* desired.json: RabbitMQ's definitions, except that a user may name a Secret. Usage: root */}}
+{{- define "rabbitmq-workers.state.desired" -}}
+{{- $vhosts := list -}}
+{{- range prepend .Values.vhosts "/" | uniq }}{{ $vhosts = append $vhosts (dict "name" .) }}{{ end -}}
+{{- $users := list -}}
+{{- range $role, $user := .facts.users -}}
+{{- $users = append $users (include "rabbitmq-workers.state.user" (dict "root" $ "role" $role "user" $user) | fromJson) -}}
+{{- end -}}
+{{- $topology := .facts.topology -}}
+{
+  "vhosts": {{ include "rabbitmq-workers.state.lines" $vhosts }},
+  "exchanges": {{ include "rabbitmq-workers.state.lines" $topology.exchanges }},
+  "queues": {{ include "rabbitmq-workers.state.lines" $topology.queues }},
+  "bindings": {{ include "rabbitmq-workers.state.lines" $topology.bindings }},
+  "policies": {{ include "rabbitmq-workers.state.lines" (concat ($topology.policies | default list) .facts.policies) }},
+  "users": {{ include "rabbitmq-workers.state.lines" $users }},
+  "importSecret": {{ toJson .Values.broker.definitions.existingSecret }}
+}
+{{- end -}}
+
+{{/* A JSON array with one object per line, which is small and shows well in a diff. Usage: LIST */}}
+{{- define "rabbitmq-workers.state.lines" -}}
+[
+{{- range $i, $object := . }}{{ if $i }},{{ end }}
+    {{ toJson $object }}
+{{- end }}
+  ]
+{{- end -}}
+
+{{/*
+One user as JSON. A password that the chart knows is part of the checksum, so a new one arrives at once.
+Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
+*/}}
+{{- define "rabbitmq-workers.state.user" -}}
+{{- $permissions := dict -}}
+{{- range $vhost, $patterns := .user.permissions -}}
+{{- $_ := set $permissions $vhost (merge (dict) $patterns (dict "configure" "^$" "write" "^$" "read" "^$")) -}}
+{{- end -}}
+{{- $path := printf "broker.auth (%s)" .role -}}
+{{- if hasKey .root.Values.users .role }}{{ $path = printf "users.%s" .role }}{{ end -}}
+{{- $login := dict "password" .user.password -}}
+{{- with .user.login -}}
+{{- if include "rabbitmq-workers.state.isMounted" $ -}}
+{{- $login = pick . "secret" "passwordKey" "usernameKey" -}}
+{{- else -}}
+{{- $login = dict "password" (get $.root.facts.credentials .passwordKey) -}}
+{{- end -}}
+{{- end -}}
+{{- merge $login (dict "role" .role "path" $path "username" .user.username "tags" (.user.tags | default list) "permissions" $permissions) | toJson -}}
+{{- end -}}
+
+{{/* Prints "true" if only an existing Secret has a user's password. Usage: dict "root" $ "user" (an entry of `.facts.users`) */}}
+{{- define "rabbitmq-workers.state.isMounted" -}}
+{{- with .user.login -}}
+{{- if not (and $.root.facts.credentials (eq .secret $.root.facts.broker)) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* release.json: what the brokers should look like. It holds no secret. Usage: root */}}
+{{- define "rabbitmq-workers.state.release" -}}
+{{- $broker := .Values.broker -}}
+{{- $hosts := list -}}
+{{- range $ordinal := until (int $broker.replicas) -}}
+{{- $hosts = append $hosts (printf "%s-%d.%s-nodes.%s.svc.%s" $.facts.broker $ordinal $.facts.broker $.Release.Namespace $.Values.clusterDomain) -}}
+{{- end -}}
+{{- $closedPorts := list -}}
+{{- if and $broker.tls.enabled (not $broker.tls.plainListeners) }}{{ $closedPorts = list 5672 15672 15692 }}{{ end -}}
+{{- $consumedQueues := list -}}
+{{- range .facts.workers -}}
+{{- if and (eq .role "consumer") (include "rabbitmq-workers.worker.alwaysRuns" .) -}}
+{{- $consumedQueues = append $consumedQueues (list .vhost .queue) -}}
+{{- end -}}
+{{- end -}}
+{{- $warnings := list -}}
+{{- range include "rabbitmq-workers.warnings" . | splitList "\n" -}}
+{{- if hasPrefix "WARNING: " . }}{{ $warnings = append $warnings (trimPrefix "WARNING: " .) }}{{ end -}}
+{{- end -}}
+{{- dict
+      "namespace" .Release.Namespace
+      "broker" .facts.broker
+      "hosts" $hosts
+      "version" .facts.version
+      "plugins" $broker.plugins
+      "spread_leaders" $broker.spreadLeaders
+      "closed_ports" $closedPorts
+      "consumed_queues" (uniq $consumedQueues)
+      "warnings" $warnings | toPrettyJson -}}
+{{- end -}}
+
+{{/* Prints "true" for a worker that should have a pod at all times. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.alwaysRuns" -}}
+{{- $fewest := .values.autoscaling.minReplicas -}}
+{{- if eq .values.autoscaling.type "none" }}{{ $fewest = .values.replicas }}{{ end -}}
+{{- if and (gt (int $fewest) 0) (not .isJob) }}true{{ end -}}
+{{- end -}}

@@ -1,0 +1,22 @@
+{{- include "rabbitmq-workers.facts" . -}}
+{{- if .Values.broker.enabled -}}
+{{- $code := include "rabbitmq-workers.admin.code" . | trim | nindent 2 -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "reconciler") | nindent 2 }}
+data:
+  {{- $code }}
+---
+# The guards run before Helm updates the copy above, which may be older or missing.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "upgrade-guard" "annotations" (dict
+        "helm.sh/hook" "pre-upgrade,pre-rollback"
+        "helm.sh/hook-weight" "-1"
+        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+      )) | nindent 2 }}
+data:
+  {{- $code }}
+{{ end }}

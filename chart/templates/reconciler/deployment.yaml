@@ -1,0 +1,71 @@
+{{- include "rabbitmq-workers.facts" . -}}
+{{- if .Values.broker.enabled -}}
+{{- include "rabbitmq-workers.facts.state" . -}}
+{{- include "rabbitmq-workers.facts.admin" . -}}
+{{- $scope := dict "root" . "component" "reconciler" "values" .facts.admin -}}
+{{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" .facts.management) | fromYaml -}}
+{{- $admin := dict
+      "root" .
+      "component" "reconciler"
+      "command" (list "reconcile")
+      "env" (merge $env (dict "CHECKSUM" .facts.state.checksum "RECONCILER_URL" "http://localhost:8080"))
+      "files" (include "rabbitmq-workers.reconciler.files" .) -}}
+{{- $fingerprints := dict "code" (include "rabbitmq-workers.admin.code" .) -}}
+# Makes the broker's users, permissions, queues, bindings and policies match the values.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  {{- include "rabbitmq-workers.metadata" $scope | nindent 2 }}
+spec:
+  # Two reconcilers with different values would undo each other's changes.
+  replicas: 1
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 6 }}
+  template:
+    metadata:
+      {{- include "rabbitmq-workers.podMetadata" (merge (dict "fingerprints" $fingerprints) $scope) | nindent 6 }}
+    spec:
+      {{- include "rabbitmq-workers.admin.podSpec" $admin | nindent 6 }}
+          ports:
+            - name: metrics
+              containerPort: 8080
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: metrics
+            periodSeconds: 2
+            timeoutSeconds: 5
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 30
+            timeoutSeconds: 10
+{{- end }}
+
+{{/* The desired state, and every Secret that it refers to. Usage: root */}}
+{{- define "rabbitmq-workers.reconciler.files" -}}
+- secret:
+    name: {{ .facts.fullname }}-reconciler
+{{- include "rabbitmq-workers.admin.cookieSource" . }}
+{{- include "rabbitmq-workers.admin.caSource" . }}
+{{- range $role, $user := .facts.users }}
+{{- /* The administrator's login is the way in when the reconciler's own fails. */}}
+{{- if or (eq $role "administrator") (include "rabbitmq-workers.state.isMounted" (dict "root" $ "user" $user)) }}
+{{- include "rabbitmq-workers.admin.loginSource" (dict "root" $ "role" $role) }}
+{{- end }}
+{{- end }}
+{{- with .Values.broker.definitions }}
+{{- if .existingSecret }}
+- secret:
+    name: {{ quote .existingSecret }}
+    optional: true
+    items:
+      - key: {{ quote .secretKey }}
+        path: import.json
+{{- end }}
+{{- end }}
+{{- end -}}

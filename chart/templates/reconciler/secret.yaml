@@ -1,0 +1,11 @@
+{{- include "rabbitmq-workers.facts" . -}}
+{{- if .Values.broker.enabled -}}
+{{- include "rabbitmq-workers.facts.state" . -}}
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "reconciler") | nindent 2 }}
+type: Opaque
+stringData:
+  {{- dict "desired.json" .facts.state.desired "release.json" .facts.state.release | toYaml | nindent 2 }}
+{{ end }}
