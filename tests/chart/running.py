@@ -1,38 +1,22 @@
-"""A real RabbitMQ that is started by the chart's own script, over the files of its Secrets."""
+"""A real RabbitMQ that is started by the chart's own script, and filled by its reconciler."""
 
 from __future__ import annotations
 
 import json
+import shutil
 import subprocess
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
 import pika
 from pika.exceptions import AMQPConnectionError
 
+from admin.findings import Finding
+from admin.status import Status
 from chartproof.release import Release
+from tests.admin.pod import MOUNT, ReconcilerPod, Secrets, desired, mounted
 from tests.support.broker import SETTINGS, Broker
-
-MOUNT = "/run/secrets/rabbitmq"
-
-Secrets = Mapping[str, Mapping[str, str]]
-
-
-def mounted(release: Release, others: Secrets | None = None) -> dict[str, str]:
-    """Return what the broker finds of Secrets, by path; `others` are those not of the release."""
-    found = dict(others or {})
-    for manifest in release.of_kind("Secret"):
-        found[manifest.name] = manifest.body["stringData"]
-    pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
-    (volume,) = (each for each in pod["volumes"] if each["name"] == "secrets")
-    files: dict[str, str] = {}
-    for source in (each["secret"] for each in volume["projected"]["sources"]):
-        content = found.get(source["name"], {}) if source.get("optional") else found[source["name"]]
-        for item in source.get("items", [{"key": key, "path": key} for key in content]):
-            if item["key"] in content or not source.get("optional"):
-                files[item["path"]] = content[item["key"]]
-    return files
 
 
 def erlang(release: Release, folder: Path, addresses: str) -> list[str]:
@@ -50,36 +34,49 @@ def erlang(release: Release, folder: Path, addresses: str) -> list[str]:
 
 
 class ChartBroker(Broker):
-    """The broker of a release. Its secrets can be changed while it runs, as Kubernetes does.
+    """The broker of a release, with its reconciler `pod`.
 
-    `others` are the Secrets that the release refers to and has not got.
+    `others` are the Secrets that the release refers to and doesn't have.
     """
 
     command = ("bash", f"{SETTINGS}/start.sh")
 
     def __init__(self, release: Release, others: Secrets | None = None) -> None:
-        self._script: str = release.get("ConfigMap", "broker").body["data"]["start.sh"]
-        self._files = mounted(release, others)
+        self._release, self._others = release, others
         super().__init__()
+        self.pod = ReconcilerPod(self.management_port)
+        drift = Status("", self.upgrade(release, others)).drift
+        if drift:
+            self.close()
+        assert not drift
 
-    def password(self, user: str) -> str:
-        """Return the password of a user, by its name in the chart."""
-        return self._files[f"users/{user}/password"]
+    def upgrade(self, release: Release, others: Secrets | None = None) -> list[Finding]:
+        """Deploy another revision, and return the findings of one pass in this process."""
+        self.deploy(release, others)
+        return self.pod.reconcile()
 
-    def change(self, **passwords: str) -> None:
-        """Change the passwords of users, by their names in the chart."""
-        self.mount({f"users/{user}/password": text for user, text in passwords.items()})
+    def deploy(self, release: Release, others: Secrets | None = None) -> None:
+        """Give the broker and its reconciler the files of another revision."""
+        self._release, self._others = release, others
+        self._prepare()
+        self.pod.deploy(release, others)
 
-    def mount(self, files: Mapping[str, str]) -> None:
-        """Change files of the Secrets, by their paths."""
-        self._files |= files
-        folder = self._path / "settings/secrets"
-        for path, text in self._files.items():
-            written = folder.with_name("written")
-            written.write_text(text)
-            written.chmod(0o444)  # Kubernetes mounts Secrets without write permission.
-            (folder / path).parent.mkdir(parents=True, exist_ok=True)
-            written.rename(folder / path)
+    def password(self, role: str) -> str:
+        """Return the password of a user, by its key in the values."""
+        (user,) = (each for each in desired(self._release)["users"] if each["role"] == role)
+        files = mounted(self._release, self._others)
+        return str(user.get("password") or files[f"users/{role}/password"])
+
+    def wipe(self) -> None:
+        """Restart it without its data, as after the loss of its volume."""
+        self.kill()
+        shutil.rmtree(self._path / "home/mnesia")
+        self.start()
+
+    def close(self) -> None:
+        if hasattr(self, "pod"):
+            self.pod.close()
+        super().close()
 
     @contextmanager
     def connection(self, user: str, password: str) -> Iterator[pika.BlockingConnection]:
@@ -104,15 +101,12 @@ class ChartBroker(Broker):
         return status, json.loads(text or "null")
 
     def _prepare(self) -> None:
-        script = self._script.replace(MOUNT, f"{SETTINGS}/secrets")
-        (self._path / "settings/start.sh").write_text(script)
-        self.mount({})
+        script = self._release.get("ConfigMap", "broker").body["data"]["start.sh"]
+        cookie = mounted(self._release, self._others, "broker")["erlang-cookie"]
+        (self._path / "settings/start.sh").write_text(script.replace(MOUNT, SETTINGS))
+        (self._path / "settings/erlang-cookie").write_text(cookie)
 
     def _configuration(self) -> str:
-        return f"""{super()._configuration()}\
-definitions.import_backend = local_filesystem
-definitions.local.path = /var/lib/rabbitmq/definitions
-"""
-
-    def _environment(self) -> dict[str, str]:
-        return {**super()._environment(), "FOLLOW_SECONDS": "1", "AMQP_PORTS": str(self.amqp_port)}
+        settings = self._release.get("ConfigMap", "broker").body["data"]["10-chart.conf"]
+        imports = [line for line in settings.splitlines(True) if line.startswith("definitions.")]
+        return super()._configuration() + "".join(imports)

@@ -17,7 +17,7 @@ GROUPS = {
     "cluster/test_upgrade.py": "three brokers",
 }
 """Folders and files that run in one process."""
-BROKERS = ("broker", "topology_broker")
+BROKERS = ("broker", "topology_broker", "reconciled_broker")
 """Session fixtures whose users run in one process, so that each starts once."""
 LONGEST = (
     *("broker", "faults", "three brokers", "test_up", "test_pages", "test_keda"),

@@ -176,6 +176,26 @@ spec:
           labels:
             severity: warning
             team: orders
+        - alert: RabbitMQDrift
+          annotations:
+            description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
+            runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqdrift'
+            summary: 'The broker doesn''t match the values'
+          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="orders-reconciler"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+            team: orders
+        - alert: RabbitMQReconcilerMissing
+          annotations:
+            description: 'Password changes don''t reach the broker, and a broker that lost its data stays empty.'
+            runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqreconcilermissing'
+            summary: The reconciler is missing
+          expr: 'absent(rabbitmq_reconciler_drift{namespace="default",service="orders-reconciler"})'
+          for: 10m
+          labels:
+            severity: warning
+            team: orders
     - name: orders-workers
       rules:
         - alert: WorkersMissing

@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: c24a69e259fa2d4f3ed59886f0e31e6be675d9252c3e688e604f1d005d255dfe
+        checksum/configmap: fb49ccb863adb24055f1501443e989862dd394ce91bd531010cc25094079470f
         example.com/backup: data
         example.com/owner: orders
       labels:
@@ -53,8 +53,6 @@ spec:
             - bash
             - /etc/rabbitmq/conf.d/start.sh
           env:
-            - name: DEFINITIONS_FROM
-              value: orders-definitions
             - name: POD_IPS
               valueFrom:
                 fieldRef:
@@ -216,38 +214,12 @@ spec:
           configMap:
             name: orders-broker
         - name: secrets
-          projected:
+          secret:
             defaultMode: 288
-            sources:
-              - secret:
-                  name: orders-broker
-                  items:
-                    - key: erlang-cookie
-                      path: erlang-cookie
-              - secret:
-                  name: orders-broker-definitions
-              - secret:
-                  name: orders-broker
-                  items:
-                    - key: username
-                      path: users/administrator/username
-                    - key: password
-                      path: users/administrator/password
-                  optional: true
-              - secret:
-                  name: orders-broker
-                  items:
-                    - key: worker-username
-                      path: users/worker/username
-                    - key: worker-password
-                      path: users/worker/password
-                  optional: true
-              - secret:
-                  name: orders-definitions
-                  items:
-                    - key: load_definition.json
-                      path: definitions.json
-                  optional: true
+            items:
+              - key: erlang-cookie
+                path: erlang-cookie
+            secretName: orders-broker
         - name: home
           emptyDir:
             medium: Memory

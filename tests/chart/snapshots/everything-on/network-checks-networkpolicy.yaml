@@ -33,7 +33,8 @@ spec:
       - key: app.kubernetes.io/component
         operator: In
         values:
-          - test
+          - reconciler
+          - doctor
           - upgrade-guard
     matchLabels:
       app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 5cea3f91ca0b00617c03407b2188e747f2555311432d1704b001686781469c4c
+        checksum/configmap: 1068b41939c98766bfecfda82381e6c2115f5b69526d6b5870281f83afe150ea
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
@@ -69,8 +69,6 @@ spec:
               value: rabbit@$(POD_NAME).release-name-rabbitmq-workers-broker-nodes.$(POD_NAMESPACE).svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-            - name: SPREAD_LEADERS_OVER
-              value: '3'
           image: docker.io/library/rabbitmq:4.3.6-management
           imagePullPolicy: IfNotPresent
           lifecycle:
@@ -147,32 +145,12 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-broker
         - name: secrets
-          projected:
+          secret:
             defaultMode: 288
-            sources:
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: erlang-cookie
-                      path: erlang-cookie
-              - secret:
-                  name: release-name-rabbitmq-workers-broker-definitions
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: username
-                      path: users/administrator/username
-                    - key: password
-                      path: users/administrator/password
-                  optional: true
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: worker-username
-                      path: users/worker/username
-                    - key: worker-password
-                      path: users/worker/password
-                  optional: true
+            items:
+              - key: erlang-cookie
+                path: erlang-cookie
+            secretName: release-name-rabbitmq-workers-broker
         - name: home
           emptyDir:
             medium: Memory

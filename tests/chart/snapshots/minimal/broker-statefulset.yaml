@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: d62edd657f9393be08040bf6e35ad12bdfc4c57d25defd8296865ec15df62d75
+        checksum/configmap: 26fbcc7e86346701a54c5940bf8377972a6559e88d84fc450ce6f762665ca3ad
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
@@ -131,32 +131,12 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-broker
         - name: secrets
-          projected:
+          secret:
             defaultMode: 288
-            sources:
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: erlang-cookie
-                      path: erlang-cookie
-              - secret:
-                  name: release-name-rabbitmq-workers-broker-definitions
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: username
-                      path: users/administrator/username
-                    - key: password
-                      path: users/administrator/password
-                  optional: true
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: worker-username
-                      path: users/worker/username
-                    - key: worker-password
-                      path: users/worker/password
-                  optional: true
+            items:
+              - key: erlang-cookie
+                path: erlang-cookie
+            secretName: release-name-rabbitmq-workers-broker
         - name: home
           emptyDir:
             medium: Memory

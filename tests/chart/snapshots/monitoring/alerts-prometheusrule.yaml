@@ -166,6 +166,24 @@ spec:
           for: 0m
           labels:
             severity: warning
+        - alert: RabbitMQDrift
+          annotations:
+            description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
+            runbook_url: 'docs/alerts.md#rabbitmqdrift'
+            summary: 'The broker doesn''t match the values'
+          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQReconcilerMissing
+          annotations:
+            description: 'Password changes don''t reach the broker, and a broker that lost its data stays empty.'
+            runbook_url: 'docs/alerts.md#rabbitmqreconcilermissing'
+            summary: The reconciler is missing
+          expr: 'absent(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"})'
+          for: 10m
+          labels:
+            severity: warning
     - name: release-name-rabbitmq-workers-workers
       rules:
         - alert: WorkersMissing

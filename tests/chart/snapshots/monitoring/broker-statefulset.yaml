@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 8e34f5ea5da7c6cc45309ade9d654c2bb4de7025f157aebdd1d0264656e799ef
+        checksum/configmap: ded61edf0cc93d147ea7a6b7d9d2fffdd81067b8367c8c7818b2ce5550e86c62
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
@@ -69,8 +69,6 @@ spec:
               value: rabbit@$(POD_NAME).release-name-rabbitmq-workers-broker-nodes.$(POD_NAMESPACE).svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-            - name: SPREAD_LEADERS_OVER
-              value: '3'
           image: docker.io/library/rabbitmq:4.3.6-management
           imagePullPolicy: IfNotPresent
           lifecycle:
@@ -149,32 +147,12 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-broker
         - name: secrets
-          projected:
+          secret:
             defaultMode: 288
-            sources:
-              - secret:
-                  name: broker-credentials
-                  items:
-                    - key: erlang-cookie
-                      path: erlang-cookie
-              - secret:
-                  name: release-name-rabbitmq-workers-broker-definitions
-              - secret:
-                  name: broker-credentials
-                  items:
-                    - key: username
-                      path: users/administrator/username
-                    - key: password
-                      path: users/administrator/password
-                  optional: true
-              - secret:
-                  name: broker-credentials
-                  items:
-                    - key: worker-username
-                      path: users/worker/username
-                    - key: worker-password
-                      path: users/worker/password
-                  optional: true
+            items:
+              - key: erlang-cookie
+                path: erlang-cookie
+            secretName: broker-credentials
         - name: home
           emptyDir:
             medium: Memory

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: feeec5e27888c4b20990fdfc989110b77083e4c9385d6526f8687e4432c87ea5
+        checksum/configmap: 6e70a9887929b4cec1f143617b9c41025bdcf423d5effe95ea45bb25fdc92df1
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
@@ -134,32 +134,12 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-broker
         - name: secrets
-          projected:
+          secret:
             defaultMode: 288
-            sources:
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: erlang-cookie
-                      path: erlang-cookie
-              - secret:
-                  name: release-name-rabbitmq-workers-broker-definitions
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: username
-                      path: users/administrator/username
-                    - key: password
-                      path: users/administrator/password
-                  optional: true
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: worker-username
-                      path: users/worker/username
-                    - key: worker-password
-                      path: users/worker/password
-                  optional: true
+            items:
+              - key: erlang-cookie
+                path: erlang-cookie
+            secretName: release-name-rabbitmq-workers-broker
         - name: home
           emptyDir:
             medium: Memory

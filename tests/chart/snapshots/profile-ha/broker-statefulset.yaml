@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 0322e72f3a41ccd0b63364b89cf9504044282f2001cce19feb1e11798fc94b4a
+        checksum/configmap: 8a8fc640059619d4eb7673666ff976812547805bb654f2b9ce169a7a1ea257de
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
@@ -67,8 +67,6 @@ spec:
               value: rabbit@$(POD_NAME).release-name-rabbitmq-workers-broker-nodes.$(POD_NAMESPACE).svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-            - name: SPREAD_LEADERS_OVER
-              value: '3'
           image: docker.io/library/rabbitmq:4.3.6-management
           imagePullPolicy: IfNotPresent
           lifecycle:
@@ -156,32 +154,12 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-broker
         - name: secrets
-          projected:
+          secret:
             defaultMode: 288
-            sources:
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: erlang-cookie
-                      path: erlang-cookie
-              - secret:
-                  name: release-name-rabbitmq-workers-broker-definitions
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: username
-                      path: users/administrator/username
-                    - key: password
-                      path: users/administrator/password
-                  optional: true
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: worker-username
-                      path: users/worker/username
-                    - key: worker-password
-                      path: users/worker/password
-                  optional: true
+            items:
+              - key: erlang-cookie
+                path: erlang-cookie
+            secretName: release-name-rabbitmq-workers-broker
         - name: home
           emptyDir:
             medium: Memory

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 73843a5ba65f164ea3b82aada8da3ea9dae5943f76d3897dbb8acc6759558342
+        checksum/configmap: c011ffe44b472d1a731ece5587cc3390fe587ad0551ac85e547d0b33f670b721
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
@@ -142,32 +142,12 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-broker
         - name: secrets
-          projected:
+          secret:
             defaultMode: 288
-            sources:
-              - secret:
-                  name: broker-credentials
-                  items:
-                    - key: erlang-cookie
-                      path: erlang-cookie
-              - secret:
-                  name: release-name-rabbitmq-workers-broker-definitions
-              - secret:
-                  name: broker-credentials
-                  items:
-                    - key: username
-                      path: users/administrator/username
-                    - key: password
-                      path: users/administrator/password
-                  optional: true
-              - secret:
-                  name: broker-credentials
-                  items:
-                    - key: worker-username
-                      path: users/worker/username
-                    - key: worker-password
-                      path: users/worker/password
-                  optional: true
+            items:
+              - key: erlang-cookie
+                path: erlang-cookie
+            secretName: broker-credentials
         - name: home
           emptyDir:
             medium: Memory

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: a2e4ac713c6448a46c00d64c593f19b291e4acf7367cb710016be79383a09555
+        checksum/configmap: 265d32651bd18117f45b7dbbd5fb0bb59f5eaf3f1bc879e8219125f455cc3882
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
@@ -136,32 +136,12 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-broker
         - name: secrets
-          projected:
+          secret:
             defaultMode: 288
-            sources:
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: erlang-cookie
-                      path: erlang-cookie
-              - secret:
-                  name: release-name-rabbitmq-workers-broker-definitions
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: username
-                      path: users/administrator/username
-                    - key: password
-                      path: users/administrator/password
-                  optional: true
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: worker-username
-                      path: users/worker/username
-                    - key: worker-password
-                      path: users/worker/password
-                  optional: true
+            items:
+              - key: erlang-cookie
+                path: erlang-cookie
+            secretName: release-name-rabbitmq-workers-broker
         - name: home
           emptyDir:
             medium: Memory

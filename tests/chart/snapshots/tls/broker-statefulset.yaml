@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: ddf9d51be323547cc08a5330d9acdc5dfb07bc3e8c20be6360360832bc3e0b7b
+        checksum/configmap: d32782a18d9485546e23550e61c01887017424d0a5745958b0e1763d5c043c5e
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
@@ -67,8 +67,6 @@ spec:
               value: rabbit@$(POD_NAME).release-name-rabbitmq-workers-broker-nodes.$(POD_NAMESPACE).svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-            - name: SPREAD_LEADERS_OVER
-              value: '3'
           image: docker.io/library/rabbitmq:4.3.6-management
           imagePullPolicy: IfNotPresent
           lifecycle:
@@ -147,32 +145,12 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-broker
         - name: secrets
-          projected:
+          secret:
             defaultMode: 288
-            sources:
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: erlang-cookie
-                      path: erlang-cookie
-              - secret:
-                  name: release-name-rabbitmq-workers-broker-definitions
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: username
-                      path: users/administrator/username
-                    - key: password
-                      path: users/administrator/password
-                  optional: true
-              - secret:
-                  name: release-name-rabbitmq-workers-broker
-                  items:
-                    - key: worker-username
-                      path: users/worker/username
-                    - key: worker-password
-                      path: users/worker/password
-                  optional: true
+            items:
+              - key: erlang-cookie
+                path: erlang-cookie
+            secretName: release-name-rabbitmq-workers-broker
         - name: home
           emptyDir:
             medium: Memory

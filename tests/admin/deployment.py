@@ -1,0 +1,117 @@
+"""A release whose values a test changes, and its broker as an operator sees it."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from admin.actual import OWNED
+from admin.findings import Finding
+from admin.management import path
+from admin.settings import RECONCILER_USER
+from admin.status import Status
+from chartproof.chart import Chart
+from chartproof.release import Release
+from chartproof.render import render
+from tests.admin.pod import Secrets
+from tests.chart.running import ChartBroker
+
+Values = dict[str, Any]
+AUTH = {
+    "password": "admin-password",
+    "workerPassword": "worker-password",
+    "erlangCookie": "A-COOKIE-OF-THIRTY-TWO-CHARACTERS",
+}
+OPERATOR = "operator"
+"""An administrator that the chart doesn't know. The name is also the password."""
+EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
+ALWAYS_THERE = {"/", OPERATOR, RECONCILER_USER, "admin", "worker", OWNED}
+ALWAYS_THERE |= {"test", "test.dead", "test.helm-test"}
+
+
+class Deployment:
+    """The default release on a real broker."""
+
+    def __init__(self, chart: Chart) -> None:
+        self._chart = chart
+        self.broker = ChartBroker(self.render({}))
+        self.pod = self.broker.pod
+        self.add_operator()
+
+    def render(self, values: Values) -> Release:
+        """Render the chart with fixed passwords, unless the values have others."""
+        broker = values.get("broker", {})
+        auth = broker.get("auth", {})
+        auth = auth if "existingSecret" in auth else AUTH | auth
+        return render(self._chart, values | {"broker": broker | {"auth": auth}})
+
+    def upgrade(self, values: Values, secrets: Secrets | None = None) -> list[Finding]:
+        """Upgrade to these values, and expect that the broker then matches. Returns warnings."""
+        findings = self.attempt(values, secrets)
+        assert Status("", findings).drift == []
+        return findings
+
+    def attempt(self, values: Values, secrets: Secrets | None = None) -> list[Finding]:
+        """Upgrade to these values, and return the findings of one pass."""
+        return self.broker.upgrade(self.render(values), secrets)
+
+    def add_operator(self) -> None:
+        """Create the operator's login."""
+        own = self.pod.settings.own_login()
+        assert own
+        user = {"password": OPERATOR, "tags": ["administrator"]}
+        for name, body in {
+            f"users/{OPERATOR}": user,
+            f"permissions/%2F/{OPERATOR}": EVERYTHING,
+        }.items():
+            assert self.broker.answer_to(*own, name, "PUT", body)[0] in (201, 204)
+
+    def get(self, *names: str) -> Any:
+        """Return an object of the management API, or None if it doesn't exist."""
+        status, answer = self.broker.answer_to(OPERATOR, OPERATOR, path(*names))
+        assert status in (200, 404), answer
+        return answer if status == 200 else None
+
+    def send(self, method: str, *names: str, **body: object) -> Any:
+        """Change something as the operator."""
+        status, answer = self.broker.answer_to(OPERATOR, OPERATOR, path(*names), method, body)
+        assert status in (200, 201, 204), answer
+        return answer
+
+    def policy(self, name: str, vhost: str = "/") -> Values | None:
+        """Return a policy's definition."""
+        found: Values | None = (self.get("policies", vhost, name) or {}).get("definition")
+        return found
+
+    def bindings(self, source: str) -> set[tuple[str, str]]:
+        """Return the destination and routing key of an exchange's bindings."""
+        found = self.get("exchanges", "/", source, "bindings", "source") or []
+        return {(binding["destination"], binding["routing_key"]) for binding in found}
+
+    def publish(self, queue: str, count: int = 1) -> None:
+        """Publish confirmed messages."""
+        with self.broker.connection(OPERATOR, OPERATOR) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            for number in range(count):
+                channel.basic_publish("", queue, json.dumps(number), mandatory=True)
+
+    def depth(self, queue: str) -> int:
+        """Count a queue's ready messages."""
+        with self.broker.connection(OPERATOR, OPERATOR) as connection:
+            return connection.channel().queue_declare(queue, passive=True).method.message_count or 0
+
+    def reset(self) -> None:
+        """Go back to the default release, and delete everything else."""
+        self.pod.stop()
+        definitions = self.get("definitions")
+        for section in ("queues", "exchanges", "policies"):
+            for each in definitions[section]:
+                is_extra = each["name"] not in ALWAYS_THERE and not each["name"].startswith("amq.")
+                if is_extra and each["vhost"] == "/":
+                    self.send("DELETE", section, "/", each["name"])
+        for section in ("vhosts", "users", "global_parameters"):
+            for each in definitions[section]:
+                if each["name"] not in ALWAYS_THERE:
+                    self.send("DELETE", section.replace("_", "-"), each["name"])
+        assert self.attempt({}) == []

@@ -1,0 +1,191 @@
+"""The pods that run chart/files/admin, without Kubernetes: their files, variables and process."""
+
+from __future__ import annotations
+
+import json
+import signal
+import subprocess
+import tempfile
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from admin.findings import Finding
+from admin.reconciler import Reconciler
+from admin.settings import Settings
+from admin.status import Status, fetch_status
+from chartproof.cluster.processes import container
+from chartproof.cluster.processes.container import Container, Mount
+from chartproof.cluster.processes.images import local_image
+from chartproof.release import Release
+from tests.apps.worker_process import ask
+from tests.support.broker import free_ports
+from tests.support.waiting import wait_until
+
+Secrets = Mapping[str, Mapping[str, str]]
+MOUNT = "/run/secrets/rabbitmq"
+
+
+def desired(release: Release) -> dict[str, Any]:
+    """Return a release's desired.json."""
+    found: dict[str, Any] = json.loads(_state(release)["desired.json"])
+    return found
+
+
+def described(release: Release) -> dict[str, Any]:
+    """Return a release's release.json."""
+    found: dict[str, Any] = json.loads(_state(release)["release.json"])
+    return found
+
+
+def _state(release: Release) -> dict[str, str]:
+    found: dict[str, str] = release.get("Secret", "reconciler").body["stringData"]
+    return found
+
+
+def pod_spec(release: Release, name: str = "reconciler") -> dict[str, Any]:
+    """Return the spec of the reconciler's pod, or of a hook's, by its name without the hash."""
+    (found,) = (
+        manifest.body["spec"]
+        for manifest in release.manifests
+        if manifest.kind in ("Deployment", "StatefulSet", "Job", "Pod")
+        and name in (manifest.short_name, manifest.short_name.rpartition("-")[0])
+    )
+    spec: dict[str, Any] = found.get("template", {"spec": found})["spec"]
+    return spec
+
+
+def variables(pod: Mapping[str, Any]) -> dict[str, str]:
+    """Return the variables of a pod's first container."""
+    return {each["name"]: each.get("value", "") for each in pod["containers"][0]["env"]}
+
+
+def mounted(
+    release: Release, others: Secrets | None = None, name: str = "reconciler"
+) -> dict[str, str]:
+    """Return the files in a pod's volume `secrets`. `others` are Secrets outside the release."""
+    secrets = dict(others or {})
+    for manifest in release.of_kind("Secret"):
+        secrets[manifest.name] = manifest.body["stringData"]
+    (volume,) = (each for each in pod_spec(release, name)["volumes"] if each["name"] == "secrets")
+    files: dict[str, str] = {}
+    for source in volume["projected"]["sources"] if "projected" in volume else [volume]:
+        secret = source["secret"]
+        secret_name = secret.get("name") or secret["secretName"]
+        content = secrets.get(secret_name, {}) if secret.get("optional") else secrets[secret_name]
+        for item in secret.get("items", [{"key": key, "path": key} for key in content]):
+            if item["key"] in content or not secret.get("optional"):
+                files[item["path"]] = content[item["key"]]
+    return files
+
+
+class ReconcilerPod:
+    """A release's reconciler for a broker on loopback.
+
+    `reconcile` runs a pass in this process. `start` runs the chart's own command instead, as the
+    pod's user and with read-only files.
+    """
+
+    def __init__(self, management_port: int) -> None:
+        self._management_url = f"http://127.0.0.1:{management_port}"
+        self._temporary = tempfile.TemporaryDirectory(prefix="reconciler-")
+        self._root = Path(self._temporary.name)
+        self.folder = self._root / "secrets"
+        self.log = self._root / "log"
+        (self.port,) = free_ports(1)
+        self._process: subprocess.Popen[bytes] | None = None
+
+    def deploy(self, release: Release, others: Secrets | None = None) -> None:
+        """Become the pod of a revision. A running process is replaced, as by `Recreate`."""
+        was_running = self._process is not None
+        self.stop()
+        self._spec = pod_spec(release)
+        self.variables = variables(self._spec) | {
+            "MANAGEMENT_URL": self._management_url,
+            "RECONCILER_URL": f"http://127.0.0.1:{self.port}",
+        }
+        code = release.get("ConfigMap", "reconciler").body["data"]
+        _replace_files(self._root / "code", code)
+        self.mount(mounted(release, others))
+        self.settings = Settings.from_environment(
+            self.variables | {"SECRETS_DIR": str(self.folder)}
+        )
+        self.reconciler = Reconciler(self.settings)
+        if was_running:
+            self.start()
+
+    def mount(self, files: Mapping[str, str]) -> None:
+        """Replace the mounted files, as the kubelet does when Secrets change."""
+        _replace_files(self.folder, files)
+
+    def reconcile(self) -> list[Finding]:
+        """Run one pass in this process."""
+        return self.reconciler.reconcile()
+
+    def start(self) -> None:
+        """Start the pod's process, and wait until it listens."""
+        command = [*self._spec["containers"][0]["command"], f"--port={self.port}"]
+        with self.log.open("ab") as log:
+            self._process = container.start(self._container(command), log)
+        wait_until(self._listens, every_s=0.02)
+
+    def status(self) -> Status:
+        """Have the process run a pass."""
+        return fetch_status(self.variables["RECONCILER_URL"])
+
+    def run(self, *words: str) -> tuple[int, str]:
+        """Run `python3 -m admin` as `kubectl exec` does, and return its exit code and output."""
+        command = self._container(["python3", "-m", "admin", *words])
+        with container.start(command, subprocess.PIPE) as process:
+            assert process.stdout
+            output = process.stdout.read().decode()
+            return process.wait(), output
+
+    @property
+    def pid(self) -> int:
+        """The root of the pod's process tree."""
+        assert self._process is not None, "the reconciler is not running"
+        return self._process.pid
+
+    def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
+        """End the process, if there is one. It has the pod's grace period."""
+        if self._process is not None:
+            with self._process as process:
+                self._process = None
+                process.send_signal(how)
+                process.wait(self._spec["terminationGracePeriodSeconds"])
+
+    def close(self) -> None:
+        """End the process, and delete the files."""
+        self.stop(container.KILL)
+        self._temporary.cleanup()
+
+    def _listens(self) -> bool:
+        assert self._process is not None
+        assert self._process.poll() is None, self.log.read_text()
+        return ask(self.port, "/livez")[0] == 200
+
+    def _container(self, command: list[str]) -> Container:
+        image = local_image()
+        own = [Mount(str(self._root / "code"), "/code/admin"), Mount(str(self.folder), MOUNT)]
+        # -S hides every installed package: the official image has none.
+        return Container(
+            command=[command[0], "-S", *command[1:]],
+            mounts=[*image.mounts, *own],
+            env={**image.env, **self.variables},
+            user=self._spec["securityContext"]["runAsUser"],
+            group=self._spec["securityContext"]["runAsGroup"],
+        )
+
+
+def _replace_files(folder: Path, files: Mapping[str, str]) -> None:
+    for stale in {path for path in folder.rglob("*") if path.is_file()} - {
+        folder / f for f in files
+    }:
+        stale.unlink()
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        written = folder.with_name("written")
+        written.write_bytes(text.encode())
+        written.chmod(0o444)
+        written.rename(folder / name)

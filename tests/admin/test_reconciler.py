@@ -1,0 +1,410 @@
+"""Upgrades of a release, applied to a real broker. Each trap in docs/reconciler.md has a test."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from typing import Any
+
+import pytest
+from pika.exceptions import AMQPError
+
+from admin import reconciler
+from admin.actual import OWNED
+from admin.errors import InputError, LoginError
+from admin.findings import DIFFERS, LEFTOVER, REFUSED, WAITING, Finding
+from admin.settings import RECONCILER_USER
+from tests.admin.deployment import AUTH, EVERYTHING, OPERATOR, Deployment, Values
+from tests.admin.pod import mounted
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.needs("broker")
+
+READER = {"/": {"read": "^test$"}}
+BAD_POLICY = {"pattern": "^nothing$", "definition": {"bogus": 1}}
+
+
+def app(password: str = "one", **more: Any) -> Values:
+    return {"users": {"app": {"password": password, "permissions": READER, **more}}}
+
+
+def auth(**fields: str) -> Values:
+    return {"broker": {"auth": fields}}
+
+
+def subjects(findings: list[Finding], code: str) -> list[str]:
+    return [finding.subject for finding in findings if finding.code == code]
+
+
+def test_every_password_change_arrives_and_keeps_connections(deployment: Deployment) -> None:
+    broker = deployment.broker
+    deployment.upgrade(app("one"))
+    with broker.connection("app", "one") as connection:
+        for old, new in [("one", "two"), ("two", "three"), ("three", "one")]:
+            deployment.upgrade(app(new) | auth(workerPassword=new, password=new))
+            assert [broker.accepts(user, new) for user in ("app", "worker", "admin")] == [True] * 3
+            assert not broker.accepts("app", old)
+        connection.channel()
+
+
+@pytest.mark.parametrize("password", ["a\x01b\x1b", 'q"\\ #\t', "ü€𝄞", "$(x) @password@"])
+def test_administrator_password_may_have_any_character(
+    deployment: Deployment, password: str
+) -> None:
+    deployment.upgrade(auth(password=password))
+    assert deployment.broker.answer_to("admin", password, "users")[0] == 200
+
+
+def test_unchanged_release_sends_no_change(
+    deployment: Deployment, capsys: pytest.CaptureFixture[str]
+) -> None:
+    values = app(tags=["monitoring", "policymaker"]) | {
+        "vhosts": ["a b/c"],
+        "queues": {"ü/%": {"vhost": "a b/c", "maxLengthBytes": "20Gi", "messageTtl": 315360000000}},
+        "bindings": [{"source": "amq.headers", "destination": "test", "arguments": {"n": 1}}],
+    }
+    deployment.upgrade(values)
+    assert "created queue ü/% in vhost a b/c\n" in capsys.readouterr().out
+    assert deployment.upgrade(values) == []
+    assert capsys.readouterr().out == ""
+
+
+def test_removed_ttl_stops_deleting_messages(deployment: Deployment) -> None:
+    deployment.upgrade({"queues": {"audit": {"messageTtl": 1}}})
+    deployment.upgrade({"queues": {"audit": {}}})
+    assert deployment.policy("audit") is None
+    deployment.publish("audit", 20)
+    assert deployment.depth("audit") == 20
+
+
+def test_removed_user_permission_policy_binding_and_exchange_leave(deployment: Deployment) -> None:
+    before = deployment.get("definitions")
+    headers = {"x-match": "any", "colour": "red"}
+    deployment.upgrade(
+        app()
+        | {
+            "exchanges": {"events": {"type": "headers"}},
+            "policies": {"short": {"pattern": "^tmp", "definition": {"expires": 1000}}},
+            "bindings": [
+                {"source": "events", "destination": "test", "arguments": headers},
+                {"source": "amq.topic", "destination": "test", "routingKey": "a/b ~%.#"},
+                {"source": "amq.fanout", "destination": "events", "destinationType": "exchange"},
+            ],
+        }
+    )
+    assert deployment.upgrade({}) == []
+    assert not deployment.broker.accepts("app", "one")
+    assert deployment.get("definitions") == before
+
+
+def test_foreign_objects_survive_every_upgrade(deployment: Deployment) -> None:
+    deployment.upgrade({"exchanges": {"events": {}}})
+    deployment.send("PUT", "users", "theirs", password="x", tags=[])
+    deployment.send("PUT", "permissions", "/", "theirs", **EVERYTHING)
+    deployment.send("PUT", "policies", "/", "theirs", pattern="^x", definition={"expires": 9000})
+    deployment.send("POST", "bindings", "/", "e", "events", "q", "test", routing_key="theirs")
+    assert subjects(deployment.upgrade({}), LEFTOVER) == ["exchange events"]
+    assert deployment.broker.accepts("theirs", "x")
+    assert deployment.policy("theirs") == {"expires": 9000}
+    assert deployment.bindings("events") == {("test", "theirs")}
+
+
+def test_manual_changes_to_owned_objects_are_undone(deployment: Deployment) -> None:
+    policy = deployment.policy("test")
+    deployment.send("PUT", "users", "worker", password="stolen", tags=["administrator"])
+    deployment.send("PUT", "policies", "/", "test", pattern="^test$", definition={"message-ttl": 1})
+    deployment.send("DELETE", "queues", "/", "test.dead")
+    assert deployment.pod.reconcile() == []
+    assert deployment.get("users", "worker")["tags"] == []
+    assert deployment.broker.accepts("worker", AUTH["workerPassword"])
+    assert deployment.policy("test") == policy
+    assert deployment.bindings("test.dead") == {("test.dead", "")}
+
+
+def test_leftover_queue_keeps_messages_and_route_but_loses_limits(deployment: Deployment) -> None:
+    limits = {"messageTtl": 600_000, "maxLength": 9, "deliveryLimit": 0}
+    deployment.upgrade({"queues": {"old": {**limits, "deadLetter": {"enabled": True}}}})
+    deployment.publish("old", 5)
+    assert subjects(deployment.upgrade({}), LEFTOVER) == ["queue old", "queue old.dead"]
+    assert deployment.policy("old") == {
+        "delivery-limit": 0,
+        "dead-letter-exchange": "old.dead",
+        "dead-letter-strategy": "at-least-once",
+        "overflow": "reject-publish",
+    }
+    assert deployment.policy("old.dead") == {"delivery-limit": -1}
+    with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
+        connection.channel().basic_get("old")
+    wait_until(lambda: (deployment.depth("old"), deployment.depth("old.dead")) == (4, 1))
+
+
+@pytest.mark.slow
+def test_leftover_is_counted_and_its_command_removes_every_trace(deployment: Deployment) -> None:
+    before = deployment.get("definitions")
+    deployment.upgrade({"vhosts": ["v"], "queues": {"-o ld": {"deadLetter": {"enabled": True}}}})
+    deployment.publish("-o ld", 5)
+    deployment.upgrade({})
+    wait_until(lambda: "holds 5 messages" in deployment.pod.reconcile()[0].message, every_s=0.5)
+    for finding in deployment.pod.reconcile():
+        deployment.broker.ctl(*shlex.split(finding.next_step.partition(" -- rabbitmqctl ")[2]))
+    assert deployment.pod.reconcile() == []
+    assert deployment.get("definitions") == before
+
+
+def test_leftover_retry_queue_still_returns_its_messages(deployment: Deployment) -> None:
+    consumer = {"role": "consumer", "queue": "mails"}
+    queue = {"type": "classic", "retry": {"minDelay": 100, "maxDelay": 100}}
+    deployment.upgrade({"workers": {"mails": consumer}, "queues": {"mails": queue}})
+    deployment.upgrade({})
+    deployment.publish("mails.retry")
+    wait_until(lambda: deployment.depth("mails") == 1)
+
+
+def test_queue_back_in_the_values_gets_its_limits_back(deployment: Deployment) -> None:
+    values = {"queues": {"audit": {"maxLength": 3, "deliveryLimit": 7}}}
+    deployment.upgrade(values)
+    deployment.upgrade({})
+    assert deployment.upgrade(values) == []
+    assert deployment.policy("audit") == {"max-length": 3, "delivery-limit": 7}
+
+
+def test_changed_queue_argument_is_reported_and_the_queue_kept(deployment: Deployment) -> None:
+    deployment.upgrade({"queues": {"audit": {"arguments": {"x-max-length": 5}}}})
+    deployment.publish("audit")
+    (finding,) = deployment.upgrade({"queues": {"audit": {"arguments": {"x-max-length": 6}}}})
+    assert (finding.code, finding.severity) == (DIFFERS, "warning")
+    assert finding.message == "its x-max-length is 5 and can't change; the values say 6"
+    assert deployment.depth("audit") == 1
+
+
+def test_queue_of_another_type_keeps_a_policy_that_applies(deployment: Deployment) -> None:
+    queue = {"deadLetter": {"queue": "test"}, "maxLength": 5}
+    deployment.upgrade({"queues": {"audit": {**queue, "type": "classic", "messageTtl": 9}}})
+    (finding,) = deployment.upgrade({"queues": {"audit": {**queue, "deliveryLimit": 3}}})
+    assert (finding.code, finding.severity) == (DIFFERS, "error")
+    policy = deployment.get("policies", "/", "audit")
+    assert policy["apply-to"] == "classic_queues"
+    assert {"dead-letter-routing-key", "max-length"} <= policy["definition"].keys()
+    assert not {"message-ttl", "delivery-limit"} & policy["definition"].keys()
+
+
+def test_refused_definition_has_the_brokers_reason_and_blocks_nothing_else(
+    deployment: Deployment,
+) -> None:
+    deployment.upgrade(app() | {"queues": {"audit": {"messageTtl": 5}}})
+    values = {"policies": {"bad": BAD_POLICY}, "queues": {"audit": {}, "new": {}}}
+    (finding,) = deployment.attempt(values | auth(workerPassword="new"))
+    assert (finding.code, finding.subject) == (REFUSED, "policy bad")
+    assert "are not recognised policy settings" in finding.message
+    assert deployment.get("queues", "/", "new")
+    assert deployment.policy("audit") is None
+    assert deployment.broker.accepts("worker", "new")
+    assert not deployment.broker.accepts("app", "one")
+
+
+def test_refused_user_does_not_displace_its_predecessor(deployment: Deployment) -> None:
+    deployment.upgrade(app())
+    findings = deployment.attempt({"users": {"next": {"permissions": {"/": {"read": "(?<"}}}}})
+    assert subjects(findings, REFUSED) == ["permissions of next"]
+    assert "invalid_regexp (?<" in findings[0].message
+    assert deployment.broker.accepts("app", "one")
+    deployment.upgrade(app())
+    assert deployment.get("users", "next") is None
+
+
+def test_refused_policy_does_not_displace_its_predecessor(deployment: Deployment) -> None:
+    good = {"pattern": "^nothing$", "definition": {"max-length": 1}}
+    deployment.upgrade({"policies": {"old": good}})
+    findings = deployment.attempt({"policies": {"new": BAD_POLICY}})
+    assert (subjects(findings, REFUSED), subjects(findings, WAITING)) == (
+        ["policy new"],
+        ["policy old"],
+    )
+    assert deployment.policy("old") == {"max-length": 1}
+
+
+def test_refused_queue_leaves_workers_their_old_queue_and_binding(deployment: Deployment) -> None:
+    def values(queue: str, **fields: Any) -> Values:
+        binding = {"source": "amq.topic", "destination": queue, "routingKey": "#"}
+        return {"consumer": {"queue": queue}, "queues": {queue: fields}, "bindings": [binding]}
+
+    deployment.upgrade(values("old"))
+    permissions = deployment.get("permissions", "/", "worker")
+    findings = deployment.attempt(values("new", arguments={"x-max-length": "many"}))
+    assert subjects(findings, REFUSED) == ["queue new"]
+    assert deployment.bindings("amq.topic") == {("old", "#")}
+    assert deployment.get("permissions", "/", "worker") == permissions
+
+
+def test_renamed_user_is_deleted_only_after_its_clients_left(deployment: Deployment) -> None:
+    with deployment.broker.connection("worker", AUTH["workerPassword"]) as connection:
+        assert subjects(deployment.attempt(auth(workerUsername="next")), WAITING) == ["user worker"]
+        assert deployment.broker.accepts("next", AUTH["workerPassword"])
+        connection.channel()
+    wait_until(lambda: deployment.pod.reconcile() == [])
+    assert deployment.get("users", "worker") is None
+
+
+def test_renamed_user_with_stubborn_clients_is_deleted_after_the_handover(
+    deployment: Deployment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(reconciler, "HANDOVER_SECONDS", 0)
+    connected = deployment.broker.connection("worker", AUTH["workerPassword"])
+    with pytest.raises(AMQPError), connected as connection:  # noqa: PT012
+        deployment.upgrade(auth(workerUsername="next"))
+        connection.process_data_events(30)
+
+
+def test_renamed_administrator_replaces_the_old_one(deployment: Deployment) -> None:
+    deployment.upgrade(auth(username="root"))
+    assert deployment.broker.answer_to("root", AUTH["password"], "users")[0] == 200
+    assert deployment.get("users", "admin") is None
+
+
+@pytest.mark.parametrize(
+    ("username", "reason"),
+    [("ops:admin", "has a colon"), (RECONCILER_USER, "is the reconciler's")],
+)
+def test_unusable_administrator_name_in_a_secret_keeps_the_old_one(
+    deployment: Deployment, username: str, reason: str
+) -> None:
+    secret = {"username": username, "password": "new", "erlang-cookie": AUTH["erlangCookie"]}
+    secrets = {"mine": secret | {"worker-password": "w"}}
+    (finding,) = deployment.attempt(auth(existingSecret="mine"), secrets)
+    assert finding.code == REFUSED
+    assert reason in finding.message
+    assert deployment.broker.answer_to("admin", AUTH["password"], "users")[0] == 200
+
+
+def test_secret_with_one_login_makes_the_worker_the_administrator(deployment: Deployment) -> None:
+    keys = {"workerUsername": "username", "workerPassword": "password"}
+    secret = {"username": "all", "password": "pw", "erlang-cookie": AUTH["erlangCookie"]}
+    values = {"broker": {"auth": {"existingSecret": "mine", "secretKeys": keys}}}
+    deployment.upgrade(values, {"mine": secret})
+    assert deployment.get("users", "all")["tags"] == ["administrator"]
+
+
+@pytest.mark.parametrize("secrets", [{}, {"crm": {"username": "other", "password": ""}}])
+def test_missing_or_empty_secret_changes_nothing_for_its_user(
+    deployment: Deployment, secrets: dict[str, dict[str, str]]
+) -> None:
+    values = {"users": {"crm": {"existingSecret": "crm", "permissions": READER}}}
+    deployment.upgrade(values, {"crm": {"username": "sales", "password": "pw"}})
+    (finding,) = deployment.attempt(values, secrets)
+    assert (finding.code, finding.subject) == (WAITING, "users.crm")
+    assert "the Secret crm is missing" in finding.message
+    assert deployment.broker.accepts("sales", "pw")
+    deployment.upgrade({})
+    assert deployment.get("users", "sales") is None
+
+
+def test_edited_secret_arrives_without_an_upgrade_and_a_newline_is_reported(
+    deployment: Deployment,
+) -> None:
+    values = {"users": {"crm": {"existingSecret": "crm", "permissions": READER}}}
+    deployment.upgrade(values, {"crm": {"password": "one"}})
+    deployment.pod.mount(mounted(deployment.render(values), {"crm": {"password": "s3cret\n"}}))
+    (finding,) = deployment.pod.reconcile()
+    assert "password begins or ends with a newline" in finding.message
+    assert "s3cret" not in repr(finding)
+    assert deployment.broker.accepts("crm", "s3cret\n")
+
+
+def test_files_of_another_revision_are_not_applied(deployment: Deployment) -> None:
+    deployment.pod.mount(mounted(deployment.render(app())))
+    with pytest.raises(InputError, match="not those of this pod's revision"):
+        deployment.pod.reconcile()
+    assert deployment.get("users", "app") is None
+
+
+def test_incomplete_cluster_delays_queues_and_new_users_but_no_password(
+    deployment: Deployment,
+) -> None:
+    three = {"broker": {"replicas": 3, "auth": {"workerPassword": "new"}}}
+    (finding,) = deployment.attempt(app() | three | {"queues": {"new": {"maxLength": 1}}})
+    assert finding.code == WAITING
+    assert finding.message.startswith("1 of 3 have joined")
+    assert deployment.get("queues", "/", "new") is None
+    assert deployment.get("users", "app") is None
+    assert deployment.broker.accepts("worker", "new")
+
+
+def test_refusal_is_not_final_while_a_broker_lacks_a_new_plugin(deployment: Deployment) -> None:
+    values = {
+        "broker": {"plugins": ["rabbitmq_random_exchange"]},
+        "exchanges": {"dice": {"type": "x-random"}},
+    }
+    (finding,) = deployment.attempt(values)
+    assert finding.code == WAITING
+    assert "does not run rabbitmq_random_exchange" in finding.next_step
+
+
+def test_broker_of_chart_0_2_is_adopted_through_the_administrator(deployment: Deployment) -> None:
+    deployment.upgrade(app() | {"queues": {"audit": {"messageTtl": 600_000}}})
+    deployment.publish("audit")
+    deployment.send("DELETE", "global-parameters", OWNED)
+    deployment.send("DELETE", "users", RECONCILER_USER)
+    assert deployment.upgrade({"queues": {"audit": {"maxLength": 9}}}) == []
+    assert deployment.policy("audit") == {"max-length": 9}
+    assert deployment.depth("audit") == 1
+    assert deployment.broker.accepts("app", "one"), "the values never named it, so it isn't ours"
+
+
+def test_new_cookie_works_before_the_broker_restarts(deployment: Deployment) -> None:
+    deployment.upgrade(auth(erlangCookie="ANOTHER-COOKIE-OF-ENOUGH-CHARACTERS"))
+    with pytest.raises(LoginError, match=f"{RECONCILER_USER} and admin"):
+        deployment.attempt(auth(erlangCookie="A-THIRD-COOKIE-AND-A-NEW-PASSWORD", password="new"))
+
+
+def test_damaged_record_removes_nothing(deployment: Deployment) -> None:
+    deployment.upgrade(app())
+    deployment.send("PUT", "global-parameters", OWNED, value=[["user", "app"], 5])
+    deployment.upgrade({})
+    assert deployment.broker.accepts("app", "one")
+
+
+def test_imported_definitions_join_the_values_and_override_nothing(deployment: Deployment) -> None:
+    exported = deployment.get("definitions")
+    for user in exported["users"]:
+        user["password_hash"] = user["password_hash"] if user["name"] == OPERATOR else ""
+    exported["users"].append({"name": "old", "password": "pw", "tags": []})
+    exported["permissions"].append({"user": "old", "vhost": "theirs", **EVERYTHING})
+    exported["vhosts"].append({"name": "theirs"})
+    queue = {"name": "letters", "vhost": "theirs", "durable": True, "auto_delete": False}
+    exported["queues"].append({**queue, "arguments": {}})
+    values = {"broker": {"definitions": {"existingSecret": "export"}}}
+    secrets = {"export": {"definitions.json": json.dumps(exported)}}
+    deployment.upgrade(app() | values, secrets)
+    assert deployment.broker.accepts("admin", AUTH["password"])
+    deployment.upgrade(values, secrets)
+    assert deployment.pod.reconciler.applied == 1, "it deleted app, and imported nothing again"
+    deployment.upgrade({})
+    assert deployment.broker.answer_to("admin", AUTH["password"], "users/old")[0] == 200
+    assert "letters" in {each["name"] for each in deployment.get("definitions")["queues"]}
+
+
+@pytest.mark.parametrize(
+    ("text", "reason"),
+    [
+        ("{", "is not JSON: line 1"),
+        ("[]", "holds no valid definitions"),
+        (json.dumps({"policies": [{"name": "p", "vhost": "/", **BAD_POLICY}]}), "not recognised"),
+    ],
+)
+def test_invalid_import_is_refused_and_blocks_no_user(
+    deployment: Deployment, text: str, reason: str
+) -> None:
+    values = app() | {"broker": {"definitions": {"existingSecret": "export"}}}
+    findings = deployment.attempt(values, {"export": {"definitions.json": text}})
+    assert findings[0].code == REFUSED
+    assert reason in findings[0].message
+    assert deployment.broker.accepts("app", "one")
+
+
+def test_keda_user_sees_queue_lengths_and_can_change_nothing(deployment: Deployment) -> None:
+    deployment.upgrade({"consumer": {"autoscaling": {"type": "keda"}}} | auth(scalerPassword="s"))
+    assert deployment.broker.answer_to("scaler", "s", "queues/%2F/test")[0] == 200
+    assert deployment.broker.answer_to("scaler", "s", "queues/%2F/test", "DELETE")[0] == 401
+    connected = deployment.broker.connection("scaler", "s")
+    with pytest.raises(AMQPError, match="ACCESS_REFUSED"), connected as connection:
+        connection.channel().basic_get("test")

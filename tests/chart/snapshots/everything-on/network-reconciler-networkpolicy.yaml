@@ -1,0 +1,42 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: orders-network-reconciler
+  annotations:
+    example.com/owner: orders
+  labels:
+    app.kubernetes.io/component: network
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+    team: orders
+spec:
+  ingress:
+    - from:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: In
+                values:
+                  - await
+                  - doctor
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: messaging
+      ports:
+        - port: 8080
+          protocol: TCP
+  podSelector:
+    matchExpressions:
+      - key: app.kubernetes.io/component
+        operator: In
+        values:
+          - reconciler
+    matchLabels:
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: messaging
+  policyTypes:
+    - Ingress

@@ -1,0 +1,143 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: orders-reconciler
+  annotations:
+    example.com/owner: orders
+  labels:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+    team: orders
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: reconciler
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: messaging
+  strategy:
+    type: Recreate
+  template:
+    metadata:
+      annotations:
+        checksum/code: '<masked>'
+        example.com/owner: orders
+      labels:
+        app.kubernetes.io/component: reconciler
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: messaging
+        team: orders
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: reconciler
+          command:
+            - python3
+            - -m
+            - admin
+            - reconcile
+          env:
+            - name: ADMINISTRATOR
+              value: root@orders
+            - name: CHECKSUM
+              value: 0d67862066fb95507fc7c6cda304653649d9f4b9c500799308216431e342bc8c
+            - name: MANAGEMENT_URL
+              value: http://orders-broker:15672
+            - name: PYTHONPATH
+              value: /code
+            - name: RECONCILER_URL
+              value: http://localhost:8080
+          image: registry.example.com/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 30
+            timeoutSeconds: 10
+          ports:
+            - name: metrics
+              containerPort: 8080
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: metrics
+            periodSeconds: 2
+            timeoutSeconds: 5
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+      dnsConfig:
+        options:
+          - name: ndots
+            value: '2'
+      enableServiceLinks: false
+      imagePullSecrets:
+        - name: shared-registry
+        - name: registry
+      nodeSelector:
+        disk: ssd
+      priorityClassName: messaging
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: orders-rabbitmq
+      terminationGracePeriodSeconds: 5
+      tolerations:
+        - effect: NoSchedule
+          key: dedicated
+          operator: Equal
+          value: messaging
+      volumes:
+        - name: code
+          configMap:
+            name: orders-reconciler
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: orders-reconciler
+              - secret:
+                  name: orders-broker
+                  items:
+                    - key: erlang-cookie
+                      path: erlang-cookie
+                  optional: true
+              - secret:
+                  name: orders-broker
+                  items:
+                    - key: username
+                      path: users/administrator/username
+                    - key: password
+                      path: users/administrator/password
+                  optional: true
+              - secret:
+                  name: orders-definitions
+                  items:
+                    - key: load_definition.json
+                      path: import.json
+                  optional: true

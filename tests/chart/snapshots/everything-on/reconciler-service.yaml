@@ -1,0 +1,26 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: orders-reconciler
+  annotations:
+    example.com/owner: orders
+  labels:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+    team: orders
+spec:
+  ports:
+    - name: metrics
+      appProtocol: http
+      port: 8080
+      targetPort: metrics
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/name: messaging

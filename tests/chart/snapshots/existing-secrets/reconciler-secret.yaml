@@ -1,0 +1,63 @@
+apiVersion: v1
+kind: Secret
+metadata:
+  name: release-name-rabbitmq-workers-reconciler
+  labels:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+stringData:
+  desired.json: |
+    {
+      "vhosts": [
+        {"name":"/"}
+      ],
+      "exchanges": [
+        {"arguments":{},"auto_delete":false,"durable":true,"internal":false,"name":"test.dead","type":"fanout","vhost":"/"}
+      ],
+      "queues": [
+        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test","vhost":"/"},
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"},
+        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.helm-test","vhost":"/"}
+      ],
+      "bindings": [
+        {"arguments":{},"destination":"test.dead","destination_type":"queue","routing_key":"","source":"test.dead","vhost":"/"}
+      ],
+      "policies": [
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"test.dead","pattern":"^test\\.dead$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"test.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"test","pattern":"^test$","priority":0,"vhost":"/"}
+      ],
+      "users": [
+        {"passwordKey":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"admin-username"},
+        {"passwordKey":"keda-password","path":"broker.auth (scaler)","permissions":{"/":{"configure":"^$","read":"^$","write":"^$"}},"role":"scaler","secret":"broker-credentials","tags":["monitoring"],"username":"scaler","usernameKey":"keda-username"},
+        {"passwordKey":"password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":".*","write":".*"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"username"}
+      ],
+      "importSecret": ""
+    }
+  release.json: |
+    {
+      "broker": "release-name-rabbitmq-workers-broker",
+      "closed_ports": [],
+      "consumed_queues": [
+        [
+          "/",
+          "test"
+        ]
+      ],
+      "hosts": [
+        "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
+      ],
+      "namespace": "default",
+      "plugins": [],
+      "spread_leaders": true,
+      "version": "4.3.6",
+      "warnings": [
+        "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
+        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.2.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
+      ]
+    }
+type: Opaque

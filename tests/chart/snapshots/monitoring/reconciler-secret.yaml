@@ -1,0 +1,77 @@
+apiVersion: v1
+kind: Secret
+metadata:
+  name: release-name-rabbitmq-workers-reconciler
+  labels:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+stringData:
+  desired.json: |
+    {
+      "vhosts": [
+        {"name":"/"}
+      ],
+      "exchanges": [
+        {"arguments":{},"auto_delete":false,"durable":true,"internal":false,"name":"mails.dead","type":"fanout","vhost":"/"},
+        {"arguments":{},"auto_delete":false,"durable":true,"internal":false,"name":"test.dead","type":"fanout","vhost":"/"}
+      ],
+      "queues": [
+        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"mails","vhost":"/"},
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"mails.dead","vhost":"/"},
+        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test","vhost":"/"},
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"},
+        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.helm-test","vhost":"/"}
+      ],
+      "bindings": [
+        {"arguments":{},"destination":"mails.dead","destination_type":"queue","routing_key":"","source":"mails.dead","vhost":"/"},
+        {"arguments":{},"destination":"test.dead","destination_type":"queue","routing_key":"","source":"test.dead","vhost":"/"}
+      ],
+      "policies": [
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"mails.dead","pattern":"^mails\\.dead$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"mails.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"mails","pattern":"^mails$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"test.dead","pattern":"^test\\.dead$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"test.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"test","pattern":"^test$","priority":0,"vhost":"/"}
+      ],
+      "users": [
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":".*","write":".*"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
+      ],
+      "importSecret": ""
+    }
+  release.json: |
+    {
+      "broker": "release-name-rabbitmq-workers-broker",
+      "closed_ports": [
+        5672,
+        15672,
+        15692
+      ],
+      "consumed_queues": [
+        [
+          "/",
+          "test"
+        ],
+        [
+          "/",
+          "mails"
+        ]
+      ],
+      "hosts": [
+        "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local",
+        "release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local",
+        "release-name-rabbitmq-workers-broker-2.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
+      ],
+      "namespace": "default",
+      "plugins": [],
+      "spread_leaders": true,
+      "version": "4.3.6",
+      "warnings": [
+        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.2.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
+      ]
+    }
+type: Opaque

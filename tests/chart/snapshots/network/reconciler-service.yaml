@@ -1,0 +1,23 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: release-name-rabbitmq-workers-reconciler
+  labels:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+spec:
+  ports:
+    - name: metrics
+      appProtocol: http
+      port: 8080
+      targetPort: metrics
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/name: rabbitmq-workers

@@ -1,0 +1,123 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: release-name-rabbitmq-workers-reconciler
+  labels:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: reconciler
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: rabbitmq-workers
+  strategy:
+    type: Recreate
+  template:
+    metadata:
+      annotations:
+        checksum/code: '<masked>'
+      labels:
+        app.kubernetes.io/component: reconciler
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: reconciler
+          command:
+            - python3
+            - -m
+            - admin
+            - reconcile
+          env:
+            - name: ADMINISTRATOR
+              value: admin
+            - name: CHECKSUM
+              value: c5f126c176abea36b1bea2697ac3b29c8cf7a0e9812bfa5aa4eb9dade890ac28
+            - name: MANAGEMENT_URL
+              value: https://release-name-rabbitmq-workers-broker:15671
+            - name: PYTHONPATH
+              value: /code
+            - name: RECONCILER_URL
+              value: http://localhost:8080
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 30
+            timeoutSeconds: 10
+          ports:
+            - name: metrics
+              containerPort: 8080
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: metrics
+            periodSeconds: 2
+            timeoutSeconds: 5
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: release-name-rabbitmq-workers-broker
+      terminationGracePeriodSeconds: 5
+      volumes:
+        - name: code
+          configMap:
+            name: release-name-rabbitmq-workers-reconciler
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: release-name-rabbitmq-workers-reconciler
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: erlang-cookie
+                      path: erlang-cookie
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker-tls
+                  items:
+                    - key: ca.crt
+                      path: ca.crt
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: username
+                      path: users/administrator/username
+                    - key: password
+                      path: users/administrator/password
+                  optional: true
