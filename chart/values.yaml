@@ -1,5 +1,8 @@
 # yaml-language-server: $schema=values.schema.json
 
+# The values that name an object (existingSecret, existingClientSecret, existingClaim, *ConfigMap)
+# support templates, such as "{{ .Release.Name }}-rabbitmq".
+
 # -- Settings that a parent chart shares with its subcharts
 global:
   # -- Override the registry of every image
@@ -241,10 +244,14 @@ broker:
   service:
     # -- Type of the Service that clients use: ClusterIP, NodePort or LoadBalancer
     type: ClusterIP
+    # -- Ports to expose, by the names in nodePorts; all if empty. If set, the Service
+    # `<fullname>-broker-external` gets them and these settings, and `<fullname>-broker` stays
+    # inside the cluster
+    ports: []
     # -- Annotations of that Service
     annotations: {}
-    # -- Second Service name for the broker, such as that of an uninstalled broker. With TLS, add it
-    # to tls.extraNames
+    # -- Second Service name for the broker, such as that of an uninstalled broker; supports
+    # templates
     alias: ""
     # -- Node ports by port name: amqp, management, metrics, amqps, management-tls, metrics-tls or a
     # name in extraPorts. Kubernetes assigns the rest. Use 30000 to 30085, which it assigns last
@@ -273,6 +280,9 @@ broker:
   # -- Allow an upgrade to lower replicas. First remove the extra brokers from their queues and the
   # cluster; an upgrade without this value prints the steps
   allowScaleDown: false
+  # -- Allow an upgrade to add this broker to a release that has another chart's RabbitMQ. Its
+  # queues, users and messages don't carry over
+  allowOtherBroker: false
   podDisruptionBudget:
     # -- Limit how many brokers a node drain can evict at a time, if there are several
     enabled: true

@@ -7,11 +7,12 @@ Computes what the templates share, once per render, and stores it in the root co
   terminating             whether that is being deleted
   tls                     {server, client, keys, serverName, names}: the broker's certificates
   ports                   client ports: {name, number, protocol, for}, where `for` is a key of networkPolicy.from
+  clientService           {name, ports}: the Service that broker.service describes
   listener                {scheme, port}: the AMQP listener that clients should use
   management              {scheme, port, number, path}: the management API, for probes and monitoring
   uiPort                  {name, number}: the management port for an Ingress or gateway
   version                 the RabbitMQ version to install; empty if unknown
-  rabbitmq                the definitions that RabbitMQ accepts; loaded on demand
+  rabbitmq                the plugins and settings that RabbitMQ has; loaded on demand
   memory                  {limit, watermark}: bytes as strings; empty if unknown
   workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
   consumers               the consumers of each queue, by queue name
@@ -29,25 +30,23 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}
 {{- define "rabbitmq-workers.facts" -}}
 {{- if not (hasKey . "facts") -}}
-{{- $_ := set .Values "global" (.Values.global | default dict) -}}
-{{- /* A later values file can remove an entry by setting it to null. */ -}}
-{{- range $entries := pick .Values "queues" "exchanges" "policies" "users" "workers" -}}
-{{- range $name, $entry := $entries }}{{ if kindIs "invalid" $entry }}{{ $_ := unset $entries $name }}{{ end }}{{ end -}}
-{{- end -}}
 {{- $fullname := include "rabbitmq-workers.fullname" . -}}
 {{- $_ := set . "facts" (dict "fullname" $fullname "broker" (printf "%s-broker" $fullname)) -}}
-{{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace .facts.broker -}}
-{{- $_ := set .facts "terminating" (hasKey ($present.metadata | default dict) "deletionTimestamp") -}}
-{{- $_ := set .facts "liveStatefulSet" (.facts.terminating | ternary dict $present) -}}
+{{- include "rabbitmq-workers.values.dropNulls" . -}}
+{{- include "rabbitmq-workers.values.evaluateNames" . -}}
+{{- include "rabbitmq-workers.facts.liveStatefulSet" . -}}
 {{- include "rabbitmq-workers.facts.labels" . -}}
 {{- include "rabbitmq-workers.facts.listeners" . -}}
+{{- include "rabbitmq-workers.facts.clientService" . -}}
 {{- include "rabbitmq-workers.facts.tls" . -}}
 {{- include "rabbitmq-workers.facts.memory" . -}}
 {{- $_ := set .facts "version" (include "rabbitmq-workers.broker.version" .) -}}
 {{- include "rabbitmq-workers.facts.workers" . -}}
 {{- include "rabbitmq-workers.facts.consumers" . -}}
 {{- include "rabbitmq-workers.facts.missingImage" . -}}
+{{- include "rabbitmq-workers.facts.credentials" . -}}
 {{- include "rabbitmq-workers.facts.connection" . -}}
+{{- include "rabbitmq-workers.facts.externalPorts" . -}}
 {{- include "rabbitmq-workers.facts.clientTls" . -}}
 {{- if .Values.broker.enabled -}}
 {{- include "rabbitmq-workers.facts.users" . -}}
@@ -59,55 +58,82 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- end -}}
 {{- end -}}
 
+{{/* Sets `.facts.liveStatefulSet` and `terminating`. One that is being deleted doesn't count as live. */}}
+{{- define "rabbitmq-workers.facts.liveStatefulSet" -}}
+{{- $live := include "rabbitmq-workers.lookup.statefulSet" (dict "root" . "name" .facts.broker) | fromJson -}}
+{{- $terminating := hasKey ($live.metadata | default dict) "deletionTimestamp" -}}
+{{- if $terminating }}{{ $live = dict }}{{ end -}}
+{{- $_ := set .facts "terminating" $terminating -}}
+{{- $_ := set .facts "liveStatefulSet" $live -}}
+{{- end -}}
+
+{{/* Sets `.facts.credentials`. A password comes from the values, then from the live Secret, and is otherwise generated. */}}
+{{- define "rabbitmq-workers.facts.credentials" -}}
+{{- $auth := .Values.broker.auth -}}
+{{- $credentials := dict -}}
+{{- if and .Values.broker.enabled (not $auth.existingSecret) -}}
+{{- $credentials = dict
+      "username" $auth.username
+      "password" $auth.password
+      "worker-username" $auth.workerUsername
+      "worker-password" $auth.workerPassword
+      "erlang-cookie" $auth.erlangCookie -}}
+{{- if .facts.scaler -}}
+{{- $credentials = merge $credentials (dict "scaler-username" $auth.scalerUsername "scaler-password" $auth.scalerPassword) -}}
+{{- end -}}
+{{- $live := include "rabbitmq-workers.lookup.secret" (dict "root" . "name" .facts.broker) | fromJson -}}
+{{- range $key, $given := $credentials -}}
+{{- $_ := set $credentials $key (or $given (dig "data" $key "" $live | b64dec) (randAlphaNum 32)) -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set .facts "credentials" $credentials -}}
+{{- end -}}
+
 {{/*
-Sets `.facts.credentials`, `externalPorts` and `connection`. The connection has:
+Sets `.facts.connection`:
   url                     the URL, including the password unless `credentials` is set
   credentials             {secret, usernameKey, passwordKey}: the password and an optional username
   urlFrom                 {secret, key}: the whole URL; replaces the other two
-A password comes from the values, then from the live Secret, and is otherwise generated.
 */}}
 {{- define "rabbitmq-workers.facts.connection" -}}
 {{- $external := .Values.externalBroker -}}
 {{- $auth := .Values.broker.auth -}}
-{{- $credentials := dict -}}
+{{- $scheme := .facts.listener.scheme -}}
+{{- $address := printf "%s:%v" .facts.broker .facts.listener.port -}}
+{{- $username := include "rabbitmq-workers.percentEncoded" $auth.workerUsername -}}
 {{- $connection := dict "url" $external.url -}}
-{{- if .Values.broker.enabled -}}
-{{- $login := include "rabbitmq-workers.percentEncoded" $auth.workerUsername -}}
-{{- if $auth.existingSecret -}}
-{{- $keys := $auth.secretKeys -}}
-{{- $_ := set $connection "credentials" (dict
-      "secret" $auth.existingSecret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword) -}}
-{{- else -}}
-{{- $secrets := dict "password" $auth.password "worker-password" $auth.workerPassword "erlang-cookie" $auth.erlangCookie -}}
-{{- $credentials = dict "username" $auth.username "worker-username" $auth.workerUsername -}}
-{{- if .facts.scaler -}}
-{{- $_ := set $secrets "scaler-password" $auth.scalerPassword -}}
-{{- $_ := set $credentials "scaler-username" $auth.scalerUsername -}}
-{{- end -}}
-{{- $present := (lookup "v1" "Secret" .Release.Namespace .facts.broker).data | default dict -}}
-{{- range $key, $given := $secrets -}}
-{{- $_ := set $credentials $key ($given | default (get $present $key | b64dec) | default (randAlphaNum 32)) -}}
-{{- end -}}
-{{- $login = printf "%s:%s" $login (get $credentials "worker-password" | include "rabbitmq-workers.percentEncoded") -}}
-{{- end -}}
-{{- $listener := .facts.listener -}}
-{{- $_ := set $connection "url" (printf "%s://%s@%s:%v/" $listener.scheme $login .facts.broker $listener.port) -}}
+{{- if and .Values.broker.enabled $auth.existingSecret -}}
+{{- $connection = dict
+      "url" (printf "%s://%s@%s/" $scheme $username $address)
+      "credentials" (dict
+        "secret" $auth.existingSecret
+        "usernameKey" $auth.secretKeys.workerUsername
+        "passwordKey" $auth.secretKeys.workerPassword) -}}
+{{- else if .Values.broker.enabled -}}
+{{- $password := get .facts.credentials "worker-password" | include "rabbitmq-workers.percentEncoded" -}}
+{{- $connection = dict "url" (printf "%s://%s:%s@%s/" $scheme $username $password $address) -}}
 {{- else if and $external.url $external.existingSecret -}}
-{{- $_ := set $connection "credentials" (dict
-      "secret" $external.existingSecret
-      "usernameKey" $external.secretKeys.username
-      "passwordKey" $external.secretKeys.password) -}}
+{{- $connection = dict
+      "url" $external.url
+      "credentials" (dict
+        "secret" $external.existingSecret
+        "usernameKey" $external.secretKeys.username
+        "passwordKey" $external.secretKeys.password) -}}
 {{- else if $external.existingSecret -}}
 {{- $connection = dict "urlFrom" (dict "secret" $external.existingSecret "key" $external.secretKeys.url) -}}
 {{- end -}}
+{{- $_ := set .facts "connection" $connection -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.facts.externalPorts" -}}
 {{- $ports := list -}}
-{{- with $external.url -}}
-{{- range regexReplaceAll "^[a-z]*://([^@]*@)?" . "" | splitList "/" | first | splitList "," -}}
-{{- $port := regexFind ":[0-9]+$" . | trimPrefix ":" -}}
-{{- $ports = append $ports ($port | default (hasPrefix "amqps:" $external.url | ternary "5671" "5672")) -}}
+{{- with .Values.externalBroker.url -}}
+{{- $defaultPort := "5672" -}}
+{{- if hasPrefix "amqps:" . }}{{ $defaultPort = "5671" }}{{ end -}}
+{{- $hosts := regexReplaceAll "^[a-z]*://([^@]*@)?" . "" | splitList "/" | first | splitList "," -}}
+{{- range $hosts -}}
+{{- $ports = append $ports (regexFind ":[0-9]+$" . | trimPrefix ":" | default $defaultPort) -}}
 {{- end -}}
 {{- end -}}
 {{- $_ := set .facts "externalPorts" (uniq $ports) -}}
-{{- $_ := set .facts "credentials" $credentials -}}
-{{- $_ := set .facts "connection" $connection -}}
 {{- end -}}

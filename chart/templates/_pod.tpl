@@ -9,10 +9,10 @@ enableServiceLinks: false
 terminationGracePeriodSeconds: {{ int .values.terminationGracePeriodSeconds }}
 securityContext:
   {{- toYaml (.podSecurityContext | default .values.podSecurityContext | default dict) | nindent 2 }}
-{{- with concat (.root.Values.global.imagePullSecrets | default list) .root.Values.imagePullSecrets }}
+{{- with include "rabbitmq-workers.imagePullSecrets" .root | fromJsonArray }}
 imagePullSecrets:
   {{- range . }}
-  - name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }}
+  - name: {{ quote . }}
   {{- end }}
 {{- end }}
 {{- with .values.nodeSelector }}
@@ -43,12 +43,34 @@ topologySpreadConstraints:
 {{- end }}
 {{- with .values.hostAliases }}
 hostAliases:
-  {{- toYaml . | nindent 2 }}
+  {{- include "rabbitmq-workers.hostAliases" . | nindent 2 }}
 {{- end }}
 {{- with .values.dnsConfig }}
 dnsConfig:
   {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- end -}}
+
+{{/* Prints the pull Secrets' names as a JSON array. Server-side apply refuses a name that occurs twice. Usage: root */}}
+{{- define "rabbitmq-workers.imagePullSecrets" -}}
+{{- $names := list -}}
+{{- range concat (.Values.global.imagePullSecrets | default list) .Values.imagePullSecrets -}}
+{{- if kindIs "map" . }}{{ $names = append $names .name }}{{ else }}{{ $names = append $names . }}{{ end -}}
+{{- end -}}
+{{- uniq $names | toJson -}}
+{{- end -}}
+
+{{/* Prints one entry per address. Server-side apply refuses an address that occurs twice. Usage: a list of host aliases */}}
+{{- define "rabbitmq-workers.hostAliases" -}}
+{{- $addresses := list -}}
+{{- range . }}{{ $addresses = append $addresses .ip }}{{ end -}}
+{{- $merged := list -}}
+{{- range $ip := uniq $addresses -}}
+{{- $hostnames := list -}}
+{{- range $ }}{{ if eq .ip $ip }}{{ $hostnames = concat $hostnames .hostnames }}{{ end }}{{ end -}}
+{{- $merged = append $merged (dict "ip" $ip "hostnames" (uniq $hostnames)) -}}
+{{- end -}}
+{{- toYaml $merged -}}
 {{- end -}}
 
 {{/*
@@ -145,7 +167,8 @@ automountServiceAccountToken: false
 {{- end -}}
 
 {{/*
-An image reference. Tags cannot contain a plus sign, so it becomes an underscore, as in `helm push`.
+An image reference. Tags cannot contain a plus sign, so it becomes an underscore, as in `helm push`. Quote it: a registry
+such as [fd00::1]:5000 is YAML syntax.
 Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 */}}
 {{- define "rabbitmq-workers.image" -}}

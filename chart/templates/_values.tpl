@@ -1,4 +1,67 @@
-{{/* Helpers that format values. */}}
+{{/* Helpers that prepare and format values. */}}
+
+{{/*
+Lets a later values file unset a key with null. Helm itself only does that for keys with a default. An entry of `workers`
+keeps its nulls until they have unset what it inherits. Usage: root
+*/}}
+{{- define "rabbitmq-workers.values.dropNulls" -}}
+{{- $_ := set .Values "global" (.Values.global | default dict) -}}
+{{- $_ := set .Values "bindings" (compact .Values.bindings) -}}
+{{- range append .Values.bindings (omit .Values "workers") -}}
+{{- include "rabbitmq-workers.dropNulls" . -}}
+{{- end -}}
+{{- range $name, $worker := .Values.workers -}}
+{{- if not $worker }}{{ $_ := unset $.Values.workers $name }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Evaluates templates in the values that name an object, so that a parent chart can use its release name. Usage: root */}}
+{{- define "rabbitmq-workers.values.evaluateNames" -}}
+{{- $sections := dict
+      "broker.auth" .Values.broker.auth
+      "broker.definitions" .Values.broker.definitions
+      "broker.persistence" .Values.broker.persistence
+      "broker.service" .Values.broker.service
+      "broker.tls" .Values.broker.tls
+      "externalBroker" .Values.externalBroker
+      "externalBroker.tls" .Values.externalBroker.tls
+      "producer" .Values.producer
+      "producer.resume" .Values.producer.resume
+      "consumer" .Values.consumer -}}
+{{- range $name, $user := .Values.users -}}
+{{- $_ := set $sections (printf "users.%s" $name) $user -}}
+{{- end -}}
+{{- range $name, $worker := .Values.workers -}}
+{{- $_ := set $sections (printf "workers.%s" $name) $worker -}}
+{{- $_ := set $sections (printf "workers.%s.resume" $name) $worker.resume -}}
+{{- end -}}
+{{- range $path, $section := $sections -}}
+{{- range $key, $value := $section -}}
+{{- if and (kindIs "string" $value) (contains "{{" $value) (regexMatch "^existing|ConfigMap$|^alias$" $key) -}}
+{{- $name := include "rabbitmq-workers.values.evaluateName" (dict "root" $ "path" (printf "%s.%s" $path $key) "template" $value) -}}
+{{- $_ := set $section $key $name -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Prints the name that a template gives. An empty one is an error too: the chart would silently use a new Secret or volume.
+Usage: dict "root" $ "path" PATH "template" TEXT
+*/}}
+{{- define "rabbitmq-workers.values.evaluateName" -}}
+{{- $name := tpl .template .root | trim -}}
+{{- $pattern := "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$" -}}
+{{- $expected := "1 to 253 lower-case letters, digits, dashes and dots" -}}
+{{- if eq .path "broker.service.alias" -}}
+{{- $pattern = "^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$" -}}
+{{- $expected = "1 to 63 lower-case letters, digits and dashes, starting with a letter" -}}
+{{- end -}}
+{{- if not (regexMatch $pattern $name) -}}
+{{- fail (printf "invalid values:\n- %s is %q, which gives %q: expected %s. Correct the template; it sees this chart's values and `global`" .path .template $name $expected) -}}
+{{- end -}}
+{{- $name -}}
+{{- end -}}
 
 {{/* Prints a scalar. By default, templates print large numbers as 1e+06. */}}
 {{- define "rabbitmq-workers.text" -}}
@@ -15,7 +78,8 @@ Prints a value as YAML and evaluates its template expressions. `tpl` is slow, so
 Usage: dict "root" $ "value" VALUE
 */}}
 {{- define "rabbitmq-workers.rendered" -}}
-{{- $text := kindIs "string" .value | ternary .value (toYaml .value) -}}
+{{- $text := .value -}}
+{{- if not (kindIs "string" $text) }}{{ $text = toYaml $text }}{{ end -}}
 {{- if contains "{{" $text }}{{ tpl $text .root }}{{ else }}{{ $text }}{{ end -}}
 {{- end -}}
 

@@ -155,6 +155,7 @@ def test_a_wrong_value_fails_with_its_path(
         ("consumer.maxHeld", "prefetch"),
         ("consumer.failurePauseSeconds", "queue.retry"),
         ("producer.window", "maxUnconfirmed"),
+        ("broker.tls.betweenBrokers", "interNode"),
         ("workers.mails.threads", "concurrency"),
     ],
 )

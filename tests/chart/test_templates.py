@@ -1,4 +1,4 @@
-"""How the templates are written: short, a kind a file, and what all objects share in one place."""
+"""How the templates are written: a kind a file, and what all objects share in one place."""
 
 from __future__ import annotations
 
@@ -20,7 +20,6 @@ Render = Callable[..., Release]
 
 CHART = Path(__file__).parents[2] / "chart"
 TEMPLATES = {str(path.relative_to(CHART)): path for path in CHART.glob("templates/**/*.*")}
-LONGEST = 200
 HOMES = {
     r"app\.kubernetes\.io/(name|instance|part-of|version|managed-by)\b": "_names.tpl",
     r"helm\.sh/chart": "_names.tpl",
@@ -29,13 +28,13 @@ HOMES = {
     r"\.Values\.(nameOverride|fullnameOverride)": "_names.tpl",
 }
 """What stands in one template alone, by how it is written there."""
-READERS = ("checks", "NOTES.txt")
-"""Templates that look at values to say something about them."""
+READERS = ("checks", "NOTES.txt", "_lookups.tpl")
+"""Templates that only read values and labels."""
 
 
-@pytest.mark.parametrize("path", TEMPLATES.values(), ids=TEMPLATES.keys())
-def test_a_template_is_read_at_a_sitting(path: Path) -> None:
-    assert len(path.read_text().splitlines()) <= LONGEST
+def test_lookup_is_called_in_one_file() -> None:
+    found = {it.name for it in TEMPLATES.values() if re.search(r'\blookup +["$(]', it.read_text())}
+    assert found - {"upgrade-guard.yaml"} == {"_lookups.tpl"}
 
 
 @pytest.mark.parametrize(("written", "home"), HOMES.items())

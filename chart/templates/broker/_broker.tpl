@@ -29,6 +29,22 @@ backend, so `uiPort` prefers the plaintext port.
 {{- end -}}
 
 {{/*
+Sets `.facts.clientService`. <fullname>-broker always has every port, because the release itself needs them. So a choice
+of ports gets its own Service.
+*/}}
+{{- define "rabbitmq-workers.facts.clientService" -}}
+{{- $service := dict "name" .facts.broker "ports" .facts.ports -}}
+{{- with $names := .Values.broker.service.ports -}}
+{{- $ports := list -}}
+{{- range $.facts.ports -}}
+{{- if has .name $names }}{{ $ports = append $ports . }}{{ end -}}
+{{- end -}}
+{{- $service = dict "name" (printf "%s-external" $.facts.broker) "ports" $ports -}}
+{{- end -}}
+{{- $_ := set .facts "clientService" $service -}}
+{{- end -}}
+
+{{/*
 Sets `.facts.tls`:
   server, client, keys    the Secrets with the broker and worker certificates, and their keys
   serverName              the name that clients verify, if it isn't the Service name
@@ -46,21 +62,31 @@ Sets `.facts.tls`:
 {{- $found = dict "server" $tls.existingSecret "client" $tls.existingClientSecret "keys" $tls.secretKeys -}}
 {{- end -}}
 {{- if and .Values.broker.enabled $tls.enabled -}}
-{{- $domain := printf "%s.svc.%s" .Release.Namespace .Values.clusterDomain -}}
-{{- $names := concat (list
-      $service
-      (printf "%s.%s" $service .Release.Namespace)
-      (printf "%s.%s.svc" $service .Release.Namespace)
-      (printf "%s.%s" $service $domain)
-      (printf "*.%s-nodes.%s" $service $domain)) $tls.extraNames | uniq -}}
+{{- $names := include "rabbitmq-workers.broker.certificateNames" . | fromJsonArray -}}
 {{- $dnsNames := list -}}
 {{- $addresses := list -}}
 {{- range $names -}}
-{{- if or (contains ":" .) (regexMatch "^[0-9.]+$" .) }}{{ $addresses = append $addresses . }}{{ else }}{{ $dnsNames = append $dnsNames . }}{{ end -}}
+{{- if or (contains ":" .) (regexMatch "^[0-9.]+$" .) -}}
+{{- $addresses = append $addresses . -}}
+{{- else -}}
+{{- $dnsNames = append $dnsNames . -}}
+{{- end -}}
 {{- end -}}
 {{- $found = merge $found (dict "serverName" $tls.serverName "names" $names "dnsNames" $dnsNames "addresses" $addresses) -}}
 {{- end -}}
 {{- $_ := set .facts "tls" $found -}}
+{{- end -}}
+
+{{/* Prints the names of the broker's Services and pods, and tls.extraNames, as a JSON array. Usage: root */}}
+{{- define "rabbitmq-workers.broker.certificateNames" -}}
+{{- $namespace := .Release.Namespace -}}
+{{- $domain := printf "%s.svc.%s" $namespace .Values.clusterDomain -}}
+{{- $names := list -}}
+{{- range list .facts.broker .facts.clientService.name .Values.broker.service.alias | compact -}}
+{{- $names = concat $names (list . (printf "%s.%s" . $namespace) (printf "%s.%s.svc" . $namespace) (printf "%s.%s" . $domain)) -}}
+{{- end -}}
+{{- $names = append $names (printf "*.%s-nodes.%s" .facts.broker $domain) -}}
+{{- concat $names .Values.broker.tls.extraNames | uniq | toJson -}}
 {{- end -}}
 
 {{/*

@@ -41,7 +41,7 @@ Sets `.facts.users`, every broker user by its key in the values:
       "usernameKey" ($keys.username | default "username")
       "passwordKey" ($keys.password | default "password")) -}}
 {{- else -}}
-{{- $present := (lookup "v1" "Secret" $.Release.Namespace (printf "%s-user-%s" $.facts.broker $name)).data | default dict -}}
+{{- $present := (include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" (printf "%s-user-%s" $.facts.broker $name)) | fromJson).data | default dict -}}
 {{- $_ := set $found "password" ($user.password | default (get $present "password" | b64dec) | default (randAlphaNum 32)) -}}
 {{- end -}}
 {{- $_ := set $users $name (merge $found $user) -}}

@@ -2,10 +2,28 @@
 {{- if .Values.broker.enabled -}}
 {{- with .Values.broker.service -}}
 {{- $scope := dict "root" $ "component" "broker" -}}
+{{- $component := "broker" -}}
+{{- if .ports -}}
+{{- /* The ServiceMonitor selects the component `broker`, and would scrape a second Service of it too. */ -}}
+{{- $component = "broker-external" -}}
+# Has every port, for clients inside the cluster.
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .annotations) $scope) | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" $scope | nindent 2 }}
+spec:
+  type: ClusterIP
+  {{- include "rabbitmq-workers.broker.ipFamilies" . }}
+  selector:
+    {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 4 }}
+  ports:
+    {{- include "rabbitmq-workers.broker.servicePorts" (dict "ports" $.facts.ports "nodePorts" dict) }}
+---
+{{ end -}}
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" $component "annotations" .annotations) | nindent 2 }}
 spec:
   type: {{ .type }}
   {{- include "rabbitmq-workers.broker.ipFamilies" . }}
@@ -22,18 +40,7 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   ports:
-    {{- $nodePorts := .nodePorts }}
-    {{- range $.facts.ports }}
-    - name: {{ quote .name }}
-      port: {{ .number }}
-      targetPort: {{ quote .name }}
-      {{- with .protocol }}
-      appProtocol: {{ . }}
-      {{- end }}
-      {{- with get $nodePorts .name }}
-      nodePort: {{ . }}
-      {{- end }}
-    {{- end }}
+    {{- include "rabbitmq-workers.broker.servicePorts" (dict "ports" $.facts.clientService.ports "nodePorts" .nodePorts) }}
 ---
 # Gives each broker a DNS name before it is ready, because brokers must find each other to become ready.
 apiVersion: v1
@@ -75,4 +82,18 @@ spec:
   ipFamilies:
     {{- toYaml . | nindent 4 }}
 {{- end }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.broker.servicePorts" -}}
+    {{- range .ports }}
+    - name: {{ quote .name }}
+      port: {{ .number }}
+      targetPort: {{ quote .name }}
+      {{- with .protocol }}
+      appProtocol: {{ . }}
+      {{- end }}
+      {{- with get $.nodePorts .name }}
+      nodePort: {{ . }}
+      {{- end }}
+    {{- end }}
 {{- end -}}

@@ -42,7 +42,7 @@ spec:
       {{- end }}
       containers:
         - name: broker
-          image: {{ include "rabbitmq-workers.broker.image" $ }}
+          image: {{ include "rabbitmq-workers.broker.image" $ | quote }}
           imagePullPolicy: {{ .image.pullPolicy }}
           command: [bash, /etc/rabbitmq/conf.d/start.sh]
           {{- with .envFrom }}

@@ -6,7 +6,7 @@
 {{- $days := int .tls.validityDays -}}
 {{- $name := printf "%s-ca" $.facts.broker -}}
 {{- $ca := dict -}}
-{{- with (lookup "v1" "Secret" $.Release.Namespace $name).data -}}
+{{- with (include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" $name) | fromJson).data -}}
 {{- $ca = dict "Cert" (get . "tls.crt" | b64dec) "Key" (get . "tls.key" | b64dec) -}}
 {{- else -}}
 {{- $ca = genCAWithKey $name $days (genPrivateKey "ecdsa") -}}
@@ -23,7 +23,7 @@ stringData:
 {{- $client := dict "suffix" "client-tls" "names" (list $.facts.fullname) "dnsNames" (list $.facts.fullname) "addresses" list }}
 {{- range .tls.verifyClients | ternary (list $server $client) (list $server) }}
 {{- $checksum := toJson .names | sha256sum | trunc 16 }}
-{{- $secret := lookup "v1" "Secret" $.Release.Namespace (printf "%s-%s" $.facts.broker .suffix) }}
+{{- $secret := include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" (printf "%s-%s" $.facts.broker .suffix)) | fromJson }}
 {{- $present := $secret.data | default dict }}
 {{- $isSame := eq $checksum (dig "metadata" "annotations" "checksum/names" "" $secret) }}
 {{- $made := dict "Cert" (get $present "tls.crt" | b64dec) "Key" (get $present "tls.key" | b64dec) }}

@@ -53,6 +53,39 @@
 {{- end }}
 {{- end -}}
 
+{{/* HTTP basic authentication ends the username at the first colon. AMQP doesn't. */}}
+{{- define "rabbitmq-workers.checks.managementUsers" -}}
+{{- $auth := .Values.broker.auth }}
+{{- include "rabbitmq-workers.checks.managementUser" (dict
+      "root" . "path" "broker.auth" "values" $auth "field" "username") }}
+{{- if .facts.scaler }}
+{{- include "rabbitmq-workers.checks.managementUser" (dict
+      "root" . "path" "broker.auth" "values" $auth "field" "scalerUsername") }}
+{{- end }}
+{{- range $name, $user := .Values.users }}
+{{- if without ($user.tags | default list) "impersonator" }}
+{{- include "rabbitmq-workers.checks.managementUser" (dict
+      "root" $ "path" (printf "users.%s" $name) "values" $user "field" "username") }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* Usage: dict "root" $ "path" PATH "values" VALUES_AT_PATH "field" (the username's key there and in secretKeys) */}}
+{{- define "rabbitmq-workers.checks.managementUser" -}}
+{{- $source := printf "%s.%s" .path .field }}
+{{- $username := get .values .field }}
+{{- if .values.existingSecret }}
+{{- $key := dig "secretKeys" .field "username" .values }}
+{{- with include "rabbitmq-workers.lookup.secretValue" (dict "root" .root "name" .values.existingSecret "key" $key) }}
+{{- $source = printf "the username in %s.existingSecret" $.path }}
+{{- $username = . }}
+{{- end }}
+{{- end }}
+{{- if contains ":" $username }}
+- {{ $source }} is {{ quote $username }}, but the management API ends a username at the first colon, so this user could not log in: choose a name without one
+{{- end }}
+{{- end -}}
+
 {{/*
 Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to the cluster.
 Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "needed" (list of keys in secretKeys)
@@ -62,7 +95,7 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- $secret := .secret -}}
 {{- $keys := .values.secretKeys -}}
 {{- $needed := .needed -}}
-{{- with $present := and $secret (lookup "v1" "Secret" .root.Release.Namespace $secret).data }}
+{{- with $present := and $secret (include "rabbitmq-workers.lookup.secret" (dict "root" .root "name" $secret) | fromJson).data }}
 {{- range $key := $needed }}
 {{- $name := get $keys $key }}
 {{- if and $name (not (hasKey $present $name)) }}
@@ -86,8 +119,8 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- end }}
 {{- /* Brokers restart one at a time, and the rest would reject one with a new cookie. */}}
 {{- if and $auth.erlangCookie (gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1) }}
-{{- $present := (lookup "v1" "Secret" .Release.Namespace .facts.broker).data | default dict }}
-{{- if ne (get $present "erlang-cookie" | b64dec) $auth.erlangCookie }}
+{{- $liveCookie := include "rabbitmq-workers.lookup.secretValue" (dict "root" . "name" .facts.broker "key" "erlang-cookie") }}
+{{- if ne $liveCookie $auth.erlangCookie }}
 - broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or stop all brokers with `kubectl scale statefulset --namespace {{ .Release.Namespace }} {{ .facts.broker }} --replicas=0` and upgrade again
 {{- end }}
 {{- end }}
@@ -106,10 +139,13 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- end }}
 {{- end }}
 {{- $given := dig "limits" "memory" nil .resources }}
-{{- if eq $watermark "0" }}
-- broker.memoryWatermark is {{ .memoryWatermark }}: the broker would accept no messages; use a value such as 60%
-{{- else if and $given (not (include "rabbitmq-workers.isQuantity" $given)) }}
+{{- $idleBytes := include "rabbitmq-workers.bytes" "64Mi" | int64 }}
+{{- if and $given (not (include "rabbitmq-workers.isQuantity" $given)) }}
 {{- /* Already reported as an invalid quantity. */}}
+{{- else if and $watermark (lt (int64 $watermark) $idleBytes) }}
+{{- $percent := regexFind "^[1-9][0-9]$" .memoryWatermark | default "60" }}
+- broker.memoryWatermark is {{ .memoryWatermark }}, which is {{ $watermark }} bytes, but an idle broker uses over 64Mi: the broker would accept no messages; use a value such as {{ $percent }}%
+{{- if hasSuffix "%" .memoryWatermark }}, and check the unit of broker.resources.limits.memory, {{ include "rabbitmq-workers.text" $given }}{{ end }}
 {{- else if not $watermark }}
 - broker.memoryWatermark is {{ .memoryWatermark }} of broker.resources.limits.memory, which is {{ $given | default "not set" }}: set the limit, or the watermark itself, to a quantity such as 2Gi
 {{- else if and $limit (ge (int64 $watermark) (int64 $limit)) }}

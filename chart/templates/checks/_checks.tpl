@@ -5,8 +5,9 @@ starting with a dash.
 {{- define "rabbitmq-workers.checks" -}}
 {{- $about := list "removedValues" "names" "externalTls" "noBroker" "connection" "workers" "image" "monitoring" "network" -}}
 {{- if .Values.broker.enabled -}}
-{{- $about = list "removedValues" "names" "broker" "settings" "guest" "existingSecret" "memory" "keptVolumes" "tls" "externalTls"
-      "placement" "ports" "volumes" "nodeNames" "scaleDown" "topology" "connection" "workers" "image" "monitoring" "network" -}}
+{{- $about = list "removedValues" "names" "broker" "settings" "guest" "managementUsers" "existingSecret" "memory"
+      "keptVolumes" "tls" "externalTls" "placement" "ports" "exposedPorts" "volumes" "nodeNames" "otherBroker" "scaleDown"
+      "topology" "connection" "workers" "image" "monitoring" "network" -}}
 {{- end -}}
 {{- $errors := "" -}}
 {{- range $about }}{{ $errors = print $errors (include (printf "rabbitmq-workers.checks.%s" .) $) }}{{ end -}}
@@ -29,6 +30,9 @@ starting with a dash.
 - {{ $path }}.{{ $key }} is set, but the chart no longer has that value: {{ $next }}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- if hasKey .Values.broker.tls "betweenBrokers" }}
+- broker.tls.betweenBrokers is set, but the chart no longer has that value: rename it to interNode
 {{- end }}
 {{- end -}}
 
@@ -109,12 +113,12 @@ Usage: dict "path" PATH "labels" MAP
 {{- end -}}
 
 {{/*
-`helm install --wait` would time out before it prints the notes, so a missing image is an error on a real cluster: one whose
-lists have a resourceVersion, even for a namespace that doesn't exist yet. `helm lint` and `helm template` still succeed.
+`helm install --wait` would time out before it prints the notes, so a missing image is an error on a real cluster.
+`helm lint` and `helm template` still succeed.
 */}}
 {{- define "rabbitmq-workers.checks.image" -}}
 {{- with .facts.missingImage }}
-{{- if dig "metadata" "resourceVersion" "" (lookup "apps/v1" "Deployment" $.Release.Namespace "") }}
+{{- if include "rabbitmq-workers.lookup.hasCluster" $ }}
 - {{ . }}
 {{- end }}
 {{- end }}

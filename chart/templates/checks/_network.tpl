@@ -29,7 +29,8 @@
 {{- /* Brokers restart one at a time. One that switches protocol never becomes ready, so the upgrade would hang. */}}
 {{- if gt (int (dig "spec" "replicas" 0 $.facts.liveStatefulSet)) 1 }}
 {{- $name := $.facts.broker }}
-{{- $isEncrypted := hasKey ((lookup "v1" "ConfigMap" $.Release.Namespace $name).data | default dict) "inter_node_tls.config" }}
+{{- $liveConfig := include "rabbitmq-workers.lookup.configMap" (dict "root" $ "name" $name) | fromJson }}
+{{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
 {{- $isWanted := and .enabled .interNode }}
 {{- if ne $isEncrypted $isWanted }}
 - broker.tls.interNode {{ $isWanted | ternary "is true, but the running brokers do not use TLS between them" "is off, but the running brokers use TLS between them" }}: a cluster cannot mix the two. Keep the current setting{{ if $isWanted }} (set it to false){{ end }}, or stop all brokers with `kubectl scale statefulset --namespace {{ $.Release.Namespace }} {{ $name }} --replicas=0` and upgrade again
@@ -71,29 +72,52 @@
 {{- $_ := set $names .name (toString .number) }}
 {{- end }}
 {{- with $service := .Values.broker.service }}
-{{- if has .alias (list $.facts.broker (printf "%s-nodes" $.facts.broker)) }}
+{{- if has .alias (list $.facts.broker $.facts.clientService.name (printf "%s-nodes" $.facts.broker)) }}
 - broker.service.alias is {{ .alias }}, but the release already has a Service of that name: remove the alias
 {{- end }}
 {{- range $name, $_ := .nodePorts }}
 {{- if not (or (hasKey $names $name) (has $name (list "amqp" "management" "metrics" "amqps" "management-tls" "metrics-tls"))) }}
 - broker.service.nodePorts has {{ $name }}, but no port has that name: correct it or add it to broker.extraPorts
+{{- else if and $service.ports (not (has $name $service.ports)) }}
+- broker.service.nodePorts has {{ $name }}, but broker.service.ports does not: add it there, or remove the node port
 {{- end }}
 {{- end }}
 {{- if and (has .ipFamilyPolicy (list "" "SingleStack")) (gt (len .ipFamilies) 1) }}
 - broker.service.ipFamilyPolicy is {{ .ipFamilyPolicy | default "empty" }}, but broker.service.ipFamilies has {{ join " and " .ipFamilies }}: remove one, or use PreferDualStack or RequireDualStack
 {{- end }}
 {{- if eq .type "ClusterIP" }}
-{{- if .nodePorts }}
-- broker.service.nodePorts is set, but broker.service.type is ClusterIP: use NodePort or LoadBalancer
-{{- end }}
-{{- if .externalTrafficPolicy }}
-- broker.service.externalTrafficPolicy is set, but broker.service.type is ClusterIP: use NodePort or LoadBalancer
+{{- range $key := list "ports" "nodePorts" "externalTrafficPolicy" }}
+{{- if get $service $key }}
+- broker.service.{{ $key }} is set, but broker.service.type is ClusterIP: use NodePort or LoadBalancer
 {{- end }}
 {{- end }}
-{{- range $key := eq .type "LoadBalancer" | ternary list (list "loadBalancerClass" "loadBalancerSourceRanges") }}
+{{- end }}
+{{- if ne .type "LoadBalancer" }}
+{{- range $key := list "loadBalancerClass" "loadBalancerSourceRanges" }}
 {{- if get $service $key }}
 - broker.service.{{ $key }} is set, but broker.service.type is {{ $service.type }}, not LoadBalancer
 {{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks.exposedPorts" -}}
+{{- $service := .Values.broker.service }}
+{{- $names := list }}
+{{- range .facts.ports }}{{ $names = append $names .name }}{{ end }}
+{{- range $service.ports }}
+{{- if not (has . $names) }}
+- broker.service.ports has {{ . }}, but the broker has no such port: use one of {{ join ", " $names }}
+{{- end }}
+{{- end }}
+{{- /* A load balancer's address and the node ports belong to their Service, and can't move to another. */}}
+{{- if ne $service.type "ClusterIP" }}
+{{- $new := .facts.clientService.name }}
+{{- $old := without (list .facts.broker (printf "%s-external" .facts.broker)) $new | first }}
+{{- $liveType := include "rabbitmq-workers.lookup.service" (dict "root" . "name" $old) | fromJson | dig "spec" "type" "ClusterIP" }}
+{{- if ne $liveType "ClusterIP" }}
+- broker.service.ports is {{ join ", " $service.ports | default "empty" }}, so {{ $new }} would replace the {{ $liveType }} Service {{ $old }}, and clients would lose its address. Undo this change, or give up the address with `kubectl patch service --namespace {{ .Release.Namespace }} {{ $old }} --patch '{"spec": {"type": "ClusterIP", "loadBalancerSourceRanges": null}}'` and upgrade again
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -1,7 +1,16 @@
 {{/* Reports topology that would stop RabbitMQ from starting. */}}
 {{- define "rabbitmq-workers.checks.topology" -}}
-{{- range $about := list "reserved" "queues" "retries" "deadLetters" "bindings" "vhosts" "users" "definitions" }}
+{{- range $about := list "reserved" "queues" "retries" "deadLetters" "bindings" "vhosts" "users" "emptyPolicies" "definitions" }}
 {{- include (printf "rabbitmq-workers.checks.%s" $about) $ }}
+{{- end }}
+{{- end -}}
+
+{{/* The schema can't see this, because it runs before nulls are dropped. */}}
+{{- define "rabbitmq-workers.checks.emptyPolicies" -}}
+{{- range $name, $policy := .Values.policies }}
+{{- if not $policy.definition }}
+- policies.{{ $name }}.definition has only null values, but a policy needs a key: to remove the policy, set policies.{{ $name }} to null
+{{- end }}
 {{- end }}
 {{- end -}}
 

@@ -54,7 +54,8 @@ Usage: dict "root" $ "present" LIVE_CLAIM_TEMPLATE "orphanCommand" COMMAND
 {{- $found := "" -}}
 {{- range $ordinal := until (int .root.Values.broker.replicas) -}}
 {{- $claim := printf "data-%s-%d" $root.facts.broker $ordinal -}}
-{{- with dig "spec" "resources" "requests" "storage" "" (lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace $claim) -}}
+{{- $liveClaim := include "rabbitmq-workers.lookup.claim" (dict "root" $root "name" $claim) | fromJson -}}
+{{- with dig "spec" "resources" "requests" "storage" "" $liveClaim -}}
 {{- if lt (include "rabbitmq-workers.bytes" . | int64) $wanted -}}
 {{- $found = . -}}
 {{- $patch := dict "spec" (dict "resources" (dict "requests" (dict "storage" $size))) | toJson -}}
@@ -84,11 +85,11 @@ nameOverride or clusterDomain, would leave their messages behind.
 {{- $name := .facts.broker }}
 {{- /* The chart label includes the alias, which tells two copies of this subchart apart. */}}
 {{- $chart := printf "^%s-v?[0-9]+[.]" .Chart.Name }}
-{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- range include "rabbitmq-workers.lookup.releaseStatefulSets" . | fromJsonArray }}
 {{- $labels := .metadata.labels | default dict }}
-{{- $isOurs := and (eq (dig "app.kubernetes.io/instance" "" $labels) $.Release.Name) (eq (dig "app.kubernetes.io/component" "" $labels) "broker") }}
+{{- $isBroker := eq (get $labels "app.kubernetes.io/component") "broker" }}
 {{- $old := .metadata.name }}
-{{- if not (and $isOurs (regexMatch $chart (get $labels "helm.sh/chart"))) }}
+{{- if not (and $isBroker (regexMatch $chart (get $labels "helm.sh/chart"))) }}
 {{- else if ne $old $name }}
 - this upgrade would rename the brokers from {{ $old }} to {{ $name }}, and they would start without their messages. Set fullnameOverride to {{ trimSuffix "-broker" $old }}
 {{- else }}
@@ -115,6 +116,37 @@ nameOverride or clusterDomain, would leave their messages behind.
 {{- end -}}
 
 {{/*
+An upgrade that swaps another RabbitMQ chart for this one deletes the old brokers and starts ours on empty volumes. A
+template can't see whether the other chart stays in the release, so running both needs consent.
+*/}}
+{{- define "rabbitmq-workers.checks.otherBroker" -}}
+{{- if and .Release.IsUpgrade (not .facts.liveStatefulSet) (not .Values.broker.allowOtherBroker) }}
+{{- range include "rabbitmq-workers.lookup.releaseStatefulSets" . | fromJsonArray }}
+{{- if and (include "rabbitmq-workers.isOtherBroker" .) (include "rabbitmq-workers.hasClaim" .) }}
+- the release runs RabbitMQ from another chart, in the StatefulSet {{ .metadata.name }}: if this upgrade removes that chart, the new broker starts without its queues, users and messages. To move them, follow docs/migrating/from-bitnami.md. To run both, or to leave them behind, set broker.allowOtherBroker to true
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* Prints "true" for another chart's RabbitMQ. An alias changes the chart label, but not the container. Usage: STATEFULSET */}}
+{{- define "rabbitmq-workers.isOtherBroker" -}}
+{{- $labels := .metadata.labels -}}
+{{- $isRabbitMQ := regexMatch "^rabbitmq-v?[0-9]" (get $labels "helm.sh/chart") -}}
+{{- range .spec.template.spec.containers -}}
+{{- if eq .name "rabbitmq" }}{{ $isRabbitMQ = true }}{{ end -}}
+{{- end -}}
+{{- $isOurs := and (eq (get $labels "app.kubernetes.io/component") "broker") (hasSuffix "-broker" .metadata.name) -}}
+{{- if and $isRabbitMQ (not $isOurs) }}true{{ end -}}
+{{- end -}}
+
+{{/* Prints something if the pods have a persistent volume. Usage: STATEFULSET */}}
+{{- define "rabbitmq-workers.hasClaim" -}}
+{{- if .spec.volumeClaimTemplates }}true{{ end -}}
+{{- range .spec.template.spec.volumes }}{{ if .persistentVolumeClaim }}true{{ end }}{{ end -}}
+{{- end -}}
+
+{{/*
 Volumes outlive a release, and a new release of the same name reuses them. It needs at least as many brokers, or they
 wait forever for their former peers. Needs access to the cluster.
 */}}
@@ -124,7 +156,9 @@ wait forever for their former peers. Needs access to the cluster.
 {{- $left := list -}}
 {{- range $ordinal := untilStep $replicas 9 1 -}}
 {{- $claim := printf "data-%s-%d" $.facts.broker $ordinal -}}
-{{- if lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $claim }}{{ $left = append $left $claim }}{{ end -}}
+{{- if include "rabbitmq-workers.lookup.claim" (dict "root" $ "name" $claim) | fromJson -}}
+{{- $left = append $left $claim -}}
+{{- end -}}
 {{- end -}}
 {{- with $left }}
 - broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the {{ gt (len .) 1 | ternary "claims" "claim" }} {{ join ", " . }}: a smaller cluster cannot start. Set broker.replicas to {{ add $replicas (len .) }}, or run `kubectl delete pvc --namespace {{ $.Release.Namespace }} {{ join " " . }}`. If you don't need the old messages, delete the other claims of {{ $.facts.broker }} too

@@ -170,7 +170,9 @@ WARNING: broker.tls.enabled is false: your other broker.tls values have no effec
 WARNING: broker.extraPorts has {{ (first .extraPorts).name }}, but broker.tls only covers AMQP, management and metrics. Add a TLS listener, such as mqtt.listeners.ssl.default, to broker.extraConfig.
 {{- end }}
 {{- if and $open (eq .service.type "LoadBalancer") (not .service.loadBalancerSourceRanges) }}
-WARNING: broker.service.loadBalancerSourceRanges is empty: the load balancer accepts connections from any address, including to the management API.
+{{- $hasManagement := or (not .service.ports) (has "management" .service.ports) (has "management-tls" .service.ports) }}
+WARNING: broker.service.loadBalancerSourceRanges is empty: the load balancer accepts connections from any address
+{{- if $hasManagement }}, including to the management API. Choose its ports with broker.service.ports{{ end }}.
 {{- end }}
 {{- end }}
 {{- end -}}

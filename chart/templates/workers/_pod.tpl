@@ -80,7 +80,7 @@ A worker container, without its name.
 Usage: SCOPE "environment" RENDERED_FIELDS "command" "produce" ["arguments" LIST] ["mounts" (dict "resume" PATH)]
 */}}
 {{- define "rabbitmq-workers.worker.container" -}}
-image: {{ .image }}
+image: {{ quote .image }}
 imagePullPolicy: {{ .pullPolicy }}
 command: {{ concat (list "workers" .command) (.arguments | default list) | toJson }}
 {{- .environment }}

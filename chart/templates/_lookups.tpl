@@ -1,0 +1,46 @@
+{{/*
+Everything that the chart reads from the cluster. `helm template` and Argo CD have no cluster and find nothing, so every
+caller must work with an empty result. Unless noted, a helper prints an object as JSON, or {}:
+  include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" NAME) | fromJson
+*/}}
+
+{{- define "rabbitmq-workers.lookup.secret" -}}
+{{- lookup "v1" "Secret" .root.Release.Namespace .name | toJson -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.lookup.configMap" -}}
+{{- lookup "v1" "ConfigMap" .root.Release.Namespace .name | toJson -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.lookup.service" -}}
+{{- lookup "v1" "Service" .root.Release.Namespace .name | toJson -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.lookup.claim" -}}
+{{- lookup "v1" "PersistentVolumeClaim" .root.Release.Namespace .name | toJson -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.lookup.statefulSet" -}}
+{{- lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name | toJson -}}
+{{- end -}}
+
+{{/* Prints one decoded value of a Secret, or nothing. Usage: dict "root" $ "name" NAME "key" KEY */}}
+{{- define "rabbitmq-workers.lookup.secretValue" -}}
+{{- include "rabbitmq-workers.lookup.secret" . | fromJson | dig "data" .key "" | b64dec -}}
+{{- end -}}
+
+{{/* Prints this release's StatefulSets, also those of other charts in it, as a JSON array. Usage: root */}}
+{{- define "rabbitmq-workers.lookup.releaseStatefulSets" -}}
+{{- $found := list -}}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
+{{- if eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name -}}
+{{- $found = append $found . -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $found -}}
+{{- end -}}
+
+{{/* Prints "true" on a real cluster. Its lists have a resourceVersion, even in a missing namespace. Usage: root */}}
+{{- define "rabbitmq-workers.lookup.hasCluster" -}}
+{{- if dig "metadata" "resourceVersion" "" (lookup "apps/v1" "Deployment" .Release.Namespace "") }}true{{ end -}}
+{{- end -}}
