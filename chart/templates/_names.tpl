@@ -15,8 +15,10 @@ it equals the release name.
 {{- define "rabbitmq-workers.fullname" -}}
 {{- $name := include "rabbitmq-workers.name" . -}}
 {{- $isAlias := ne .Chart.Name "rabbitmq-workers" -}}
-{{- $isInReleaseName := $isAlias | ternary (eq $name .Release.Name) (contains $name .Release.Name) -}}
-{{- $release := $isInReleaseName | ternary .Release.Name (printf "%s-%s" .Release.Name $name) -}}
+{{- $release := printf "%s-%s" .Release.Name $name -}}
+{{- if or (eq $name .Release.Name) (and (not $isAlias) (contains $name .Release.Name)) -}}
+{{- $release = .Release.Name -}}
+{{- end -}}
 {{- $full := .Values.fullnameOverride | default $release | lower | replace "." "-" | replace "_" "-" | trimSuffix "-" -}}
 {{- if gt (len $full) 45 -}}
 {{- $full = printf "%s-%s" (trunc 36 $full | trimSuffix "-") (sha256sum $full | trunc 8) -}}

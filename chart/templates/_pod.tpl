@@ -102,8 +102,9 @@ Usage: dict "values" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe"
 {{- $probes := dict -}}
 {{- range $name, $handler := .handlers -}}
 {{- with get $.values $name -}}
-{{- $own := pick . "httpGet" "exec" "tcpSocket" "grpc" -}}
-{{- $_ := set $probes $name (empty $own | ternary (merge (dict) . $handler) .) -}}
+{{- $probe := . -}}
+{{- if not (pick . "httpGet" "exec" "tcpSocket" "grpc") }}{{ $probe = merge (dict) . $handler }}{{ end -}}
+{{- $_ := set $probes $name $probe -}}
 {{- end -}}
 {{- end -}}
 {{- with $probes }}{{ toYaml . }}{{ end -}}
@@ -139,7 +140,7 @@ env:
 {{- define "rabbitmq-workers.hasOwnTmp" -}}
 {{- with .values.extraVolumeMounts -}}
 {{- $mounts := include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) -}}
-{{- regexMatch "mountPath: *[\"']?/tmp/?[\"']? *(\n|$|,|})" $mounts | ternary "true" "" -}}
+{{- if regexMatch "mountPath: *[\"']?/tmp/?[\"']? *(\n|$|,|})" $mounts }}true{{ end -}}
 {{- end -}}
 {{- end -}}
 

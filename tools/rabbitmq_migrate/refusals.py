@@ -3,25 +3,18 @@
 from __future__ import annotations
 
 import hashlib
-import json
 import re
 from base64 import b64decode
-from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any
 
+from chartproof import yamlio
 from chartproof.chart import Chart
 from chartproof.chart.values import merge
-from rabbitmq_migrate import policies
+from rabbitmq_migrate import accepted, policies
 from rabbitmq_migrate.export import Entry, label
 from rabbitmq_migrate.report import check
 
-# The chart refuses these for new queues, but the broker accepts them, and clients still send them.
-_TOLERATED = (
-    ("x-queue-leader-locator", "least-leaders"),
-    ("x-queue-leader-locator", "random"),
-    ("x-overflow", "reject-publish-dlx"),
-)
 _BUILT_IN = re.compile(r"amq\.(direct|fanout|headers|match|topic|rabbitmq\.(event|log|trace))")
 _KINDS = {
     "queues": "queue",
@@ -92,38 +85,20 @@ def _has_password(user: Entry, password: str) -> bool:
 
 
 def _settings(export: dict[str, Any], chart: Chart, broker: dict[str, Any]) -> Iterator[str]:
-    """Have the chart check arguments, types and patterns, as if they were its own values."""
-    # Thousands of queues share a few sets of arguments, so check each set once.
-    groups = defaultdict(list)
-    for section, name, entry in _as_values(export):
-        groups[section, json.dumps(entry, sort_keys=True)].append(name)
-    values: dict[str, Any] = {"broker": {key: broker[key] for key in ("plugins", "image")}}
-    names = {}
-    for number, ((section, text), group) in enumerate(groups.items()):
-        values.setdefault(section, {})[f"entry{number}"] = json.loads(text)
-        names[f"entry{number}"] = group
-    path = re.compile(r"(?:values at )?\w+\.(entry\d+)\.?")
-    for error in check(chart, values):
-        found = path.search(error)
-        for name in names[found[1]] if found else ["export"]:
-            yield f"{name}: {path.sub('', error)}"
-
-
-def _as_values(export: dict[str, Any]) -> Iterator[tuple[str, str, Entry]]:
-    for queue in export["queues"]:
-        arguments = dict(it for it in queue["arguments"].items() if it not in _TOLERATED)
-        entry = {"type": arguments.pop("x-queue-type"), "arguments": arguments}
-        yield "queues", label("queue", queue), entry
+    """Check arguments, types and patterns."""
+    plugins = broker["plugins"]
+    official = yamlio.load((chart.path / "files/broker/settings.yaml").read_text("utf-8"))
+    has_unknown = not set(plugins) <= set(official["plugins"])
+    checked = [("queue", it, accepted.queue_errors(it)) for it in export["queues"]]
     for exchange in export["exchanges"]:
-        yield "exchanges", label("exchange", exchange), _pick(exchange, "type", "arguments")
+        errors = accepted.exchange_errors(exchange, plugins, has_unknown)
+        checked.append(("exchange", exchange, errors))
     for kind, entries in policies.by_kind(export).items():
         for policy in entries:
-            yield "policies", label(kind, policy), _pick(policy, "pattern", "definition")
+            checked.append((kind, policy, accepted.policy_errors(policy, plugins, has_unknown)))
+            checked.append((kind, policy, accepted.pattern_errors(policy)))
     for section in ("permissions", "topic_permissions"):
-        for permission in export[section]:
-            rights = _pick(permission, "configure", "write", "read")
-            yield "users", label(_KINDS[section], permission), {"permissions": {"/": rights}}
-
-
-def _pick(entry: Entry, *keys: str) -> Entry:
-    return {key: entry[key] for key in keys if key in entry}
+        checked += [(_KINDS[section], it, accepted.pattern_errors(it)) for it in export[section]]
+    for kind, entry, errors in checked:
+        for error in errors:
+            yield f"{label(kind, entry)}: {error}"

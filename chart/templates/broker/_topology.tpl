@@ -1,103 +1,120 @@
 {{/*
-Sets `.facts.topology`, the definitions that the broker imports so that workers need no configure permission. Limits go
-into policies, because queue arguments are immutable. The user's policies go into `.facts.policies` and a separate file,
-because one invalid policy aborts the import of its file.
+Sets `.facts.topology`, the definitions that the chart declares so that workers need no configure permission, and
+`.facts.policies`, those from `policies`. Limits go into policies, because queue arguments are immutable.
+The steps for a queue take: dict "root" $ "name" NAME "queue" (an entry of `queues`)
 */}}
 {{- define "rabbitmq-workers.facts.topology" -}}
-{{- $queues := list -}}
-{{- $exchanges := list -}}
-{{- $bindings := list -}}
-{{- $policies := list -}}
-{{- $appliesTo := dict "quorum" "quorum_queues" "classic" "classic_queues" "stream" "streams" -}}
+{{- $_ := set .facts "topology" dict -}}
 {{- range $name, $queue := .facts.queues -}}
-{{- $type := .type | default "quorum" -}}
-{{- $vhost := .vhost | default "/" -}}
-{{- $arguments := merge (dict "x-queue-type" $type) (.arguments | default dict) -}}
-{{- $queues = append $queues (dict "name" $name "vhost" $vhost "durable" true "auto_delete" false "arguments" $arguments) -}}
-{{- $limits := dict -}}
-{{- $scope := dict "root" $ "name" $name "queue" . "into" $limits -}}
+{{- $scope := dict "root" $ "name" $name "queue" $queue -}}
+{{- include "rabbitmq-workers.topology.addQueue" $scope -}}
+{{- if include "rabbitmq-workers.topology.ownDeadLetters" $queue -}}
+{{- include "rabbitmq-workers.topology.addDeadLetterQueue" $scope -}}
+{{- end -}}
+{{- include "rabbitmq-workers.topology.addQueuePolicy" $scope -}}
+{{- end -}}
+{{- range $name, $exchange := .Values.exchanges -}}
+{{- include "rabbitmq-workers.topology.addExchange" (dict "root" $ "name" $name "exchange" $exchange) -}}
+{{- end -}}
+{{- range .Values.bindings -}}
+{{- include "rabbitmq-workers.topology.addBinding" (dict "root" $ "binding" .) -}}
+{{- end -}}
+{{- include "rabbitmq-workers.facts.policies" . -}}
+{{- end -}}
+
+{{/* Appends a definition to `.facts.topology`. Usage: dict "root" $ "to" "queues" "definition" MAP */}}
+{{- define "rabbitmq-workers.topology.add" -}}
+{{- $topology := .root.facts.topology -}}
+{{- $_ := set $topology .to (append (get $topology .to | default list) .definition) -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.topology.addQueue" -}}
+{{- $type := .queue.type | default "quorum" -}}
+{{- include "rabbitmq-workers.topology.add" (dict "root" .root "to" "queues" "definition" (dict
+      "name" .name
+      "vhost" (.queue.vhost | default "/")
+      "durable" true
+      "auto_delete" false
+      "arguments" (merge (dict "x-queue-type" $type) (.queue.arguments | default dict)))) -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.topology.addQueuePolicy" -}}
+{{- $definition := dict -}}
+{{- $scope := dict "root" .root "name" .name "queue" .queue "into" $definition -}}
 {{- include "rabbitmq-workers.topology.limits" $scope -}}
 {{- include "rabbitmq-workers.topology.deadLetters" $scope -}}
 {{- include "rabbitmq-workers.retries.policy" $scope -}}
-{{- if include "rabbitmq-workers.topology.ownDeadLetters" . -}}
-{{- $dead := printf "%s.dead" $name -}}
-{{- /* Dead letters keep their delivery count, so any limit would drop them. The argument survives other policies; the
-       policy covers queues that were declared without the argument. RabbitMQ 3 has no limit by default, and no -1. */ -}}
-{{- $arguments := dict "x-queue-type" "quorum" -}}
-{{- if not (include "rabbitmq-workers.broker.isBefore" (dict "root" $ "version" "4.0")) -}}
-{{- $_ := set $arguments "x-delivery-limit" -1 -}}
-{{- $policies = append $policies (dict
-      "name" $dead
-      "vhost" $vhost
-      "pattern" (printf "^%s$" (regexQuoteMeta $dead))
-      "apply-to" "quorum_queues"
+{{- if $definition -}}
+{{- $appliesTo := dict "quorum" "quorum_queues" "classic" "classic_queues" "stream" "streams" -}}
+{{- include "rabbitmq-workers.topology.add" (dict "root" .root "to" "policies" "definition" (dict
+      "name" .name
+      "vhost" (.queue.vhost | default "/")
+      "pattern" (printf "^%s$" (regexQuoteMeta .name))
+      "apply-to" (get $appliesTo (.queue.type | default "quorum"))
       "priority" 0
-      "definition" (dict "delivery-limit" -1)) -}}
+      "definition" $definition)) -}}
 {{- end -}}
-{{- $queues = append $queues (dict "name" $dead "vhost" $vhost "durable" true "auto_delete" false "arguments" $arguments) -}}
-{{- $exchanges = append $exchanges (dict
-      "name" $dead
-      "vhost" $vhost
-      "type" "fanout"
+{{- end -}}
+
+{{/*
+Adds the queue NAME.dead, behind an exchange of that name. Dead letters keep their delivery count, so any limit would drop
+them. The argument survives other policies; the policy covers queues that were declared without the argument.
+*/}}
+{{- define "rabbitmq-workers.topology.addDeadLetterQueue" -}}
+{{- $name := printf "%s.dead" .name -}}
+{{- $vhost := .queue.vhost | default "/" -}}
+{{- $queue := dict "vhost" $vhost -}}
+{{- /* RabbitMQ 3 has no limit by default, and no -1. */ -}}
+{{- if not (include "rabbitmq-workers.broker.isBefore" (dict "root" .root "version" "4.0")) -}}
+{{- $queue = dict "vhost" $vhost "deliveryLimit" -1 "arguments" (dict "x-delivery-limit" -1) -}}
+{{- end -}}
+{{- $scope := dict "root" .root "name" $name "queue" $queue -}}
+{{- include "rabbitmq-workers.topology.addQueue" $scope -}}
+{{- include "rabbitmq-workers.topology.addQueuePolicy" $scope -}}
+{{- include "rabbitmq-workers.topology.addExchange" (dict
+      "root" .root "name" $name "exchange" (dict "vhost" $vhost "type" "fanout")) -}}
+{{- include "rabbitmq-workers.topology.addBinding" (dict
+      "root" .root "binding" (dict "vhost" $vhost "source" $name "destination" $name)) -}}
+{{- end -}}
+
+{{/* Usage: dict "root" $ "name" NAME "exchange" (an entry of `exchanges`) */}}
+{{- define "rabbitmq-workers.topology.addExchange" -}}
+{{- include "rabbitmq-workers.topology.add" (dict "root" .root "to" "exchanges" "definition" (dict
+      "name" .name
+      "vhost" (.exchange.vhost | default "/")
+      "type" (.exchange.type | default "direct")
       "durable" true
       "auto_delete" false
       "internal" false
-      "arguments" dict) -}}
-{{- $bindings = append $bindings (dict
-      "source" $dead
-      "vhost" $vhost
-      "destination" $dead
-      "destination_type" "queue"
-      "routing_key" ""
-      "arguments" dict) -}}
+      "arguments" (.exchange.arguments | default dict))) -}}
 {{- end -}}
-{{- if $limits -}}
-{{- $policies = append $policies (dict
-      "name" $name
-      "vhost" $vhost
-      "pattern" (printf "^%s$" (regexQuoteMeta $name))
-      "apply-to" (get $appliesTo $type)
-      "priority" 0
-      "definition" $limits) -}}
+
+{{/* Usage: dict "root" $ "binding" (an entry of `bindings`) */}}
+{{- define "rabbitmq-workers.topology.addBinding" -}}
+{{- include "rabbitmq-workers.topology.add" (dict "root" .root "to" "bindings" "definition" (dict
+      "source" .binding.source
+      "vhost" (.binding.vhost | default "/")
+      "destination" .binding.destination
+      "destination_type" (.binding.destinationType | default "queue")
+      "routing_key" (.binding.routingKey | default "")
+      "arguments" (.binding.arguments | default dict))) -}}
 {{- end -}}
-{{- end -}}
-{{- range $name, $_ := .Values.exchanges -}}
-{{- $exchanges = append $exchanges (dict
-      "name" $name
-      "vhost" (.vhost | default "/")
-      "type" (.type | default "direct")
-      "durable" true
-      "auto_delete" false
-      "internal" false
-      "arguments" (.arguments | default dict)) -}}
-{{- end -}}
-{{- range .Values.bindings -}}
-{{- $bindings = append $bindings (dict
-      "source" .source
-      "vhost" (.vhost | default "/")
-      "destination" .destination
-      "destination_type" (.destinationType | default "queue")
-      "routing_key" (.routingKey | default "")
-      "arguments" (.arguments | default dict)) -}}
-{{- end -}}
-{{- $given := list -}}
-{{- range $name, $_ := .Values.policies -}}
+
+{{- define "rabbitmq-workers.facts.policies" -}}
+{{- $policies := list -}}
+{{- range $name, $policy := .Values.policies -}}
 {{- /* RabbitMQ breaks ties arbitrarily, so shift priorities of 0 or less below the chart's policies. */ -}}
-{{- $priority := int .priority -}}
-{{- $given = append $given (dict
+{{- $priority := int $policy.priority -}}
+{{- if le $priority 0 }}{{ $priority = sub $priority 1 }}{{ end -}}
+{{- $policies = append $policies (dict
       "name" $name
-      "vhost" (.vhost | default "/")
-      "pattern" .pattern
-      "apply-to" (.applyTo | default "all")
-      "priority" (gt $priority 0 | ternary $priority (sub $priority 1))
-      "definition" .definition) -}}
+      "vhost" ($policy.vhost | default "/")
+      "pattern" $policy.pattern
+      "apply-to" ($policy.applyTo | default "all")
+      "priority" $priority
+      "definition" $policy.definition) -}}
 {{- end -}}
-{{- $_ := set .facts "policies" $given -}}
-{{- $topology := dict -}}
-{{- range $kind, $objects := dict "queues" $queues "exchanges" $exchanges "bindings" $bindings "policies" $policies -}}
-{{- if $objects }}{{ $_ := set $topology $kind $objects }}{{ end -}}
-{{- end -}}
-{{- $_ := set .facts "topology" $topology -}}
+{{- $_ := set .facts "policies" $policies -}}
 {{- end -}}
 
 {{/* Prints "true" if the queue dead-letters to NAME.dead. Usage: an entry of `queues` */}}
@@ -124,21 +141,18 @@ because one invalid policy aborts the import of its file.
 
 {{/* Writes a queue's dead-lettering into a policy definition. Usage: dict "name" NAME "queue" (an entry of `queues`) "into" MAP */}}
 {{- define "rabbitmq-workers.topology.deadLetters" -}}
-{{- $limits := .into -}}
-{{- with $queue := .queue -}}
-{{- with .deadLetter -}}
-{{- if or .enabled .exchange .queue -}}
-{{- $overflow := $queue.overflow | default "reject-publish" -}}
-{{- $_ := set $limits "overflow" $overflow -}}
-{{- $_ := set $limits "dead-letter-exchange" (.exchange | default "") -}}
-{{- if include "rabbitmq-workers.topology.ownDeadLetters" $queue -}}
-{{- $_ := set $limits "dead-letter-exchange" (printf "%s.dead" $.name) -}}
+{{- $deadLetter := .queue.deadLetter | default dict -}}
+{{- if or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue -}}
+{{- $exchange := $deadLetter.exchange | default "" -}}
+{{- if include "rabbitmq-workers.topology.ownDeadLetters" .queue }}{{ $exchange = printf "%s.dead" .name }}{{ end -}}
+{{- $overflow := .queue.overflow | default "reject-publish" -}}
+{{- $_ := set .into "dead-letter-exchange" $exchange -}}
+{{- $_ := set .into "overflow" $overflow -}}
+{{- with $deadLetter.queue | default $deadLetter.routingKey -}}
+{{- $_ := set $.into "dead-letter-routing-key" . -}}
 {{- end -}}
-{{- with .queue | default .routingKey }}{{ $_ := set $limits "dead-letter-routing-key" . }}{{ end -}}
-{{- if and (eq ($queue.type | default "quorum") "quorum") (eq $overflow "reject-publish") -}}
-{{- $_ := set $limits "dead-letter-strategy" "at-least-once" -}}
-{{- end -}}
-{{- end -}}
+{{- if and (eq (.queue.type | default "quorum") "quorum") (eq $overflow "reject-publish") -}}
+{{- $_ := set .into "dead-letter-strategy" "at-least-once" -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -151,8 +165,11 @@ Sets `.facts.queues`, every queue by name. A worker's quorum queue, and a consum
 {{- $queues := dict -}}
 {{- range $name, $vhost := .facts.queueVhosts -}}
 {{- $type := dig $name "type" "quorum" $.Values.queues -}}
-{{- $hasDefaults := or (eq $type "quorum") (and (eq $type "classic") (hasKey $.facts.consumers $name)) -}}
-{{- $_ := set $queues $name (merge (dict "vhost" $vhost) ($hasDefaults | ternary (omit $.Values.queue "name") dict)) -}}
+{{- $queue := dict "vhost" $vhost -}}
+{{- if or (eq $type "quorum") (and (eq $type "classic") (hasKey $.facts.consumers $name)) -}}
+{{- $queue = merge $queue (omit $.Values.queue "name") -}}
+{{- end -}}
+{{- $_ := set $queues $name $queue -}}
 {{- end -}}
 {{- if .Values.tests.enabled -}}
 {{- $vhost := "" -}}

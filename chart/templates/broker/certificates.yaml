@@ -3,7 +3,9 @@
 {{- if and .enabled .tls.enabled (eq .tls.source "certManager") -}}
 {{- $server := dict "suffix" "tls" "secret" $.facts.tls.server "names" $.facts.tls.dnsNames "addresses" $.facts.tls.addresses -}}
 {{- $client := dict "suffix" "client-tls" "secret" $.facts.tls.client "names" (list $.facts.fullname) -}}
-{{- range .tls.verifyClients | ternary (list $server $client) (list $server) }}
+{{- $certificates := list $server }}
+{{- if .tls.verifyClients }}{{ $certificates = append $certificates $client }}{{ end }}
+{{- range $certificates }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate

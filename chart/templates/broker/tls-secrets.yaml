@@ -21,7 +21,9 @@ stringData:
   {{- dict "tls.crt" $ca.Cert "tls.key" $ca.Key | toYaml | nindent 2 }}
 {{- $server := dict "suffix" "tls" "names" $.facts.tls.names "dnsNames" $.facts.tls.dnsNames "addresses" $.facts.tls.addresses }}
 {{- $client := dict "suffix" "client-tls" "names" (list $.facts.fullname) "dnsNames" (list $.facts.fullname) "addresses" list }}
-{{- range .tls.verifyClients | ternary (list $server $client) (list $server) }}
+{{- $certificates := list $server }}
+{{- if .tls.verifyClients }}{{ $certificates = append $certificates $client }}{{ end }}
+{{- range $certificates }}
 {{- $checksum := toJson .names | sha256sum | trunc 16 }}
 {{- $secret := include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" (printf "%s-%s" $.facts.broker .suffix)) | fromJson }}
 {{- $present := $secret.data | default dict }}

@@ -27,8 +27,8 @@
 {{- if eq .username .workerUsername }}
 - broker.auth.username and broker.auth.workerUsername are both {{ .username | quote }}: give the workers a different username, since they get fewer permissions
 {{- end }}
-{{- range $key := $.facts.scaler | ternary (list "username" "workerUsername") list }}
-{{- if eq $.Values.broker.auth.scalerUsername (get $.Values.broker.auth $key) }}
+{{- range $key := list "username" "workerUsername" }}
+{{- if and $.facts.scaler (eq $.Values.broker.auth.scalerUsername (get $.Values.broker.auth $key)) }}
 - broker.auth.scalerUsername is {{ $.Values.broker.auth.scalerUsername }}, and so is broker.auth.{{ $key }}: give KEDA a different username, since it gets read-only access
 {{- end }}
 {{- end }}
@@ -107,8 +107,10 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 
 {{- define "rabbitmq-workers.checks.existingSecret" -}}
 {{- $auth := .Values.broker.auth }}
-{{- if and $auth.externalSecret.key (not (and $auth.existingSecret $auth.externalSecret.storeRef.name)) }}
-- broker.auth.externalSecret.key is set, but {{ empty $auth.existingSecret | ternary "broker.auth.existingSecret is empty: name the Secret to create" "broker.auth.externalSecret.storeRef.name is empty: name the store to read from" }}
+{{- if and $auth.externalSecret.key (not $auth.existingSecret) }}
+- broker.auth.externalSecret.key is set, but broker.auth.existingSecret is empty: name the Secret to create
+{{- else if and $auth.externalSecret.key (not $auth.externalSecret.storeRef.name) }}
+- broker.auth.externalSecret.key is set, but broker.auth.externalSecret.storeRef.name is empty: name the store to read from
 {{- end }}
 {{- with $auth.existingSecret }}
 {{- $needed := list "password" "erlangCookie" }}

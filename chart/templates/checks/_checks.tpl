@@ -40,9 +40,10 @@ starting with a dash.
 {{- if not (regexMatch "^[a-z]" .facts.fullname) }}
 - the release name {{ .Release.Name | quote }} gives the Service name {{ .facts.broker | quote }}, which must begin with a letter: set fullnameOverride
 {{- end }}
-{{- $components := .Values.broker.enabled | ternary (list (dict "path" "broker" "values" .Values.broker)) list }}
+{{- $components := .facts.workers }}
+{{- if .Values.broker.enabled }}{{ $components = prepend $components (dict "path" "broker" "values" .Values.broker) }}{{ end }}
 {{- $accounts := dict }}
-{{- range concat $components .facts.workers }}
+{{- range $components }}
 {{- $path := .path }}
 {{- with .values }}
 {{- /* The schema could check this, but Helm's error would not include the path. */}}
@@ -51,22 +52,7 @@ starting with a dash.
 - {{ $path }}.env has {{ quote $name }}, which is not a valid variable name: use letters, digits and underscores, and do not start with a digit
 {{- end }}
 {{- end }}
-{{- $resources := .resources | default dict }}
-{{- range $kind := list "requests" "limits" }}
-{{- range $name, $quantity := get $resources $kind | default dict }}
-{{- if not (or (kindIs "invalid" $quantity) (include "rabbitmq-workers.isQuantity" $quantity)) }}
-- {{ $path }}.resources.{{ $kind }}.{{ $name }} is {{ include "rabbitmq-workers.text" $quantity | quote }}, which is not a quantity: use a value such as 256Mi, 1.5Gi, 0.5 or 100m
-{{- end }}
-{{- end }}
-{{- end }}
-{{- range $name, $limit := $resources.limits }}
-{{- $request := get ($resources.requests | default dict) $name }}
-{{- with include "rabbitmq-workers.amount" $limit }}
-{{- if gt (include "rabbitmq-workers.amount" $request | float64) (float64 .) }}
-- {{ $path }}.resources.requests.{{ $name }} is {{ $request }}, above {{ $path }}.resources.limits.{{ $name }}, {{ $limit }}: lower the request or raise the limit
-{{- end }}
-{{- end }}
-{{- end }}
+{{- include "rabbitmq-workers.checks.resources" (dict "path" $path "resources" .resources) }}
 {{- include "rabbitmq-workers.checks.labels" (dict "path" (printf "%s.podLabels" $path) "labels" .podLabels) }}
 {{- with .serviceAccount }}
 {{- if and .create .name }}
@@ -92,6 +78,27 @@ starting with a dash.
 {{- end }}
 {{- end -}}
 
+{{/* Usage: dict "path" COMPONENT_PATH "resources" MAP */}}
+{{- define "rabbitmq-workers.checks.resources" -}}
+{{- $path := .path }}
+{{- $resources := .resources | default dict }}
+{{- range $kind := list "requests" "limits" }}
+{{- range $name, $quantity := get $resources $kind | default dict }}
+{{- if not (or (kindIs "invalid" $quantity) (include "rabbitmq-workers.isQuantity" $quantity)) }}
+- {{ $path }}.resources.{{ $kind }}.{{ $name }} is {{ include "rabbitmq-workers.text" $quantity | quote }}, which is not a quantity: use a value such as 256Mi, 1.5Gi, 0.5 or 100m
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range $name, $limit := $resources.limits }}
+{{- $request := get ($resources.requests | default dict) $name }}
+{{- with include "rabbitmq-workers.amount" $limit }}
+{{- if gt (include "rabbitmq-workers.amount" $request | float64) (float64 .) }}
+- {{ $path }}.resources.requests.{{ $name }} is {{ $request }}, above {{ $path }}.resources.limits.{{ $name }}, {{ $limit }}: lower the request or raise the limit
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{/*
 Reports invalid label values, and labels that the chart's selectors use. Others, such as part-of, may be overridden.
 Usage: dict "path" PATH "labels" MAP
@@ -109,7 +116,7 @@ Usage: dict "path" PATH "labels" MAP
 {{/* Prints "true" for a valid Kubernetes quantity. Usage: SCALAR */}}
 {{- define "rabbitmq-workers.isQuantity" -}}
 {{- $form := "^([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][-+]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$" -}}
-{{- regexMatch $form (include "rabbitmq-workers.text" .) | ternary "true" "" -}}
+{{- if regexMatch $form (include "rabbitmq-workers.text" .) }}true{{ end -}}
 {{- end -}}
 
 {{/*

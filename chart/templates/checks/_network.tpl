@@ -5,8 +5,8 @@
 {{- if and $existing (not .existingSecret) }}
 - broker.tls.source is existingSecret, but broker.tls.existingSecret is empty: name the Secret with the certificate
 {{- end }}
-{{- range $key := $existing | ternary list (list "existingSecret" "existingClientSecret") }}
-{{- if get $tls $key }}
+{{- range $key := list "existingSecret" "existingClientSecret" }}
+{{- if and (not $existing) (get $tls $key) }}
 - broker.tls.{{ $key }} is set, but broker.tls.source is {{ $tls.source }}: set the source to existingSecret
 {{- end }}
 {{- end }}
@@ -33,7 +33,7 @@
 {{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
 {{- $isWanted := and .enabled .interNode }}
 {{- if ne $isEncrypted $isWanted }}
-- broker.tls.interNode {{ $isWanted | ternary "is true, but the running brokers do not use TLS between them" "is off, but the running brokers use TLS between them" }}: a cluster cannot mix the two. Keep the current setting{{ if $isWanted }} (set it to false){{ end }}, or stop all brokers with `kubectl scale statefulset --namespace {{ $.Release.Namespace }} {{ $name }} --replicas=0` and upgrade again
+- broker.tls.interNode {{ if $isWanted }}is true, but the running brokers do not use TLS between them{{ else }}is off, but the running brokers use TLS between them{{ end }}: a cluster cannot mix the two. Keep the current setting{{ if $isWanted }} (set it to false){{ end }}, or stop all brokers with `kubectl scale statefulset --namespace {{ $.Release.Namespace }} {{ $name }} --replicas=0` and upgrade again
 {{- end }}
 {{- end }}
 {{- end }}
@@ -41,15 +41,17 @@
 
 {{- define "rabbitmq-workers.checks.externalTls" -}}
 {{- with .Values.externalBroker }}
+{{- $needed := list "url" }}
+{{- if .url }}{{ $needed = list "password" }}{{ end }}
 {{- include "rabbitmq-workers.checks.secretKeys" (dict
-      "root" $ "path" "externalBroker" "secret" .existingSecret "values" . "needed" (list (empty .url | ternary "url" "password"))) }}
+      "root" $ "path" "externalBroker" "secret" .existingSecret "values" . "needed" $needed) }}
 {{- end }}
 {{- with .Values.externalBroker.tls }}
 {{- include "rabbitmq-workers.checks.secretKeys" (dict
       "root" $ "path" "externalBroker.tls" "secret" .existingSecret "values" . "needed" (list "ca" "certificate" "key")) }}
 {{- $keys := .secretKeys }}
 {{- if ne (empty $keys.certificate) (empty $keys.key) }}
-- externalBroker.tls.secretKeys.{{ empty $keys.key | ternary "certificate" "key" }} is set, but a client certificate needs both certificate and key: set both or neither
+- externalBroker.tls.secretKeys.{{ if $keys.key }}key{{ else }}certificate{{ end }} is set, but a client certificate needs both certificate and key: set both or neither
 {{- end }}
 {{- if and $keys.certificate (not .existingSecret) }}
 - externalBroker.tls.secretKeys.certificate is set, but externalBroker.tls.existingSecret is empty: name the Secret with the certificate
@@ -127,7 +129,7 @@
 {{- $external := .Values.externalBroker -}}
 {{- if .Values.broker.enabled }}
 {{- if or $external.url $external.existingSecret }}
-- externalBroker.{{ empty $external.url | ternary "existingSecret" "url" }} is set, but broker.enabled is true: set it to false to use the external broker
+- externalBroker.{{ if $external.url }}url{{ else }}existingSecret{{ end }} is set, but broker.enabled is true: set it to false to use the external broker
 {{- end }}
 {{- else if $external.url }}
 {{- $host := "([^:@/?#,\\s]+|\\[[0-9a-fA-F:]+\\])(:[0-9]+)?" }}
@@ -140,8 +142,8 @@
 {{- else if and $hasPassword $external.existingSecret }}
 - externalBroker.url has a password, and externalBroker.existingSecret is set: remove one of them
 {{- end }}
-{{- range $isAddress | ternary .facts.externalPorts list }}
-{{- if or (lt (int .) 1) (gt (int .) 65535) }}
+{{- range .facts.externalPorts }}
+{{- if and $isAddress (or (lt (int .) 1) (gt (int .) 65535)) }}
 - externalBroker.url has the port {{ . }}: expected 1 to 65535
 {{- end }}
 {{- end }}
@@ -196,7 +198,7 @@
 {{- $ports := toStrings .externalBroker.ports }}
 {{- range $.facts.externalPorts }}
 {{- if not (has . $ports) }}
-- networkPolicy.externalBroker.ports is {{ join ", " $ports }}, without {{ . }}, {{ contains (printf ":%s" .) $values.externalBroker.url | ternary "a port of externalBroker.url" "the default port of externalBroker.url" }}: the workers would be blocked; add the port
+- networkPolicy.externalBroker.ports is {{ join ", " $ports }}, without {{ . }}, {{ if contains (printf ":%s" .) $values.externalBroker.url }}a port of externalBroker.url{{ else }}the default port of externalBroker.url{{ end }}: the workers would be blocked; add the port
 {{- end }}
 {{- end }}
 {{- end }}

@@ -114,7 +114,7 @@ multi-line strings and third-party plugins, which add their own settings.
 {{- else if not (has $name $known) }}
 {{- $near := list }}
 {{- range $known }}{{ if hasPrefix (trunc 5 $name) . }}{{ $near = append $near . }}{{ end }}{{ end }}
-- broker.extraConfig has {{ $name }}, an unknown setting that would stop RabbitMQ from starting: {{ empty $near | ternary "see https://www.rabbitmq.com/docs/configure" (join " or " $near | printf "did you mean %s?") }}
+- broker.extraConfig has {{ $name }}, an unknown setting that would stop RabbitMQ from starting: {{ if $near }}did you mean {{ join " or " $near }}?{{ else }}see https://www.rabbitmq.com/docs/configure{{ end }}
 {{- else if contains "$(" $value }}
 {{- /* Only the pod knows its variables. */}}
 {{- else if and (has $name $rules.wholeNumbers) (not (regexMatch "^(-?[0-9]+|infinity)$" $value)) }}

@@ -1,6 +1,9 @@
-{{/* Reports topology that would stop RabbitMQ from starting. */}}
+{{/*
+Reports conflicting names, and topology that RabbitMQ would accept and then lose messages with. The rest is left to the
+broker: the reconciler reports what it refuses.
+*/}}
 {{- define "rabbitmq-workers.checks.topology" -}}
-{{- range $about := list "reserved" "queues" "retries" "deadLetters" "bindings" "vhosts" "users" "emptyPolicies" "definitions" }}
+{{- range $about := list "reserved" "queues" "retries" "deadLetters" "bindings" "vhosts" "users" "emptyPolicies" "arguments" }}
 {{- include (printf "rabbitmq-workers.checks.%s" $about) $ }}
 {{- end }}
 {{- end -}}
@@ -64,6 +67,26 @@
 {{- end }}
 {{- end -}}
 
+{{/* RabbitMQ declares a queue with these arguments without an error, and they decide when it drops a message. */}}
+{{- define "rabbitmq-workers.checks.arguments" -}}
+{{- range $name, $queue := .Values.queues }}
+{{- $isQuorum := eq ($queue.type | default "quorum") "quorum" }}
+{{- range $key, $value := $queue.arguments }}
+{{- $path := printf "queues.%s.arguments.%s" $name $key }}
+{{- $json := toJson $value }}
+{{- if eq $key "x-queue-type" }}
+- {{ $path }} is not allowed: set queues.{{ $name }}.type instead
+{{- else if and $isQuorum (eq $key "x-overflow") (eq $json `"reject-publish-dlx"`) }}
+- {{ $path }} is reject-publish-dlx, which only classic queues support: use reject-publish or drop-head
+{{- else if and (eq $key "x-delayed-retry-type") (not (has $value (list "disabled" "all" "failed" "returned"))) }}
+- {{ $path }} is {{ $json }}: expected disabled, all, failed or returned
+{{- else if and (has $key (list "x-delivery-limit" "x-delayed-retry-min" "x-delayed-retry-max")) (not (regexMatch "^(-1|[0-9]+)$" $json)) }}
+- {{ $path }} is {{ $json }}: expected a whole number, without quotes
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{- define "rabbitmq-workers.checks.deadLetters" -}}
 {{- range $name, $queue := .Values.queues -}}
 {{- $path := printf "queues.%s.deadLetter" $name -}}
@@ -78,8 +101,8 @@
 {{- end -}}
 
 {{/*
-Reports names that are too long or don't exist. A dangling binding stops the broker from starting, and a missing
-dead-letter target or alternate exchange loses messages.
+Reports names that are too long or don't exist. Messages are dropped without their binding, dead-letter target or
+alternate exchange.
 */}}
 {{- define "rabbitmq-workers.checks.bindings" -}}
 {{- $definitions := .facts.topology -}}
@@ -111,7 +134,8 @@ dead-letter target or alternate exchange loses messages.
 {{- end -}}
 {{- $entries := dict "queues" .facts.queues "exchanges" .Values.exchanges "policies" .Values.policies -}}
 {{- range $path := $targets -}}
-{{- $kind := eq (last $path) "queue" | ternary "queue" "exchange" -}}
+{{- $kind := "exchange" -}}
+{{- if eq (last $path) "queue" }}{{ $kind = "queue" }}{{ end -}}
 {{- range $name, $entry := get $entries (first $path) -}}
 {{- with dig (index $path 1) (last $path) "" $entry -}}
 {{- $_ := set $ends (printf "%s.%s.%s" (first $path) $name (rest $path | join ".")) (list $kind ($entry.vhost | default "/") .) -}}

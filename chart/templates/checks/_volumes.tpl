@@ -14,12 +14,14 @@ to the cluster.
 {{- if not $spec }}
 {{- else if eq $wantsClaims (empty $present) }}
 {{- $first := printf "data-%s-0" $name }}
-{{- $old := empty $present | ternary "" $first }}
+{{- $old := "" }}
+{{- if $present }}{{ $old = $first }}{{ end }}
 {{- range dig "template" "spec" "volumes" list $spec }}
 {{- if eq .name "data" }}{{ $old = dig "persistentVolumeClaim" "claimName" "" . }}{{ end }}
 {{- end }}
-{{- $new := $wantsClaims | ternary $first .Values.broker.persistence.existingClaim }}
-- broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's volume claim template, which is immutable:
+{{- $new := .Values.broker.persistence.existingClaim }}
+{{- if $wantsClaims }}{{ $new = $first }}{{ end }}
+- broker.persistence would {{ if $wantsClaims }}add{{ else }}remove{{ end }} the StatefulSet's volume claim template, which is immutable:
 {{- if and $old (ne $old $new) }} the broker would start without the messages in the claim {{ $old }}. To keep them, undo this change. To leave them behind,
 {{- end }} run {{ $orphanCommand }}, and upgrade again
 {{- else if $wantsClaims }}
@@ -72,7 +74,7 @@ Usage: dict "root" $ "present" LIVE_CLAIM_TEMPLATE "orphanCommand" COMMAND
 {{- else if or $small $differs }}
 {{- $steps := $small }}
 {{- if $differs }}{{ $steps = append $steps .orphanCommand }}{{ end }}
-- broker.persistence.size is {{ $size }}, but the volumes were created with {{ $found | default $made }}. If their storage class allows expansion, run {{ join ", then " $steps }}, and {{ .root.Release.IsInstall | ternary "install" "upgrade" }} again
+- broker.persistence.size is {{ $size }}, but the volumes were created with {{ $found | default $made }}. If their storage class allows expansion, run {{ join ", then " $steps }}, and {{ if .root.Release.IsInstall }}install{{ else }}upgrade{{ end }} again
 {{- end }}
 {{- end -}}
 
@@ -161,7 +163,7 @@ wait forever for their former peers. Needs access to the cluster.
 {{- end -}}
 {{- end -}}
 {{- with $left }}
-- broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the {{ gt (len .) 1 | ternary "claims" "claim" }} {{ join ", " . }}: a smaller cluster cannot start. Set broker.replicas to {{ add $replicas (len .) }}, or run `kubectl delete pvc --namespace {{ $.Release.Namespace }} {{ join " " . }}`. If you don't need the old messages, delete the other claims of {{ $.facts.broker }} too
+- broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the {{ if gt (len .) 1 }}claims{{ else }}claim{{ end }} {{ join ", " . }}: a smaller cluster cannot start. Set broker.replicas to {{ add $replicas (len .) }}, or run `kubectl delete pvc --namespace {{ $.Release.Namespace }} {{ join " " . }}`. If you don't need the old messages, delete the other claims of {{ $.facts.broker }} too
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -66,7 +66,7 @@ WARNING: broker.podAntiAffinity.preset is none: all brokers can land on one node
 {{- end -}}
 {{- end -}}
 {{- with $given }}
-WARNING: {{ join ", " . }} {{ eq (len .) 1 | ternary "is" "are" }} in the values, which Helm stores with the release. Use broker.auth.existingSecret.
+WARNING: {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} in the values, which Helm stores with the release. Use broker.auth.existingSecret.
 {{- end }}
 {{- $fixes := list }}
 {{- if not (or .existingSecret (and .password .workerPassword .erlangCookie (or .scalerPassword (not $.facts.scaler)))) }}

@@ -1,0 +1,75 @@
+"""The few rules of RabbitMQ that the render copies. The broker judges everything else."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from pika.exceptions import AMQPError
+
+from chartproof.chart import Chart
+from chartproof.cluster.processes.images import broker_image
+from chartproof.release import Release
+from tests.chart.refusals import faults
+from tests.support.broker import Broker
+
+Render = Callable[..., Release]
+
+SILENTLY_ACCEPTED = [
+    ("x-overflow", "reject-publish-dlx"),
+    ("x-delivery-limit", "-1"),
+    ("x-delayed-retry-type", "some"),
+    ("x-delayed-retry-min", "5"),
+]
+
+
+@pytest.mark.parametrize(("key", "value"), [*SILENTLY_ACCEPTED, ("x-queue-type", "classic")])
+def test_argument_that_silently_drops_messages_is_refused(
+    render: Render, key: str, value: str
+) -> None:
+    (fault,) = faults(render, {"queues": {"a": {"arguments": {key: value}}}})
+    assert fault.startswith(f"queues.a.arguments.{key} is ")
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize(("key", "value"), SILENTLY_ACCEPTED)
+def test_broker_accepts_argument_that_render_must_refuse(
+    broker: Broker, key: str, value: str
+) -> None:
+    broker.declare(f"silent-{key}", **{"x-queue-type": "quorum", key: value})
+    broker.delete(f"silent-{key}")
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"policies": {"a": {"pattern": "a(b", "priority": 1, "definition": {"max-lenght": "5"}}}},
+        {"queues": {"a": {"arguments": {"x-expires": 0}}}},
+        {"exchanges": {"a": {"type": "x-weighted"}}},
+        {"users": {"a": {"permissions": {"/": {"read": "*"}}}}},
+    ],
+)
+def test_definition_that_broker_refuses_is_rendered(render: Render, values: Any) -> None:
+    assert render(values).manifests
+
+
+@pytest.mark.needs("broker")
+def test_known_settings_match_brokers_schema(chart: Chart) -> None:
+    listed = yaml.safe_load((chart.path / "files/broker/settings.yaml").read_text())["settings"]
+    (programs,) = (it.source for it in broker_image().mounts if it.target == "/usr")
+    written = "\n".join(path.read_text() for path in Path(programs).rglob("priv/schema/*.schema"))
+    found = re.findall(r'^\s*(?:\{mapping,|\[\{prefix,|.*\{alias,)\s*"(\w+)', written, re.M)
+    # Its plugin is not in the official image.
+    assert listed == sorted({*found} - {"aws"})
+
+
+@pytest.mark.needs("broker")
+def test_stand_in_refuses_transient_queue_unless_exclusive(broker: Broker) -> None:
+    with broker.channel() as channel:
+        channel.queue_declare("", exclusive=True)
+        with pytest.raises(AMQPError, match="transient_nonexcl_queues"):
+            channel.queue_declare("transient")
