@@ -315,9 +315,7 @@ def test_cert_manager_is_asked_for_the_headless_names_and_for_both_uses(render: 
 
 def test_a_certificate_may_come_from_a_secret_with_keys_of_its_own(render: Render) -> None:
     keys = {"certificate": "cert.pem", "key": "key.pem", "ca": ""}
-    values = tls(
-        source="existingSecret", existingSecret="mine", secretKeys=keys, interNode=False
-    )
+    values = tls(source="existingSecret", existingSecret="mine", secretKeys=keys, interNode=False)
     release = render(values)
     pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
     (volume,) = (each for each in pod["volumes"] if each["name"] == "tls")

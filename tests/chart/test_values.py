@@ -234,3 +234,10 @@ def test_template_that_gives_invalid_name_is_refused(
 ) -> None:
     with pytest.raises(ValuesError, match=re.escape(f'{path} is "{template}", which gives')):
         render(with_name(path, template))
+
+
+def test_null_in_worker_unsets_inherited_key(render: Render) -> None:
+    inherited = {"env": {"INHERITED": "a"}, "podLabels": {"inherited": "a"}}
+    own = {"role": "consumer", "env": {"INHERITED": None}, "podLabels": {"inherited": None}}
+    release = render({"consumer": inherited, "workers": {"own": own}})
+    assert "inherited" not in json.dumps(release.get("Deployment", "own").body).lower()

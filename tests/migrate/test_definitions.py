@@ -141,6 +141,18 @@ SHOVEL = {"component": "shovel", "value": {"src-uri": "amqp://a:hush@old"}}
         ({"users": [USER], "permissions": [RIGHTS | {"vhost": "gone"}]}, "add the vhost 'gone'"),
         ({"users": [USER], "permissions": [RIGHTS | {"read": "*"}]}, "regular expression"),
         ({"queues": [{}], "bindings": [BINDING]}, "exchange 'inner' is missing"),
+        ({"queues": [{"arguments": {"x-message-ttl": "5"}}]}, "without quotes"),
+        ({"queues": [{"arguments": {"x-max-priority": 256}}]}, "at most 255"),
+        ({"queues": [{"arguments": {"x-single-active-consumer": "yes"}}]}, "true or false"),
+        ({"queues": [{"arguments": {"x-max-age": "7D"}}]}, "it is for stream queues"),
+        ({"queues": [{"arguments": {"x-dead-letter-routing-key": "b"}}]}, "x-dead-letter-exchange"),
+        ({"exchanges": [{"type": "x-weighted"}]}, "x-local-random"),
+        ({"policies": [policy({"max-lenght": 1})]}, "max-length"),
+        ({"policies": [policy({"max-age": "7d"})]}, "7D"),
+        ({"policies": [policy({"dead-letter-exchange": 1})]}, "a string"),
+        ({"policies": [policy({"delayed-retry-type": "all"})]}, "delayed-retry-min"),
+        ({"policies": [policy({"shards-per-node": 2})]}, "needs the plugin rabbitmq_sharding"),
+        ({"policies": [policy({"expires": 5}, pattern=r"[\w-.]")]}, "regular expression"),
     ],
 )
 def test_what_the_import_refuses_is_refused_before(
@@ -161,13 +173,26 @@ def test_unconverted_queues_keep_what_the_broker_accepts(migrate: Migrate, targe
         {"x-queue-type": "quorum", "x-overflow": "reject-publish-dlx"},
     ]
     queues = [{"name": str(i), "arguments": it} for i, it in enumerate(arguments)]
-    transient = {"durable": False, "arguments": {"x-queue-version": 1}}
-    _, new, findings = migrate("definitions", export(queues=[*queues, transient]))
+    old_version = {"arguments": {"x-queue-version": 1}}
+    _, new, findings = migrate("definitions", export(queues=[*queues, old_version]))
     assert "removed x-queue-version" in findings
-    assert "deprecated non-durable queues" in findings
     assert target.ask("/api/definitions", "POST", new) == (204, "")
     imported = json.loads(target.ask(f"/api/queues/{VHOST}?sort=name")[1])
     assert [it["arguments"] for it in imported] == [*arguments, {"x-queue-type": "classic"}]
+
+
+def test_transient_queue_is_refused_until_the_values_permit_it(
+    migrate: Migrate, tmp_path: Path
+) -> None:
+    old = export(queues=[{"durable": False}])
+    permit = "deprecated_features.permit.transient_nonexcl_queues = true"
+    code, _, findings = migrate("definitions", old)
+    assert code == 1
+    assert permit in findings
+    (tmp_path / "values.yaml").write_text(json.dumps({"broker": {"extraConfig": permit}}))
+    _, new, findings = migrate("definitions", old, f"--values={tmp_path / 'values.yaml'}")
+    assert new["queues"][0]["durable"] is False
+    assert "deprecated non-durable queues" in findings
 
 
 def test_a_result_that_no_secret_can_hold_is_reported(migrate: Migrate) -> None:

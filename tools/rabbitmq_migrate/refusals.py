@@ -15,6 +15,7 @@ from rabbitmq_migrate import accepted, policies
 from rabbitmq_migrate.export import Entry, label
 from rabbitmq_migrate.report import check
 
+_PERMIT_TRANSIENT = "deprecated_features.permit.transient_nonexcl_queues"
 _BUILT_IN = re.compile(r"amq\.(direct|fanout|headers|match|topic|rabbitmq\.(event|log|trace))")
 _KINDS = {
     "queues": "queue",
@@ -32,7 +33,12 @@ def refusals(export: dict[str, Any], chart: Chart, values: dict[str, Any]) -> li
     if values and (errors := check(chart, values)):
         return errors
     broker = merge(chart.values, values)["broker"]
-    return [*_references(export), *_conflicts(export, broker), *_settings(export, chart, broker)]
+    return [
+        *_references(export),
+        *_conflicts(export, broker),
+        *_transient_queues(export, broker),
+        *_settings(export, chart, broker),
+    ]
 
 
 def _references(export: dict[str, Any]) -> Iterator[str]:
@@ -72,6 +78,19 @@ def _conflicts(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
         if plugin in ("shovel", "federation") and plugin not in plugins:
             name = label(parameter["component"], parameter)
             yield f"{name}: add rabbitmq_{plugin} to broker.plugins in --values"
+
+
+def _transient_queues(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
+    """The import skips such a queue without an error, and then fails on its bindings."""
+    if re.search(rf"(?m)^\s*{_PERMIT_TRANSIENT}\s*=\s*true", broker["extraConfig"]):
+        return
+    for queue in export["queues"]:
+        if not queue.get("durable", True):
+            yield (
+                f"{label('queue', queue)}: RabbitMQ 4.3 refuses non-durable queues, which older "
+                f"Celery and kombu declare; add `{_PERMIT_TRANSIENT} = true` to "
+                "broker.extraConfig in --values, or update the client and choose --quorum or --skip"
+            )
 
 
 def _has_password(user: Entry, password: str) -> bool:

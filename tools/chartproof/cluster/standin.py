@@ -18,7 +18,12 @@ ACCOUNTS = {
 # Bypass Debian's wrappers, which only accept their own user.
 PATH = "/usr/lib/rabbitmq/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 ENVIRONMENT = {"PATH": PATH, "HOME": "/var/lib/rabbitmq", "LANG": "C.UTF-8"}
+# Upstream's 4.3 refuses transient queues that aren't exclusive, but Debian's build permits them.
+UPSTREAM_DEFAULTS = "deprecated_features.permit.transient_nonexcl_queues = false\n"
 FILES = {
+    # In both places: a pod may mount its own conf.d, and a broker may name its own rabbitmq.conf.
+    "etc/rabbitmq/rabbitmq.conf": UPSTREAM_DEFAULTS,
+    "etc/rabbitmq/conf.d/00-upstream.conf": UPSTREAM_DEFAULTS,
     "etc/rabbitmq/enabled_plugins": "[rabbitmq_management,rabbitmq_prometheus].\n",
     # guest may log in from elsewhere, and the log goes to the console
     "etc/rabbitmq/conf.d/10-defaults.conf": "loopback_users.guest = false\nlog.console = true\n",
