@@ -10,7 +10,7 @@ from decimal import Decimal
 from typing import Any
 
 import pytest
-from hypothesis import HealthCheck, given, settings
+from hypothesis import HealthCheck, assume, given, settings
 from hypothesis import strategies as st
 
 from chartproof.release import Release
@@ -70,11 +70,12 @@ UNITS = {"M": 1000**2, "G": 1000**3, "Mi": 1024**2, "Gi": 1024**3}
 def test_a_share_of_any_limit_is_exact(
     render: Render, number: Decimal, unit: str, share: int
 ) -> None:
+    # Kubernetes rounds the bytes of a quantity up.
+    limit = math.ceil(number * UNITS[unit])
+    assume(limit * share // 100 >= 64 * 2**20)  # The chart refuses a lower watermark.
     resources = {"requests": None, "limits": {"memory": f"{number:f}{unit}"}}
     values = {"persistence": {"enabled": False}, "memoryWatermark": f"{share}%"}
     conf = configuration(render({"broker": {**values, "resources": resources}}))
-    # Kubernetes rounds the bytes of a quantity up.
-    limit = math.ceil(number * UNITS[unit])
     assert int(conf["vm_memory_high_watermark.absolute"]) == limit * share // 100
 
 

@@ -61,7 +61,7 @@ def policy_errors(policy: Entry, plugins: Sequence[str], has_unknown: bool) -> I
     """Check a policy's keys and values. With `has_unknown` plugins, any key may exist."""
     definition = policy["definition"]
     formats = dict(_RULES["policies"])
-    missing_plugins = {}
+    missing_plugins: dict[str, str] = {}
     for plugin, keys in _RULES["pluginPolicies"].items():
         if any(plugin in name for name in plugins):
             formats |= keys
