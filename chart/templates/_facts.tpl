@@ -26,6 +26,7 @@ With broker.enabled, also:
   users                   the broker's users
   queues                  every queue, in the format of `queues`; _retries.tpl adds to it
   topology, policies      RabbitMQ definitions: the chart's, and those from `policies`
+  state, admin            what the reconciler reads, and the values of its pods; loaded on demand
 Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}
 {{- define "rabbitmq-workers.facts" -}}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import signal
+import socket
 import subprocess
 import tempfile
 from collections.abc import Mapping
@@ -18,7 +19,6 @@ from chartproof.cluster.processes import container
 from chartproof.cluster.processes.container import Container, Mount
 from chartproof.cluster.processes.images import local_image
 from chartproof.release import Release
-from tests.apps.worker_process import ask
 from tests.support.broker import free_ports
 from tests.support.waiting import wait_until
 
@@ -163,7 +163,8 @@ class ReconcilerPod:
     def _listens(self) -> bool:
         assert self._process is not None
         assert self._process.poll() is None, self.log.read_text()
-        return ask(self.port, "/livez")[0] == 200
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self.port)) == 0
 
     def _container(self, command: list[str]) -> Container:
         image = local_image()

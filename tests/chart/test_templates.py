@@ -34,7 +34,7 @@ READERS = ("checks", "NOTES.txt", "_lookups.tpl")
 
 def test_lookup_is_called_in_one_file() -> None:
     found = {it.name for it in TEMPLATES.values() if re.search(r'\blookup +["$(]', it.read_text())}
-    assert found - {"upgrade-guard.yaml"} == {"_lookups.tpl"}
+    assert found == {"_lookups.tpl"}
 
 
 @pytest.mark.parametrize(("written", "home"), HOMES.items())

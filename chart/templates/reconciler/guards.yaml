@@ -42,7 +42,8 @@
 {{/* Like `.facts.management`, as YAML, but for the running brokers, which may not have TLS yet. Usage: root */}}
 {{- define "rabbitmq-workers.guard.liveManagement" -}}
 {{- $ports := list -}}
-{{- range dig "spec" "ports" list (lookup "v1" "Service" .Release.Namespace .facts.broker) }}{{ $ports = append $ports .name }}{{ end -}}
+{{- $service := include "rabbitmq-workers.lookup.service" (dict "root" . "name" .facts.broker) | fromJson -}}
+{{- range dig "spec" "ports" list $service }}{{ $ports = append $ports .name }}{{ end -}}
 {{- if and (has "management" $ports) (not (has "management-tls" $ports)) -}}
 {{- dict "scheme" "http" "number" 15672 "path" .Values.broker.managementPath | toYaml -}}
 {{- else -}}

@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: ed5c85012b79c82a3b08765b04ccf510abf1f7b371a11366c91e8e0900f02b02
+              value: d73a530f6d20cf553a402b776e8a29a64fa496af1f58b2b7609bea8c9136978d
             - name: MANAGEMENT_SERVER_NAME
               value: rabbitmq.example.com
             - name: MANAGEMENT_URL

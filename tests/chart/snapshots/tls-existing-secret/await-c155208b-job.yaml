@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-await-0a42238f
+  name: release-name-rabbitmq-workers-await-c155208b
   annotations:
     helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -36,7 +36,7 @@ spec:
             - '240'
           env:
             - name: CHECKSUM
-              value: ed5c85012b79c82a3b08765b04ccf510abf1f7b371a11366c91e8e0900f02b02
+              value: d73a530f6d20cf553a402b776e8a29a64fa496af1f58b2b7609bea8c9136978d
             - name: PYTHONPATH
               value: /code
             - name: RECONCILER_URL

@@ -1,0 +1,195 @@
+"""Sequences of upgrades on a real Kubernetes: when Helm returns, the broker matches the values."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from chartproof.cluster.helm import Target
+from chartproof.cluster.node.cluster import NodeCluster
+from chartproof.cluster.watch import Watch
+from tests.cluster.conftest import REPOSITORY
+from tests.cluster.releases import BROKERS, end, loses_nothing, namespace_of, wait_for, worker_image
+from tests.support.go_modules import kubectl
+from tests.support.tools import HELM3, HELM4, GoTool
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
+
+CHART = REPOSITORY / "chart"
+NO_WORKERS = "producer.enabled=false,consumer.enabled=false"
+BAD_POLICY = "policies.bad.pattern=^x,policies.bad.definition.bogus=1"
+# The reconciler's own client, so that a look costs far less than one by rabbitmqctl.
+LOOK = """
+import json, os
+from admin.management import log_in
+from admin.settings import Login, Settings
+settings = Settings.from_environment(os.environ)
+found = log_in(settings, settings.logins()).get("definitions")
+from admin.plan import changed_fields
+print(json.dumps({
+    "users": {
+        user["name"]: [
+            password for password in ("one", "two", "three")
+            if not changed_fields("user", {"password": password, "tags": user["tags"]}, user)
+        ]
+        for user in found["users"]
+    },
+    "policies": {policy["name"]: policy["definition"] for policy in found["policies"]},
+}))
+"""
+
+
+@dataclass
+class Operator:
+    """Runs Helm and kubectl on one release."""
+
+    target: Target
+    tool: GoTool = HELM4
+
+    def run(self, program: Path, *words: str | Path, text: str = "") -> tuple[int, str]:
+        """Return a program's exit code and output."""
+        where = [f"--kubeconfig={self.target.cluster.kubeconfig}", f"-n={self.target.namespace}"]
+        done = subprocess.run(
+            [program, *where, *words], input=text, capture_output=True, text=True, check=False
+        )
+        return done.returncode, done.stdout + done.stderr
+
+    def helm(self, verb: str, *words: str | Path, code: int = 0) -> str:
+        """Run Helm on the release, and print how long it took."""
+        began = time.monotonic()
+        found, output = self.run(self.tool.path(), verb, self.target.release, *words)
+        print(f"{time.monotonic() - began:5.1f} s  helm {verb} {words[-1] if words else ''}")
+        assert found == code, output
+        return output
+
+    def upgrade(self, sets: str, *words: str | Path, code: int = 0) -> str:
+        """Install or upgrade, keeping the earlier values."""
+        usual = ("--install", "--reset-then-reuse-values", "--wait", "--timeout=10m")
+        image = f"--values={worker_image(self.target.cluster)}"
+        return self.helm("upgrade", CHART, *usual, image, *words, f"--set={sets}", code=code)
+
+    def kubectl(self, *words: str, text: str = "") -> str:
+        """Run kubectl, and expect success."""
+        code, output = self.run(kubectl(), *words, text=text)
+        assert code == 0, output
+        return output
+
+    def in_reconciler(self, *words: str) -> tuple[int, str]:
+        """Run Python in the reconciler's pod."""
+        deployment = f"deploy/{self.target.release}-rabbitmq-workers-reconciler"
+        return self.run(kubectl(), "exec", deployment, "--", "python3", *words)
+
+    def broker(self) -> Any:
+        """Return the broker's users, with the passwords that we know, and its policies."""
+        return json.loads(self.in_reconciler("-c", LOOK)[1])
+
+    def broker_starts(self) -> list[tuple[str, int]]:
+        """Return what would change if a broker restarted."""
+        return [
+            (pod["metadata"]["uid"], pod["status"]["containerStatuses"][0]["restartCount"])
+            for pod in Watch(self.target).pods(BROKERS)
+        ]
+
+
+@pytest.fixture
+def operator(cluster: NodeCluster, request: pytest.FixtureRequest) -> Iterator[Operator]:
+    name, tool = request.param
+    target = namespace_of(cluster, name)
+    yield Operator(target, tool)
+    end(target)
+
+
+@pytest.mark.parametrize(
+    "operator", [("three", HELM3), ("four", HELM4)], indirect=True, ids=["helm3", "helm4"]
+)
+def test_upgrades_and_rollback_under_traffic_arrive_without_restart_or_loss(
+    operator: Operator,
+) -> None:
+    operator.upgrade("audit=true,producer.rate=5,networkPolicy.enabled=true")
+    operator.kubectl("create", "secret", "generic", "crm", "--from-literal=password=three")
+    starts = operator.broker_starts()
+    with loses_nothing(operator.target):
+        operator.upgrade("users.app.password=one,queues.audit.messageTtl=3000")
+        broker = operator.broker()
+        assert (broker["users"]["app"], broker["policies"]["audit"]) == (
+            ["one"],
+            {"message-ttl": 3000},
+        )
+
+        operator.upgrade("users.app.password=two,queues.audit.messageTtl=null")
+        broker = operator.broker()
+        assert (broker["users"]["app"], broker["policies"].get("audit")) == (["two"], None)
+
+        operator.upgrade("queue.name=orders,workers.old.role=consumer,workers.old.queue=test")
+        assert "orders" in operator.broker()["policies"]
+
+        output = operator.upgrade("users.crm.existingSecret=crm,users.app=null,queues.audit=null")
+        assert "queue audit: no longer in the values" in output
+        users = operator.broker()["users"]
+        assert (users["crm"], users.get("app")) == (["three"], None)
+
+        operator.upgrade("broker.auth.workerUsername=courier")
+        assert {"worker", "courier"} & operator.broker()["users"].keys() == {"courier"}
+
+        operator.helm("rollback", "--wait", "--timeout=10m", "4")
+        users = operator.broker()["users"]
+        assert (users["app"], {"worker", "courier", "crm"} & users.keys()) == (["two"], {"worker"})
+    assert operator.broker_starts() == starts
+
+
+@pytest.mark.parametrize("operator", [("alone", HELM4)], indirect=True, ids=["helm4"])
+def test_release_without_workers_is_tested_guarded_and_told_why(operator: Operator) -> None:
+    operator.upgrade(f"{NO_WORKERS},broker.upgradeGuard.version=4.2.0")
+    operator.upgrade("broker.upgradeGuard.version=4.3.6")
+    report = operator.helm("test", "--logs")
+    assert "warning: values: broker.replicas is 1" in report
+    assert "The release is healthy" in report
+
+    assert "4.2.0 is older than the running 4.3.6" in operator.helm("rollback", "1", code=1)
+    operator.helm("rollback", "2")  # The way out that the refusal names.
+    assert "can't be downgraded" in operator.upgrade(
+        "broker.image.tag=3.13.7-management,broker.upgradeGuard.version=", code=1
+    )
+
+    operator.helm("rollback", "2")
+    output = operator.upgrade(
+        f"users.app.password=one,{BAD_POLICY}", "--rollback-on-failure", code=1
+    )
+    assert "policy bad: the broker refuses to create it" in output
+    assert "has been rolled back" in output
+    assert "app" not in operator.broker()["users"]
+    assert operator.in_reconciler("-m", "admin", "doctor")[0] == 0
+
+
+@pytest.mark.parametrize("operator", [("applied", HELM4)], indirect=True, ids=["helm4"])
+def test_kubectl_apply_delivers_every_change_and_refills_an_emptied_broker(
+    operator: Operator,
+) -> None:
+    def apply(sets: str) -> None:
+        values = f"{NO_WORKERS},broker.persistence.enabled=false,broker.auth.existingSecret=mine"
+        image = f"--values={worker_image(operator.target.cluster)}"
+        manifests = operator.helm("template", CHART, image, f"--set={values},{sets}")
+        operator.kubectl("apply", "--filename=-", text=manifests)
+
+    def has_password(password: str) -> bool:
+        code, output = operator.in_reconciler("-c", LOOK)
+        return code == 0 and json.loads(output)["users"].get("app") == [password]
+
+    keys = ("password", "worker-password", "erlang-cookie")
+    operator.kubectl(
+        "create", "secret", "generic", "mine", *(f"--from-literal={k}={k * 3}" for k in keys)
+    )
+    for password, more in [("one", "queue.name=a"), ("two", "reconciler.podLabels.team=shop")]:
+        apply(f"users.app.password={password},{more}")
+        wait_for(lambda password=password: has_password(password))
+    before = operator.broker_starts()
+    operator.kubectl("delete", "pod", f"--selector={BROKERS}", "--now")
+    wait_for(lambda: has_password("two"))
+    assert operator.broker_starts() != before
