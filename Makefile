@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up down test test-all test-code test-cluster programs lint format coverage docs screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-workers soak-workers mutate-rules
+.PHONY: help up down test test-all test-code test-cluster programs lint format coverage docs screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers mutate-rules
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -114,6 +114,9 @@ bench-move: .venv/ready ## compare workers move with RabbitMQ's shovel; ends wit
 
 bench-bad-deploy: .venv/ready ## measure how long failing messages delay good ones; ends with JSON
 	$(BIN)/python -m tests.benchmarks.bad_deploy
+
+bench-reconciler: .venv/ready ## measure the reconciler on 2,000 queues; ends with JSON
+	$(BIN)/python -m tests.benchmarks.reconciler
 
 soak-workers: .venv/ready ## inject random faults for SECONDS (SEED=0: none); ends with JSON
 	$(BIN)/python -m tests.benchmarks.soak $(or $(SECONDS),600) $(or $(SEED),1)

@@ -24,7 +24,7 @@ READER = {"/": {"read": "^test$"}}
 BAD_POLICY = {"pattern": "^nothing$", "definition": {"bogus": 1}}
 
 
-def app(password: str = "one", **more: Any) -> Values:
+def app(password: str = "one", **more: Any) -> Values:  # noqa: S107
     return {"users": {"app": {"password": password, "permissions": READER, **more}}}
 
 
@@ -122,19 +122,21 @@ def test_manual_changes_to_owned_objects_are_undone(deployment: Deployment) -> N
 
 
 def test_leftover_queue_keeps_messages_and_route_but_loses_limits(deployment: Deployment) -> None:
-    limits = {"messageTtl": 600_000, "maxLength": 9, "deliveryLimit": 0}
+    limits = {"messageTtl": 600_000, "maxLength": 9, "deliveryLimit": 1}
     deployment.upgrade({"queues": {"old": {**limits, "deadLetter": {"enabled": True}}}})
     deployment.publish("old", 5)
     assert subjects(deployment.upgrade({}), LEFTOVER) == ["queue old", "queue old.dead"]
     assert deployment.policy("old") == {
-        "delivery-limit": 0,
+        "delivery-limit": 1,
         "dead-letter-exchange": "old.dead",
         "dead-letter-strategy": "at-least-once",
         "overflow": "reject-publish",
     }
     assert deployment.policy("old.dead") == {"delivery-limit": -1}
     with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
-        connection.channel().basic_get("old")
+        channel = connection.channel()
+        channel.basic_get("old")
+        channel.basic_reject(1, requeue=False)
     wait_until(lambda: (deployment.depth("old"), deployment.depth("old.dead")) == (4, 1))
 
 
@@ -200,6 +202,35 @@ def test_refused_definition_has_the_brokers_reason_and_blocks_nothing_else(
     assert deployment.policy("audit") is None
     assert deployment.broker.accepts("worker", "new")
     assert not deployment.broker.accepts("app", "one")
+
+
+@pytest.mark.parametrize(
+    ("values", "reason"),
+    [
+        (
+            {"policies": {"a": {"pattern": "*", "definition": {"max-length": 5}}}},
+            "regular expression",
+        ),
+        ({"policies": {"a": {"pattern": "a", "definition": {"ha-mode": "all"}}}}, "ha-mode"),
+        ({"policies": {"a": {"pattern": "a", "definition": {"max-age": 5}}}}, "HTTP status 500"),
+        ({"exchanges": {"a": {"type": "x-consistent-hash"}}}, "unknown exchange type"),
+        ({"queues": {"a": {"arguments": {"x-queue-mode": "lazy"}}}}, "invalid arg 'x-queue-mode'"),
+        (
+            {
+                "bindings": [
+                    {"source": "amq.match", "destination": "test", "arguments": {"x-match": "a"}}
+                ]
+            },
+            "Invalid x-match",
+        ),
+    ],
+)
+def test_invalid_definition_is_refused_with_the_brokers_reason(
+    deployment: Deployment, values: Values, reason: str
+) -> None:
+    (finding,) = deployment.attempt(values)
+    assert finding.code == REFUSED
+    assert reason in finding.message
 
 
 def test_refused_user_does_not_displace_its_predecessor(deployment: Deployment) -> None:

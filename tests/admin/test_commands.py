@@ -1,0 +1,203 @@
+"""`reconcile`, `wait` and `doctor` as processes of the pod, on a real broker."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import replace
+
+import pytest
+from prometheus_client.parser import text_string_to_metric_families
+
+from admin import wait
+from admin.doctor import Report, examine, show_report
+from admin.wait import wait_for_match
+from tests.admin.deployment import AUTH, OPERATOR, Deployment, Values
+from tests.admin.pod import described
+from tests.apps.worker_process import ask
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.needs("broker")
+
+BAD_POLICY = {"policies": {"bad": {"pattern": "^x", "definition": {"bogus": 1}}}}
+
+
+@pytest.fixture
+def running(deployment: Deployment) -> Iterator[Deployment]:
+    """Provide the default release with its reconciler's process."""
+    deployment.pod.start()
+    yield deployment
+    deployment.pod.stop()
+
+
+def deploy(running: Deployment, values: Values) -> None:
+    running.broker.deploy(running.render(values))
+
+
+def doctor(running: Deployment, monkeypatch: pytest.MonkeyPatch, **release: object) -> Report:
+    """Examine a release whose one broker is on loopback."""
+    settings = running.pod.settings
+    local = replace(settings.release(), **{"hosts": ["127.0.0.1"], **release})  # type: ignore[arg-type]
+    with monkeypatch.context() as patch:
+        patch.setattr(type(settings), "release", lambda _: local)
+        return examine(settings)
+
+
+def codes(report: Report) -> list[str]:
+    return [finding.code for finding in report.findings if finding.severity == "error"]
+
+
+def metric(running: Deployment, name: str, **labels: str) -> float:
+    families = text_string_to_metric_families(ask(running.pod.port, "/metrics")[1])
+    samples = (sample for family in families for sample in family.samples)
+    return next(it.value for it in samples if (it.name, it.labels) == (name, labels))
+
+
+def test_wait_passes_once_the_broker_matches_and_lists_leftovers(running: Deployment) -> None:
+    deploy(running, {"queues": {"au\x1bdit": {}}})
+    assert running.pod.run("wait") == (0, "The broker matches the values.\n")
+    deploy(running, {})
+    code, output = running.pod.run("wait")
+    assert code == 0
+    assert output.startswith(
+        "warning: queue au\\x1bdit: no longer in the values, and holds 0 messages"
+    )
+    assert "created queue au\\x1bdit\n" in running.pod.log.read_text()
+
+
+def test_refusal_fails_wait_and_shows_in_log_and_metrics_of_a_ready_pod(
+    running: Deployment,
+) -> None:
+    deploy(running, BAD_POLICY | {"users": {"app": {"password": "s3cret"}}})
+    code, output = running.pod.run("wait")
+    assert code == 1
+    assert "error: policy bad: the broker refuses to create it: Validation failed" in output
+    log = running.pod.log.read_text()
+    assert log.count("policy bad") == 1, "several passes met it"
+    assert "s3cret" not in log + output
+    assert metric(running, "rabbitmq_reconciler_drift", reason="refused") == 1
+    assert metric(running, "rabbitmq_reconciler_changes_total") == 1
+    assert ask(running.pod.port, "/readyz")[0] == 200
+
+
+def test_wait_ignores_the_reconciler_of_another_revision(
+    running: Deployment, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert not wait_for_match(replace(running.pod.settings, checksum="next"), timeout=0)
+    assert "it still runs with other values" in capsys.readouterr().out
+
+
+def test_wait_without_a_reconciler_fails_after_its_timeout(
+    deployment: Deployment, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(wait, "PAUSE", 0.01)
+    assert not wait_for_match(deployment.pod.settings, timeout=0.05)
+    output = capsys.readouterr().out
+    assert "does not answer" in output
+    assert "after 0.05 s (reconciler.timeoutSeconds)" in output
+
+
+@pytest.mark.slow
+def test_broker_restarts_without_the_reconciler_and_is_refilled_when_emptied(
+    deployment: Deployment,
+) -> None:
+    broker, pod = deployment.broker, deployment.pod
+    deployment.publish("test")
+    broker.stop()
+    pod.start()
+    assert pod.status().drift[0].subject == "brokers"
+    assert ask(pod.port, "/readyz")[0] == 503
+    assert metric(deployment, "rabbitmq_reconciler_failed_passes_total") > 0
+    pod.stop()
+    broker.start()
+    with broker.connection("worker", AUTH["workerPassword"]) as connection:
+        assert connection.channel().basic_get("test", auto_ack=True)[2] == b"0"
+
+    pod.start()
+    logged = len(pod.log.read_text())
+    broker.wipe()
+    wait_until(lambda: broker.accepts("worker", AUTH["workerPassword"]))
+    deployment.add_operator()
+    kinds = [
+        line.split()[1] for line in pod.log.read_text()[logged:].splitlines() if "created" in line
+    ]
+    assert max(kinds.index("binding"), kinds.index("policy")) < kinds.index("user")
+    assert kinds.count("queue") == 3
+
+
+def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
+    running: Deployment, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    retry = {"type": "failed", "minDelay": 600_000, "maxDelay": 600_000}
+    deploy(running, {"queues": {"jobs": {"retry": retry, "deadLetter": {"enabled": True}}}})
+    running.pod.status()
+    running.publish("jobs", 7)
+    with running.broker.connection(OPERATOR, OPERATOR) as connection:
+        channel = connection.channel()
+        for _ in range(4):
+            channel.basic_get("jobs")
+        channel.basic_reject(1, requeue=False)
+        channel.basic_reject(2, requeue=True)
+        channel.basic_reject(3, requeue=True)
+
+        def figures() -> tuple[int, ...]:
+            jobs = next(it for it in doctor(running, monkeypatch).queues if it.name == "jobs")
+            return jobs.ready, jobs.unacknowledged, jobs.delayed, jobs.dead
+
+        wait_until(lambda: figures() == (3, 1, 2, 1), within_s=20)
+        report = doctor(running, monkeypatch)
+    show_report(report)
+    output = capsys.readouterr().out
+    assert report.healthy
+    assert "-broker-0 4.3.6 1/1 none no TLS" in " ".join(output.split())
+    assert "warning: values: broker.replicas is 1" in output
+    assert "workers dead list jobs" in output
+    assert not [secret for secret in AUTH.values() if secret in output + repr(report)]
+
+
+@pytest.mark.parametrize(
+    ("release", "expected"),
+    [
+        (
+            {"hosts": ["127.0.0.1", "127.0.0.2", "127.0.0.3"]},
+            ["members", "unreachable", "unreachable"],
+        ),
+        ({"plugins": ["rabbitmq_mqtt"]}, ["plugin"]),
+    ],
+)
+def test_doctor_finds_brokers_that_differ_from_the_values(
+    running: Deployment, monkeypatch: pytest.MonkeyPatch, release: Values, expected: list[str]
+) -> None:
+    report = doctor(running, monkeypatch, **release)
+    assert (report.healthy, codes(report)) == (False, expected)
+    assert all(finding.next_step for finding in report.findings if finding.severity == "error")
+
+
+def test_doctor_finds_drift_an_open_port_and_a_backlog_without_consumer(
+    running: Deployment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    deploy(running, BAD_POLICY | {"consumer": {"queue": "jobs"}})
+    running.pod.status()
+    running.publish("jobs")
+    ports = [running.broker.amqp_port]
+    expected = ["refused", "plaintext", "consumers"]
+    wait_until(
+        lambda: codes(doctor(running, monkeypatch, closed_ports=ports)) == expected, within_s=20
+    )
+
+
+@pytest.mark.slow
+def test_doctor_finds_an_alarm(running: Deployment, monkeypatch: pytest.MonkeyPatch) -> None:
+    running.broker.ctl("set_disk_free_limit", "900000GB")
+    try:
+        wait_until(lambda: codes(doctor(running, monkeypatch)) == ["alarm"])
+    finally:
+        running.broker.ctl("set_disk_free_limit", "50MB")
+
+
+def test_doctor_json_exits_with_1_if_a_broker_cannot_be_asked(running: Deployment) -> None:
+    code, output = running.pod.run("doctor", "--json")
+    report = json.loads(output)
+    assert (code, report["healthy"]) == (1, False)
+    assert report["brokers"][0]["host"] == described(running.render({}))["hosts"][0]
+    assert report["findings"][-1]["code"] == "unreachable"

@@ -1,0 +1,119 @@
+"""`check-upgrade` and `check-rollback`, on a real broker and on the APIs of older releases."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from admin.cli import main
+from tests.apps.management import answers_of, serving
+from tests.support.broker import Broker
+from tests.support.certificates import Authority
+
+KHEPRI = ("khepri_db", "enabled", "stable")
+Guard = Callable[..., tuple[int, str]]
+
+
+@pytest.fixture
+def guard(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> Guard:
+    """Run a command with the Secrets of chart 0.2.0, whose broker lacks the reconciler's login."""
+    (tmp_path / "users/administrator").mkdir(parents=True)
+    (tmp_path / "users/administrator/password").write_text("guest")
+    (tmp_path / "erlang-cookie").write_text("cookie")
+    monkeypatch.setenv("SECRETS_DIR", str(tmp_path))
+    monkeypatch.setenv("ADMINISTRATOR", "guest")
+
+    def run(url: str, version: str, command: str = "check-upgrade") -> tuple[int, str]:
+        monkeypatch.setenv("MANAGEMENT_URL", url)
+        more = "--timeout=0" if command == "check-upgrade" else "--replicas=1"
+        code = main([command, f"--version={version}", more])
+        return code, "".join(capsys.readouterr())
+
+    return run
+
+
+def older(
+    version: str, *flags: tuple[str, str, str], **nodes: bool
+) -> dict[str, tuple[int, object]]:
+    logins = {"/api/users/chart-reconciler": (401, {}), "/api/users/guest": (200, {})}
+    return answers_of(version, KHEPRI, *flags, **nodes) | logins
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize("command", ["check-upgrade", "check-rollback"])
+def test_real_broker_allows_same_version_and_refuses_downgrade(
+    broker: Broker, guard: Guard, command: str
+) -> None:
+    url = f"http://127.0.0.1:{broker.management_port}"
+    assert guard(url, "4.3.6-management", command)[0] == 0
+    code, output = guard(url, "4.2.10", command)
+    assert code == 1
+    assert "4.2.10 is older than the running 4.3.6" in output
+
+
+@pytest.mark.needs("broker")
+def test_wrong_password_stops_an_upgrade_but_no_rollback(
+    broker: Broker, guard: Guard, tmp_path: Path
+) -> None:
+    (tmp_path / "users/administrator/password").write_text("s3cret")
+    url = f"http://127.0.0.1:{broker.management_port}"
+    code, output = guard(url, "4.3.6")
+    assert code == 1
+    assert "refuses the login of chart-reconciler and guest (401)" in output
+    assert "s3cret" not in output
+    assert guard(url, "4.3.6", "check-rollback")[0] == 0
+
+
+def test_refused_upgrade_lists_every_reason(guard: Guard) -> None:
+    nodes = {"rabbit@0": True, "rabbit@1": False}
+    with serving(older("4.1.8", ("new", "disabled", "stable"), **nodes)) as url:
+        code, output = guard(url, "4.3.6-management")
+    assert code == 1
+    assert "upgrade refused; the brokers are unchanged\n- " in output
+    for reason in ("upgrade to 4.2, then to 4.3", "feature flags: new.", "not running: rabbit@1"):
+        assert reason in output
+
+
+def test_refused_rollback_names_the_way_out(guard: Guard) -> None:
+    with serving(older("4.3.6")) as url:
+        assert "pending-rollback, `helm rollback` to" in guard(url, "4.2.0", "check-rollback")[1]
+
+
+def test_upgrade_passes_when_the_service_does_not_exist(guard: Guard, tmp_path: Path) -> None:
+    shutil.rmtree(tmp_path)
+    code, output = guard("http://nothing.invalid:15672", "4.3.6")
+    assert code == 0
+    assert "no brokers yet" in output
+
+
+def test_unreachable_broker_stops_an_upgrade_but_no_rollback(guard: Guard) -> None:
+    code, output = guard("http://127.0.0.1:1", "4.3.6")
+    assert code == 1
+    assert "does not answer" in output
+    assert "set broker.upgradeGuard.enabled to false" in output
+    assert guard("http://127.0.0.1:1", "4.3.6", "check-rollback")[0] == 0
+
+
+def test_certificate_is_verified_against_the_ca_and_server_name(
+    guard: Guard, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    authority = Authority(tmp_path / "own")
+    with serving(older("4.2.10"), authority.issue("rabbit.example.com")) as url:
+        assert "certificate verify failed" in guard(url, "4.3.6")[1]
+        shutil.copy(authority.ca, tmp_path)
+        assert "not valid for 'localhost'" in guard(url, "4.3.6")[1]
+        monkeypatch.setenv("MANAGEMENT_SERVER_NAME", "rabbit.example.com")
+        assert guard(url, "4.3.6") == (0, "upgrade guard: 4.2.10 can be upgraded to 4.3.6\n")
+
+
+def test_bad_input_exits_with_2(guard: Guard, capsys: pytest.CaptureFixture[str]) -> None:
+    assert guard("h:15672", "4.3.6")[0] == 2
+    assert main(["doctor"]) == 2
+    assert "run this in the reconciler's pod" in capsys.readouterr().err
+    with pytest.raises(SystemExit, match="2"):
+        guard("http://h", "latest")

@@ -1,0 +1,107 @@
+"""The plan, as a pure function. test_reconciler.py has the cases that need a broker."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from admin.actual import Actual
+from admin.definitions import Body, Key, key_of
+from admin.desired import Desired
+from admin.plan import Plan, make_plan
+from admin.settings import RECONCILER_USER
+
+
+def queue(name: str, **arguments: object) -> Body:
+    fixed = {"durable": True, "auto_delete": False, "arguments": arguments}
+    return {"kind": "queue", "vhost": "/", "name": name, **fixed}
+
+
+def policy(name: str, **definition: object) -> Body:
+    fields = {"pattern": f"^{name}$", "apply-to": "all", "priority": 0, "definition": definition}
+    return {"kind": "policy", "vhost": "/", "name": name, **fields}
+
+
+def binding(source: str, destination: str) -> Body:
+    ends = {"source": source, "destination": destination, "destination_type": "queue"}
+    return {"kind": "binding", "vhost": "/", "routing_key": "", "arguments": {}, **ends}
+
+
+def permission(user: str, read: str) -> Body:
+    patterns = {"configure": "", "write": "", "read": read}
+    return {"kind": "permission", "vhost": "/", "user": user, **patterns}
+
+
+def state(*bodies: Body) -> dict[Key, Body]:
+    return {key_of(body["kind"], body): body for body in bodies}
+
+
+def plan(desired: list[Body], owned: list[Body]) -> Plan:
+    objects = state(*owned)
+    return make_plan(Desired(state(*desired)), Actual(objects, dict.fromkeys(objects, "")))
+
+
+def applied(result: Plan, actual: Actual) -> Actual:
+    objects = dict(actual.objects)
+    for change in result.changes:
+        objects[change.key] = change.new
+        if change.action == "delete":
+            del objects[change.key]
+    return Actual(objects, result.owned)
+
+
+NAMES = st.sampled_from(["a", "b", "a.dead"])
+DEFINITIONS = st.dictionaries(
+    st.sampled_from(["message-ttl", "delivery-limit", "dead-letter-exchange"]), NAMES, min_size=1
+)
+BODIES = st.one_of(
+    st.builds(queue, NAMES),
+    st.builds(lambda name, definition: policy(name, **definition), NAMES, DEFINITIONS),
+    st.builds(binding, NAMES, NAMES),
+    st.builds(permission, NAMES, NAMES),
+    st.just({"kind": "vhost", "name": "v"}),
+)
+STATES = st.lists(BODIES).map(lambda bodies: state(*bodies))
+
+
+@given(desired=STATES, owned=STATES, foreign=STATES)
+def test_any_plan_converges_deletes_last_and_spares_queues_and_foreign_objects(
+    desired: dict[Key, Any], owned: dict[Key, Any], foreign: dict[Key, Any]
+) -> None:
+    before = Actual(foreign | owned, dict.fromkeys(owned, ""))
+    first = make_plan(Desired(desired), before)
+    after = applied(first, before)
+    assert make_plan(Desired(desired), after).changes == []
+    assert desired.items() <= after.objects.items()
+    deletions = [change.action == "delete" for change in first.changes]
+    assert deletions == sorted(deletions)
+    assert {key for key in before.objects if key.kind in ("queue", "vhost")} <= after.objects.keys()
+    for key in foreign.keys() - owned.keys() - desired.keys():
+        assert after.objects[key] == foreign[key]
+
+
+def test_new_objects_are_recorded_before_they_exist() -> None:
+    assert plan([policy("a", expires=1)], []).owned == {Key("policy", "/", "a"): ""}
+
+
+def test_own_permissions_stay_in_a_leftover_vhost() -> None:
+    result = plan([], [{"kind": "vhost", "name": "v"}])
+    assert [change.key for change in result.changes] == [Key("permission", "v", RECONCILER_USER)]
+    assert result.leftovers == [Key("vhost", "", "v")]
+
+
+def test_leftover_keeps_its_dead_letter_bindings_unless_the_values_rebind_them() -> None:
+    route = policy("old", **{"dead-letter-exchange": "dlx"})
+    owned = [queue("old"), route, binding("dlx", "archive")]
+    assert plan([], owned).changes == []
+    changes = plan([binding("dlx", "other")], owned).changes
+    assert [change.action for change in changes] == ["create", "delete"]
+
+
+def test_argument_that_the_policy_supplies_is_no_difference() -> None:
+    unlimited = queue("a.dead", **{"x-delivery-limit": -1})
+    assert plan([unlimited], [queue("a.dead")]).differences
+    covered = [unlimited, policy("a.dead", **{"delivery-limit": -1})]
+    assert not plan(covered, [queue("a.dead")]).differences

@@ -1,0 +1,258 @@
+"""Random sequences of changes to a release. After each step, the broker must equal a model.
+
+The reconciler runs as its pod would: the chart's command, as an unprivileged user.
+SEQUENCES=20 STEPS=100 gives a long run.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections import Counter
+from copy import deepcopy
+from typing import Any
+
+import pytest
+from hypothesis import HealthCheck, settings
+from hypothesis import strategies as st
+from hypothesis.stateful import (
+    RuleBasedStateMachine,
+    initialize,
+    invariant,
+    precondition,
+    rule,
+    run_state_machine_as_test,
+)
+
+from admin.findings import LEFTOVER, REFUSED
+from chartproof.cluster.processes.container import KILL
+from tests.admin.deployment import ALWAYS_THERE, EVERYTHING, Deployment, Values
+
+PASSWORDS = ("one", "two", "three")
+QUEUES = st.sampled_from(["q1", "q2", "q3"])
+USERS = st.fixed_dictionaries(
+    {
+        "password": st.sampled_from(PASSWORDS),
+        "tags": st.lists(st.sampled_from(["monitoring", "management"]), unique=True),
+        "permissions": st.dictionaries(
+            st.sampled_from(["/", "v"]),
+            st.dictionaries(st.sampled_from(["read", "write"]), st.sampled_from([".*", "^q1$"])),
+        ),
+    }
+)
+LIMITS = st.fixed_dictionaries(
+    {},
+    optional={
+        "maxLength": st.integers(1000, 1002),
+        "messageTtl": st.just(86_400_000),
+        "deliveryLimit": st.sampled_from([-1, 3]),
+    },
+)
+POLICY_KEYS = {
+    "maxLength": "max-length",
+    "messageTtl": "message-ttl",
+    "deliveryLimit": "delivery-limit",
+}
+POLICIES = st.dictionaries(
+    st.sampled_from(["expires", "max-length"]), st.integers(1, 2), min_size=1
+)
+ROUTING_KEYS = st.sampled_from(["", "a.#", "b/~"])
+EMPTY: Values = {"vhosts": ["v"], "users": {}, "queues": {}, "policies": {}, "bindings": []}
+
+
+class Upgrades(RuleBasedStateMachine):
+    """A release, and what its broker should have."""
+
+    steps = 0
+
+    def __init__(self, deployment: Deployment) -> None:
+        super().__init__()
+        self.deployment = deployment
+        self.values = deepcopy(EMPTY)
+        self.history: list[Values] = []
+        self.declared: dict[str, Values] = {}
+        """Every queue that was ever in the values, with its last limits."""
+        self.foreign: dict[str, set[str]] = {"users": set(), "policies": set(), "bindings": set()}
+        self.messages: Counter[str] = Counter()
+        self.has_restarted = False
+
+    @initialize(limits=LIMITS)
+    def install(self, limits: Values) -> None:
+        self.values["queues"]["q1"] = limits
+        self._upgrade()
+        self.deployment.pod.start()
+
+    def teardown(self) -> None:
+        self.deployment.reset()
+
+    @rule(key=st.sampled_from(["a", "b"]), is_renamed=st.booleans(), user=USERS)
+    def set_user(self, key: str, is_renamed: bool, user: Values) -> None:
+        self.values["users"][key] = {**user, "username": f"{key}2" if is_renamed else key}
+        self._upgrade()
+
+    @rule(name=QUEUES, limits=LIMITS)
+    def set_queue(self, name: str, limits: Values) -> None:
+        self.values["queues"][name] = limits
+        self._upgrade()
+
+    @rule(name=st.sampled_from(["p1", "p2"]), definition=POLICIES)
+    def set_policy(self, name: str, definition: Values) -> None:
+        self.values["policies"][name] = {"pattern": f"^tmp-{name}", "definition": definition}
+        self._upgrade()
+
+    @precondition(lambda self: self.values["queues"])
+    @rule(data=st.data(), key=ROUTING_KEYS)
+    def toggle_binding(self, data: st.DataObject, key: str) -> None:
+        queue = data.draw(st.sampled_from(sorted(self.values["queues"])))
+        binding = {"source": "amq.topic", "destination": queue, "routingKey": key}
+        bindings = self.values["bindings"]
+        bindings.remove(binding) if binding in bindings else bindings.append(binding)
+        self._upgrade()
+
+    @precondition(lambda self: self._entries())
+    @rule(data=st.data())
+    def remove(self, data: st.DataObject) -> None:
+        section, name = data.draw(st.sampled_from(self._entries()))
+        del self.values[section][name]
+        self.values["bindings"] = [
+            it for it in self.values["bindings"] if it["destination"] != name
+        ]
+        self._upgrade()
+
+    @rule(data=st.data())
+    def roll_back(self, data: st.DataObject) -> None:
+        self.values = deepcopy(data.draw(st.sampled_from(self.history)))
+        self._upgrade()
+
+    @rule(seconds=st.floats(0, 0.1), is_refused=st.booleans())
+    def abandon_upgrade(self, seconds: float, is_refused: bool) -> None:
+        """Add a user and a policy, and go back after a refusal or in the middle of a pass."""
+        values = deepcopy(self.values)
+        values["users"]["brief"] = {"password": "x", "permissions": {"/": EVERYTHING}}
+        definition = {"bogus" if is_refused else "expires": 1}
+        values["policies"]["brief"] = {"pattern": "^brief$", "definition": definition}
+        pod = self.deployment.pod
+        pod.deploy(self.deployment.render(values))
+        if is_refused:
+            assert [finding.code for finding in pod.status().drift] == [REFUSED]
+        time.sleep(seconds)
+        pod.stop(KILL)
+        self._upgrade()
+        pod.start()
+
+    @rule()
+    def restart_reconciler(self) -> None:
+        self.deployment.pod.stop(KILL)
+        self.deployment.pod.start()
+
+    @precondition(lambda self: len(self.history) > 5 and not self.has_restarted)
+    @rule()
+    def restart_broker(self) -> None:
+        self.has_restarted = True
+        self.deployment.broker.stop()
+        self.deployment.broker.start()
+
+    @rule(data=st.data(), count=st.integers(1, 3))
+    def publish(self, data: st.DataObject, count: int) -> None:
+        queue = data.draw(st.sampled_from(sorted(self.declared)))
+        self.deployment.publish(queue, count)
+        self.messages[queue] += count
+
+    @rule(data=st.data(), name=st.sampled_from(["theirs1", "theirs2"]))
+    def create_foreign_objects(self, data: st.DataObject, name: str) -> None:
+        send, queue = self.deployment.send, data.draw(st.sampled_from(sorted(self.declared)))
+        send("PUT", "users", name, password="one", tags=[])
+        send("PUT", "permissions", "/", name, **EVERYTHING)
+        send("PUT", "policies", "/", name, pattern="^theirs", definition={"expires": 5})
+        send("POST", "bindings", "/", "e", "amq.topic", "q", queue, routing_key="theirs")
+        self.foreign["users"].add(name)
+        self.foreign["policies"].add(name)
+        self.foreign["bindings"].add(queue)
+
+    @invariant()
+    def broker_equals_model(self) -> None:
+        Upgrades.steps += 1
+        status = self.deployment.pod.status()
+        assert status.drift == []
+        leftovers = {finding.subject for finding in status.findings if finding.code == LEFTOVER}
+        assert leftovers == {
+            f"queue {name}" for name in self.declared.keys() - self.values["queues"]
+        }
+        definitions = self.deployment.get("definitions")
+        assert _users(definitions) == self._expected_users()
+        assert _policies(definitions) == self._expected_policies()
+        assert self.deployment.bindings("amq.topic") == self._expected_bindings()
+        assert {name: self.deployment.depth(name) for name in self.messages} == self.messages
+        for user in self.values["users"].values():
+            assert self._accepted_passwords(user["username"]) == [user["password"]]
+
+    def _upgrade(self) -> None:
+        self.history.append(deepcopy(self.values))
+        self.declared |= self.values["queues"]
+        self.deployment.pod.deploy(self.deployment.render(self.values))
+
+    def _entries(self) -> list[tuple[str, str]]:
+        sections = ("users", "queues", "policies")
+        return [(section, name) for section in sections for name in sorted(self.values[section])]
+
+    def _accepted_passwords(self, username: str) -> list[str]:
+        answers = {
+            it: self.deployment.broker.ask("/api/whoami", login=f"{username}:{it}")
+            for it in PASSWORDS
+        }
+        # A user without a tag is turned away too, but for another reason.
+        return [
+            it
+            for it, (status, text) in answers.items()
+            if status == 200 or "Not management" in text
+        ]
+
+    def _expected_users(self) -> Values:
+        nothing = {"configure": "^$", "write": "^$", "read": "^$"}
+        foreign = {name: (set[str](), {"/": EVERYTHING}) for name in self.foreign["users"]}
+        return foreign | {
+            user["username"]: (
+                set(user["tags"]),
+                {vhost: nothing | patterns for vhost, patterns in user["permissions"].items()},
+            )
+            for user in self.values["users"].values()
+        }
+
+    def _expected_policies(self) -> Values:
+        policies = {name: {"expires": 5} for name in self.foreign["policies"]}
+        policies |= {name: policy["definition"] for name, policy in self.values["policies"].items()}
+        for name, limits in self.declared.items():
+            kept = limits if name in self.values["queues"] else limits.keys() & {"deliveryLimit"}
+            if kept:
+                policies[name] = {POLICY_KEYS[key]: limits[key] for key in kept}
+        return policies
+
+    def _expected_bindings(self) -> set[tuple[str, str]]:
+        own = {(each["destination"], each["routingKey"]) for each in self.values["bindings"]}
+        return own | {(queue, "theirs") for queue in self.foreign["bindings"]}
+
+
+def _users(definitions: Values) -> Values:
+    users: dict[str, Any] = {user["name"]: (set(user["tags"]), {}) for user in definitions["users"]}
+    for each in definitions["permissions"]:
+        users[each["user"]][1][each["vhost"]] = {name: each[name] for name in EVERYTHING}
+    return {name: user for name, user in users.items() if name not in ALWAYS_THERE}
+
+
+def _policies(definitions: Values) -> Values:
+    policies = (each for each in definitions["policies"] if each["name"] not in ALWAYS_THERE)
+    return {policy["name"]: policy["definition"] for policy in policies}
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.timeout(0)  # A long run takes an hour. Every wait in a step has its own limit.
+def test_broker_equals_the_model_after_every_step(deployment: Deployment) -> None:
+    run_state_machine_as_test(
+        lambda: Upgrades(deployment),
+        settings=settings(
+            max_examples=int(os.environ.get("SEQUENCES", "2")),
+            stateful_step_count=int(os.environ.get("STEPS", "12")),
+            suppress_health_check=list(HealthCheck),
+        ),
+    )
+    print(f"{Upgrades.steps} steps")

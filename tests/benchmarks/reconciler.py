@@ -1,0 +1,89 @@
+"""`make bench-reconciler`: the reconciler's cost on a large release; JSON in the last line.
+
+The peer is an import of the same definitions, which is how other charts apply them.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from contextlib import closing
+from pathlib import Path
+from time import monotonic, sleep
+from typing import Any
+
+from admin.management import log_in
+from chartproof.chart import Chart
+from tests.admin.deployment import Deployment
+
+CHART = Path(__file__).parents[2] / "chart"
+QUEUES, POLICIES, USERS = 2000, 100, 200
+IDLE_SECONDS = 60
+
+
+def main() -> None:
+    """Measure the default release, then the large one."""
+    deployment = Deployment(Chart.load(CHART))
+    with closing(deployment.broker):
+        result = {"default": measure(deployment, {}), "large": measure(deployment, large_values())}
+    print(json.dumps(result))
+
+
+def large_values() -> dict[str, Any]:
+    """Return the values. Classic queues are cheaper for the broker, and the same for us."""
+    limits = [{"maxLength": 1000}] * POLICIES + [{}] * (QUEUES - POLICIES)
+    user = {"password": "password", "permissions": {"/": {"read": ".*"}}}
+    return {
+        "queues": {f"queue-{n}": {"type": "classic", **each} for n, each in enumerate(limits)},
+        "users": {f"user-{n}": user for n in range(USERS)},
+    }
+
+
+def measure(deployment: Deployment, values: dict[str, Any]) -> dict[str, float]:
+    """Apply the values, then time an unchanged pass, an import, and a minute of idling."""
+    pod = deployment.pod
+    deployment.broker.deploy(deployment.render(values))
+    began = monotonic()
+    pod.start()
+    while pod.status().drift:
+        pass
+    first_pass = monotonic() - began
+
+    process = reconciler_process(pod.pid)
+    cpu_before = cpu_seconds(process)
+    sleep(IDLE_SECONDS)
+    idle_cpu = cpu_seconds(process) - cpu_before
+    memory = dict(line.split(":") for line in (process / "status").read_text().splitlines())
+    pod.stop()
+
+    began = monotonic()
+    pod.reconcile()
+    unchanged_pass = monotonic() - began
+    with closing(log_in(pod.settings, pod.settings.logins())) as api:
+        definitions = api.get("definitions")
+        began = monotonic()
+        api.request("POST", "definitions", definitions)
+    return {
+        "first_pass_s": round(first_pass, 2),
+        "unchanged_pass_s": round(unchanged_pass, 2),
+        "unchanged_import_s": round(monotonic() - began, 2),
+        "idle_millicores": round(1000 * idle_cpu / IDLE_SECONDS, 1),
+        "peak_memory_mb": round(int(memory["VmHWM"].split()[0]) * 1024 / 1e6, 1),
+    }
+
+
+def reconciler_process(pid: int) -> Path:
+    """Return /proc/PID of the innermost process, below the container's wrappers."""
+    while children := Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
+        pid = int(children[0])
+    return Path(f"/proc/{pid}")
+
+
+def cpu_seconds(process: Path) -> float:
+    """Return a process's user and system time: fields 14 and 15 in proc_pid_stat(5)."""
+    fields = (process / "stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+if __name__ == "__main__":
+    main()
