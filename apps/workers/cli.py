@@ -17,7 +17,7 @@ from workers import dedup, handlers, health, logs
 from workers.amqp.background import BackgroundPublisher
 from workers.amqp.properties import keeping_bytes
 from workers.amqp.session import Role, Session
-from workers.commands import check, check_upgrade, dead, move, verify
+from workers.commands import check, dead, move
 from workers.consume.consumer import Consumer
 from workers.consume.runners import create_runner
 from workers.errors import ConfigError
@@ -167,8 +167,6 @@ def _parser() -> argparse.ArgumentParser:
     check.add_arguments(_command(commands, check.check))
     dead.add_arguments(_command(commands, dead.dead))
     move.add_arguments(_command(commands, move.move))
-    verify.add_arguments(_command(commands, verify.verify))
-    check_upgrade.add_arguments(_command(commands, check_upgrade.check_upgrade))
     return parser
 
 
@@ -188,7 +186,7 @@ def _command(commands: Any, run: Callable[..., Exit]) -> argparse.ArgumentParser
     text = inspect.getdoc(run) or ""
     summary = text.split("\n\n")[0].replace("\n", " ")
     command: argparse.ArgumentParser = commands.add_parser(
-        run.__name__.replace("_", "-"),
+        run.__name__,
         help=summary.rstrip("."),
         description=text,
         formatter_class=argparse.RawDescriptionHelpFormatter,

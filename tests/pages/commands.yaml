@@ -79,8 +79,6 @@ run:
   workers move: tests/apps/commands/test_move.py::test_all_queues_move_in_order_and_are_counted
   PYTHONPATH=. MQ_HANDLER=orders:handle workers consume: tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   "workers check orders:handle --body '{}'": tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
-  workers verify --may-not-declare --management http://broker:15672: tests/pages/test_apps_page.py::test_a_release_is_looked_at
-  workers check-upgrade --management http://broker:15672 --credentials-dir /run/secrets/rabbitmq --version 4.3.6: tests/pages/test_apps_page.py::test_a_release_is_looked_at
   helm template demo chart --values release.yaml --set-file consumer.handlerCode=orders.py: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
   helm install demo chart --values release.yaml --set-file consumer.handlerCode=orders.py --wait: tests/cluster/test_pages.py::test_the_page_of_the_workers_ends_with_a_release_of_ones_own_handler
   helm test demo: tests/cluster/test_pages.py::test_the_page_of_the_workers_ends_with_a_release_of_ones_own_handler

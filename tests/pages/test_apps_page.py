@@ -99,23 +99,3 @@ def test_a_handler_of_ones_own_is_checked_and_run(
     consumed = run(command, tmp_path)
     assert consumed.code == 0, consumed.printed
     assert "an order" in consumed.printed
-
-
-@pytest.mark.needs("broker")
-def test_a_release_is_looked_at(
-    queue: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    management = f"http://127.0.0.1:{queue.management_port}"
-    queue.add_user("plain", PASSWORD)
-    try:
-        monkeypatch.setenv("MQ_URL", queue.url("plain", PASSWORD))
-        verified = run(typed("workers verify").replace("http://broker:15672", management), tmp_path)
-        assert verified.code == 0, verified.printed
-    finally:
-        queue.delete_user("plain")
-    for name in ("username", "password"):
-        (tmp_path / name).write_text("guest")
-    command = typed("workers check-upgrade").replace("http://broker:15672", management)
-    checked = run(command.replace("/run/secrets/rabbitmq", str(tmp_path)), tmp_path)
-    assert checked.code == 0, checked.printed
-    assert "can be upgraded to" in checked.printed

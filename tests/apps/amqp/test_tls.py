@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from tests.apps import program
 from tests.apps.conftest import WorkerHarness
 from tests.apps.management import serving
 from tests.support.certificates import Authority
-from workers.shutdown import Exit
+from workers.amqp.address import TlsFiles
+from workers.commands.management import Management, ManagementError
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -69,12 +69,10 @@ def test_worker_connects_once_untrusted_client_cert_is_replaced(
 def test_management_api_cert_is_verified_against_tls_server_name(
     harness: WorkerHarness,
 ) -> None:
-    told = {f"MQ_{name.upper()}": value for name, value in harness.broker.tls().items()}
-    joined: dict[str, tuple[int, Any]] = {
-        "/api/health/checks/reached-target-cluster-size": (200, {})
-    }
-    name = str(harness.broker.tls()["tls_server_name"])
-    with serving(joined, harness.broker.authority.issue("management", name)) as url:
-        done = program.run("verify", "--management", url, MQ_QUEUE="checked", **told)
-    assert done.returncode == Exit.DRAINED, done.stdout + done.stderr
-    assert "all brokers have joined" in done.stdout
+    name = "rabbit.example.com"
+    authority = harness.broker.authority
+    files = TlsFiles(Path(harness.broker.tls()["tls_ca"]))
+    with serving({"/api/queues": (200, [])}, authority.issue("management", name)) as url:
+        assert Management(url, "guest", "guest", files, name).ask("/api/queues") == []
+        with pytest.raises(ManagementError, match="Hostname mismatch"):
+            Management(url, "guest", "guest", files, "other.example.com").ask("/api/queues")
