@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 import ssl
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from random import SystemRandom
 
 from pika import exceptions
 from pika.adapters.utils import connection_workflow as workflow
+
+from workers.amqp.address import Address
 
 
 class Retry(Enum):
@@ -76,6 +78,30 @@ def classify(error: BaseException) -> Fault:
         if isinstance(cause, kind):
             return Fault(reason, text, retry)
     return Fault("unreachable", text)
+
+
+def explain_login(fault: Fault, address: Address) -> Fault:
+    """Add a hint to a refused login that has whitespace around it, as `echo` leaves in a Secret."""
+    if fault.reason != "refused" or "(403)" not in fault.text:
+        return fault
+    login = {"username": address.username or "", "password": address.password or ""}
+    hints = [f"the {name} {flaw}" for name, text in login.items() if (flaw := _whitespace(text))]
+    if not hints:
+        return fault
+    advice = (
+        "remove it from the Secret, file or variable; `echo` adds a newline, `printf %s` doesn't"
+    )
+    return replace(fault, text=f"{fault.text}; {' and '.join(hints)}: {advice}")
+
+
+def _whitespace(text: str) -> str | None:
+    if text.endswith(("\n", "\r")):
+        return "ends with a newline"
+    if text != text.rstrip():
+        return "ends with whitespace"
+    if text != text.lstrip():
+        return "begins with whitespace"
+    return None
 
 
 def behind(error: ValueError) -> OSError:

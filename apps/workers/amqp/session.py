@@ -111,7 +111,8 @@ class Session:
         self._role = role
         self.queue = settings.queue
         """The queue's name, or NO_QUEUE. The role starts only if the queue exists."""
-        self.broker = settings.broker.at(host)
+        self._address = settings.broker
+        self.broker = self._address.at(host)
         """Its address as host:port/vhost."""
         self.fault: Fault | None = None
         self._closing = False
@@ -218,7 +219,7 @@ class Session:
 
     def _on_closed(self, _connection: object, error: BaseException) -> None:
         if not self._closing:
-            self.fault = faults.classify(error)
+            self.fault = faults.explain_login(faults.classify(error), self._address)
         self._loop.stop()
 
     def close(self, fault: Fault | None = None, within: float = CLOSE_WITHIN) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Any
 
 import pika
 import pytest
@@ -131,3 +132,20 @@ def test_worker_reconnects_after_vhost_is_recreated(harness: WorkerHarness, vhos
     for worker in workers:
         worker.until(lambda worker=worker: len(worker.find("connected")) > 1, "a new connection")
         assert worker.stop() == 0
+
+
+@pytest.mark.parametrize(
+    ("login", "hint"),
+    [
+        ({"password": "s3cret\n"}, "the password ends with a newline"),
+        ({"password": " s3cret"}, "the password begins with whitespace"),
+        ({"username": "guest\r\n"}, "the username ends with a newline"),
+        ({"password": "s3 cret"}, None),
+    ],
+)
+def test_refused_login_with_outer_whitespace_says_so_without_the_password(
+    harness: WorkerHarness, login: dict[str, Any], hint: str | None
+) -> None:
+    detail = refusal(harness.start("consume", refusal_grace=0.01, **login))["detail"]
+    assert hint in detail if hint else "echo" not in detail
+    assert "cret" not in detail.replace("Secret", "")
