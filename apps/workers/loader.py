@@ -8,7 +8,7 @@ import importlib
 import inspect
 import pkgutil
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 from typing import Any, get_type_hints
@@ -21,13 +21,11 @@ OWN = (f"{Path(__file__).parent}/", f"{Path(importlib.__file__).parent}/", "<fro
 
 def load(variable: str, spec: str) -> Callable[..., Any]:
     """Import `module:function`. Raises ConfigError with the cause and its file and line."""
-    module_name, colon, function = spec.partition(":")
-    if not (module_name and colon and function):
-        raise fault(variable, spec, "expected module:function")
+    module_name, function = split(variable, spec)
     try:
         module = importlib.import_module(module_name)
     except (Exception, SystemExit) as error:
-        why = _import_fault(module_name, error)
+        why = import_fault(module_name, error)
         raise fault(variable, spec, why) from (None if isinstance(error, ImportError) else error)
     if not inspect.isbuiltin(_thread.start_new_thread):
         why = (
@@ -37,14 +35,28 @@ def load(variable: str, spec: str) -> Callable[..., Any]:
         raise fault(variable, spec, why)
     found = getattr(module, function, None)
     if found is None:
-        nearest = difflib.get_close_matches(function, vars(module), n=1)
-        hint = f"; did you mean {nearest[0]!r}?" if nearest else ""
-        place = f" ({module.__file__})" if getattr(module, "__file__", None) else ""
-        raise fault(variable, spec, f"module {module_name!r} has no {function!r}{hint}{place}")
+        why = missing_function(module_name, function, vars(module), getattr(module, "__file__", ""))
+        raise fault(variable, spec, why)
     if not callable(found):
         why = f"{function!r} is of type {type(found).__name__}, not a function"
         raise fault(variable, spec, why)
     return found  # type: ignore[no-any-return]
+
+
+def split(variable: str, spec: str) -> tuple[str, str]:
+    """Return the two names in `module:function`. Raises ConfigError."""
+    module_name, _, function = spec.partition(":")
+    if not (module_name and function):
+        raise fault(variable, spec, "expected module:function")
+    return module_name, function
+
+
+def missing_function(module_name: str, function: str, names: Iterable[str], file: str) -> str:
+    """Explain that a module has only other names."""
+    nearest = difflib.get_close_matches(function, names, n=1)
+    hint = f"; did you mean {nearest[0]!r}?" if nearest else ""
+    place = f" ({file})" if file else ""
+    return f"module {module_name!r} has no {function!r}{hint}{place}"
 
 
 def call(variable: str, spec: str, function: Callable[..., Any], **arguments: Any) -> Any:
@@ -113,7 +125,7 @@ def raised_at(error: BaseException) -> str:
     return "".join(f" ({each.filename}:{each.lineno})" for each in theirs[-1:])
 
 
-def _import_fault(module_name: str, error: BaseException) -> str:
+def import_fault(module_name: str, error: BaseException) -> str:
     """Explain why a module cannot be imported."""
     if not isinstance(error, ModuleNotFoundError):
         text = error.msg if isinstance(error, SyntaxError) else error

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from workers import dedup, handlers, loader, logs
+from workers.commands.check_static import check_static
 from workers.commands.terminal import positive
 from workers.errors import ConfigError
 from workers.handlers import AnyHandler, takes_batches
@@ -124,6 +125,12 @@ def check(arguments: argparse.Namespace) -> Exit:
     logs.set_up("warning", "human", sys.stderr)
     spec: str = arguments.name
     messages = list(_messages(arguments))
+    if arguments.static:
+        if messages or arguments.count:
+            raise ConfigError("--static runs nothing; remove it, or --body, --message and --count")
+        check_static(spec, imports=not arguments.skip_imports)
+        print(f"{spec}: no errors found without running it")
+        return Exit.DRAINED
     is_named = spec == source.COUNTER or spec.startswith(source.LINES)
     found: Any = None if is_named else loader.load("", spec)
     kind = "source" if is_named else arguments.kind or kind_of(found)
@@ -192,6 +199,13 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         dest="kind",
         choices=list(VARIABLES),
         help="its kind; default: detected",
+    )
+    static = command.add_argument_group("without running the module")
+    static.add_argument(
+        "--static", action="store_true", help="check only its syntax, imports and function name"
+    )
+    static.add_argument(
+        "--skip-imports", action="store_true", help="with --static: allow missing modules"
     )
     handler = command.add_argument_group(
         "trying a handler", "Runs the handler once per message and shows any exceptions."
