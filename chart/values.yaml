@@ -91,7 +91,7 @@ broker:
     username: admin
     # -- Administrator password; generated once if empty
     password: ""
-    # -- Worker username. This user can publish and consume, but not declare
+    # -- Worker username. This user can publish, and read only its workers' queues
     workerUsername: worker
     # -- Worker password; generated once if empty
     workerPassword: ""
@@ -436,6 +436,9 @@ worker:
   # -- Fail if a worker's autoscaling.type is keda but the cluster lacks keda.sh/v1alpha1. Off by
   # default because `helm template` would need --api-versions
   requireKeda: false
+  # -- Before an install or upgrade, run a Job that checks handlerCode and sourceCode without
+  # running them. It uses the namespace's default ServiceAccount
+  checkCode: true
   # -- Log level: debug, info, warning or error
   logLevel: info
   # -- Log format: json or human
@@ -489,6 +492,9 @@ producer:
   queue: ""
   # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
   vhost: ""
+  # -- Key in `users` of this worker's own login, which gains the permissions that the worker needs;
+  # empty for the workers' shared user
+  user: ""
   # -- Secret with environment variables, including MQ_URL, to use instead of the chart's
   existingSecret: ""
   # A custom image for this worker. If repository is empty, worker.image is used.
@@ -626,6 +632,9 @@ consumer:
   queue: ""
   # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
   vhost: ""
+  # -- Key in `users` of this worker's own login, which gains the permissions that the worker needs;
+  # empty for the workers' shared user
+  user: ""
   # -- Secret with environment variables, including MQ_URL, to use instead of the chart's
   existingSecret: ""
   image: *ownImage

@@ -54,6 +54,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.queues" . -}}
 {{- include "rabbitmq-workers.facts.retries" . -}}
 {{- include "rabbitmq-workers.facts.topology" . -}}
+{{- include "rabbitmq-workers.facts.permissions" . -}}
 {{- end -}}
 {{- range .facts.workers }}{{ include "rabbitmq-workers.worker.settings" . }}{{ end -}}
 {{- end -}}

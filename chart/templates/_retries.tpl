@@ -136,7 +136,7 @@ MQ_RETRIES: {{ max $queue.deliveryLimit -1 }}
 MQ_SINGLE_ACTIVE_CONSUMER: true
 {{- end }}
 {{- include "rabbitmq-workers.retries.delayVariables" (dict "worker" . "queue" $queue) }}
-{{- include "rabbitmq-workers.retries.deadLetterVariables" (dict "name" .queue "queue" $queue) }}
+{{- include "rabbitmq-workers.retries.deadLetterVariables" (dict "root" .root "name" .queue "queue" $queue) }}
 {{- else if .values.retryQueue }}
 MQ_RETRIES: {{ int64 .root.Values.queue.deliveryLimit }}
 MQ_RETRY_QUEUE: {{ toJson .values.retryQueue }}
@@ -169,12 +169,20 @@ MQ_RETRY_DELAY: 0
 {{- end }}
 {{- end -}}
 
-{{/* Where the broker would dead-letter to. Arguments override the policy. Usage: dict "name" "queue" */}}
+{{/* Where the broker would dead-letter to. Arguments override the policy. Usage: dict "root" "name" "queue" */}}
 {{- define "rabbitmq-workers.retries.deadLetterVariables" -}}
 {{- $policy := dict }}
 {{- include "rabbitmq-workers.topology.deadLetters" (dict "name" .name "queue" .queue "into" $policy) }}
 {{- $exchange := dig "arguments" "x-dead-letter-exchange" (get $policy "dead-letter-exchange") .queue }}
 {{- $routingKey := dig "arguments" "x-dead-letter-routing-key" (get $policy "dead-letter-routing-key") .queue }}
+{{- /* NAME.dead is an exchange and a queue, so a user who may read one and write to the other could unbind them. Copies go
+       straight to the queue, unless the exchange has more destinations. */}}
+{{- $isDirect := and (include "rabbitmq-workers.topology.ownDeadLetters" .queue) (eq (toString $exchange) (printf "%s.dead" .name)) }}
+{{- range .root.Values.bindings }}{{ if eq .source (toString $exchange) }}{{ $isDirect = false }}{{ end }}{{ end }}
+{{- if $isDirect }}
+{{- $routingKey = $exchange }}
+{{- $exchange = "" }}
+{{- end }}
 {{- if $exchange }}
 MQ_DEAD_LETTER_EXCHANGE: {{ toJson $exchange }}
 {{- end }}

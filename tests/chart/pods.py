@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from chartproof.chart.manifest import Manifest
 from chartproof.release import Release
 
 # https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
@@ -28,6 +29,12 @@ def pod_specs(release: Release) -> Iterator[tuple[str, dict[str, Any]]]:
             yield manifest.name, spec
         elif "template" in spec:
             yield manifest.name, spec["template"]["spec"]
+
+
+def helm_test_pod(release: Release) -> Manifest:
+    """Return the pod that publishes and consumes a message. Its name ends with a hash."""
+    (pod,) = (each for each in release.of_kind("Pod") if "publish-and-consume" in each.template)
+    return pod
 
 
 def containers(pod: dict[str, Any]) -> list[dict[str, Any]]:

@@ -22,7 +22,7 @@ def broker(topology_broker: ChartBroker) -> ChartBroker:
 
 def fail(broker: ChartBroker, queue: str, times: int) -> None:
     """Have the message of a queue fail so often, as a worker's handler does."""
-    with broker.connection("worker", "worker-password") as connection:
+    with broker.connection("admin", "admin-password") as connection:
         channel = connection.channel()
         for _ in range(times):
             tag, _, _ = taken(channel, queue)
@@ -39,7 +39,7 @@ def taken(channel: Any, queue: str) -> tuple[int, dict[str, Any], bytes]:
 
 def publish(broker: ChartBroker, queue: str, body: bytes) -> None:
     """Publish a message, and wait until the broker has it."""
-    with broker.connection("worker", "worker-password") as connection:
+    with broker.connection("admin", "admin-password") as connection:
         channel = connection.channel()
         channel.confirm_delivery()
         channel.basic_publish("", queue, body, mandatory=True)
@@ -54,9 +54,9 @@ def assert_that_a_dead_letter_outlives_its_readers(
     dead = f"{queue}.dead"
     for _ in range(3):
         # Whoever ends with a message in hand has failed with it.
-        with broker.connection("worker", "worker-password") as connection:
+        with broker.connection("admin", "admin-password") as connection:
             assert taken(connection.channel(), dead)[2] == b"poison"
-    with broker.connection("worker", "worker-password") as connection:
+    with broker.connection("admin", "admin-password") as connection:
         channel = connection.channel()
         tag, headers, _ = taken(channel, dead)
         assert headers["x-first-death-reason"] == "delivery_limit"
@@ -122,7 +122,7 @@ def test_the_workers_user_may_move_dead_letters_back(broker: ChartBroker) -> Non
 def test_a_failed_message_waits_longer_after_each_failure(broker: ChartBroker) -> None:
     publish(broker, "orders", b"fails three times")
     fail(broker, "orders", 2)
-    with broker.connection("worker", "worker-password") as connection:
+    with broker.connection("admin", "admin-password") as connection:
         channel = connection.channel()
         first, _, _ = taken(channel, "orders")
         publish(broker, "orders", b"fails once")

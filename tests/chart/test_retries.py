@@ -60,7 +60,7 @@ def test_a_quorum_queue_delays_retries_itself_unless_the_broker_is_known_to_be_o
     assert variables(release, EVERYTHING) == {
         "MQ_RETRIES": "20",
         "MQ_DELAYED_RETRY": "true",
-        "MQ_DEAD_LETTER_EXCHANGE": "test.dead",
+        "MQ_DEAD_LETTER_ROUTING_KEY": "test.dead",
         **DEFAULT_DELAYS,
     }
     assert policy(release, "test")["delayed-retry-type"] == "failed"
@@ -258,7 +258,7 @@ def test_a_single_active_queue_with_its_own_retry_type_delays_in_the_broker(
 @pytest.mark.parametrize(
     ("queue", "target"),
     [
-        ({}, ("orders.dead", None)),
+        ({}, (None, "orders.dead")),
         ({"deadLetter": {"enabled": False}}, (None, None)),
         ({"deadLetter": {"queue": "test.dead"}}, (None, "test.dead")),
         ({"deadLetter": {"queue": "orders"}}, (None, None)),

@@ -1,6 +1,6 @@
 {{/*
 Sets `.facts.users`, every broker user by its key in the values:
-  tags, permissions       permissions are by virtual host
+  tags, permissions       permissions are by virtual host; _permissions.tpl adds what the workers need
   username, password      if the chart knows them
   login                   {secret, usernameKey, passwordKey}, if start.sh reads the credentials from a Secret
 */}}
@@ -9,24 +9,24 @@ Sets `.facts.users`, every broker user by its key in the values:
 {{- $everything := dict "configure" ".*" "write" ".*" "read" ".*" -}}
 {{- $everywhere := dict "/" $everything -}}
 {{- range .Values.vhosts }}{{ $_ := set $everywhere . $everything }}{{ end -}}
-{{- $worker := dict -}}
-{{- $scaler := dict -}}
-{{- range $_, $vhost := merge (dict "" "/") .facts.queueVhosts -}}
-{{- $_ := set $worker $vhost (merge (dict "configure" "^$") $everything) -}}
-{{- $_ := set $scaler $vhost dict -}}
-{{- end -}}
-{{- $secret := $auth.existingSecret | default .facts.broker -}}
-{{- $keys := empty $auth.existingSecret | ternary (dict
+{{- $scaler := dict "/" dict -}}
+{{- range $vhost := .facts.queueVhosts }}{{ $_ := set $scaler $vhost dict }}{{ end -}}
+{{- $secret := .facts.broker -}}
+{{- $keys := dict
       "username" "username"
       "password" "password"
       "workerUsername" "worker-username"
       "workerPassword" "worker-password"
       "scalerUsername" "scaler-username"
-      "scalerPassword" "scaler-password") $auth.secretKeys -}}
+      "scalerPassword" "scaler-password" -}}
+{{- if $auth.existingSecret -}}
+{{- $secret = $auth.existingSecret -}}
+{{- $keys = $auth.secretKeys -}}
+{{- end -}}
 {{- $users := dict
       "administrator" (dict "tags" (list "administrator") "permissions" $everywhere "username" $auth.username "login" (dict
         "secret" $secret "usernameKey" $keys.username "passwordKey" $keys.password))
-      "worker" (dict "permissions" $worker "username" $auth.workerUsername "login" (dict
+      "worker" (dict "permissions" dict "username" $auth.workerUsername "login" (dict
         "secret" $secret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword)) -}}
 {{- if .facts.scaler -}}
 {{- $_ := set $users "scaler" (dict "tags" (list "monitoring") "permissions" $scaler "username" $auth.scalerUsername "login" (dict

@@ -2,9 +2,9 @@
 {{- range $name, $user := .facts.users -}}
 {{- if not .login }}
 {{- $host := printf "%s.%s.svc" $.facts.broker $.Release.Namespace }}
-{{- $permissions := .permissions | default dict }}
-{{- $vhosts := keys $permissions | sortAlpha }}
-{{- $vhost := has "/" $vhosts | ternary "" (first $vhosts | default "") }}
+{{- $vhosts := keys (.permissions | default dict) | sortAlpha }}
+{{- $vhost := "" }}
+{{- if and $vhosts (not (has "/" $vhosts)) }}{{ $vhost = first $vhosts }}{{ end }}
 {{- /* Uses the same keys as the Cluster Operator's default user, so that service bindings work. */}}
 ---
 apiVersion: v1

@@ -3,9 +3,24 @@ Workers read their URL and credentials from files, because Kubernetes updates mo
 updates environment variables.
 */}}
 
+{{/* Prints `.facts.connection` as JSON, with the worker's own login if it has a `user`. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.connection" -}}
+{{- $facts := .root.facts -}}
+{{- $connection := $facts.connection -}}
+{{- /* The checks report a user that doesn't exist. */ -}}
+{{- with get ($facts.users | default dict) (.values.user | default "") -}}
+{{- $username := include "rabbitmq-workers.percentEncoded" .username -}}
+{{- $ownSecret := dict "secret" (printf "%s-user-%s" $facts.broker $.user) "usernameKey" "username" "passwordKey" "password" -}}
+{{- $connection = dict
+      "url" (printf "%s://%s@%s:%v/" $facts.listener.scheme $username $facts.broker $facts.listener.port)
+      "credentials" (.login | default $ownSecret) -}}
+{{- end -}}
+{{- toJson $connection -}}
+{{- end -}}
+
 {{/* The worker's broker URL with its virtual host; empty if it comes from an existing Secret. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.url" -}}
-{{- $url := .root.facts.connection.url | default "" -}}
+{{- $url := (include "rabbitmq-workers.worker.connection" . | fromJson).url | default "" -}}
 {{- if and $url .vhost (or (ne .vhost "/") (not .root.Values.broker.enabled)) -}}
 {{- regexFind "^[a-z]+://[^/]+" $url }}/{{ include "rabbitmq-workers.percentEncoded" .vhost -}}
 {{- else -}}
@@ -36,7 +51,7 @@ updates environment variables.
               path: {{ . }}
             {{- end }}
       {{- else }}
-      {{- with .root.facts.connection }}
+      {{- with include "rabbitmq-workers.worker.connection" . | fromJson }}
       {{- if .url }}
       - secret:
           name: {{ include "rabbitmq-workers.componentName" $ }}
@@ -95,15 +110,14 @@ Sets `.facts.clientTls`, the workers' TLS settings. Both fields are empty if the
 {{- $external := .Values.externalBroker.tls -}}
 {{- $keys := $external.secretKeys -}}
 {{- $authority := $external.existingSecret -}}
-{{- $login := empty $keys.certificate | ternary "" $external.existingSecret -}}
+{{- $login := and $keys.certificate $external.existingSecret -}}
 {{- $serverName := $external.serverName -}}
-{{- with .Values.broker -}}
-{{- if .enabled -}}
-{{- $keys = $.facts.tls.keys -}}
-{{- $authority = .tls.enabled | ternary $.facts.tls.server "" -}}
-{{- $login = and .tls.enabled .tls.verifyClients | ternary $.facts.tls.client "" -}}
-{{- $serverName = $.facts.tls.serverName -}}
-{{- end -}}
+{{- if .Values.broker.enabled -}}
+{{- $tls := .Values.broker.tls -}}
+{{- $keys = .facts.tls.keys -}}
+{{- $authority = and $tls.enabled .facts.tls.server -}}
+{{- $login = and $tls.enabled $tls.verifyClients .facts.tls.client -}}
+{{- $serverName = .facts.tls.serverName -}}
 {{- end -}}
 {{- $env := dict -}}
 {{- $sources := list -}}

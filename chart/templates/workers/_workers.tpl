@@ -6,10 +6,11 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   role                producer or consumer
   values              its values, merged over `producer` or `consumer`
   queue, vhost        its queue; vhost is empty if the external broker's URL sets it
+  user                its key in `.facts.users`; empty if its own Secret has the login
   image, pullPolicy   its container image
   isJob               whether it stops when its source ends
   resume              where a producer stores its checkpoint: pod, volume or empty
-  code                {key, text, suffix, configMap}: the module with its handler or source
+  code                {key, text, file, suffix, configMap}: the module with its handler or source
   settings            its environment variables, as strings; added once the queues are described
 */}}
 {{- define "rabbitmq-workers.facts.workers" -}}
@@ -38,7 +39,10 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- range $worker := $workers -}}
 {{- with .values -}}
 {{- if .enabled -}}
-{{- $image := empty .image.repository | ternary $.Values.worker.image .image -}}
+{{- $image := $.Values.worker.image -}}
+{{- if .image.repository }}{{ $image = .image }}{{ end -}}
+{{- $user := .user | default "worker" -}}
+{{- if .existingSecret }}{{ $user = "" }}{{ end -}}
 {{- $queue := .queue | default $.Values.queue.name -}}
 {{- $vhost := .vhost | default (get $.Values.queues $queue | default dict).vhost | default (get $dead $queue) | default $noVhost -}}
 {{- $_ := set $queues $queue (get $queues $queue | default $vhost) -}}
@@ -46,6 +50,7 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
       "root" $
       "queue" $queue
       "vhost" $vhost
+      "user" $user
       "image" (include "rabbitmq-workers.image" (dict "root" $ "image" $image "tag" $.Chart.Version))
       "pullPolicy" $image.pullPolicy
       "isJob" (eq (get . "kind") "Job")
@@ -70,6 +75,8 @@ Usage: dict "values" (a copy of `producer` or `consumer`, changed in place) "own
 {{- $values := .values -}}
 {{- $_ := set $values "enabled" true -}}
 {{- $_ := set $values.serviceAccount "name" "" -}}
+{{- $_ := set $values "user" "" -}}
+{{- if .own.user }}{{ $_ := set $values "existingSecret" "" }}{{ end -}}
 {{- if .own.queue -}}
 {{- $_ := set $values "vhost" "" -}}
 {{- if hasKey $values "retryQueue" }}{{ $_ := set $values "retryQueue" "" }}{{ end -}}

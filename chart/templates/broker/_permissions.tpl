@@ -1,0 +1,72 @@
+{{/*
+Adds to `.facts.users` what each worker needs. A permission is a pattern of names, and matches queues and exchanges alike:
+  read        consumes and purges a queue
+  write       publishes to an exchange; the default exchange, amq.default, reaches every queue
+  either      allows a passive declare, with which a worker checks that a queue exists
+Removing a binding takes read on its source and write on its destination, so a queue never gets both.
+*/}}
+{{- define "rabbitmq-workers.facts.permissions" -}}
+{{- range $key, $user := .facts.users -}}
+{{- $byVhost := dict -}}
+{{- range $.facts.workers -}}
+{{- if eq .user $key }}{{ $_ := set $byVhost .vhost (append (get $byVhost .vhost | default list) .) }}{{ end -}}
+{{- end -}}
+{{- range $vhost, $workers := $byVhost -}}
+{{- $needs := include "rabbitmq-workers.permissions.needed" (dict "root" $ "workers" $workers) | fromJson -}}
+{{- $permissions := deepCopy ($user.permissions | default dict) -}}
+{{- $listed := get $permissions $vhost | default dict -}}
+{{- $_ := set $permissions $vhost (dict
+      "configure" ($listed.configure | default "^$")
+      "write" (include "rabbitmq-workers.permissions.pattern" (dict "names" $needs.write "listed" $listed.write))
+      "read" (include "rabbitmq-workers.permissions.pattern" (dict "names" $needs.read "listed" $listed.read))) -}}
+{{- $_ := set $user "permissions" $permissions -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Prints {read, write}, two lists of names, as JSON. Usage: dict "root" $ "workers" (those of one user and virtual host) */}}
+{{- define "rabbitmq-workers.permissions.needed" -}}
+{{- $root := .root -}}
+{{- $read := list -}}
+{{- $write := list "amq.default" -}}
+{{- $checked := list -}}
+{{- range $worker := .workers -}}
+{{- $checked = append $checked .queue -}}
+{{- $read = append $read (printf "%s.dead" .queue) -}}
+
+{{- if eq .role "consumer" -}}
+{{- $read = append $read .queue -}}
+{{- $queue := dict "root" $root "name" .queue "queue" (get $root.facts.queues .queue | default dict) -}}
+{{- $target := include "rabbitmq-workers.retries.deadLetterVariables" $queue | fromYaml -}}
+{{- if $target.MQ_DEAD_LETTER_EXCHANGE -}}
+{{- $write = append $write (toString $target.MQ_DEAD_LETTER_EXCHANGE) -}}
+{{- else if $target.MQ_DEAD_LETTER_ROUTING_KEY -}}
+{{- $dead := toString $target.MQ_DEAD_LETTER_ROUTING_KEY -}}
+{{- $read = append $read $dead -}}
+{{- /* `workers dead list NAME` looks for NAME.dead first. */ -}}
+{{- if not (hasSuffix ".dead" $dead) }}{{ $checked = append $checked (printf "%s.dead" $dead) }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{- if and $root.Values.tests.enabled (eq .component (first $root.facts.workers).component) -}}
+{{- $read = append $read (include "rabbitmq-workers.testQueue" $root) -}}
+{{- end -}}
+
+{{- /* Only the shared user gets every exchange. Others list theirs in `users`. */ -}}
+{{- if not .values.user -}}
+{{- $write = concat $write (list "amq.direct" "amq.fanout" "amq.headers" "amq.match" "amq.topic") -}}
+{{- range $name, $exchange := $root.Values.exchanges -}}
+{{- if eq ($exchange.vhost | default "/") $worker.vhost }}{{ $write = append $write $name }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- range $checked }}{{ if not (has . $read) }}{{ $write = append $write . }}{{ end }}{{ end -}}
+{{- toJson (dict "read" $read "write" $write) -}}
+{{- end -}}
+
+{{/* Prints a pattern that matches exactly the names, and what another pattern matches. Usage: dict "names" LIST "listed" PATTERN */}}
+{{- define "rabbitmq-workers.permissions.pattern" -}}
+{{- $quoted := list -}}
+{{- range .names | uniq | sortAlpha }}{{ $quoted = append $quoted (regexQuoteMeta .) }}{{ end -}}
+^(?:{{ join "|" $quoted }})${{ with .listed }}|{{ . }}{{ end }}
+{{- end -}}
