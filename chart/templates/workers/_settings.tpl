@@ -2,6 +2,7 @@
 Sets a worker's `code`, which locates its handler or source:
   key         handler or source; also the prefix of the related values
   text        the module's source code, if it is in the values
+  file        the file name for that code
   suffix      the name suffix of the ConfigMap for that code
   configMap   the name of the ConfigMap to mount, if any
 Usage: SCOPE
@@ -12,7 +13,8 @@ Usage: SCOPE
 {{- $text := get .values (printf "%sCode" $key) -}}
 {{- $configMap := get .values (printf "%sConfigMap" $key) -}}
 {{- if $text }}{{ $configMap = printf "%s-%s-%s" .root.facts.fullname .component $suffix }}{{ end -}}
-{{- $_ := set . "code" (dict "key" $key "text" $text "suffix" $suffix "configMap" $configMap) -}}
+{{- $file := printf "%s.py" (get .values $key | regexFind "^\\w+") -}}
+{{- $_ := set . "code" (dict "key" $key "text" $text "file" $file "suffix" $suffix "configMap" $configMap) -}}
 {{- end -}}
 
 {{/* Sets a worker's `settings`, its environment variables. Usage: SCOPE */}}

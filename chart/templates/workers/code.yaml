@@ -8,7 +8,7 @@ kind: ConfigMap
 metadata:
   {{- include "rabbitmq-workers.metadata" (merge (dict "suffix" .suffix) $worker) | nindent 2 }}
 data:
-  {{ get $worker.values .key | regexFind "^\\w+" }}.py: {{ toJson .text }}
+  {{ .file }}: {{ toJson .text }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,0 +1,120 @@
+"""The hook that checks handlerCode and sourceCode before an install or upgrade."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+from subprocess import CompletedProcess
+from typing import Any
+
+import pytest
+
+from chartproof.chart.manifest import Manifest
+from chartproof.options import RenderOptions
+from chartproof.release import Release
+from tests.apps import program
+from tests.chart.pods import violations
+from tests.chart.workers import pod
+
+Render = Callable[..., Release]
+
+CONSUMER = {"handler": "orders:handle", "handlerCode": "def handle(message): ...\n"}
+NEEDS_A_MODULE = "import absent\ndef handle(message): ...\n"
+
+
+def hooks(release: Release, kind: str) -> list[Manifest]:
+    return [each for each in release.of_kind(kind) if "code-check" in each.template]
+
+
+def run_hook(release: Release, folder: Path) -> CompletedProcess[str]:
+    """Run the Job's command over the files of its ConfigMap."""
+    (job,), (code,) = hooks(release, "Job"), hooks(release, "ConfigMap")
+    spec = job.body["spec"]["template"]["spec"]
+    assert spec["volumes"] == [{"name": "code", "configMap": {"name": code.name}}]
+    for name, text in code.body["data"].items():
+        (folder / name).write_text(text)
+    return program.run(*spec["containers"][0]["command"][1:], PYTHONPATH=folder)
+
+
+@pytest.mark.parametrize(("worker", "key"), [("consumer", "handler"), ("producer", "source")])
+def test_syntax_error_in_inline_code_fails_the_hook_with_file_and_line(
+    render: Render, tmp_path: Path, worker: str, key: str
+) -> None:
+    values = {key: "orders:work", f"{key}Code": "import os\ndef work(:\n"}
+    done = run_hook(render({worker: values}), tmp_path)
+    assert done.returncode
+    assert "SyntaxError" in done.stderr
+    assert "orders.py:2" in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("more", "code"),
+    [
+        ({}, 2),
+        ({"env": {"DATABASE": "db"}}, 2),
+        ({"env": {"PYTHONPATH": "/code:/opt/lib"}}, 0),
+        ({"envFrom": [{"configMapRef": {"name": "paths"}}]}, 0),
+        ({"existingSecret": "variables"}, 0),
+        ({"podAnnotations": {"instrumentation.opentelemetry.io/inject-python": "true"}}, 0),
+        (
+            {
+                "extraVolumes": [{"name": "lib", "emptyDir": {}}],
+                "extraVolumeMounts": [{"name": "lib", "mountPath": "/app"}],
+            },
+            0,
+        ),
+    ],
+    ids=str,
+)
+def test_missing_module_fails_the_hook_unless_the_pod_may_provide_it(
+    render: Render, tmp_path: Path, more: dict[str, Any], code: int
+) -> None:
+    release = render({"consumer": CONSUMER | {"handlerCode": NEEDS_A_MODULE} | more})
+    assert run_hook(release, tmp_path).returncode == code
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {},
+        {"consumer": {"handler": "orders:handle", "handlerConfigMap": "mine"}},
+        {"consumer": CONSUMER | {"env": {"MQ_HANDLER": "orders:other"}}},
+        {"consumer": CONSUMER, "worker": {"checkCode": False}},
+    ],
+    ids=["no code", "a ConfigMap", "another handler", "turned off"],
+)
+def test_hook_is_left_out_if_there_is_nothing_to_check(
+    render: Render, values: dict[str, Any]
+) -> None:
+    assert not hooks(render(values), "Job") + hooks(render(values), "ConfigMap")
+
+
+def test_hook_runs_in_the_workers_image_and_needs_nothing_of_the_release(render: Render) -> None:
+    own = {
+        "image": {"repository": "shop", "tag": "1"},
+        "nodeSelector": {"kubernetes.io/arch": "arm64"},
+        "env": {"TOKEN": {"secretKeyRef": {"name": "later", "key": "token"}}},
+        "affinity": {"podAffinity": {}},
+        "priorityClassName": "later",
+    }
+    release = render({"consumer": CONSUMER | own})
+    (job,) = hooks(release, "Job")
+    assert job.hook_events == ["pre-install", "pre-upgrade"]
+    assert job.annotations["helm.sh/hook-output-log-policy"] == "hook-failed"
+    spec = job.body["spec"]["template"]["spec"]
+    assert spec["containers"][0]["image"] == pod(release, "consumer")["containers"][0]["image"]
+    assert (spec["serviceAccountName"], spec["nodeSelector"]) == ("default", own["nodeSelector"])
+    assert "later" not in str(spec)
+    assert "affinity" not in spec
+    assert not list(violations(spec))
+
+
+def test_hook_names_differ_by_worker_and_code_and_fit_a_label(render: Render) -> None:
+    names = set()
+    for code in ("def handle(a): ...", "def handle(b): ..."):
+        consumer = CONSUMER | {"handlerCode": code}
+        values = {"consumer": consumer, "workers": {"more": {"role": "consumer"}}}
+        release = render(values, options=RenderOptions(release="a" * 53))
+        names |= {job.name for job in hooks(release, "Job")}
+    assert len(names) == 4
+    assert max(map(len, names)) <= 63
