@@ -11,7 +11,7 @@ import pytest
 from chartproof.release import Release
 from chartproof.render import ValuesError
 from chartproof.values import load_values
-from tests.chart.pods import container
+from tests.chart.pods import container, helm_test_pod
 from tests.chart.workers import pod, settings
 
 Render = Callable[..., Release]
@@ -178,7 +178,7 @@ def test_the_pod_of_helm_test_does_not_count_as_one_of_the_workers_to_spread(
     spread = {"topologyKey": "zone", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}
     release = render({"producer": {"topologySpreadConstraints": [spread]}})
     assert "topologySpreadConstraints" in pod(release, "producer")
-    assert "topologySpreadConstraints" not in release.get("Pod", "test").body["spec"]
+    assert "topologySpreadConstraints" not in helm_test_pod(release).body["spec"]
 
 
 @pytest.mark.parametrize(
@@ -245,14 +245,6 @@ def test_a_handler_may_write_temporary_files(render: Render) -> None:
         mounts = container(found, name)["volumeMounts"]
         assert [each for each in mounts if each["mountPath"] == TMP] == [mount]
         assert [volume for volume in found["volumes"] if volume["name"] == "tmp"] == [own]
-
-
-def test_helm_test_goes_by_the_sidecars_that_workers_go_by(render: Render) -> None:
-    proxy = {"name": "proxy", "image": "proxy:1", "restartPolicy": "Always"}
-    migration = {"name": "migrate", "image": "shop:1"}
-    release = render({"producer": {"extraInitContainers": [migration, proxy]}})
-    test = release.get("Pod", "test").body["spec"]["initContainers"]
-    assert [each["name"] for each in test] == ["proxy", "verify", "publish"]
 
 
 SHARED: dict[str, Any] = {

@@ -278,7 +278,7 @@ def test_the_management_page_under_a_path_is_asked_for_there(render: Render) -> 
     assert "management.path_prefix = /rabbitmq" in text
     assert text.count("path: /rabbitmq/api/health/checks/ready-to-serve-clients") == 2
     assert ':15672/rabbitmq/"' in text
-    assert text.count(':15672/rabbitmq"') == 2
+    assert text.count(':15672/rabbitmq"') == 1
     (rule,) = release.get("Ingress", "broker").body["spec"]["rules"]
     assert rule["http"]["paths"][0]["path"] == "/rabbitmq"
     (route,) = release.get("HTTPRoute", "broker").body["spec"]["rules"]

@@ -86,7 +86,7 @@ def test_a_token_is_mounted_for_code_that_asks_the_api(render: Render, component
     release = render({component: {"serviceAccount": {"automount": True}}})
     mounted = {name for name, pod in pod_specs(release) if pod["automountServiceAccountToken"]}
     assert [name for name in mounted if name.endswith(f"-{component}")]
-    assert len(mounted - {name for name in mounted if name.endswith("-test")}) == 1
+    assert len(mounted - {name for name in mounted if "-test-" in name}) == 1
 
 
 def test_nothing_asks_for_rights_in_the_api(release: Release) -> None:

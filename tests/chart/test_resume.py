@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from chartproof.release import Release
-from tests.chart.pods import container
+from tests.chart.pods import container, helm_test_pod
 from tests.chart.workers import pod, settings
 
 Render = Callable[..., Release]
@@ -86,5 +86,6 @@ def test_workers_that_share_a_claim_do_not_share_the_note(render: Render) -> Non
 
 
 def test_helm_test_leaves_the_note_alone(render: Render) -> None:
-    test = noting(render, type="volume").get("Pod", "test").body["spec"]
-    assert "resume" not in str(test)
+    test = helm_test_pod(noting(render, type="volume")).body["spec"]
+    assert "persistentVolumeClaim" not in str(test)
+    assert "/var/lib/workers" not in str(test)

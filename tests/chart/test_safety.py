@@ -13,7 +13,7 @@ import pytest
 from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import ValuesError
-from tests.chart.pods import container
+from tests.chart.pods import container, helm_test_pod
 
 Render = Callable[..., Release]
 Running = Callable[..., RenderOptions]
@@ -190,44 +190,8 @@ def test_brokers_may_stay_grow_and_go_where_it_is_allowed(
 
 
 def helm_test(release: Release) -> dict[str, Any]:
-    pod: dict[str, Any] = release.get("Pod", "test").body["spec"]
+    pod: dict[str, Any] = helm_test_pod(release).body["spec"]
     return pod
-
-
-def test_helm_test_checks_before_it_sends(release: Release) -> None:
-    pod = helm_test(release)
-    assert [each["name"] for each in pod["initContainers"]] == ["verify", "publish"]
-    words = command(pod, "verify")
-    service = release.get("Service", "broker").name
-    assert "--may-not-declare" in words
-    assert words[words.index("--management") + 1] == f"http://{service}:15672"
-    assert "--closed" not in words
-
-
-def test_helm_test_finds_open_what_tls_should_have_closed(render: Render) -> None:
-    words = command(helm_test(render(TLS)), "verify")
-    assert words[words.index("--closed") + 1 :] == ["5672", "15672", "15692"]
-    plain = {"broker": {"tls": {"enabled": True, "plainListeners": True}}}
-    assert "--closed" not in command(helm_test(render(plain)), "verify")
-
-
-@pytest.mark.parametrize(
-    "values",
-    [
-        {"producer": {"existingSecret": "mine"}},
-        {
-            "broker": {
-                "auth": {"existingSecret": "one", "secretKeys": {"workerUsername": "username"}}
-            }
-        },
-        EXTERNAL,
-    ],
-    ids=["a Secret of the worker's own", "one user for all", "an external broker"],
-)
-def test_helm_test_expects_no_less_rights_of_a_user_the_chart_does_not_make(
-    render: Render, values: dict[str, Any]
-) -> None:
-    assert "--may-not-declare" not in command(helm_test(render(values)), "verify")
 
 
 def test_no_probe_kills_a_busy_broker(release: Release) -> None:

@@ -17,7 +17,7 @@ from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import ValuesError
 from chartproof.values import merge
-from tests.chart.pods import container, pod_specs
+from tests.chart.pods import container, helm_test_pod, pod_specs
 from tests.chart.refusals import faults
 from tests.chart.running import erlang
 from workers.settings import variables
@@ -180,7 +180,7 @@ def test_workers_verify_the_broker(render: Render, worker: str) -> None:
     )
     assert secret(release, worker)["MQ_URL"].startswith("amqps://")
     pods = dict(pod_specs(release))
-    for name in (release.get("Deployment", worker).name, release.get("Pod", "test").name):
+    for name in (release.get("Deployment", worker).name, helm_test_pod(release).name):
         for each in (*pods[name]["initContainers"], *pods[name]["containers"]):
             env = {variable["name"]: variable.get("value") for variable in each["env"]}
             assert env["MQ_TLS_CA"] == "/run/secrets/broker-tls/ca.crt"

@@ -13,7 +13,7 @@ import pytest
 from chartproof.chart import Chart
 from chartproof.release import Release
 from chartproof.render import render as render_chart
-from tests.chart.pods import container
+from tests.chart.pods import container, helm_test_pod
 from tests.chart.refusals import faults
 from tests.chart.workers import pod, settings
 from tests.support.charts import rendering_cases
@@ -56,10 +56,14 @@ def told(release: Release) -> Iterator[tuple[str, dict[str, Any]]]:
 def test_every_variable_of_the_workers_is_set_by_a_value_or_left_out_for_a_reason(
     render: Render,
 ) -> None:
+    to_exchange = {
+        "queues": {"a": {"deadLetter": {"exchange": "amq.topic"}}},
+        "consumer": {"queue": "a"},
+    }
     found = {
         variable
-        for case in CASES
-        for _, variables in told(render(case.values))
+        for values in (to_exchange, *(case.values for case in CASES))
+        for _, variables in told(render(values))
         for variable in variables
     }
     assert variables().keys() - found == LEFT_OUT.keys()
@@ -230,7 +234,7 @@ def test_one_registry_can_stand_in_for_all(render: Render, registry: str) -> Non
 
 
 def test_helm_test_uses_a_queue_that_the_releases_consumers_leave_alone(release: Release) -> None:
-    test = release.get("Pod", "test").body["spec"]
+    test = helm_test_pod(release).body["spec"]
     publish, consume = container(test, "publish"), container(test, "consume")
     assert (publish["command"], consume["command"]) == (
         ["workers", "produce"],
@@ -248,9 +252,9 @@ def test_helm_test_uses_a_queue_that_the_releases_consumers_leave_alone(release:
 @pytest.mark.parametrize("worker", ["producer", "consumer"])
 def test_helm_test_needs_only_one_of_the_workers(render: Render, worker: str) -> None:
     release = render({worker: {"enabled": False}})
-    assert release.get("Pod", "test").is_hook
+    assert helm_test_pod(release).is_hook
     names = {manifest.name for manifest in release.manifests}
-    volumes = release.get("Pod", "test").body["spec"]["volumes"]
+    volumes = helm_test_pod(release).body["spec"]["volumes"]
     (login,) = (volume for volume in volumes if volume["name"] == "login")
     assert {source["secret"]["name"] for source in login["projected"]["sources"]} <= names
 

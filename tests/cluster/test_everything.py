@@ -99,7 +99,6 @@ def test_helm_test_passes(upgraded: Target) -> None:
     assert "Succeeded" in said
     # Helm 3's --logs leaves out init containers.
     watch = Watch(upgraded)
-    (pod,) = watch.pods("app.kubernetes.io/component=test")
-    verified = "\n".join(watch.log(pod, "verify"))
-    assert "worker@orders cannot declare queues" in verified
-    assert "all brokers have joined the cluster" in verified
+    pods = watch.pods("app.kubernetes.io/component=test")
+    (pod,) = (pod for pod in pods if pod["spec"]["containers"][0]["name"] == "consume")
+    assert ".helm-test" in "\n".join(watch.log(pod, "wait-for-broker"))

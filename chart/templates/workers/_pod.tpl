@@ -28,9 +28,8 @@ spec:
   {{- end }}
   containers:
     - name: {{ quote .component }}
-      {{- $mounts := empty .resume | ternary dict (dict "resume" "/var/lib/workers") }}
       {{- $command := eq .role "producer" | ternary "produce" "consume" }}
-      {{- include "rabbitmq-workers.worker.container" (merge (dict "command" $command "mounts" $mounts) $scope) | nindent 6 }}
+      {{- include "rabbitmq-workers.worker.container" (merge (dict "command" $command "mountsResume" .resume) $scope) | nindent 6 }}
       ports:
         - name: metrics
           containerPort: 8080
@@ -64,12 +63,16 @@ envFrom:
   - configMapRef:
       name: {{ . }}
   {{- end }}
-  {{- $secret := empty .values.existingSecret | ternary list (list (dict "secretRef" (dict "name" .values.existingSecret))) }}
-  {{- with concat $secret .values.envFrom }}
+  {{- with .values.existingSecret }}
+  - secretRef:
+      name: {{ quote . }}
+  {{- end }}
+  {{- with .values.envFrom }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}
-{{- $code := empty .code.configMap | ternary dict (dict "PYTHONPATH" "/code:/app") }}
+{{- $code := dict }}
+{{- if .code.configMap }}{{ $code = dict "PYTHONPATH" "/code:/app" }}{{ end }}
 {{- $name := dict "MQ_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name")) }}
 {{ include "rabbitmq-workers.env" (list $name .root.facts.clientTls.env $code .values.env .env) }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
@@ -77,12 +80,12 @@ envFrom:
 
 {{/*
 A worker container, without its name.
-Usage: SCOPE "environment" RENDERED_FIELDS "command" "produce" ["arguments" LIST] ["mounts" (dict "resume" PATH)]
+Usage: SCOPE "environment" RENDERED_FIELDS "command" "produce" ["mountsResume" true]
 */}}
 {{- define "rabbitmq-workers.worker.container" -}}
 image: {{ quote .image }}
 imagePullPolicy: {{ .pullPolicy }}
-command: {{ concat (list "workers" .command) (.arguments | default list) | toJson }}
+command: {{ list "workers" .command | toJson }}
 {{- .environment }}
 volumeMounts:
   - name: login
@@ -99,9 +102,9 @@ volumeMounts:
   - name: temporary
     mountPath: /tmp
   {{- end }}
-  {{- range $name, $path := .mounts }}
-  - mountPath: {{ $path }}
-    name: {{ $name }}
+  {{- if .mountsResume }}
+  - name: resume
+    mountPath: /var/lib/workers
   {{- end }}
   {{- with .values.extraVolumeMounts }}
   {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 2 }}

@@ -1,8 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- range .facts.workers }}
 {{- if not .isJob }}
-{{- /* The old pod must release the volume before a new one can attach it. */}}
-{{- $alone := eq .resume "volume" | ternary (dict "type" "Recreate") dict }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -12,9 +10,13 @@ spec:
   {{- if eq .values.autoscaling.type "none" }}
   replicas: {{ int .values.replicas }}
   {{- end }}
-  {{- with .values.strategy | default $alone }}
+  {{- if .values.strategy }}
   strategy:
-    {{- toYaml . | nindent 4 }}
+    {{- toYaml .values.strategy | nindent 4 }}
+  {{- else if eq .resume "volume" }}
+  {{- /* The old pod must release the volume before a new one can attach it. */}}
+  strategy:
+    type: Recreate
   {{- end }}
   selector:
     matchLabels:
