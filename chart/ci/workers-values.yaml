@@ -5,6 +5,9 @@ broker:
     workerPassword: worker-password
     scalerPassword: scaler-password
     erlangCookie: erlang-cookie
+users:
+  mailer:
+    password: mailer-password
 workers:
   invoices:
     role: consumer
@@ -43,6 +46,7 @@ workers:
   mails:
     role: consumer
     queue: mails
+    user: mailer
     handler: mails.outgoing:send
     handlerConfigMap: mail-handlers
     concurrency: 8
