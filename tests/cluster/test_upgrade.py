@@ -105,10 +105,13 @@ def external(cluster: NodeCluster, default: Target) -> Iterator[Target]:
 
     That one's own workers go: both would consume from the one queue, and each has half the books.
     """
-    upgrade(default, "--set", "producer.enabled=false,consumer.enabled=false")
+    # Without workers, the workers' user has no permissions.
+    user = "users.remote.password=remote,users.remote.permissions./.read=.*"
+    user += ",users.remote.permissions./.write=.*"
+    upgrade(default, "--set", f"producer.enabled=false,consumer.enabled=false,{user}")
     target = namespace_of(cluster, "external")
     host = f"upgrade-rabbitmq-workers-broker.{default.namespace}.svc.cluster.local"
-    url = f"externalBroker.url=amqp://worker:worker-password@{host}:5672/"
+    url = f"externalBroker.url=amqp://remote:remote@{host}:5672/"
     install_previous(target, "--set", f"broker.enabled=false,{url}")
     yield target
     end(target)
