@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 055cdb2ddae214a986d547fade6f14cc914b4540ed4a843250222e009acf41f3
+              value: 4a94e7c3edc1cf51314d41b5b0b60f6e2edb4a2f18f73da02a51e3dc2e5bbe21
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

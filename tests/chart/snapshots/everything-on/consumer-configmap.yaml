@@ -20,7 +20,7 @@ data:
   MQ_BATCH_WAIT: '0.5'
   MQ_CONCURRENCY: '4'
   MQ_CONNECT_TIMEOUT: '7.5'
-  MQ_DEAD_LETTER_EXCHANGE: orders.urgent.dead
+  MQ_DEAD_LETTER_ROUTING_KEY: orders.urgent.dead
   MQ_DEAD_LETTER_TRACEBACK: 'false'
   MQ_DEDUP: workers.dedup:Recent
   MQ_DELAYED_RETRY: 'true'

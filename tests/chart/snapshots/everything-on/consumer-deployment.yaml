@@ -27,7 +27,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 30a6245fb086bd02c0bd1092eb22face723a77e1a9658b634058f62431a605c5
-        checksum/configmap: a0b41d1dceeacd5cf01e4a5c3434b44dc63760fb4ece6f6a87d9a37b6caa2c16
+        checksum/configmap: 08397a660f8579a7b6e9573d00450b9c88fb54cc3d9e141b6308ddf71233f513
         checksum/handler-code: b992ec9c3a116cabb989893b242d899308456dff1995898771b1478fb05c0f9a
         example.com/owner: orders
       labels:

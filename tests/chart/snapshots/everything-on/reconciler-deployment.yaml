@@ -45,7 +45,7 @@ spec:
             - name: ADMINISTRATOR
               value: root@orders
             - name: CHECKSUM
-              value: 0d67862066fb95507fc7c6cda304653649d9f4b9c500799308216431e342bc8c
+              value: 194962dd909fe7643cebbbb2a69f37e6a427427f815934786e1e7bb543df5a52
             - name: MANAGEMENT_URL
               value: http://orders-broker:15672
             - name: PYTHONPATH

@@ -42,7 +42,7 @@ stringData:
       ],
       "users": [
         {"password":"quote \" backslash \\ hash # at @ slash / percent % plus + ümlaut","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"root@orders"},
-        {"password":"quote ' dollar $HOME tick ` colon : star * and space","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":".*","write":".*"}},"role":"worker","tags":[],"username":"worker@orders"}
+        {"password":"quote ' dollar $HOME tick ` colon : star * and space","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:orders\\.new\\.helm-test|orders\\.urgent|orders\\.urgent\\.dead)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","tags":[],"username":"worker@orders"}
       ],
       "importSecret": "orders-definitions"
     }

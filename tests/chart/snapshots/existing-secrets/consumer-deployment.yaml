@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: 946783544b2a0e42f1cbc21d7aeaac7d7f517bb214ba6c8d05a65714365a7b88
+        checksum/configmap: d2b050e3e65a0d373bd69a9548a94cf87bb8284e189c32458538374073592a87
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

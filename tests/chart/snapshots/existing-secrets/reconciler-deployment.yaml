@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: d2b2b51aff72ccad059aca6c6e653000df24076c1cf546c7f0771771feb7aa05
+              value: 303ae737519229758ee54cc6234dfa4b33303eb092696357a27af4940dd8589e
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -34,7 +34,7 @@ stringData:
       "users": [
         {"passwordKey":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"admin-username"},
         {"passwordKey":"keda-password","path":"broker.auth (scaler)","permissions":{"/":{"configure":"^$","read":"^$","write":"^$"}},"role":"scaler","secret":"broker-credentials","tags":["monitoring"],"username":"scaler","usernameKey":"keda-username"},
-        {"passwordKey":"password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":".*","write":".*"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"username"}
+        {"passwordKey":"password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"username"}
       ],
       "importSecret": ""
     }

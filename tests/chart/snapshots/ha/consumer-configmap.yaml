@@ -15,7 +15,7 @@ data:
   MQ_AUDIT: 'false'
   MQ_BATCH_WAIT: '0.1'
   MQ_CONNECT_TIMEOUT: '10'
-  MQ_DEAD_LETTER_EXCHANGE: test.dead
+  MQ_DEAD_LETTER_ROUTING_KEY: test.dead
   MQ_DEAD_LETTER_TRACEBACK: 'true'
   MQ_DELAYED_RETRY: 'true'
   MQ_HANDLER: workers.handlers:log_message

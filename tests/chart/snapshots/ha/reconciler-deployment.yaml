@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 9c97e339403c0ec766480405843409a4e18d48e4e87cf98456229d547560be2b
+              value: 7f6abfca5dde2c11062e182bcca3e505211d404b2fc63ca69f3656b43f5a532f
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

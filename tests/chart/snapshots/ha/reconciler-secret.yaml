@@ -33,7 +33,7 @@ stringData:
       ],
       "users": [
         {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":".*","write":".*"}},"role":"worker","tags":[],"username":"worker"}
+        {"password":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:test|test\\.dead|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","tags":[],"username":"worker"}
       ],
       "importSecret": ""
     }

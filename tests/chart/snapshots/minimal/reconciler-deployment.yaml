@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: f659fcc0a3d3441b812a4571b762a2a8fcd78c127b64b61439d47ddb5aa7ec9a
+              value: bf7b9d5482cfd1a4679aedd14505749e681441da1b4b26dbfc5ef3c9090601e6
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: 7dc7573b71b5c8e5b8e99e86906ec012ad4e00853f78790bc504868393b90bd9
+        checksum/configmap: 38aae86f8a503d21ade11e253318337c5a636e82676bbd91478bd1bde7792f24
       labels:
         app.kubernetes.io/component: mails
         app.kubernetes.io/instance: release-name

@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: bb92b5e558a3bbe3edfbc46d6090c116f408c0bec37e4ba3966a2c791558b663
+              value: 174251b8c660f266a6e06cf1eab2b7aef35dffca9e957af4864e5e449ba0e925
             - name: MANAGEMENT_URL
               value: https://release-name-rabbitmq-workers-broker:15671
             - name: PYTHONPATH

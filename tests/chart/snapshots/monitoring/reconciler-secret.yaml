@@ -39,7 +39,7 @@ stringData:
       ],
       "users": [
         {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":".*","write":".*"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:mails|mails\\.dead|test|test\\.dead|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }

@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: d8bfe4c3a5967c70087022d4b8d2304c79fd18bd8502d45b4b66998399efee6e
+              value: aaf8ee5e8710f01eee4af68a9d4806dbd068690b6e2547b32c0f97ca8a1c657c
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 6eaa46f8a51dff5d32839028e3a005a63920f87303245be2853a94220a3176f2
+        checksum/configmap: d86b6f7da9692af2a76318d3977770e21f891099793c69e0900856e80550800b
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 93938cc8a752973198cf7f832fdeb9bf6aea116f24c91312c082118449248b59
+              value: 8b9f010df102db039321a146eefda5a6edc77b1eb68c62cb89471475b5f1691c
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 946783544b2a0e42f1cbc21d7aeaac7d7f517bb214ba6c8d05a65714365a7b88
+        checksum/configmap: d2b050e3e65a0d373bd69a9548a94cf87bb8284e189c32458538374073592a87
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

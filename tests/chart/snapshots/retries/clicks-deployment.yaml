@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: b20d83854b877d87595b3a78442c1f117a06323ac8b9424b70139f13f70ffbb4
+        checksum/configmap: 3b7342e625ce60a1c514124186c87eedfd6248e9967d2caeab2bc786824174bd
       labels:
         app.kubernetes.io/component: clicks
         app.kubernetes.io/instance: release-name

@@ -15,7 +15,7 @@ data:
   MQ_AUDIT: 'false'
   MQ_BATCH_WAIT: '0.1'
   MQ_CONNECT_TIMEOUT: '10'
-  MQ_DEAD_LETTER_EXCHANGE: ledger.dead
+  MQ_DEAD_LETTER_ROUTING_KEY: ledger.dead
   MQ_DEAD_LETTER_TRACEBACK: 'true'
   MQ_HANDLER: workers.handlers:log_message
   MQ_HEALTH_PORT: '8080'

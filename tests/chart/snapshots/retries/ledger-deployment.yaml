@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 470d8146d2a16678691114911049611f0c172156dbbaf287121db333facc496f
+        checksum/configmap: f425db75d1591bac597a42b90aab7618dbff6245ba4d2353fc053e2fd01e0d53
       labels:
         app.kubernetes.io/component: ledger
         app.kubernetes.io/instance: release-name

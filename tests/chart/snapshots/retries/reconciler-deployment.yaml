@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 32af58f8fe4dcb6e0c5c7070a06df839cd192c65ae70165ac5335d57216885af
+              value: e950ef19281f75572df0d719d75c63cb1817dcb36efe21b00dd372109108fd26
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

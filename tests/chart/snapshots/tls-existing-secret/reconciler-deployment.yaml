@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: d73a530f6d20cf553a402b776e8a29a64fa496af1f58b2b7609bea8c9136978d
+              value: ab3c53deb540f20dac6d46f806083a1322e8ac29b6e22e066073966f2dda62bf
             - name: MANAGEMENT_SERVER_NAME
               value: rabbitmq.example.com
             - name: MANAGEMENT_URL

@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 28285d68030beff0994490a476fa020c8952978f6971866634c1e77172b024f5
+              value: d53eb52cfcd9b4456aad27758ae1318240bc6e48ccd64a8866bc79dc09eca30b
             - name: MANAGEMENT_URL
               value: https://release-name-rabbitmq-workers-broker:15671
             - name: PYTHONPATH

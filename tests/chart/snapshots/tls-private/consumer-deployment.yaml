@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: 946783544b2a0e42f1cbc21d7aeaac7d7f517bb214ba6c8d05a65714365a7b88
+        checksum/configmap: d2b050e3e65a0d373bd69a9548a94cf87bb8284e189c32458538374073592a87
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 773b75fffdeb9c6b5e1d5d6f4e521e4706704635276465e53c736ff50ce5e246
+              value: d11f3144eaf2d357eaa28a18240181292b1a121c58d66f74657dc1905be23440
             - name: MANAGEMENT_URL
               value: https://release-name-rabbitmq-workers-broker:15671
             - name: PYTHONPATH

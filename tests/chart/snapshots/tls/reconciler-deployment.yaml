@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: c5f126c176abea36b1bea2697ac3b29c8cf7a0e9812bfa5aa4eb9dade890ac28
+              value: 97913af75df6aaf361397ea16de2da4d93b91d4764912fb2a52a8a9ec7f15b8f
             - name: MANAGEMENT_URL
               value: https://release-name-rabbitmq-workers-broker:15671
             - name: PYTHONPATH

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 3371e25a9daf5cb678e720e0df1e27e782fa4da638bd91a34327621c74bbe107
+        checksum/configmap: 60f90f5be81447ccce81541f4bfd3eb0ccc4ac0ca478849772392dd9c7376df8
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

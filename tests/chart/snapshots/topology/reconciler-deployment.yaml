@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 8ba6f37824b4be4440e0c61692775f0bd5c109498c555b71bb23693bcc1308a8
+              value: a99b25cf015ac77f14abb2513d1b0393e933f1bcf1bab596f407774b0599f0c1
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

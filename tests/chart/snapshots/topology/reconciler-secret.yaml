@@ -67,7 +67,7 @@ stringData:
         {"passwordKey":"password","path":"users.billing","permissions":{"/":{"configure":"^$","read":"^orders$","write":"^$"},"reports":{"configure":"^weekly","read":".*","write":".*"}},"role":"billing","secret":"billing-rabbitmq","tags":[],"username":"billing","usernameKey":"login"},
         {"password":"prometheus-password","path":"users.prometheus","permissions":{},"role":"prometheus","tags":["monitoring"],"username":"prometheus@example.com"},
         {"password":"shop-password","path":"users.shop","permissions":{"/":{"configure":"^$","read":"^$","write":"^events$"}},"role":"shop","tags":[],"username":"shop"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":".*","write":".*"}},"role":"worker","tags":[],"username":"worker"}
+        {"password":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:test|test\\.dead|test\\.helm-test|thumbnails|thumbnails\\.dead)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic|events|returns)$"}},"role":"worker","tags":[],"username":"worker"}
       ],
       "importSecret": ""
     }

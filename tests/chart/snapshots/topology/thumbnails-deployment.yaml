@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: d5726162956770cf1e26ea43c896f1af254ae25fcb139e912e2ba09f9826b47c
+        checksum/configmap: 057ca5126dcf45e7057f5d92b6bd0b430539c58ec593b5dbc1108f8084caf926
       labels:
         app.kubernetes.io/component: thumbnails
         app.kubernetes.io/instance: release-name

@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 9d5e9c0a895b555895b6c57e06671691676f41d546d96f7c4ac22b5a734f573e
+        checksum/configmap: 6aa6800e68dd9f3b5e93ab1c3a39768cb24597b373af71e37293d5553f3b552e
         checksum/handler-code: ff29a85157b52dbc8d96882b47f1a1f7c4d8611300718833e02ce4a4e796024f
       labels:
         app.kubernetes.io/component: invoices

@@ -16,7 +16,7 @@ data:
   MQ_BATCH_WAIT: '0.1'
   MQ_CONCURRENCY: '8'
   MQ_CONNECT_TIMEOUT: '10'
-  MQ_DEAD_LETTER_EXCHANGE: mails.dead
+  MQ_DEAD_LETTER_ROUTING_KEY: mails.dead
   MQ_DEAD_LETTER_TRACEBACK: 'true'
   MQ_DELAYED_RETRY: 'true'
   MQ_HANDLER: mails.outgoing:send

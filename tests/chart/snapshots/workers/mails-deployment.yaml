@@ -19,8 +19,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: d496267e9e978b1e953641699579b38ccd91179fa8ee4eedd91c2d27251871e9
+        checksum/address: 8677fe791f1ec6795fb0be4915742d91dc3c6760bdd579a4f44bcf4cdbf18782
+        checksum/configmap: 66ec9e2a8a0048f63e657d72541fe56380465d95b25fad9a29889ed5c25d4f89
       labels:
         app.kubernetes.io/component: mails
         app.kubernetes.io/instance: release-name
@@ -138,6 +138,17 @@ spec:
                   items:
                     - key: MQ_URL
                       path: MQ_URL
+              - secret:
+                  name: release-name-rabbitmq-workers-broker-user-mailer
+                  items:
+                    - key: username
+                      path: MQ_USERNAME
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker-user-mailer
+                  items:
+                    - key: password
+                      path: MQ_PASSWORD
         - name: code
           configMap:
             name: mail-handlers

@@ -11,5 +11,5 @@ metadata:
     app.kubernetes.io/version: '4.3.6'
     helm.sh/chart: rabbitmq-workers-0.2.0
 stringData:
-  MQ_URL: amqp://worker:worker-password@release-name-rabbitmq-workers-broker:5672/
+  MQ_URL: amqp://mailer@release-name-rabbitmq-workers-broker:5672/
 type: Opaque

@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 3743fdf25302c70d6f2360914d598f76765dc76595d96018dc3d04ef0fd8bfd4
+              value: 966bc0d161d8ca638d65b98cdecf4e70c888fc81cad56cd1003853e42aee1cad
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

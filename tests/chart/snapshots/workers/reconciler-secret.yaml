@@ -45,8 +45,9 @@ stringData:
       ],
       "users": [
         {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
+        {"password":"mailer-password","path":"users.mailer","permissions":{"/":{"configure":"^$","read":"^(?:mails|mails\\.dead)$","write":"^(?:amq\\.default)$"}},"role":"mailer","tags":[],"username":"mailer"},
         {"password":"scaler-password","path":"broker.auth (scaler)","permissions":{"/":{"configure":"^$","read":"^$","write":"^$"}},"role":"scaler","tags":["monitoring"],"username":"scaler"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":".*","write":".*"}},"role":"worker","tags":[],"username":"worker"}
+        {"password":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:invoices|invoices\\.dead|mails\\.dead|test|test\\.dead|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic|mails)$"}},"role":"worker","tags":[],"username":"worker"}
       ],
       "importSecret": ""
     }

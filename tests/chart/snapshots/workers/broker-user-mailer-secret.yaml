@@ -1,0 +1,21 @@
+apiVersion: v1
+kind: Secret
+metadata:
+  name: release-name-rabbitmq-workers-broker-user-mailer
+  labels:
+    app.kubernetes.io/component: broker
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+stringData:
+  connection_string: amqp://mailer:mailer-password@release-name-rabbitmq-workers-broker.default.svc:5672/
+  host: release-name-rabbitmq-workers-broker.default.svc
+  password: mailer-password
+  port: '5672'
+  provider: rabbitmq
+  type: rabbitmq
+  username: mailer
+type: Opaque
