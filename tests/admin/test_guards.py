@@ -40,7 +40,10 @@ def guard(
 def older(
     version: str, *flags: tuple[str, str, str], **nodes: bool
 ) -> dict[str, tuple[int, object]]:
-    logins = {"/api/users/chart-reconciler": (401, {}), "/api/users/guest": (200, {})}
+    logins: dict[str, tuple[int, object]] = {
+        "/api/users/chart-reconciler": (401, {}),
+        "/api/users/guest": (200, {}),
+    }
     return answers_of(version, KHEPRI, *flags, **nodes) | logins
 
 

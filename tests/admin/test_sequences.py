@@ -248,7 +248,7 @@ def _policies(definitions: Values) -> Values:
 @pytest.mark.timeout(0)  # A long run takes an hour. Every wait in a step has its own limit.
 def test_broker_equals_the_model_after_every_step(deployment: Deployment) -> None:
     run_state_machine_as_test(
-        lambda: Upgrades(deployment),
+        lambda: Upgrades(deployment),  # type: ignore[arg-type]
         settings=settings(
             max_examples=int(os.environ.get("SEQUENCES", "2")),
             stateful_step_count=int(os.environ.get("STEPS", "12")),

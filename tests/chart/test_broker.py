@@ -27,7 +27,7 @@ def configuration(release: Release) -> dict[str, str]:
 
 def topology(release: Release) -> dict[str, Any]:
     """Return the definitions that the broker imports."""
-    text = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
+    text = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
     definitions: dict[str, Any] = json.loads(text)
     return definitions
 

@@ -85,7 +85,7 @@ def test_the_broker_declares_the_queue_of_each_worker_once_with_its_dead_letters
     other = {"role": "producer", "queue": "mails"}
     release = render({"workers": {"mails": own, "more": other}})
     assert settings(release, "mails")["MQ_QUEUE"] == "mails"
-    text = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
+    text = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
     defined = json.loads(text)
     names = [queue["name"] for queue in defined["queues"]]
     assert sorted(names) == ["mails", "mails.dead", "test", "test.dead", "test.helm-test"]

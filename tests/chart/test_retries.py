@@ -37,7 +37,7 @@ def variables(release: Release, prefixes: tuple[str, ...], worker: str = "consum
 
 def declared(release: Release, kind: str) -> dict[str, Values]:
     """Return the chart's definitions of one kind, by name."""
-    text = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
+    text = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
     return {each["name"]: each for each in json.loads(text)[kind]}
 
 

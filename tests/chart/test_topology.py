@@ -14,9 +14,9 @@ from chartproof.chart import Chart
 from chartproof.release import Release
 from chartproof.render import ValuesError, render
 from chartproof.values import load_values
+from tests.admin.pod import desired
 from tests.chart.refusals import faults
-from tests.chart.running import ChartBroker, mounted
-from tests.support.waiting import wait_until
+from tests.chart.running import ChartBroker
 
 Render = Callable[..., Release]
 Named = dict[str, Any]
@@ -32,10 +32,7 @@ def release(chart: Chart) -> Release:
 
 def definitions(release: Release) -> dict[str, list[Named]]:
     """Return what the broker declares, by kind."""
-    files = release.get("Secret", "broker-definitions").body["stringData"]
-    found: dict[str, list[Named]] = json.loads(files["topology.json"])
-    found["policies"] += json.loads(files["policies.json"])["policies"]
-    return found
+    return desired(release)
 
 
 def named(release: Release, kind: str, name: str) -> Named:
@@ -354,10 +351,7 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
     values["queues"]["more"] = {"vhost": "added", "maxLength": 5}
     values["queues"]["letters"]["maxLength"] = 4
     with broker.connection("worker", "worker-password") as connection:
-        broker.mount(mounted(render(chart, values), BILLING))
-        wait_until(
-            lambda: isinstance(found := told(broker, "queues/added"), list) and found, every_s=0.2
-        )
+        broker.upgrade(render(chart, values), BILLING)
         connection.process_data_events(0)
     assert [queue["name"] for queue in told(broker, "queues/added")] == ["more"]
     policies = {each["name"]: each["definition"] for each in told(broker, "policies")}
@@ -526,6 +520,6 @@ def test_what_is_no_topology_is_refused_by_the_schema(
 def test_a_workers_queue_can_turn_off_the_dead_letters_that_it_inherits(render: Render) -> None:
     queues = {"orders": {"deadLetter": {"enabled": False}}}
     release = render({"consumer": {"queue": "orders"}, "queues": queues})
-    declared = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
+    declared = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
     assert "orders.dead" not in declared
     assert "test.dead" in declared

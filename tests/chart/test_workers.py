@@ -245,7 +245,7 @@ def test_helm_test_uses_a_queue_that_the_releases_consumers_leave_alone(release:
     assert env["MQ_COUNT"] == "1"
     assert env["MQ_CH"] == ""  # One from a user's Secret would contradict MQ_QUEUE.
     assert env["MQ_QUEUE"] != settings(release, "consumer")["MQ_QUEUE"]
-    topology = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
+    topology = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
     assert f'"{env["MQ_QUEUE"]}"' in topology
 
 
@@ -293,7 +293,7 @@ def test_a_worker_goes_to_the_virtual_host_of_its_queue(render: Render) -> None:
 def test_all_workers_may_be_in_one_virtual_host_and_helm_test_with_them(render: Render) -> None:
     there = {"vhost": "shop"}
     release = render({"vhosts": ["shop"], "producer": there, "consumer": there})
-    text = release.get("Secret", "broker-definitions").body["stringData"]["topology.json"]
+    text = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
     assert {each["vhost"] for each in json.loads(text)["queues"]} == {"shop"}
 
 

@@ -48,16 +48,3 @@ Sets `.facts.users`, every broker user by its key in the values:
 {{- end -}}
 {{- $_ := set .facts "users" $users -}}
 {{- end -}}
-
-{{/* A secret volume source with the administrator's credentials. Usage: root */}}
-{{- define "rabbitmq-workers.administrator.secret" -}}
-{{- with .facts.users.administrator.login -}}
-secretName: {{ quote .secret }}
-optional: true
-items:
-  - key: {{ quote .usernameKey }}
-    path: username
-  - key: {{ quote .passwordKey }}
-    path: password
-{{- end -}}
-{{- end -}}

@@ -3,8 +3,6 @@
 {{- $worker := first .facts.workers -}}
 {{- $values := $worker.values -}}
 {{- $spec := include "rabbitmq-workers.test.spec" $worker -}}
-{{- /* Pods are immutable and `kubectl apply` ignores hooks, so the name includes a hash of the pod. */ -}}
-{{- $suffix := list $spec $values.podLabels $values.podAnnotations | toJson | sha256sum | trunc 8 -}}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" -}}
 apiVersion: v1
 kind: Pod
@@ -13,7 +11,7 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict
         "root" .
         "component" "test"
-        "suffix" $suffix
+        "name" (include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "test" "content" $spec))
         "labels" $values.podLabels
         "annotations" (merge $hook $values.podAnnotations)) | nindent 2 }}
 spec:

@@ -9,10 +9,10 @@ Helm prints its log. The release's Secrets, volumes and accounts may not exist y
 {{- if and .root.Values.worker.checkCode .code.text (not $isOverridden) }}true{{ end -}}
 {{- end -}}
 
-{{/* The name of the Job and its ConfigMap. Jobs are immutable and `kubectl apply` ignores hooks, so it has a hash. Usage: SCOPE */}}
+{{/* The name of the Job and its ConfigMap. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.codeCheck.name" -}}
 {{- $pod := include "rabbitmq-workers.codeCheck.template" (dict "worker" . "configMap" "") -}}
-{{- .root.facts.fullname }}-check-{{ print $pod .code.text | sha256sum | trunc 8 -}}
+{{- include "rabbitmq-workers.hashedName" (dict "root" .root "suffix" "check" "content" (print $pod .code.text)) -}}
 {{- end -}}
 
 {{/* The Job's pod template. Usage: dict "worker" SCOPE "configMap" NAME */}}

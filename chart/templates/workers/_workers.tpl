@@ -41,8 +41,8 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- if .enabled -}}
 {{- $image := $.Values.worker.image -}}
 {{- if .image.repository }}{{ $image = .image }}{{ end -}}
+{{- /* A worker's own existingSecret may hold the shared login. */ -}}
 {{- $user := .user | default "worker" -}}
-{{- if .existingSecret }}{{ $user = "" }}{{ end -}}
 {{- $queue := .queue | default $.Values.queue.name -}}
 {{- $vhost := .vhost | default (get $.Values.queues $queue | default dict).vhost | default (get $dead $queue) | default $noVhost -}}
 {{- $_ := set $queues $queue (get $queues $queue | default $vhost) -}}

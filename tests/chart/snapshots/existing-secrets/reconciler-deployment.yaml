@@ -40,7 +40,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 303ae737519229758ee54cc6234dfa4b33303eb092696357a27af4940dd8589e
+              value: 95a5d4bb3d50ea3094eb3b2e54b007366adf89c52b0bd1ae07ba3e364bc833bd
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-3f88c4fd
+  name: release-name-rabbitmq-workers-test-a3cc660b
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -48,14 +48,13 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
+        - name: PYTHONPATH
+          value: /code:/app
+      envFrom:
+        - secretRef:
+            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -73,8 +72,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
+        - name: code
+          mountPath: /code
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -110,14 +109,13 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
+        - name: PYTHONPATH
+          value: /code:/app
+      envFrom:
+        - secretRef:
+            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -135,8 +133,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
+        - name: code
+          mountPath: /code
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -170,14 +168,13 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
+        - name: PYTHONPATH
+          value: /code:/app
+      envFrom:
+        - secretRef:
+            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -195,8 +192,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
+        - name: code
+          mountPath: /code
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -213,24 +210,19 @@ spec:
       projected:
         sources:
           - secret:
-              name: release-name-rabbitmq-workers-producer
+              name: producer-environment
               items:
                 - key: MQ_URL
                   path: MQ_URL
-    - name: broker-tls
-      projected:
-        sources:
-          - secret:
-              name: release-name-rabbitmq-workers-broker-tls
-              items:
-                - key: ca.crt
-                  path: ca.crt
-          - secret:
-              name: release-name-rabbitmq-workers-broker-client-tls
-              items:
-                - key: tls.crt
-                  path: tls.crt
-                - key: tls.key
-                  path: tls.key
+                - key: MQ_USERNAME
+                  path: MQ_USERNAME
+                - key: MQ_PASSWORD
+                  path: MQ_PASSWORD
+              optional: true
+    - name: code
+      configMap:
+        name: sources
     - name: temporary
+      emptyDir: {}
+    - name: resume
       emptyDir: {}

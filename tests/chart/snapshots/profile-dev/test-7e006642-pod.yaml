@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-f5cd0872
+  name: release-name-rabbitmq-workers-test-7e006642
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -50,11 +50,6 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - secretRef:
-            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -72,8 +67,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -111,11 +104,6 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - secretRef:
-            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -133,8 +121,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -170,11 +156,6 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - secretRef:
-            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -192,8 +173,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -210,19 +189,9 @@ spec:
       projected:
         sources:
           - secret:
-              name: producer-environment
+              name: release-name-rabbitmq-workers-producer
               items:
                 - key: MQ_URL
                   path: MQ_URL
-                - key: MQ_USERNAME
-                  path: MQ_USERNAME
-                - key: MQ_PASSWORD
-                  path: MQ_PASSWORD
-              optional: true
-    - name: code
-      configMap:
-        name: sources
     - name: temporary
-      emptyDir: {}
-    - name: resume
       emptyDir: {}

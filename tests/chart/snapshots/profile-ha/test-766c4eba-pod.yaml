@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-c5bb3e87
+  name: release-name-rabbitmq-workers-test-766c4eba
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -50,10 +50,6 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -112,10 +108,6 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -172,10 +164,6 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -217,31 +205,13 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
-          - secret:
-              name: broker-credentials
-              items:
-                - key: worker-username
-                  path: MQ_USERNAME
-              optional: true
-          - secret:
-              name: broker-credentials
-              items:
-                - key: worker-password
-                  path: MQ_PASSWORD
     - name: broker-tls
       projected:
         sources:
           - secret:
-              name: brokers-certificate
+              name: release-name-rabbitmq-workers-broker-tls
               items:
-                - key: authority.pem
+                - key: ca.crt
                   path: ca.crt
-          - secret:
-              name: workers-certificate
-              items:
-                - key: cert.pem
-                  path: tls.crt
-                - key: key.pem
-                  path: tls.key
     - name: temporary
       emptyDir: {}

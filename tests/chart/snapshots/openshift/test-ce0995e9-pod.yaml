@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-6447f0d8
+  name: release-name-rabbitmq-workers-test-ce0995e9
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -177,9 +177,7 @@ spec:
           mountPath: /tmp
   restartPolicy: Never
   securityContext:
-    runAsGroup: 10001
     runAsNonRoot: true
-    runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
   serviceAccountName: release-name-rabbitmq-workers-producer

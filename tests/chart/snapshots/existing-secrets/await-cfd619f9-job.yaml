@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-await-81a629fc
+  name: release-name-rabbitmq-workers-await-cfd619f9
   annotations:
     helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -36,7 +36,7 @@ spec:
             - '240'
           env:
             - name: CHECKSUM
-              value: 303ae737519229758ee54cc6234dfa4b33303eb092696357a27af4940dd8589e
+              value: 95a5d4bb3d50ea3094eb3b2e54b007366adf89c52b0bd1ae07ba3e364bc833bd
             - name: PYTHONPATH
               value: /code
             - name: RECONCILER_URL

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-39fc8916
+  name: release-name-rabbitmq-workers-test-6bb009c8
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
