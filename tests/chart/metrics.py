@@ -5,10 +5,15 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from contextlib import ExitStack
+from pathlib import Path
 from typing import Any
 
 from prometheus_client.parser import text_string_to_metric_families
 
+from admin import server
+from admin.loop import Loop
+from admin.reconciler import Reconciler
+from admin.settings import Settings
 from chartproof.release import Release
 from tests.apps.worker_process import WorkerProcess, ask
 from tests.support import promql
@@ -36,7 +41,7 @@ class WatchedBroker(Broker):
 
 
 def shown(paths: list[str]) -> Shown:
-    """Return the labels of each metric that a broker and its workers show while they work.
+    """Return the labels of each metric that a broker, its workers and its reconciler show.
 
     `paths` are those that the broker is asked for.
     """
@@ -51,6 +56,7 @@ def shown(paths: list[str]) -> Shown:
         producer.until(lambda: producer.metric("connected") == 1, "a new session")
         texts = [worker.ask("/metrics")[1] for worker in running]
         texts += [ask(broker.metrics_port, path)[1] for path in paths]
+    texts.append("".join(server.metrics(Loop(Reconciler(Settings(Path()))))))
     found: Shown = {}
     for text in texts:
         for family in text_string_to_metric_families(text):
@@ -61,7 +67,7 @@ def shown(paths: list[str]) -> Shown:
 
 def scraped_paths(release: Release) -> list[str]:
     """Return what the ServiceMonitor has Prometheus ask the broker for."""
-    (monitor,) = release.of_kind("ServiceMonitor")
+    monitor = release.get("ServiceMonitor", "broker")
     return [
         "?".join(filter(None, [endpoint["path"], _parameters(endpoint.get("params", {}))]))
         for endpoint in monitor.body["spec"]["endpoints"]

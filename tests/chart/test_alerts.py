@@ -25,7 +25,11 @@ VALUES: dict[str, dict[str, Any]] = {
     "monitoring": {
         "prometheusRule": {
             "enabled": True,
-            "selectors": {"broker": 'job="broker"', "workers": 'job="workers"'},
+            "selectors": {
+                "broker": 'job="broker"',
+                "workers": 'job="workers"',
+                "reconciler": 'job="reconciler"',
+            },
         }
     },
 }
@@ -71,7 +75,9 @@ def growing(by: float) -> str:
 
 IDENTITY = {"rabbitmq_endpoint": "aggregated"}
 OLD_VERSION = series("rabbitmq_build_info", job="broker", pod="b-0", rabbitmq_version="4.3.6")
+DRIFT = series("rabbitmq_reconciler_drift", job="reconciler", reason="refused")
 WELL: Series = {
+    DRIFT: constant(0),
     **everywhere("rabbitmq_identity_info", constant(1), **IDENTITY),
     **everywhere("rabbitmq_build_info", constant(1), rabbitmq_version="4.3.6"),
     **everywhere("rabbitmq_unreachable_cluster_peers_count", constant(0)),
@@ -117,6 +123,8 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         everywhere("rabbitmq_identity_info", GONE, **IDENTITY),
         {"RabbitMQBrokerMissing", "RabbitMQQuorumLost"},
     ),
+    "the broker refuses a policy": ({DRIFT: constant(1)}, {"RabbitMQDrift"}),
+    "the reconciler is away": ({DRIFT: GONE}, {"RabbitMQReconcilerMissing"}),
     "a cable is pulled": (
         on_one("rabbitmq_unreachable_cluster_peers_count", constant(2)),
         {"RabbitMQPeerUnreachable"},

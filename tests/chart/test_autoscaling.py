@@ -12,6 +12,7 @@ import pytest
 from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import ValuesError
+from tests.admin.pod import mounted
 from tests.chart.test_credentials import secret
 
 Render = Callable[..., Release]
@@ -130,14 +131,8 @@ def test_kedas_login_may_stand_in_an_existing_secret(render: Render) -> None:
         ("mine", "scaler-username"),
         ("mine", "keda-word"),
     ]
-    pod = spec(release, "StatefulSet", "broker")["template"]["spec"]
-    (volume,) = (each for each in pod["volumes"] if each["name"] == "secrets")
-    sources = (source["secret"] for source in volume["projected"]["sources"])
-    items = [item for source in sources for item in source.get("items", [])]
-    assert {"key": "keda-word", "path": "users/scaler/password"} in items
-    # Without KEDA a Secret need not have its keys: a missing one keeps the pod from starting.
-    plain = render({"broker": {"auth": auth}})
-    assert "keda-word" not in str(spec(plain, "StatefulSet", "broker"))
+    assert mounted(release, {"mine": {"keda-word": "pw"}})["users/scaler/password"] == "pw"
+    assert "keda-word" not in str(render({"broker": {"auth": auth}}))
 
 
 def test_an_external_broker_is_asked_with_a_login_of_its_own(render: Render) -> None:

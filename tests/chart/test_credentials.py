@@ -13,6 +13,7 @@ import pytest
 from chartproof.chart.manifest import Manifest
 from chartproof.options import RenderOptions
 from chartproof.release import Release
+from tests.admin.pod import mounted
 from tests.chart.pods import containers, pod_specs
 from tests.chart.refusals import faults
 from workers.amqp.address import parse_address
@@ -102,14 +103,15 @@ def test_with_existing_secrets_every_render_is_the_same(render: Render) -> None:
     assert str(render(values)) == str(render(values))
 
 
-def test_the_keys_of_an_existing_secret_become_the_files_the_start_reads(render: Render) -> None:
+def test_existing_secret_gives_the_reconciler_its_logins_and_the_broker_only_the_cookie(
+    render: Render,
+) -> None:
     keys = {"username": "admin-name", "workerUsername": "app-name", "workerPassword": "app-word"}
     release = render({"broker": {"auth": {"existingSecret": "mine", "secretKeys": keys}}})
-    pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
-    (volume,) = (each for each in pod["volumes"] if each["name"] == "secrets")
-    sources = (source["secret"] for source in volume["projected"]["sources"])
-    mine = [source for source in sources if source["name"] == "mine"]
-    assert {item["path"]: item["key"] for source in mine for item in source["items"]} == {
+    mine = {"mine": {key: key for key in (*keys.values(), "password", "erlang-cookie")}}
+    assert mounted(release, mine, "broker") == {"erlang-cookie": "erlang-cookie"}
+    files = mounted(release, mine)
+    assert {path: key for path, key in files.items() if not path.endswith(".json")} == {
         "users/administrator/username": "admin-name",
         "users/administrator/password": "password",
         "users/worker/username": "app-name",

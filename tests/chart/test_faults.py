@@ -164,7 +164,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             ["broker.extraConfig=management.disable_basic_auth = true"],
-            ["broker.extraConfig has management.disable_basic_auth = true", "`helm test`"],
+            ["broker.extraConfig has management.disable_basic_auth = true", "the reconciler"],
         ),
         (
             ["broker.extraConfig=disk_free_limit.absolute = 50GB"],

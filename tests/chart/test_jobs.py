@@ -15,7 +15,7 @@ SOURCE = {"kind": "Job", "source": "lines:/orders"}
 
 def job(release: Release) -> Any:
     """Return the one that is no hook's."""
-    (found,) = (each for each in release.of_kind("Job") if "upgrade-guard" not in each.name)
+    (found,) = (each for each in release.of_kind("Job") if not each.is_hook)
     return found
 
 
@@ -24,7 +24,7 @@ def test_a_producer_that_ends_is_not_started_again(render: Render) -> None:
     spec = job(release).body["spec"]
     assert (spec["completions"], spec["parallelism"]) == (2, 2)
     assert spec["template"]["spec"]["restartPolicy"] == "OnFailure"
-    assert [each.short_name for each in release.of_kind("Deployment")] == ["consumer"]
+    assert {each.short_name for each in release.of_kind("Deployment")} == {"consumer", "reconciler"}
 
 
 def test_what_changes_its_pods_is_another_job_as_none_can_be_changed(render: Render) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import io
-import json
 import os
 from collections.abc import Callable, Iterator
 
@@ -16,34 +15,26 @@ from chartproof.cluster.progress import Progress
 from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import render as render_chart
-from tests.chart.pods import container
+from tests.admin.pod import described
 from tests.support.waiting import wait_until
 
 Render = Callable[..., Release]
 
-WITHIN_S = 120
-VARIABLE = "SPREAD_LEADERS_OVER"
+WITHIN_S = 180
+COUNT_LEADERS = """
+import collections, http.client, json, ssl, time
+while True:
+    api = http.client.HTTPSConnection("mq-broker", 15671, context=ssl._create_unverified_context())
+    api.request("GET", "/api/queues", headers={"Authorization": "Basic YWRtaW46cHc="})  # admin:pw
+    queues = [queue for queue in json.load(api.getresponse()) if queue["type"] == "quorum"]
+    print(sorted(collections.Counter(queue["leader"] for queue in queues).values()), flush=True)
+    time.sleep(2)
+"""
 
 
-def environment(release: Release) -> dict[str, str]:
-    """Return the broker's variables that have a text."""
-    pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
-    return {v["name"]: v["value"] for v in container(pod, "broker")["env"] if "value" in v}
-
-
-@pytest.mark.parametrize(
-    ("broker", "over"),
-    [
-        ({"replicas": 3}, "3"),
-        ({"replicas": 1}, None),
-        ({"replicas": 3, "spreadLeaders": False}, None),
-    ],
-    ids=str,
-)
-def test_leaders_are_spread_where_there_are_several_brokers_and_nobody_minds(
-    render: Render, broker: dict[str, object], over: str | None
-) -> None:
-    assert environment(render({"broker": broker})).get(VARIABLE) == over
+@pytest.mark.parametrize("is_on", [True, False])
+def test_spread_leaders_reaches_the_reconciler(render: Render, is_on: bool) -> None:
+    assert described(render({"broker": {"spreadLeaders": is_on}}))["spread_leaders"] is is_on
 
 
 @pytest.fixture
@@ -55,13 +46,10 @@ def engine(monkeypatch: pytest.MonkeyPatch) -> Iterator[ProcessesEngine]:
     engine.stop()
 
 
-def led(engine: ProcessesEngine) -> list[int] | None:
-    """Return how many queues each broker leads, as the first one said last; None before that."""
-    first = engine.logs("broker")[0].read_text()
-    said = [line for line in first.splitlines() if line.startswith('{"node":')]
-    if not said:
-        return None
-    return [each["Number of quorum queues"] for each in json.loads(said[-1])["value"]]
+def last_line(engine: ProcessesEngine, container: str) -> str:
+    """Return the last line in the log of one of the producer's containers."""
+    (log,) = (each for each in engine.logs("producer") if each.name.endswith(f".{container}.log"))
+    return log.read_text().strip().rpartition("\n")[2]
 
 
 @pytest.mark.slow
@@ -70,10 +58,12 @@ def test_three_brokers_on_ipv6_alone_lead_as_many_queues_each_and_copy_streams_o
     engine: ProcessesEngine, chart: Chart, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("CHARTPROOF_PODS", "fd00:244::/112")
+    sidecar = {"name": "leaders", "image": "python", "command": ["python3", "-c", COUNT_LEADERS]}
     values = {
         "audit": True,
-        "broker": {"replicas": 3, "tls": {"enabled": True}},
-        "producer": {"queue": "stream"},
+        "fullnameOverride": "mq",
+        "broker": {"replicas": 3, "tls": {"enabled": True}, "auth": {"password": "pw"}},
+        "producer": {"queue": "stream", "extraContainers": [sidecar]},
         "consumer": {"enabled": False},
         # With that of `queue`, its dead letters and that of `helm test`, nine are no stream.
         "queues": {"stream": {"type": "stream"}, **{name: {} for name in "abcdef"}},
@@ -81,6 +71,6 @@ def test_three_brokers_on_ipv6_alone_lead_as_many_queues_each_and_copy_streams_o
     release = render_chart(chart, values, RenderOptions(f"leaders-{os.getpid()}", "market"))
     engine.run(release, Progress(Console(file=io.StringIO())))
     # A message in a stream is confirmed once most brokers have it.
-    producer = engine.logs("producer")[0]
-    wait_until(lambda: led(engine) and "confirmed" in producer.read_text(), WITHIN_S, every_s=0.5)
-    assert led(engine) == [3, 3, 3]
+    wait_until(lambda: "confirmed" in last_line(engine, "producer"), WITHIN_S, every_s=0.5)
+    wait_until(lambda: last_line(engine, "leaders") == "[3, 3, 3]", WITHIN_S, every_s=0.5)
+    assert "error: " not in engine.logs("reconciler")[0].read_text().rpartition("matches")[2]

@@ -25,8 +25,8 @@ def monitored(render: Render, **changes: Any) -> Release:
 
 
 def spec(release: Release, kind: str) -> dict[str, Any]:
-    """Return the spec of the one object of a kind."""
-    (manifest,) = release.of_kind(kind)
+    """Return the spec of the one object of a kind, apart from the reconciler's."""
+    (manifest,) = (each for each in release.of_kind(kind) if each.short_name != "reconciler")
     found: dict[str, Any] = manifest.body["spec"]
     return found
 
@@ -84,9 +84,10 @@ def test_alerts_ask_for_the_labels_that_the_monitors_bring(render: Render) -> No
     broker = f'namespace="default",service="{service.name}"'
     # https://prometheus-operator.dev: a PodMonitor's job is <namespace>/<name>.
     workers = f'job="default/{monitor.name}"'
+    reconciler = f'namespace="default",service="{release.get("Service", "reconciler").name}"'
     for alert in metrics.alerts(release):
-        is_about_workers = "workers_" in alert["expr"]
-        assert (workers if is_about_workers else broker) in alert["expr"]
+        matchers = workers if "workers_" in alert["expr"] else broker
+        assert (reconciler if "_reconciler_" in alert["expr"] else matchers) in alert["expr"]
 
 
 def test_alerts_may_ask_for_labels_that_other_monitors_bring(render: Render) -> None:

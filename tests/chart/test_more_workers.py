@@ -67,7 +67,7 @@ def test_a_null_takes_away_what_a_worker_would_have_taken_over(render: Render) -
 def test_a_worker_runs_without_the_one_of_its_role_and_can_be_off_itself(render: Render) -> None:
     alone = render({**MAILS, "consumer": {"enabled": False}})
     deployed = {manifest.short_name for manifest in alone.of_kind("Deployment")}
-    assert deployed == {"producer", "mails"}
+    assert deployed == {"producer", "mails", "reconciler"}
     off = render({"workers": {"mails": {"role": "consumer", "enabled": False}}})
     assert str(off).count("component: mails") == 0
 

@@ -10,6 +10,7 @@ import pytest
 from chartproof.kubernetes.selectors import matches
 from chartproof.release import Release
 from chartproof.render import ValuesError
+from tests.admin.pod import pod_spec, variables
 
 Render = Callable[..., Release]
 Labels = dict[str, str]
@@ -100,8 +101,11 @@ def test_those_who_look_at_the_release_reach_the_management_api(
     render: Render, tls: bool, port: int
 ) -> None:
     release = render({**CLOSED, "broker": {"tls": {"enabled": tls}}})
-    for name in ("test", "upgrade-guard"):
+    for name in ("reconciler", "doctor", "upgrade-guard"):
         assert port in reachable(release, name, "broker")
+    for name in ("await", "doctor"):
+        assert reachable(release, name, "reconciler") == {8080}
+    assert not reachable(release, "producer", "reconciler")
     assert port not in reachable(release, "producer", "broker")
 
 
@@ -278,7 +282,8 @@ def test_the_management_page_under_a_path_is_asked_for_there(render: Render) -> 
     assert "management.path_prefix = /rabbitmq" in text
     assert text.count("path: /rabbitmq/api/health/checks/ready-to-serve-clients") == 2
     assert ':15672/rabbitmq/"' in text
-    assert text.count(':15672/rabbitmq"') == 1
+    for name in ("reconciler", "doctor", "upgrade-guard", "rollback-guard"):
+        assert variables(pod_spec(release, name))["MANAGEMENT_URL"].endswith(":15672/rabbitmq")
     (rule,) = release.get("Ingress", "broker").body["spec"]["rules"]
     assert rule["http"]["paths"][0]["path"] == "/rabbitmq"
     (route,) = release.get("HTTPRoute", "broker").body["spec"]["rules"]

@@ -64,7 +64,9 @@ def test_pods_run_as_a_service_account_that_the_release_makes_or_the_values_name
     ]
     there = {each.get("name") or "default" for each in accounts if not each.get("create", True)}
     # A Job before an upgrade runs before the upgrade makes an account for it.
-    before = {job.name for job in release.of_kind("Job") if job.is_hook}
+    before = {
+        it.name for it in release.of_kind("Job") if "pre-" in it.annotations.get("helm.sh/hook", "")
+    }
     pods = {name: pod["serviceAccountName"] for name, pod in pod_specs(release)}
     assert {account for name, account in pods.items() if name not in before} <= made | there
     assert {pods[name] for name in before} <= {"default"}

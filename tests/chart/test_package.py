@@ -12,6 +12,7 @@ import yaml
 
 from chartproof.chart import Chart
 from chartproof.release import Release
+from tests.admin.pod import pod_spec
 from tests.support.tools import HELM3, HELM4, GoTool
 from tests.support.words import Words
 
@@ -26,9 +27,10 @@ def annotation(chart: Chart, name: str) -> object:
 def test_the_image_that_is_listed_is_the_one_that_is_rendered(
     chart: Chart, release: Release
 ) -> None:
-    pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
-    listed = annotation(chart, "images")
-    assert listed == [{"name": "rabbitmq", "image": pod["containers"][0]["image"]}]
+    assert annotation(chart, "images") == [
+        {"name": name, "image": pod_spec(release, pod)["containers"][0]["image"]}
+        for name, pod in [("rabbitmq", "broker"), ("python", "reconciler")]
+    ]
 
 
 def test_changes_are_of_kinds_that_artifact_hub_knows(chart: Chart) -> None:

@@ -72,7 +72,11 @@ def test_no_two_objects_have_one_name(parent: Release) -> None:
     assert [each for each, times in named.items() if times > 1] == []
     deployed = {manifest.name for manifest in parent.of_kind("Deployment")}
     assert deployed == {
-        *(f"release-name-{alias}-{role}" for alias in ALIASES for role in ("producer", "consumer")),
+        *(
+            f"release-name-{alias}-{role}"
+            for alias in ALIASES
+            for role in ("producer", "consumer", "reconciler")
+        ),
         "release-name-bills-clerk",
     }
 
@@ -106,10 +110,8 @@ def test_an_entry_of_a_map_is_taken_out_by_null(render: Render) -> None:
     """As a file of values does to what one before it has."""
     gone = {"queues": "a", "exchanges": "b", "policies": "c", "users": "d", "workers": "e"}
     values = {kind: {name: None} for kind, name in gone.items()}
-    without = render()
-    assert [each.name for each in render(values).manifests] == [
-        each.name for each in without.manifests
-    ]
+    pinned = {"broker": {"auth": {"password": "p", "workerPassword": "w", "erlangCookie": "c"}}}
+    assert str(render(values | pinned)) == str(render(pinned))
 
 
 def test_a_condition_turns_one_alias_off(chart: Chart, tmp_path: Path) -> None:

@@ -87,8 +87,9 @@ def test_a_budget_leaves_a_majority_and_can_be_left_out(render: Render) -> None:
 
 def test_services_are_reached_by_the_protocols_that_are_asked_for(render: Render) -> None:
     both = {"ipFamilyPolicy": "PreferDualStack", "ipFamilies": ["IPv6", "IPv4"]}
-    for service in render(broker(service=both)).of_kind("Service"):
-        assert both.items() <= service.body["spec"].items()
+    release = render(broker(service=both))
+    for name in ("broker", "broker-nodes"):
+        assert both.items() <= release.get("Service", name).body["spec"].items()
 
 
 def test_a_claim_that_is_there_serves_one_broker(render: Render) -> None:

@@ -13,7 +13,8 @@ import pytest
 from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import ValuesError
-from tests.chart.pods import container, helm_test_pod
+from tests.admin.pod import mounted, pod_spec, variables
+from tests.chart.pods import container, helm_test_pod, pod_specs
 
 Render = Callable[..., Release]
 Running = Callable[..., RenderOptions]
@@ -41,9 +42,10 @@ def running(render: Render) -> Callable[..., RenderOptions]:
     return upgrade
 
 
-def guard(release: Release) -> list[dict[str, Any]]:
-    """Return the guard's pod, or nothing."""
-    return [job.body["spec"]["template"]["spec"] for job in release.of_kind("Job")]
+def guard(release: Release, hook: str = "pre-upgrade") -> list[dict[str, Any]]:
+    """Return the pod of the upgrade guard or of another hook, or nothing."""
+    jobs = (job for job in release.of_kind("Job") if job.annotations["helm.sh/hook"] == hook)
+    return [job.body["spec"]["template"]["spec"] for job in jobs]
 
 
 def command(pod: dict[str, Any], name: str) -> list[str]:
@@ -51,23 +53,36 @@ def command(pod: dict[str, Any], name: str) -> list[str]:
     return words
 
 
-def test_the_guard_asks_the_running_brokers_as_their_administrator(release: Release) -> None:
-    (job,) = release.of_kind("Job")
-    assert job.body["metadata"]["annotations"]["helm.sh/hook"] == "pre-upgrade"
-    (pod,) = guard(release)
-    words = command(pod, "guard")
-    assert words[:2] == ["workers", "check-upgrade"]
+def test_release_without_workers_has_both_guards_and_a_test(render: Render) -> None:
+    release = render({"producer": {"enabled": False}, "consumer": {"enabled": False}})
+    (upgrade,), (rollback,) = guard(release), guard(release, "pre-rollback")
+    version = ["--version", release.chart.metadata["appVersion"]]
+    assert command(upgrade, "upgrade-guard")[3:] == ["check-upgrade", *version]
+    assert command(rollback, "upgrade-guard")[3:] == ["check-rollback", "--replicas", "1", *version]
     service = release.get("Service", "broker").name
-    assert words[words.index("--management") + 1] == f"http://{service}:15672"
-    assert words[words.index("--version") + 1] == release.chart.metadata["appVersion"]
-    (login,) = pod["volumes"]
-    assert login["secret"]["secretName"] == release.get("Secret", "broker").name
-    assert login["secret"]["optional"] is True
+    assert variables(upgrade)["MANAGEMENT_URL"] == f"http://{service}:15672"
+    assert command(pod_spec(release, "doctor"), "doctor")[3] == "doctor"
+    assert "helm test" in release.notes
 
 
-def test_the_guard_has_the_account_that_every_namespace_has(release: Release) -> None:
-    (pod,) = guard(release)
-    assert pod["serviceAccountName"] == "default"
+def test_guards_need_no_object_that_the_upgrade_creates(release: Release) -> None:
+    hooks = {each.name for each in release.of_kind("ConfigMap") if each.is_hook}
+    for pod in (*guard(release), *guard(release, "pre-rollback")):
+        code, secrets = pod["volumes"]
+        assert pod["serviceAccountName"] == "default"
+        assert code["configMap"]["name"] in hooks
+        assert all(source["secret"]["optional"] for source in secrets["projected"]["sources"])
+
+
+def test_cookie_is_mounted_only_by_brokers_reconciler_and_guards(release: Release) -> None:
+    holders = {name for name, pod in pod_specs(release) if "erlang-cookie" in str(pod)}
+    kinds = {re.sub(r"^release-name-rabbitmq-workers-|-\w{8}$", "", name) for name in holders}
+    assert kinds == {"broker", "reconciler", "upgrade-guard", "rollback-guard"}
+
+
+def test_only_one_reconciler_runs_at_a_time(release: Release) -> None:
+    spec = release.get("Deployment", "reconciler").body["spec"]
+    assert (spec["replicas"], spec["strategy"]) == (1, {"type": "Recreate"})
 
 
 @pytest.mark.parametrize(
@@ -82,41 +97,34 @@ def test_the_guard_knows_the_version_that_is_to_be(
     render: Render, image: dict[str, Any], upgrade_guard: dict[str, Any], version: str
 ) -> None:
     (pod,) = guard(render({"broker": {"image": image, "upgradeGuard": upgrade_guard}}))
-    words = command(pod, "guard")
-    assert words[words.index("--version") + 1] == version
+    assert command(pod, "upgrade-guard")[-2:] == ["--version", version]
 
 
 def test_the_guard_verifies_brokers_that_speak_tls(render: Render) -> None:
-    (pod,) = guard(render(TLS))
-    words = command(pod, "guard")
-    assert words[words.index("--management") + 1].startswith("https://")
-    assert words[words.index("--management") + 1].endswith(":15671")
-    (mount,) = (each for each in container(pod, "guard")["volumeMounts"] if "tls" in each["name"])
-    assert words[words.index("--ca") + 1] == f"{mount['mountPath']}/ca.crt"
-    assert mount["name"] in [volume["name"] for volume in pod["volumes"]]
+    release = render(TLS)
+    (pod,) = guard(release)
+    assert re.fullmatch(r"https://.*:15671", variables(pod)["MANAGEMENT_URL"])
+    assert "CERTIFICATE" in mounted(release, name="upgrade-guard")["ca.crt"]
 
 
 def test_the_guard_asks_brokers_that_an_upgrade_brings_tls_to_as_they_are(render: Render) -> None:
     service = json.dumps(render().get("Service", "broker").body)
     (pod,) = guard(render(TLS, options=RenderOptions(is_upgrade=True, objects=(service,))))
-    words = command(pod, "guard")
-    assert words[words.index("--management") + 1].startswith("http://")
-    assert "--ca" not in words
+    assert variables(pod)["MANAGEMENT_URL"].startswith("http://")
 
 
 def test_the_guard_logs_in_with_the_existing_secrets_keys(render: Render) -> None:
     auth = {"existingSecret": "mine", "secretKeys": {"username": "admin", "password": "word"}}
-    (pod,) = guard(render({"broker": {"auth": auth}}))
-    (login,) = pod["volumes"]
-    assert login["secret"]["secretName"] == "mine"
-    assert {item["path"]: item["key"] for item in login["secret"]["items"]} == {
-        "username": "admin",
-        "password": "word",
+    secrets = {"mine": {"admin": "name", "word": "pw"}}
+    assert mounted(render({"broker": {"auth": auth}}), secrets, "upgrade-guard") == {
+        "users/administrator/username": "name",
+        "users/administrator/password": "pw",
     }
 
 
 def test_brokers_that_keep_their_image_need_no_guard(render: Render, running: Running) -> None:
     assert guard(render(options=running(1))) == []
+    assert guard(render(options=running(1)), "pre-rollback"), "a later revision may change it"
     assert guard(render(options=running(1, image=IMAGE.replace("4.3.6", "4.2.10"))))
 
 
@@ -125,10 +133,6 @@ def test_brokers_that_keep_their_image_need_no_guard(render: Render, running: Ru
     [
         ({"broker": {"upgradeGuard": {"enabled": False}}}, "broker.upgradeGuard.enabled is false"),
         ({"broker": {"image": {"tag": "latest"}}}, "set broker.upgradeGuard.version"),
-        (
-            {"producer": {"enabled": False}, "consumer": {"enabled": False}},
-            "no worker is enabled",
-        ),
     ],
     ids=str,
 )

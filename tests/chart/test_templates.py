@@ -13,6 +13,7 @@ import pytest
 from chartproof.chart import Chart
 from chartproof.release import Release
 from chartproof.render import render as render_chart
+from chartproof.testing.masks import masked
 from chartproof.values import load_values
 from tests.support.charts import rendering_cases
 
@@ -82,8 +83,13 @@ def shape(body: Any) -> Any:
     return [shape(each) for each in body] if isinstance(body, list) else type(body)
 
 
-def test_what_is_rendered_once_is_rendered_earlier(chart: Chart) -> None:
-    """A case without masks leaves nothing to chance."""
+def test_two_renders_differ_only_in_masked_fields(chart: Chart) -> None:
     for case in rendering_cases(CHART):
-        first, second = (render_chart(chart, case.values, case.options) for _ in range(2))
-        assert case.masks or str(first) == str(second)
+        first, second = (
+            [
+                masked(each, case.masks)
+                for each in render_chart(chart, case.values, case.options).manifests
+            ]
+            for _ in range(2)
+        )
+        assert first == second

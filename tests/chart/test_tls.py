@@ -17,6 +17,7 @@ from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import ValuesError
 from chartproof.values import merge
+from tests.admin.pod import pod_spec
 from tests.chart.pods import container, helm_test_pod, pod_specs
 from tests.chart.refusals import faults
 from tests.chart.running import erlang
@@ -335,8 +336,9 @@ def test_whoever_verifies_the_broker_expects_the_name_of_its_certificate(render:
         for each in (container(pod, worker), pod["initContainers"][0]):
             env = {variable["name"]: variable.get("value") for variable in each["env"]}
             assert env["MQ_TLS_SERVER_NAME"] == "rabbit.example.com"
-    guard = release.get("Job", "upgrade-guard").body["spec"]["template"]["spec"]["containers"][0]
-    assert guard["command"][-2:] == ["--server-name", "rabbit.example.com"]
+    for name in ("reconciler", "doctor", "upgrade-guard", "rollback-guard"):
+        env = pod_spec(release, name)["containers"][0]["env"]
+        assert {"name": "MANAGEMENT_SERVER_NAME", "value": "rabbit.example.com"} in env
     endpoints = release.get("ServiceMonitor", "broker").body["spec"]["endpoints"]
     assert {each["tlsConfig"]["serverName"] for each in endpoints} == {"rabbit.example.com"}
 

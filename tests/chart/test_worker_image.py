@@ -61,4 +61,4 @@ def test_an_image_that_nodes_can_get_needs_no_advice(
 
 def test_hooks_do_not_need_the_default_image_if_no_worker_does(render_with: Render) -> None:
     images = {it["image"] for _, pod in pod_specs(render_with(CUSTOM)) for it in containers(pod)}
-    assert {image for image in images if "/library/rabbitmq:" not in image} == {"shop/orders:v1"}
+    assert {image for image in images if "/library/" not in image} == {"shop/orders:v1"}

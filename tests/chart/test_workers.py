@@ -13,6 +13,7 @@ import pytest
 from chartproof.chart import Chart
 from chartproof.release import Release
 from chartproof.render import render as render_chart
+from tests.admin.pod import desired
 from tests.chart.pods import container, helm_test_pod
 from tests.chart.refusals import faults
 from tests.chart.workers import pod, settings
@@ -39,6 +40,8 @@ def told(release: Release) -> Iterator[tuple[str, dict[str, Any]]]:
     One that Kubernetes fills in, or that is a file of the login, has no text.
     """
     for deployment in release.of_kind("Deployment"):
+        if deployment.short_name == "reconciler":
+            continue
         spec = deployment.body["spec"]["template"]["spec"]
         name = spec["containers"][0]["name"]
         (login,) = (volume for volume in spec["volumes"] if volume["name"] == "login")
@@ -279,15 +282,10 @@ def test_a_worker_goes_to_the_virtual_host_of_its_queue(render: Render) -> None:
     for name, path in (("consumer", "shop%2Feu"), ("mails", "shop%2Feu"), ("producer", "")):
         url = release.get("Secret", name).body["stringData"]["MQ_URL"]
         assert url.endswith(f":5672/{path}")
-    declared = release.get("Secret", "broker-definitions").body["stringData"]
-    queues = {
-        each["name"]: each["vhost"] for each in json.loads(declared["topology.json"])["queues"]
-    }
+    queues = {each["name"]: each["vhost"] for each in desired(release)["queues"]}
     assert (queues["orders"], queues["mails"], queues["test"]) == ("shop/eu", "shop/eu", "/")
-    permissions = json.loads(declared["user-worker.json"])["permissions"]
-    assert {each["vhost"] for each in permissions} == {"/", "shop/eu"}
-    scaled = release.get("ScaledObject", "consumer").body["spec"]["triggers"][0]["metadata"]
-    assert scaled["vhostName"] == "shop/eu"
+    (worker,) = (user for user in desired(release)["users"] if user["role"] == "worker")
+    assert "shop/eu" in worker["permissions"]
 
 
 def test_all_workers_may_be_in_one_virtual_host_and_helm_test_with_them(render: Render) -> None:

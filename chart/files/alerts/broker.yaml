@@ -130,14 +130,14 @@
   summary: Messages were dead-lettered
   description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
 - alert: RabbitMQDrift
-  to: broker
+  to: reconciler
   expr: sum(rabbitmq_reconciler_drift{$reconciler}) > 0
   for: 10m
   severity: warning
   summary: The broker doesn't match the values
   description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
 - alert: RabbitMQReconcilerMissing
-  to: broker
+  to: reconciler
   expr: absent(rabbitmq_reconciler_drift{$reconciler})
   for: 10m
   severity: warning

@@ -22,6 +22,7 @@
 {{- $subjects := dict
       "broker" .Values.broker.enabled
       "queues" (and .Values.broker.enabled .Values.monitoring.serviceMonitor.detailed.enabled)
+      "reconciler" (and .Values.broker.enabled (or .Values.monitoring.serviceMonitor.enabled $rule.selectors.reconciler))
       "workers" .facts.workers
       "constant workers" $absent -}}
 apiVersion: monitoring.coreos.com/v1

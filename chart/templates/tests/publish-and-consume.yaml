@@ -11,7 +11,7 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict
         "root" .
         "component" "test"
-        "name" (include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "test" "content" $spec))
+        "name" (include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "test" "content" (print $spec $values.podLabels $values.podAnnotations)))
         "labels" $values.podLabels
         "annotations" (merge $hook $values.podAnnotations)) | nindent 2 }}
 spec:

@@ -6,7 +6,7 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   role                producer or consumer
   values              its values, merged over `producer` or `consumer`
   queue, vhost        its queue; vhost is empty if the external broker's URL sets it
-  user                its key in `.facts.users`; empty if its own Secret has the login
+  user                its key in `.facts.users`
   image, pullPolicy   its container image
   isJob               whether it stops when its source ends
   resume              where a producer stores its checkpoint: pod, volume or empty

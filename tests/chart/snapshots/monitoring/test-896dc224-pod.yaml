@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-a3cc660b
+  name: release-name-rabbitmq-workers-test-896dc224
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -48,13 +48,10 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - secretRef:
-            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -72,8 +69,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -109,13 +106,10 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - secretRef:
-            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -133,8 +127,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -168,13 +162,10 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - secretRef:
-            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -192,8 +183,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -210,19 +201,28 @@ spec:
       projected:
         sources:
           - secret:
-              name: producer-environment
+              name: release-name-rabbitmq-workers-producer
               items:
                 - key: MQ_URL
                   path: MQ_URL
-                - key: MQ_USERNAME
+          - secret:
+              name: broker-credentials
+              items:
+                - key: worker-username
                   path: MQ_USERNAME
-                - key: MQ_PASSWORD
-                  path: MQ_PASSWORD
               optional: true
-    - name: code
-      configMap:
-        name: sources
+          - secret:
+              name: broker-credentials
+              items:
+                - key: worker-password
+                  path: MQ_PASSWORD
+    - name: broker-tls
+      projected:
+        sources:
+          - secret:
+              name: release-name-rabbitmq-workers-broker-tls
+              items:
+                - key: ca.crt
+                  path: ca.crt
     - name: temporary
-      emptyDir: {}
-    - name: resume
       emptyDir: {}

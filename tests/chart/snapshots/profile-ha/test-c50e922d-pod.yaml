@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-1c044353
+  name: release-name-rabbitmq-workers-test-c50e922d
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -48,8 +48,8 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_SERVER_NAME
-          value: rabbitmq.example.com
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -69,6 +69,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -104,8 +106,8 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_SERVER_NAME
-          value: rabbitmq.example.com
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -125,6 +127,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -158,8 +162,8 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_SERVER_NAME
-          value: rabbitmq.example.com
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -179,6 +183,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -199,16 +205,13 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
+    - name: broker-tls
+      projected:
+        sources:
           - secret:
-              name: broker-credentials
+              name: release-name-rabbitmq-workers-broker-tls
               items:
-                - key: worker-username
-                  path: MQ_USERNAME
-              optional: true
-          - secret:
-              name: broker-credentials
-              items:
-                - key: worker-password
-                  path: MQ_PASSWORD
+                - key: ca.crt
+                  path: ca.crt
     - name: temporary
       emptyDir: {}

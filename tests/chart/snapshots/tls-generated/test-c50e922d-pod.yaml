@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-b0235472
+  name: release-name-rabbitmq-workers-test-c50e922d
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -48,6 +48,8 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -67,6 +69,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -102,6 +106,8 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -121,6 +127,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -154,6 +162,8 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -173,6 +183,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -189,9 +201,17 @@ spec:
       projected:
         sources:
           - secret:
-              name: rabbitmq
+              name: release-name-rabbitmq-workers-producer
               items:
                 - key: MQ_URL
                   path: MQ_URL
+    - name: broker-tls
+      projected:
+        sources:
+          - secret:
+              name: release-name-rabbitmq-workers-broker-tls
+              items:
+                - key: ca.crt
+                  path: ca.crt
     - name: temporary
       emptyDir: {}

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-7e006642
+  name: release-name-rabbitmq-workers-test-616d9614
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -48,6 +48,12 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -67,6 +73,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -102,6 +110,12 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -121,6 +135,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -154,6 +170,12 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -173,6 +195,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -193,5 +217,20 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
+    - name: broker-tls
+      projected:
+        sources:
+          - secret:
+              name: release-name-rabbitmq-workers-broker-tls
+              items:
+                - key: ca.crt
+                  path: ca.crt
+          - secret:
+              name: release-name-rabbitmq-workers-broker-client-tls
+              items:
+                - key: tls.crt
+                  path: tls.crt
+                - key: tls.key
+                  path: tls.key
     - name: temporary
       emptyDir: {}

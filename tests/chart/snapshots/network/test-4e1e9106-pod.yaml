@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-7e006642
+  name: release-name-rabbitmq-workers-test-4e1e9106
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -193,5 +193,16 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
+          - secret:
+              name: broker-credentials
+              items:
+                - key: worker-username
+                  path: MQ_USERNAME
+              optional: true
+          - secret:
+              name: broker-credentials
+              items:
+                - key: worker-password
+                  path: MQ_PASSWORD
     - name: temporary
       emptyDir: {}

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-7e006642
+  name: release-name-rabbitmq-workers-test-990505f3
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -189,7 +189,7 @@ spec:
       projected:
         sources:
           - secret:
-              name: release-name-rabbitmq-workers-producer
+              name: rabbitmq
               items:
                 - key: MQ_URL
                   path: MQ_URL

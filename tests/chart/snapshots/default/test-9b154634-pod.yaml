@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-7e006642
+  name: release-name-rabbitmq-workers-test-9b154634
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation

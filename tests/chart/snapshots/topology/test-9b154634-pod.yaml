@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-766c4eba
+  name: release-name-rabbitmq-workers-test-9b154634
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -48,8 +48,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -69,8 +67,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -106,8 +102,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -127,8 +121,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -162,8 +154,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -183,8 +173,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -205,13 +193,5 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
-    - name: broker-tls
-      projected:
-        sources:
-          - secret:
-              name: release-name-rabbitmq-workers-broker-tls
-              items:
-                - key: ca.crt
-                  path: ca.crt
     - name: temporary
       emptyDir: {}

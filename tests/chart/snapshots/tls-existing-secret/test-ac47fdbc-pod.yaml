@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-b179b7fb
+  name: release-name-rabbitmq-workers-test-ac47fdbc
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -48,12 +48,8 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
+        - name: MQ_TLS_SERVER_NAME
+          value: rabbitmq.example.com
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -73,8 +69,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -110,12 +104,8 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
+        - name: MQ_TLS_SERVER_NAME
+          value: rabbitmq.example.com
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -135,8 +125,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -170,12 +158,8 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
+        - name: MQ_TLS_SERVER_NAME
+          value: rabbitmq.example.com
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -195,8 +179,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -228,20 +210,5 @@ spec:
               items:
                 - key: worker-password
                   path: MQ_PASSWORD
-    - name: broker-tls
-      projected:
-        sources:
-          - secret:
-              name: brokers-certificate
-              items:
-                - key: authority.pem
-                  path: ca.crt
-          - secret:
-              name: workers-certificate
-              items:
-                - key: cert.pem
-                  path: tls.crt
-                - key: key.pem
-                  path: tls.key
     - name: temporary
       emptyDir: {}

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-ce0995e9
+  name: release-name-rabbitmq-workers-test-e1f76fd6
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -48,6 +48,12 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -67,6 +73,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -102,6 +110,12 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -121,6 +135,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -154,6 +170,12 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -173,11 +195,15 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
   securityContext:
+    runAsGroup: 10001
     runAsNonRoot: true
+    runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
   serviceAccountName: release-name-rabbitmq-workers-producer
@@ -191,5 +217,31 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
+          - secret:
+              name: broker-credentials
+              items:
+                - key: worker-username
+                  path: MQ_USERNAME
+              optional: true
+          - secret:
+              name: broker-credentials
+              items:
+                - key: worker-password
+                  path: MQ_PASSWORD
+    - name: broker-tls
+      projected:
+        sources:
+          - secret:
+              name: brokers-certificate
+              items:
+                - key: authority.pem
+                  path: ca.crt
+          - secret:
+              name: workers-certificate
+              items:
+                - key: cert.pem
+                  path: tls.crt
+                - key: key.pem
+                  path: tls.key
     - name: temporary
       emptyDir: {}
