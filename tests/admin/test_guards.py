@@ -11,7 +11,7 @@ import pytest
 from admin.cli import main
 from tests.apps.management import answers_of, serving
 from tests.support.broker import Broker
-from tests.support.certificates import Authority
+from tests.support.certificates import Authority, be_strict_like_python_3_13
 
 KHEPRI = ("khepri_db", "enabled", "stable")
 Guard = Callable[..., tuple[int, str]]
@@ -106,6 +106,7 @@ def test_certificate_is_verified_against_the_ca_and_server_name(
     guard: Guard, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     authority = Authority(tmp_path / "own")
+    be_strict_like_python_3_13(monkeypatch)
     with serving(older("4.2.10"), authority.issue("rabbit.example.com")) as url:
         assert "certificate verify failed" in guard(url, "4.3.6")[1]
         shutil.copy(authority.ca, tmp_path)

@@ -20,7 +20,12 @@ def queue(name: str, **arguments: object) -> Body:
 
 
 def policy(name: str, **definition: object) -> Body:
-    fields = {"pattern": f"^{name}$", "apply-to": "all", "priority": 0, "definition": definition}
+    fields = {
+        "pattern": f"^{name}$",
+        "apply-to": "classic_queues",
+        "priority": 0,
+        "definition": definition,
+    }
     return {"kind": "policy", "vhost": "/", "name": name, **fields}
 
 

@@ -47,11 +47,12 @@ def test_every_password_change_arrives_and_keeps_connections(deployment: Deploym
         connection.channel()
 
 
-@pytest.mark.parametrize("password", ["a\x01b\x1b", 'q"\\ #\t', "ü€𝄞", "$(x) @password@"])
-def test_administrator_password_may_have_any_character(
-    deployment: Deployment, password: str
-) -> None:
-    deployment.upgrade(auth(password=password))
+@pytest.mark.parametrize(
+    "password", ["a\x01b\x1b", 'q"\\ #\t', "ü€𝄞", "$(x) @password@", "a\x7fb", "a\x85\x9b\u2028b"]
+)
+def test_password_may_have_any_character(deployment: Deployment, password: str) -> None:
+    deployment.upgrade(auth(password=password) | app(password))
+    assert deployment.broker.accepts("app", password)
     assert deployment.broker.answer_to("admin", password, "users")[0] == 200
 
 
@@ -160,6 +161,71 @@ def test_leftover_retry_queue_still_returns_its_messages(deployment: Deployment)
     deployment.upgrade({})
     deployment.publish("mails.retry")
     wait_until(lambda: deployment.depth("mails") == 1)
+
+
+def test_leftover_keeps_its_route_through_a_shared_dead_letter_exchange(
+    deployment: Deployment,
+) -> None:
+    def values(*names: str) -> Values:
+        return {
+            "exchanges": {"dlx": {}},
+            "queues": {it: {"deadLetter": {"exchange": "dlx", "routingKey": it}} for it in names},
+            "bindings": [
+                {"source": "dlx", "destination": "test", "routingKey": it} for it in names
+            ],
+        }
+
+    deployment.upgrade(values("a", "b"))
+    deployment.upgrade(values("b"))
+    assert deployment.bindings("dlx") == {("test", "a"), ("test", "b")}
+
+
+def test_leftover_keeps_what_protected_it_in_a_removed_policy(deployment: Deployment) -> None:
+    safe = {"pattern": "^jo", "priority": 3, "definition": {"delivery-limit": -1, "max-length": 9}}
+    deployment.upgrade({"queues": {"jobs": {"deliveryLimit": 5}}, "policies": {"safe": safe}})
+    deployment.upgrade({})
+    assert (deployment.policy("safe"), deployment.policy("jobs")) == (None, {"delivery-limit": -1})
+    applied = deployment.pod.reconciler.applied
+    deployment.pod.reconcile()
+    assert deployment.pod.reconciler.applied == applied
+
+
+@pytest.mark.parametrize(
+    "queue",
+    [{"type": "classic", "maxLength": 9}, {"maxLength": 9}, {"type": "stream", "maxAge": "9D"}],
+)
+def test_leftover_does_not_fall_to_a_broader_policy(deployment: Deployment, queue: Values) -> None:
+    broad = {"policies": {"all": {"pattern": "^au", "definition": {"max-length-bytes": 1}}}}
+    deployment.upgrade(broad | {"queues": {"audit": queue}})
+    deployment.upgrade(broad)
+    policy = deployment.policy("audit")
+    assert policy
+    assert not policy.keys() & {"max-length", "max-age"}
+    wait_until(
+        lambda: deployment.get("queues", "/", "audit").get("effective_policy_definition") == policy,
+        20,
+    )
+
+
+def test_changed_exchange_type_is_refused_and_keeps_the_old_bindings(
+    deployment: Deployment,
+) -> None:
+    def values(type_: str, key: str) -> Values:
+        binding = {"source": "shop", "destination": "test", "routingKey": key}
+        return {"exchanges": {"shop": {"type": type_}}, "bindings": [binding]}
+
+    deployment.upgrade(values("direct", "order.placed"))
+    assert subjects(deployment.attempt(values("topic", "order.*")), REFUSED) == ["exchange shop"]
+    assert ("test", "order.placed") in deployment.bindings("shop")
+
+
+def test_refused_dead_letter_queue_keeps_the_old_route(deployment: Deployment) -> None:
+    deployment.upgrade({"queues": {"a": {"deadLetter": {"queue": "test"}}}})
+    deployment.send("PUT", "vhost-limits", "/", "max-queues", value=1)
+    findings = deployment.attempt({"queues": {"a": {"deadLetter": {"enabled": True}}}})
+    deployment.send("DELETE", "vhost-limits", "/", "max-queues")
+    assert subjects(findings, REFUSED) == ["queue a.dead"]
+    assert (deployment.policy("a") or {})["dead-letter-routing-key"] == "test"
 
 
 def test_queue_back_in_the_values_gets_its_limits_back(deployment: Deployment) -> None:
@@ -286,6 +352,36 @@ def test_renamed_user_with_stubborn_clients_is_deleted_after_the_handover(
         connection.process_data_events(30)
 
 
+def test_second_rename_in_a_secret_has_a_handover_too(
+    deployment: Deployment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def rename(username: str, now: float) -> None:
+        monkeypatch.setattr(reconciler, "monotonic", lambda: now)
+        deployment.pod.mount(mounted(release, {"crm": {"username": username, "password": "pw"}}))
+        deployment.pod.reconcile()
+
+    release = deployment.render(
+        {"users": {"crm": {"existingSecret": "crm", "permissions": READER}}}
+    )
+    deployment.pod.deploy(release)
+    for username in ("blue", "green", "blue"):
+        rename(username, now=0)
+    with deployment.broker.connection("blue", "pw"):
+        rename("green", now=3600)
+        assert deployment.broker.accepts("blue", "pw")
+
+
+def test_user_stays_while_the_secret_of_a_possible_successor_is_missing(
+    deployment: Deployment,
+) -> None:
+    deployment.upgrade(app())
+    findings = deployment.attempt(
+        {"users": {"shop": {"username": "app", "existingSecret": "later"}}}
+    )
+    assert subjects(findings, WAITING) == ["users.shop", "user app"]
+    assert deployment.broker.accepts("app", "one")
+
+
 def test_renamed_administrator_replaces_the_old_one(deployment: Deployment) -> None:
     deployment.upgrade(auth(username="root"))
     assert deployment.broker.answer_to("root", AUTH["password"], "users")[0] == 200
@@ -381,6 +477,13 @@ def test_broker_of_chart_0_2_is_adopted_through_the_administrator(deployment: De
     assert deployment.broker.accepts("app", "one"), "the values never named it, so it isn't ours"
 
 
+def test_idle_workers_user_loses_the_wide_permissions_of_chart_0_2(deployment: Deployment) -> None:
+    deployment.send("PUT", "permissions", "/", "worker", **EVERYTHING)
+    deployment.send("DELETE", "global-parameters", OWNED)
+    deployment.upgrade({"producer": {"enabled": False}, "consumer": {"enabled": False}})
+    assert deployment.get("permissions", "/", "worker")["read"] == "^$"
+
+
 def test_new_cookie_works_before_the_broker_restarts(deployment: Deployment) -> None:
     deployment.upgrade(auth(erlangCookie="ANOTHER-COOKIE-OF-ENOUGH-CHARACTERS"))
     with pytest.raises(LoginError, match=f"{RECONCILER_USER} and admin"):
@@ -414,11 +517,29 @@ def test_imported_definitions_join_the_values_and_override_nothing(deployment: D
     assert "letters" in {each["name"] for each in deployment.get("definitions")["queues"]}
 
 
+def test_old_export_brings_back_no_removed_user_or_limit(deployment: Deployment) -> None:
+    deployment.upgrade(app("leaked") | {"queues": {"audit": {"messageTtl": 1}}})
+    secrets = {"export": {"definitions.json": json.dumps(deployment.get("definitions"))}}
+    values = {"broker": {"definitions": {"existingSecret": "export"}}}
+    deployment.upgrade(values | app("new") | {"queues": {"audit": {"messageTtl": 9}}}, secrets)
+    assert deployment.broker.accepts("app", "new")
+    deployment.upgrade(values | {"queues": {"audit": {}}}, secrets)
+    assert (deployment.get("users", "app"), deployment.policy("audit")) == (None, None)
+
+
+def test_imported_settings_of_a_vhost_in_the_values_arrive(deployment: Deployment) -> None:
+    exported = {"vhosts": [{"name": "v", "metadata": {"default_queue_type": "quorum"}}]}
+    values = {"vhosts": ["v"], "broker": {"definitions": {"existingSecret": "export"}}}
+    deployment.upgrade(values, {"export": {"definitions.json": json.dumps(exported)}})
+    assert deployment.get("vhosts", "v")["default_queue_type"] == "quorum"
+
+
 @pytest.mark.parametrize(
     ("text", "reason"),
     [
         ("{", "is not JSON: line 1"),
         ("[]", "holds no valid definitions"),
+        (json.dumps({"users": [{"name": "u", "password_hash": "s3cret!", "tags": []}]}), '"***"'),
         (json.dumps({"policies": [{"name": "p", "vhost": "/", **BAD_POLICY}]}), "not recognised"),
     ],
 )

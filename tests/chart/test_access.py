@@ -176,7 +176,8 @@ def test_workers_user_in_release_without_workers_reads_nothing(chart: Chart) -> 
     values = {"producer": {"enabled": False}, "consumer": {"enabled": False}}
     auth = {"broker": {"auth": {"password": "admin"}}}
     with ChartBroker(render_chart(chart, values | auth)) as broker:
-        assert broker.answer_to("admin", "admin", "users/worker/permissions") == (200, [])
+        nothing = {"user": "worker", "vhost": "/", "configure": "^$", "write": "^$", "read": "^$"}
+        assert broker.answer_to("admin", "admin", "users/worker/permissions") == (200, [nothing])
 
 
 def test_dead_letter_exchange_with_other_bindings_still_gets_the_copies(render: Render) -> None:

@@ -285,7 +285,9 @@ def test_a_worker_goes_to_the_virtual_host_of_its_queue(render: Render) -> None:
     queues = {each["name"]: each["vhost"] for each in desired(release)["queues"]}
     assert (queues["orders"], queues["mails"], queues["test"]) == ("shop/eu", "shop/eu", "/")
     (worker,) = (user for user in desired(release)["users"] if user["role"] == "worker")
-    assert "shop/eu" in worker["permissions"]
+    assert worker["permissions"].keys() == {"/", "shop/eu"}
+    scaled = release.get("ScaledObject", "consumer").body["spec"]["triggers"][0]["metadata"]
+    assert scaled["vhostName"] == "shop/eu"
 
 
 def test_all_workers_may_be_in_one_virtual_host_and_helm_test_with_them(render: Render) -> None:

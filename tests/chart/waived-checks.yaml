@@ -52,3 +52,11 @@
 - check: horizontalpodautoscaler-replicas
   says: HPA few replicas
   reason: One worker is enough for a quiet queue; `autoscaling.minReplicas` can ask for more.
+- check: deployment-replicas
+  says: Deployment few replicas
+  about: [reconciler]
+  reason: Two reconcilers would undo each other's changes. Messages flow while it is away.
+- check: deployment-strategy
+  says: Deployment update strategy
+  about: [reconciler]
+  reason: In a rolling update, the old and the new reconciler would undo each other's changes.

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import ssl
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from typing import Any
 
+import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -57,6 +60,18 @@ class Authority:
             .not_valid_before(now - timedelta(minutes=5))
             .not_valid_after(now + valid)
         )
+
+
+def be_strict_like_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give new TLS contexts the default under which a CA like ours, without key usage, fails."""
+    create = ssl.create_default_context
+
+    def strict(*arguments: Any, **keywords: Any) -> ssl.SSLContext:
+        context = create(*arguments, **keywords)
+        context.verify_flags |= ssl.VERIFY_X509_STRICT
+        return context
+
+    monkeypatch.setattr(ssl, "create_default_context", strict)
 
 
 def pem(certificate: x509.Certificate) -> bytes:

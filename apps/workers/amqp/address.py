@@ -128,6 +128,8 @@ class TlsFiles:
     def context(self) -> ssl.SSLContext:
         """Build a context from the current files, which may be rotated. Raises OSError."""
         context = ssl.create_default_context(cafile=self.ca)
+        # Python 3.13 turns this on, and then refuses a CA from a plain `openssl req -x509`.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if self.cert:
             context.load_cert_chain(self.cert, self.key)
         return context

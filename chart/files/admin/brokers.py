@@ -29,7 +29,8 @@ class Broker:
     version: str = ""
     members: list[str] = field(default_factory=list)
     members_down: list[str] = field(default_factory=list)
-    alarms: list[str] = field(default_factory=list)
+    alarms: list[str] | None = None
+    """None without statistics: just after a start, or if their collector is off."""
     certificate_days: int | None = None
     """Whole days until its certificate expires; None without TLS."""
     missing_plugins: list[str] = field(default_factory=list)
@@ -55,15 +56,17 @@ def _read_broker(settings: Settings, release: Release, pod: str, host: str) -> B
         nodes = read_nodes(api)
     (own,) = (node for node in nodes if node.name == overview["node"])
     expiry = api.certificate_expiry
+    has_statistics = bool(own.applications)
+    missing_plugins = [name for name in release.plugins if name not in own.applications]
     return Broker(
         pod,
         host,
         version=overview["rabbitmq_version"],
         members=sorted(node.name for node in nodes),
         members_down=[node.name for node in nodes if not node.running],
-        alarms=list(own.alarms),
+        alarms=list(own.alarms) if has_statistics else None,
         certificate_days=None if expiry is None else int((expiry - time()) // DAY),
-        missing_plugins=[name for name in release.plugins if name not in own.applications],
+        missing_plugins=missing_plugins if has_statistics else [],
         open_ports=[port for port in release.closed_ports if _is_open(host, port)],
     )
 
@@ -92,7 +95,11 @@ def broker_findings(broker: Broker, release: Release) -> Iterator[Finding]:
     if broker.members_down:
         step = f"Check their pods and the network: {release.kubectl('get', 'pods')}"
         yield error("members", f"it can't reach {', '.join(broker.members_down)}", step)
-    for alarm in broker.alarms:
+    if broker.alarms is None:
+        message = "it has no statistics, so alarms, plugins and message counts are unknown"
+        step = "Try again in a moment, or turn on the metrics collector in broker.extraConfig."
+        yield Finding("warning", "statistics", broker.pod, message, step)
+    for alarm in broker.alarms or []:
         value = "broker.resources.limits.memory" if alarm == "memory" else "broker.persistence.size"
         step = f"Consume or purge the longest queues, or raise {value}."
         yield error("alarm", f"a {alarm} alarm blocks all publishers", step)

@@ -8,6 +8,7 @@ from http import HTTPStatus
 from admin.actual import IMPORTED
 from admin.definitions import Body, Key, key_of
 from admin.errors import ApiError
+from admin.imports import without_passwords
 from admin.management import Management, path
 from admin.plan import Change, changed_fields
 
@@ -30,8 +31,7 @@ def apply(api: Management, change: Change) -> None:
         fields = {name: change.new[name] for name in ("routing_key", "arguments")}
         api.request("POST", _bindings_path(change.new), fields)
     elif change.key.kind == "import":
-        api.request("POST", "definitions", change.new["definitions"])
-        api.request("PUT", _path(change.key), {"value": change.new["checksum"]})
+        _import(api, change.key, change.new)
     else:
         fields = {name: value for name, value in change.new.items() if name not in NOT_SENT}
         api.request("PUT", _path(change.key), fields)
@@ -52,6 +52,14 @@ def _describe_field(change: Change, name: str) -> str:
     if name == "password":
         return "new password"
     return f"{name} {json.dumps(change.old[name])} is now {json.dumps(change.new[name])}"
+
+
+def _import(api: Management, key: Key, body: Body) -> None:
+    try:
+        api.request("POST", "definitions", body["definitions"])
+    except ApiError as error:
+        raise ApiError(error.status, without_passwords(str(error), body)) from None
+    api.request("PUT", _path(key), {"value": body["checksum"]})
 
 
 def _delete(api: Management, key: Key, body: Body) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
@@ -17,6 +18,8 @@ SECTIONS = {
     "permissions": "permission",
 }
 """The sections of a definitions file that the chart manages, and the kind of their objects."""
+EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
+"""The patterns of a permission without limits."""
 BINDING_FIELDS = ("source", "destination_type", "destination", "routing_key")
 
 
@@ -70,3 +73,11 @@ def of_kind(definitions: Definitions, kind: str) -> Iterator[tuple[Key, Body]]:
 def queue_type(queue: Body) -> str:
     """Return quorum, classic or stream. Old brokers export only the argument."""
     return str(queue.get("type") or queue["arguments"].get("x-queue-type", "classic"))
+
+
+def matches(pattern: str, name: str) -> bool:
+    """Match as RabbitMQ does. A pattern that Python can't read may have meant any name."""
+    try:
+        return re.search(pattern or "^$", name) is not None
+    except re.error:
+        return True

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 
-from admin.definitions import Body, Definitions, Key
+from admin import imports
+from admin.definitions import Body, Definitions, Key, matches
 from admin.plan import Change
 from admin.settings import RECONCILER_USER
 
@@ -27,7 +27,7 @@ def admits_clients(change: Change) -> bool:
     """Return whether a change lets new clients in, so that the topology has to be there first."""
     kind, _, name = change.key
     if kind == "import":
-        return name == "users"
+        return change.key == imports.USERS
     return change.action == "create" and kind in ACCESS and name != RECONCILER_USER
 
 
@@ -50,8 +50,8 @@ def _references(change: Change) -> Iterator[Key]:
             yield Key("exchange", vhost, str(exchange))
         else:
             yield Key("queue", vhost, str(definition.get("dead-letter-routing-key")))
-    elif change.key == Key("import", "", "users"):
-        yield Key("import", "", "topology")
+    elif change.key == imports.USERS:
+        yield imports.TOPOLOGY
 
 
 def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
@@ -59,8 +59,7 @@ def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
     kinds = (other.key.kind, change.key.kind)
     is_same_vhost = other.key.vhost == change.key.vhost
     if change.action == "update":
-        # Workers keep their old queue while the new one can't be declared.
-        return kinds == ("queue", "permission") and is_same_vhost and _gains(change, other.key.name)
+        return is_same_vhost and _switches_to(change, other)
     if kinds == ("binding", "binding"):
         ends = ("source", "destination")
         return is_same_vhost and any(other.new[end] == change.old[end] for end in ends)
@@ -72,8 +71,16 @@ def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
     return other.key.kind in ACCESS and change.key.kind == "user" and other.action == "create"
 
 
-def _gains(permission: Change, queue: str) -> bool:
-    return _matches(permission.new["read"], queue) and not _matches(permission.old["read"], queue)
+def _switches_to(update: Change, other: Change) -> bool:
+    """Return whether an update moves workers or dead letters to something that isn't there yet."""
+    kinds = (update.key.kind, other.key.kind)
+    if kinds == ("permission", "queue"):
+        queue = other.key.name
+        return matches(update.new["read"], queue) and not matches(update.old["read"], queue)
+    if kinds == ("policy", "binding"):
+        old, new = (it["definition"].get("dead-letter-exchange") for it in (update.old, update.new))
+        return bool(new != old and new == other.new["source"])
+    return False
 
 
 def _policies_overlap(new: Body, old: Body, actual: Definitions) -> bool:
@@ -82,15 +89,7 @@ def _policies_overlap(new: Body, old: Body, actual: Definitions) -> bool:
     if not new["definition"].keys() & old["definition"].keys():
         return False
     return any(
-        _matches(old["pattern"], key.name) and _matches(new["pattern"], key.name)
+        matches(old["pattern"], key.name) and matches(new["pattern"], key.name)
         for key in actual
         if key.kind in ("queue", "exchange") and key.vhost == old["vhost"]
     )
-
-
-def _matches(pattern: str, name: str) -> bool:
-    """Match as RabbitMQ does. A pattern that Python can't read may have meant any name."""
-    try:
-        return re.search(pattern or "^$", name) is not None
-    except re.error:
-        return True

@@ -7,16 +7,12 @@ import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from admin.actual import PARAMETER_PREFIX
-from admin.definitions import SECTIONS, Body, Key, index, key_of
+from admin import imports
+from admin.definitions import Body, Key, index
 from admin.errors import InputError
 from admin.findings import REFUSED, WAITING, Finding
 from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Settings
 
-IMPORT_ROLE = "broker.definitions"
-IMPORTED_LAST = ("users", "permissions", "topic_permissions", "parameters")
-"""Sections that wait for the chart's users. Parameters start shovels, which publish."""
-EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 SHORTEST_COOKIE = 16
 
 
@@ -28,8 +24,6 @@ class Desired:
     """Users, their permissions and imports also have a `role`."""
     unknown_roles: set[str] = field(default_factory=set)
     """Roles whose Secret is missing or unusable. Their objects stay as they are."""
-    imported: set[Key] = field(default_factory=set)
-    """Objects in broker.definitions. They are not the chart's to remove."""
     findings: list[Finding] = field(default_factory=list)
 
 
@@ -117,49 +111,15 @@ def _cookie_warnings(settings: Settings) -> Iterator[Finding]:
 
 
 def _add_import(desired: Desired, secret: str, text: bytes) -> None:
+    role = imports.ROLE
     if not text:
         message = f"the Secret {secret} is missing, or its key is missing or empty"
         step = "Create it. The import follows within two minutes."
-        _set_unknown(desired, IMPORT_ROLE, Finding("error", WAITING, IMPORT_ROLE, message, step))
+        _set_unknown(desired, role, Finding("error", WAITING, role, message, step))
         return
     try:
-        document = _without_chart_objects(json.loads(text), desired)
-        desired.imported = set(index(document))
-    except (ValueError, KeyError, TypeError, AttributeError) as error:
-        message = f"the Secret {secret} holds no valid definitions ({type(error).__name__})"
-        if isinstance(error, json.JSONDecodeError):
-            message = f"the Secret {secret} is not JSON: line {error.lineno}: {error.msg}"
+        desired.objects |= imports.parse_import(text)
+    except ValueError as error:
         step = "Use the output of `rabbitmqctl export_definitions`."
-        _set_unknown(desired, IMPORT_ROLE, Finding("error", REFUSED, IMPORT_ROLE, message, step))
-        return
-    # The broker lets us define a shovel only where we have permissions.
-    document["permissions"] += [
-        {"user": RECONCILER_USER, "vhost": vhost["name"], **EVERYTHING}
-        for vhost in document["vhosts"]
-    ]
-    access = {section: document.pop(section, []) for section in IMPORTED_LAST}
-    for name, part in {"topology": document, "users": access}.items():
-        checksum = hashlib.sha256(json.dumps(part, sort_keys=True).encode()).hexdigest()
-        body = {"role": IMPORT_ROLE, "checksum": checksum, "definitions": part}
-        desired.objects[Key("import", "", name)] = body
-
-
-def _without_chart_objects(
-    document: dict[str, list[Body]], desired: Desired
-) -> dict[str, list[Body]]:
-    """Drop what would overwrite the values, our login or our record."""
-
-    def is_ours(key: Key) -> bool:
-        is_own_login = key.kind in ("user", "permission") and key.name == RECONCILER_USER
-        return is_own_login or key in desired.objects
-
-    kept = {
-        section: [body for body in document.get(section, []) if not is_ours(key_of(kind, body))]
-        for section, kind in SECTIONS.items()
-    }
-    kept["global_parameters"] = [
-        parameter
-        for parameter in document.get("global_parameters", [])
-        if not parameter["name"].startswith(PARAMETER_PREFIX)
-    ]
-    return document | kept
+        finding = Finding("error", REFUSED, role, f"the Secret {secret} {error}", step)
+        _set_unknown(desired, role, finding)

@@ -83,7 +83,7 @@ def _broker_row(broker: Broker) -> Sequence[object]:
         broker.pod,
         broker.version,
         f"{members - len(broker.members_down)}/{members}",
-        ", ".join(broker.alarms) or "none",
+        None if broker.alarms is None else ", ".join(broker.alarms) or "none",
         "no TLS" if broker.certificate_days is None else f"{broker.certificate_days} days left",
     )
 
@@ -105,7 +105,7 @@ def _queue_row(queue: Queue) -> Sequence[object]:
 
 
 def _table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
-    cells = [[str(cell) for cell in row] for row in rows]
+    cells = [["?" if cell is None else str(cell) for cell in row] for row in rows]
     widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
     for row in cells:
         yield "  ".join(map(str.ljust, row, widths)).rstrip()

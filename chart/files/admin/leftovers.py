@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from admin.actual import Actual
-from admin.definitions import Body, Definitions, Key, of_kind, queue_type
+from admin.definitions import Body, Definitions, Key, matches, of_kind, queue_type
 
 LIMITS = ("message-ttl", "expires", "max-age", "max-length", "max-length-bytes")
 """Policy keys that drop or refuse messages. The others protect them."""
+APPLY_TO = {"quorum": "quorum_queues", "classic": "classic_queues", "stream": "streams"}
+PLACEHOLDER: dict[str, object] = {"overflow": "reject-publish"}
+STREAM_PLACEHOLDER: dict[str, object] = {"queue-leader-locator": "client-local"}
+"""Definitions that drop no message, since a policy can't be empty."""
 EXCHANGE_REFERENCES = ("dead-letter-exchange", "x-dead-letter-exchange", "alternate-exchange")
 
 
@@ -44,29 +49,64 @@ def is_retry_queue(name: str, policy_definition: Body) -> bool:
     return name == f"{policy_definition.get('dead-letter-routing-key')}.retry"
 
 
-def is_policy_of_queue(key: Key, policy: Body) -> bool:
-    """Return whether a policy is the one that the chart makes for the queue of the same name."""
-    return bool(policy["pattern"].replace("\\", "") == f"^{key.name}$".replace("\\", ""))
-
-
 def _retained_policies(desired: Definitions, actual: Actual) -> Iterator[tuple[Key, Body]]:
-    for key, policy in of_kind(actual.objects, "policy"):
-        queue = key._replace(kind="queue")
-        if key not in actual.owned or queue not in actual.objects:
+    # The chart names a queue's own policy after the queue. All others may match any queue.
+    shared = {
+        key: policy
+        for key, policy in of_kind(actual.objects, "policy")
+        if key._replace(kind="queue") not in actual.owned
+    }
+    for queue, body in of_kind(actual.objects, "queue"):
+        key, type_ = queue._replace(kind="policy"), queue_type(body)
+        is_name_taken = key in actual.objects and key not in actual.owned
+        if queue not in actual.owned or is_name_taken or type_ not in APPLY_TO:
             continue
-        if not is_policy_of_queue(key, policy):
-            continue
-        if queue not in desired and key not in desired:
-            definition = _without_limits(key, policy)
-        elif queue in desired and queue_type(desired[queue]) != queue_type(actual.objects[queue]):
-            # The new policy is for another type of queue, so it would not apply at all.
-            wanted = desired.get(key, {}).get("definition", {})
-            limits = {name: value for name, value in wanted.items() if name in LIMITS}
-            definition = _without_limits(key, policy) | limits
-        else:
-            continue
-        if definition:
-            yield key, {**policy, "definition": definition}
+        if queue in desired:
+            if key in actual.objects and queue_type(desired[queue]) != type_:
+                yield from _policy_for_other_type(key, actual.objects[key], desired)
+        elif key not in desired:
+            own = {key: actual.objects[key]} if key in actual.objects else {}
+            matching = {
+                it: policy for it, policy in (shared | own).items() if _applies(policy, key, type_)
+            }
+            leaving = {it for it in matching if it in actual.owned and it not in desired}
+            yield from _policy_for_leftover(key, type_, matching, leaving)
+
+
+def _policy_for_leftover(
+    key: Key, type_: str, matching: Definitions, leaving: set[Key]
+) -> Iterator[tuple[Key, Body]]:
+    """Give a leftover a policy of its own, with what protects it in the one that is leaving."""
+    effective = max(matching, key=lambda each: matching[each]["priority"], default=key)
+    source = effective if effective in leaving else key
+    if source not in leaving:
+        return
+    definition = _without_limits(key, matching[source])
+    if not definition and matching.keys() - leaving:
+        # A queue obeys one policy. Without ours, it would get the limits of a broader one.
+        definition = STREAM_PLACEHOLDER if type_ == "stream" else PLACEHOLDER
+    if definition:
+        scope = {
+            "vhost": key.vhost,
+            "pattern": f"^{re.escape(key.name)}$",
+            "apply-to": APPLY_TO[type_],
+        }
+        yield key, {**scope, "priority": matching[source]["priority"], "definition": definition}
+
+
+def _policy_for_other_type(
+    key: Key, policy: Body, desired: Definitions
+) -> Iterator[tuple[Key, Body]]:
+    """Take only the limits from a policy for another type of queue, which would not apply."""
+    wanted = desired.get(key, {}).get("definition", {})
+    limits = {name: value for name, value in wanted.items() if name in LIMITS}
+    if definition := _without_limits(key, policy) | limits:
+        yield key, {**policy, "definition": definition}
+
+
+def _applies(policy: Body, queue: Key, type_: str) -> bool:
+    is_for_type = policy["apply-to"] in ("all", "queues", APPLY_TO[type_])
+    return policy["vhost"] == queue.vhost and is_for_type and matches(policy["pattern"], queue.name)
 
 
 def _without_limits(key: Key, policy: Body) -> dict[str, object]:
@@ -78,18 +118,28 @@ def _without_limits(key: Key, policy: Body) -> dict[str, object]:
 def _retained_bindings(
     policies: Definitions, desired: Definitions, actual: Actual
 ) -> Iterator[tuple[Key, Body]]:
-    """Keep the bindings of a leftover's dead-letter exchange, unless the values bind it anew."""
+    """Keep the bindings of a leftover's dead-letter exchange, unless the values bind them anew.
+
+    Also keep those of an exchange whose type differs: the new ones are meant for another type.
+    """
     leftover_queues = {
         key: queue
         for key, queue in of_kind(actual.objects, "queue")
         if key in actual.owned and key not in desired
     }
     needed = exchanges_in_use({**policies, **leftover_queues})
-    rebound = {_source(binding) for _, binding in of_kind(desired, "binding")}
+    rebound = {_route(binding) for _, binding in of_kind(desired, "binding")}
+    retyped = {
+        key
+        for key, exchange in of_kind(desired, "exchange")
+        if actual.objects.get(key, exchange)["type"] != exchange["type"]
+    }
     for key, binding in of_kind(actual.objects, "binding"):
-        if key in actual.owned and _source(binding) in needed and _source(binding) not in rebound:
+        source = Key("exchange", key.vhost, binding["source"])
+        is_needed = source in retyped or (source in needed and _route(binding) not in rebound)
+        if is_needed and key in actual.owned:
             yield key, binding
 
 
-def _source(binding: Body) -> Key:
-    return Key("exchange", binding["vhost"], binding["source"])
+def _route(binding: Body) -> tuple[str, str, str]:
+    return binding["vhost"], binding["source"], binding["routing_key"]

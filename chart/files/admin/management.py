@@ -110,7 +110,10 @@ class Management:
         if self._url.scheme != "https":
             return None
         ca = self._settings.folder / "ca.crt"
-        return ssl.create_default_context(cafile=ca if ca.exists() else None)
+        context = ssl.create_default_context(cafile=ca if ca.exists() else None)
+        # Python 3.13 turns this on, and then refuses a CA from a plain `openssl req -x509`.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        return context
 
 
 def log_in(settings: Settings, logins: Sequence[Login], host: str = "") -> Management:

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
 from collections.abc import Iterator
 
 from admin.definitions import Key
-from admin.findings import DIFFERS, LEFTOVER, Finding
+from admin.findings import DIFFERS, LEFTOVER, REFUSED, Finding
 from admin.management import Management
 from admin.plan import Difference, Plan
 from admin.settings import Release
@@ -17,30 +16,35 @@ QUEUE_TOTALS = "queues?disable_stats=true&enable_queue_totals=true&columns=vhost
 
 def notices(api: Management, plan: Plan, release: Release) -> Iterator[Finding]:
     """Yield a finding for each leftover and each difference."""
-    messages = _count_messages(api) if plan.leftovers else Counter()
+    messages = _count_messages(api) if plan.leftovers else {}
     for key in plan.leftovers:
-        yield _leftover(key, messages[key], release)
+        yield _leftover(key, messages.get(key, 0), release)
     for difference in plan.differences:
         yield _differs(difference, release)
 
 
-def _count_messages(api: Management) -> Counter[Key]:
-    """Count by queue and by virtual host. The figures are up to five seconds old."""
-    messages: Counter[Key] = Counter()
+def _count_messages(api: Management) -> dict[Key, int | None]:
+    """Count by queue and by virtual host; None if unknown. The figures are up to 5 seconds old."""
+    messages: dict[Key, int | None] = {}
     for queue in api.get(QUEUE_TOTALS):
-        messages[Key("queue", queue["vhost"], queue["name"])] += queue.get("messages", 0)
-        messages[Key("vhost", "", queue["vhost"])] += queue.get("messages", 0)
+        count = queue.get("messages")
+        vhost = Key("vhost", "", queue["vhost"])
+        total = messages.get(vhost, 0)
+        messages[Key("queue", queue["vhost"], queue["name"])] = count
+        messages[vhost] = None if count is None or total is None else total + count
     return messages
 
 
-def _leftover(key: Key, messages: int, release: Release) -> Finding:
+def _leftover(key: Key, messages: int | None, release: Release) -> Finding:
     if key.kind == "exchange":
         message = "no longer in the values, but still in use"
         step = "It is deleted once no binding, policy or queue refers to it."
-    else:
-        message = f"no longer in the values, and holds {messages} message{'s' * (messages != 1)}"
-        step = f"To delete it with its messages: {_delete_command(key, release)}"
-    return Finding("warning", LEFTOVER, str(key), message, step)
+        return Finding("warning", LEFTOVER, str(key), message, step)
+    holds = {None: "may hold messages", 1: "holds 1 message"}.get(
+        messages, f"holds {messages} messages"
+    )
+    step = f"To drain it, add it again. To delete it as it is: {_delete_command(key, release)}"
+    return Finding("warning", LEFTOVER, str(key), f"no longer in the values, and {holds}", step)
 
 
 def _differs(difference: Difference, release: Release) -> Finding:
@@ -48,12 +52,16 @@ def _differs(difference: Difference, release: Release) -> Finding:
     message = (
         f"its {setting} is {_format(actual)} and can't change; the values say {_format(desired)}"
     )
-    step = "Use a new name, or delete it in the management UI to have it declared again."
-    if key.kind == "queue":
+    if key.kind == "exchange":
+        step = "Use a new name, or delete it in the management UI to have it declared again."
+    else:
         command = _delete_command(key, release)
         step = f"Use a new name, or empty it and have it declared again: {command}"
-    # A queue of another type lacks what the values promise, such as replicas or a delivery limit.
-    return Finding("error" if setting == "type" else "warning", DIFFERS, str(key), message, step)
+    if setting != "type":
+        return Finding("warning", DIFFERS, str(key), message, step)
+    # Such an exchange doesn't route as the bindings say. Such a queue works, but lacks what the
+    # values promise, such as replicas or a delivery limit.
+    return Finding("error", REFUSED if key.kind == "exchange" else DIFFERS, str(key), message, step)
 
 
 def _format(value: object) -> str:

@@ -9,8 +9,9 @@ from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
 from admin.actual import Actual, Owned
-from admin.definitions import Body, Definitions, Key, of_kind, queue_type
-from admin.desired import EVERYTHING, Desired
+from admin.definitions import EVERYTHING, Body, Definitions, Key, of_kind, queue_type
+from admin.desired import Desired
+from admin.imports import without_owned
 from admin.leftovers import exchanges_in_use, retained
 from admin.settings import RECONCILER_USER
 
@@ -72,18 +73,15 @@ class Plan:
 def make_plan(desired: Desired, actual: Actual) -> Plan:
     """Compare the states. An object is the chart's from the moment that the values name it."""
     wanted = {**desired.objects, **retained(desired.objects, actual)}
-    still_owned = {
-        key: role
-        for key, role in actual.owned.items()
-        if key in actual.objects and (key in wanted or key not in desired.imported)
-    }
+    still_owned = {key: role for key, role in actual.owned.items() if key in actual.objects}
     owned = still_owned | {key: body.get("role", "") for key, body in wanted.items()}
     obsolete = [
         key
         for key, role in owned.items()
         if key not in wanted and role not in desired.unknown_roles
     ]
-    additions = _additions(wanted | _own_permissions(owned), actual.objects)
+    imports = {key: without_owned(body, owned) for key, body in of_kind(wanted, "import")}
+    additions = _additions(wanted | imports | _own_permissions(owned), actual.objects)
     deletions = list(_deletions(obsolete, actual))
     deletions.sort(key=lambda change: DELETE_ORDER.index(change.key.kind))
     return Plan(

@@ -28,14 +28,14 @@ Name = tuple[str, str]
 
 @dataclass(frozen=True)
 class Queue:
-    """A queue's figures. Rates are messages per second."""
+    """A queue's figures. Rates are messages per second, and None means not known yet."""
 
     vhost: str
     name: str
     type: str
     state: str
-    ready: int
-    unacknowledged: int
+    ready: int | None
+    unacknowledged: int | None
     delayed: int
     """Failed messages that wait for a retry, in the queue or in NAME.retry."""
     dead: int
@@ -68,8 +68,8 @@ def _queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]])
         name,
         type=row["type"],
         state=row.get("state", "running"),
-        ready=row.get("messages_ready", 0),
-        unacknowledged=row.get("messages_unacknowledged", 0),
+        ready=row.get("messages_ready"),
+        unacknowledged=row.get("messages_unacknowledged"),
         delayed=row.get("messages_delayed", 0) + retry_queue.get("messages", 0),
         dead=sum(queue.get("messages", 0) for queue in dead_letter_queues),
         consumers=row.get("consumers", 0),
@@ -101,12 +101,12 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
         tool = "rabbitmq-streams add_replica" if queue.type == "stream" else "rabbitmq-queues grow"
         message = f"it has {queue.replicas} of {wanted} replicas, so one failure can lose it"
         yield Finding("warning", "replicas", subject, message, f"Add some with `{tool}`.")
-    if queue.ready and not queue.consumers and [queue.vhost, queue.name] in release.consumed_queues:
+    is_consumed = [queue.vhost, queue.name] in release.consumed_queues
+    if is_consumed and queue.ready and not queue.consumers:
         message = f"it has no consumer, and its backlog is {queue.ready}"
         step = f"Look at the consumers' pods and logs: {release.kubectl('get', 'pods')}"
         yield Finding("error", "consumers", subject, message, step)
     if queue.dead:
-        step = (
-            f"List them by cause in a consumer's pod: workers dead list {shlex.quote(queue.name)}"
-        )
+        where = "in its consumer's pod" if is_consumed else "with the administrator's MQ_URL"
+        step = f"List them by cause, {where}: workers dead list {shlex.quote(queue.name)}"
         yield Finding("warning", "dead-letters", subject, f"dead letters: {queue.dead}", step)

@@ -7,7 +7,7 @@ from contextlib import closing
 from http import HTTPStatus
 from time import monotonic
 
-from admin import changes
+from admin import changes, imports
 from admin.actual import Actual, read_actual, write_owned
 from admin.cluster import Node, Version, read_nodes
 from admin.definitions import Key, of_kind
@@ -24,7 +24,6 @@ HANDOVER_SECONDS = 60.0
 """How long a renamed user outlives its successor's creation while clients still use it."""
 SETTLED_SECONDS = 15.0
 """A broker that has run this long is not in the middle of a rollout."""
-IMPORT_TOPOLOGY = Key("import", "", "topology")
 
 
 class Reconciler:
@@ -55,6 +54,8 @@ class Reconciler:
                 return [Finding("error", WAITING, "brokers", message, step)]
             this_pass = Pass(self, api, desired, release, nodes)
             plan = this_pass.converge()
+            for key in self.obsolete_since.keys() - {change.key for change in plan.changes}:
+                del self.obsolete_since[key]
             self._spread_leaders(api, release, nodes, this_pass.declared_queues)
             return [*desired.findings, *this_pass.findings(plan), *notices(api, plan, release)]
 
@@ -131,7 +132,11 @@ class Pass:
 
     def findings(self, plan: Plan) -> Iterator[Finding]:
         """Explain each change that the last plan still has. Changes may share a reason."""
-        reasons = (self._reasons.get(change.key) or _not_kept(change) for change in plan.changes)
+        # An exchange that others still use is no drift: the plan lists it as a leftover.
+        remaining = (
+            it for it in plan.changes if (it.action, it.key.kind) != ("delete", "exchange")
+        )
+        reasons = (self._reasons.get(change.key) or _not_kept(change) for change in remaining)
         yield from dict.fromkeys(reasons)
 
     def _try(self, change: Change, actual: Actual) -> None:
@@ -193,11 +198,13 @@ class Pass:
                 return self._topology_waits
             return _held(change, f"it waits for the {other.key}")
         if change.action == "delete" and change.key.kind == "user":
-            return self._handover(change)
+            return self._handover(change, actual)
         return None
 
-    def _handover(self, change: Change) -> Finding | None:
+    def _handover(self, change: Change, actual: Actual) -> Finding | None:
         """Delay the deletion of a renamed user, which would close its connections."""
+        if unknown := self._desired.unknown_roles - {imports.ROLE, *actual.owned.values()}:
+            return _held(change, f"the new user {min(unknown)} may be its successor")
         role = change.old["role"]
         users = of_kind(self._desired.objects, "user")
         successors = [
@@ -220,7 +227,7 @@ class Pass:
 
 def _declares_queues(change: Change) -> bool:
     return change.action != "delete" and (
-        change.key.kind == "queue" or change.key == IMPORT_TOPOLOGY
+        change.key.kind == "queue" or change.key == imports.TOPOLOGY
     )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from time import monotonic, sleep
 
 from admin.errors import UnreachableError
-from admin.findings import REFUSED, WAITING, Finding, show, show_findings
+from admin.findings import DIFFERS, REFUSED, WAITING, Finding, show, show_findings
 from admin.settings import Settings
 from admin.status import Status, fetch_status
 
@@ -29,15 +29,21 @@ def wait_for_match(settings: Settings, timeout: float) -> bool:
             break
         sleep(PAUSE)
     show_findings(status.findings)
-    if not status.drift:
-        show("The broker matches the values.")
-    elif is_refused:
-        show("The broker does not match the values. All other changes were applied.")
-    else:
-        show(
+    show(_verdict(status, timeout))
+    return not status.drift
+
+
+def _verdict(status: Status, timeout: float) -> str:
+    codes = {finding.code for finding in status.findings}
+    if REFUSED in codes:
+        return "The broker does not match the values. Changes that are not listed were applied."
+    if WAITING in codes:
+        return (
             f"The broker does not match the values after {timeout:g} s (reconciler.timeoutSeconds)."
         )
-    return not status.drift
+    if DIFFERS in codes:
+        return "The broker matches the values, apart from the settings above that can't change."
+    return "The broker matches the values."
 
 
 def revision_status(settings: Settings) -> Status:

@@ -3,7 +3,8 @@ Adds to `.facts.users` what each worker needs. A permission is a pattern of name
   read        consumes and purges a queue
   write       publishes to an exchange; the default exchange, amq.default, reaches every queue
   either      allows a passive declare, with which a worker checks that a queue exists
-Removing a binding takes read on its source and write on its destination, so a queue never gets both.
+Removing a binding takes read on its source and write on its destination, so no name gets both, unless the values have
+an exchange that is named like a consumer's queue.
 */}}
 {{- define "rabbitmq-workers.facts.permissions" -}}
 {{- range $key, $user := .facts.users -}}

@@ -5,6 +5,5 @@ kind: Secret
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "broker") | nindent 2 }}
 type: Opaque
-stringData:
-  {{- toYaml . | nindent 2 }}
+{{ include "rabbitmq-workers.stringData" . }}
 {{- end }}

@@ -12,8 +12,7 @@ kind: Secret
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "broker" "suffix" (printf "user-%s" $name)) | nindent 2 }}
 type: Opaque
-stringData:
-  {{- dict
+{{ dict
         "username" .username
         "password" .password
         "host" $host
@@ -26,6 +25,6 @@ stringData:
           $.facts.listener.port
           (include "rabbitmq-workers.percentEncoded" $vhost))
         "provider" "rabbitmq"
-        "type" "rabbitmq" | toYaml | nindent 2 }}
+        "type" "rabbitmq" | include "rabbitmq-workers.stringData" }}
 {{- end }}
 {{- end }}

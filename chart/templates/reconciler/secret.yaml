@@ -6,6 +6,5 @@ kind: Secret
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "reconciler") | nindent 2 }}
 type: Opaque
-stringData:
-  {{- dict "desired.json" .facts.state.desired "release.json" .facts.state.release | toYaml | nindent 2 }}
-{{ end }}
+{{ dict "desired.json" .facts.state.desired "release.json" .facts.state.release | include "rabbitmq-workers.stringData" }}
+{{- end }}

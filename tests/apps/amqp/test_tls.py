@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ssl
 from pathlib import Path
 from typing import Any
 
@@ -9,7 +10,7 @@ import pytest
 
 from tests.apps.conftest import WorkerHarness
 from tests.apps.management import serving
-from tests.support.certificates import Authority
+from tests.support.certificates import Authority, be_strict_like_python_3_13
 from workers.amqp.address import TlsFiles
 from workers.commands.management import Management, ManagementError
 
@@ -76,3 +77,8 @@ def test_management_api_cert_is_verified_against_tls_server_name(
         assert Management(url, "guest", "guest", files, name).ask("/api/queues") == []
         with pytest.raises(ManagementError, match="Hostname mismatch"):
             Management(url, "guest", "guest", files, "other.example.com").ask("/api/queues")
+
+
+def test_context_accepts_a_plain_private_ca_on_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:
+    be_strict_like_python_3_13(monkeypatch)
+    assert not TlsFiles().context().verify_flags & ssl.VERIFY_X509_STRICT

@@ -3,10 +3,12 @@ kind: Pod
 metadata:
   name: orders-doctor-d0b7c7c2
   annotations:
+    config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
     example.com/owner: orders
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
     helm.sh/hook-weight: '-1'
+    sidecar.istio.io/nativeSidecar: 'true'
   labels:
     app.kubernetes.io/component: doctor
     app.kubernetes.io/instance: release-name

@@ -26,7 +26,9 @@ spec:
     metadata:
       annotations:
         checksum/code: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
         example.com/owner: orders
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: reconciler
         app.kubernetes.io/instance: release-name

@@ -23,6 +23,8 @@ spec:
     metadata:
       annotations:
         checksum/code: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: reconciler
         app.kubernetes.io/instance: release-name

@@ -3,9 +3,11 @@ kind: Pod
 metadata:
   name: release-name-rabbitmq-workers-doctor-90d549f8
   annotations:
+    config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
     helm.sh/hook-weight: '-1'
+    sidecar.istio.io/nativeSidecar: 'true'
   labels:
     app.kubernetes.io/component: doctor
     app.kubernetes.io/instance: release-name

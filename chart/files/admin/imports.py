@@ -1,0 +1,62 @@
+"""broker.definitions: a file that is imported when it changes, and never overrides the chart."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Container
+
+from admin.actual import PARAMETER_PREFIX
+from admin.definitions import EVERYTHING, SECTIONS, Body, Key, index, key_of
+from admin.settings import RECONCILER_USER
+
+ROLE = "broker.definitions"
+TOPOLOGY, USERS = Key("import", "", "topology"), Key("import", "", "users")
+IMPORTED_LAST = ("users", "permissions", "topic_permissions", "parameters")
+"""Sections that wait for the chart's users. Parameters start shovels, which publish."""
+
+
+def parse_import(text: bytes) -> dict[Key, Body]:
+    """Split a definitions file in two imports. Raises ValueError with a reason for a person."""
+    try:
+        document = json.loads(text)
+        index(document)
+        # An export of a release has that release's record.
+        document["global_parameters"] = [
+            parameter
+            for parameter in document.get("global_parameters", [])
+            if not parameter["name"].startswith(PARAMETER_PREFIX)
+        ]
+    except json.JSONDecodeError as error:
+        raise ValueError(f"is not JSON: line {error.lineno}: {error.msg}") from None
+    except (ValueError, KeyError, TypeError, AttributeError):
+        raise ValueError("holds no valid definitions") from None
+    access = {section: document.pop(section, []) for section in IMPORTED_LAST}
+    access["users"] = [user for user in access["users"] if user["name"] != RECONCILER_USER]
+    # The broker lets us define a shovel only where we have permissions.
+    access["permissions"] = [
+        *(each for each in access["permissions"] if each["user"] != RECONCILER_USER),
+        *(
+            {"user": RECONCILER_USER, "vhost": it["name"], **EVERYTHING}
+            for it in document.get("vhosts", [])
+        ),
+    ]
+    common = {"role": ROLE, "checksum": hashlib.sha256(text).hexdigest()}
+    return {TOPOLOGY: {**common, "definitions": document}, USERS: {**common, "definitions": access}}
+
+
+def without_owned(body: Body, owned: Container[Key]) -> Body:
+    """Drop the chart's objects from an import. Virtual hosts stay, for their settings."""
+    document = dict(body["definitions"])
+    for section, kind in SECTIONS.items():
+        if section in document and kind != "vhost":
+            document[section] = [it for it in document[section] if key_of(kind, it) not in owned]
+    return {**body, "definitions": document}
+
+
+def without_passwords(reason: str, body: Body) -> str:
+    """Hide an import's passwords in the broker's reason for refusing it."""
+    for user in body["definitions"].get("users", []):
+        for secret in filter(None, [user.get("password"), user.get("password_hash")]):
+            reason = reason.replace(str(secret), "***")
+    return reason
