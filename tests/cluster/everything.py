@@ -34,6 +34,7 @@ CHART = REPOSITORY / "chart"
 CASE = CHART / "ci/everything-on-values.yaml"
 HERE = Path(__file__).with_name("everything-on-here.yaml")
 BROKER_IMAGE = "docker.io/library/rabbitmq:4.3.6-management"
+PYTHON_IMAGE = "docker.io/library/python:3.13-slim"
 # Of kinds that their operators bring, the definitions are enough: nobody acts on the objects.
 KINDS = {
     "monitoring.coreos.com": ("ServiceMonitor", "PodMonitor", "PrometheusRule"),
@@ -46,7 +47,7 @@ StorageClass = new_class(
     "StorageClass", "storage.k8s.io/v1", False, namespaced=False, plural="storageclasses"
 )
 
-SIZES = {"broker": 1, "producer": 3, "consumer": 4}
+SIZES = {"broker": 1, "reconciler": 1, "producer": 3, "consumer": 4}
 
 
 def lay_out(cluster: NodeCluster, namespace: str) -> list[Path]:
@@ -91,6 +92,7 @@ def tag_images(cluster: NodeCluster) -> dict[str, Any]:
         (worker, "registry.example.com/example/workers:1.2.3"),
         (worker, f"registry.example.com/example/producer@{digests[worker]}"),
         (worker, f"registry.example.com/plugins:{Chart.load(CHART).metadata['appVersion']}"),
+        (PYTHON_IMAGE, "registry.example.com/library/python:3.13-slim"),
         (worker, "ghcr.io/example/tail:1"),
         (worker, "ghcr.io/example/prepare:1"),
         (PAUSE_IMAGE, "registry.example.com/tail:1"),

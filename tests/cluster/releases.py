@@ -21,10 +21,15 @@ from chartproof.cluster.proof import recording
 from chartproof.cluster.watch import Watch, connect
 from message_proof import Proof
 from tests.support.tools import GoTool
+from workers.settings import RENAMED
 
 # Far more than anything takes, also where other tests share the processors.
 PATIENCE_S = 300
 BROKERS = "app.kubernetes.io/component=broker"
+(PREVIOUS,) = (Path(__file__).parent / "previous").glob("*.tgz")
+# The previous chart runs the current image, which refuses these variables unless they are empty.
+OLD_VARIABLES = dict.fromkeys([*RENAMED, "MQ_FAILURE_PAUSE"], "")
+NO_OLD_NAMES = {"producer": {"env": OLD_VARIABLES}, "consumer": {"env": OLD_VARIABLES}}
 # What RabbitMQ's tools exit with when their node is out of reach, or slower than they wait.
 UNREACHED = {69, 75}
 

@@ -23,5 +23,5 @@ def rotates_without_loss(target: Target, change: Any, password: str) -> None:
 
 def _worker_pods(watch: Watch) -> list[tuple[str, int]]:
     """Return the names of the workers' pods, with how often each was restarted."""
-    found = [member for member in watch.members() if member.component != "broker"]
+    found = [member for member in watch.members() if member.component in ("producer", "consumer")]
     return sorted((member.name, member.restarts) for member in found)

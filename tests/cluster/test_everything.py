@@ -6,7 +6,6 @@ It is upgraded to from the chart before this one, with what that one knew of the
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -19,28 +18,26 @@ from chartproof.cluster.node.cluster import NodeCluster
 from chartproof.cluster.watch import Watch
 from tests.cluster import everything
 from tests.cluster.everything import CHART, SIZES
-from tests.cluster.releases import end, helm, loses_nothing, rabbitmqctl, sizes, wait_for
+from tests.cluster.releases import (
+    NO_OLD_NAMES,
+    PREVIOUS,
+    end,
+    helm,
+    loses_nothing,
+    rabbitmqctl,
+    sizes,
+    wait_for,
+)
 from tests.support.tools import HELM3
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3")]
 
-(PREVIOUS,) = (Path(__file__).parent / "previous").glob("*.tgz")
 EVERYTHING = "everything"
 PATIENT = ("--wait", "--timeout", "15m")
 OTHERWISE = {
     # Cannot be changed under messages: nobody would read those that are left in the old queue.
     "producer": {"queue": ""},
     "consumer": {"queue": ""},
-}
-# The previous chart accepts but mishandles a handler from the values and a renamed account.
-MISTAKEN = {
-    "broker": {"serviceAccount": {"name": ""}},
-    "consumer": {"handler": "workers.handlers:log_message"},
-}
-# The previous chart runs the current image, which refuses these old names unless they are empty.
-NO_OLD_NAMES = {
-    "producer": {"env": {"MQ_GRACE": ""}},
-    "consumer": {"env": {"MQ_GRACE": "", "MQ_THREADS": ""}},
 }
 
 
@@ -60,7 +57,7 @@ def upgraded(
     """Install the chart before this one with Helm 3, and upgrade it while messages flow."""
     folder = tmp_path_factory.mktemp("everything")
     before, after = folder / "before.yaml", folder / "after.yaml"
-    previous = merge(known(wanted, Chart.load(PREVIOUS).values), MISTAKEN)
+    previous = known(wanted, Chart.load(PREVIOUS).values)
     before.write_text(yaml.safe_dump(merge(previous, NO_OLD_NAMES)))
     after.write_text(yaml.safe_dump(wanted))
     target = Target(cluster, EVERYTHING, EVERYTHING)

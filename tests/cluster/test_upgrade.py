@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 import subprocess
@@ -17,11 +18,14 @@ from chartproof.cluster.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import (
     BROKERS,
+    NO_OLD_NAMES,
+    PREVIOUS,
     certificate,
     end,
     helm,
     loses_nothing,
     namespace_of,
+    rabbitmqctl,
     sizes,
     worker_image,
 )
@@ -34,10 +38,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 # By themselves, while others wait for three brokers.
 ONE = pytest.mark.xdist_group("upgrade of one broker")
 CHART = REPOSITORY / "chart"
-(PREVIOUS,) = (Path(__file__).parent / "previous").glob("*.tgz")
 FLOWING = ("--set", "audit=true,producer.rate=5")
-# The previous chart runs the current image, which refuses these old names unless they are empty.
-NO_OLD_NAMES = ("--set", "producer.env.MQ_GRACE=,consumer.env.MQ_GRACE=,consumer.env.MQ_THREADS=")
 # As docs/chart.md has it for brokers that run without TLS.
 TLS_BESIDE = ("broker.tls.enabled=true", "broker.tls.interNode=false")
 BOTH_PORTS = "broker.tls.plainListeners=true"
@@ -49,7 +50,7 @@ UPGRADE = ("--reset-then-reuse-values", "--wait", "--timeout", "15m")
 def install_previous(target: Target, *words: str | Path) -> None:
     """Install the previous chart with the image that the cluster has, and messages flowing."""
     image = worker_image(target.cluster)
-    values = ("-f", image, *FLOWING, *NO_OLD_NAMES, *words)
+    values = ("-f", image, *FLOWING, "--set-json", json.dumps(NO_OLD_NAMES), *words)
     all_words = ("install", target.release, PREVIOUS, *values, "--wait")
     helm(HELM4, target.cluster, target.namespace, *all_words)
 
@@ -74,8 +75,8 @@ def refused(target: Target, *sets: str) -> str:
 def logs_of_the_guard(target: Target) -> str:
     """Return what kubectl shows of the upgrade guard, as docs/chart.md says."""
     page = (REPOSITORY / "docs/chart.md").read_text("utf-8")
-    (typed,) = re.findall(r"`kubectl (logs job/.*?)`", page)
-    return run_kubectl(target, typed.replace("<fullname>", f"{target.release}-rabbitmq-workers"))
+    (typed,) = re.findall(r"`kubectl (logs .*?upgrade-guard)`", page)
+    return run_kubectl(target, typed)
 
 
 def run_kubectl(target: Target, arguments: str) -> str:
@@ -94,7 +95,7 @@ def helm_test(target: Target) -> str:
 def default(cluster: NodeCluster) -> Iterator[Target]:
     """Install the chart before this one as it comes."""
     target = namespace_of(cluster, "upgrade")
-    install_previous(target, "--set", "broker.auth.workerPassword=worker-password")
+    install_previous(target, "--set", "users.app.password=kept")
     yield target
     end(target)
 
@@ -129,8 +130,8 @@ def production(cluster: NodeCluster) -> Iterator[Target]:
 def test_an_upgrade_of_three_brokers_to_tls_loses_nothing(production: Target) -> None:
     with loses_nothing(production):
         upgrade(production, "--set", ",".join((*TLS_BESIDE, BOTH_PORTS)))
-    assert sizes(Watch(production)) == {"broker": 3, "producer": 1, "consumer": 2}
-    assert "over TLS, with a valid certificate" in helm_test(production)
+    assert sizes(Watch(production)) == {"broker": 3, "reconciler": 1, "producer": 1, "consumer": 2}
+    assert helm_test(production).count(" days left") == 3
 
 
 def test_fewer_brokers_are_refused_and_had_as_the_refusal_says_with_tls_alone(
@@ -149,14 +150,14 @@ def test_fewer_brokers_are_refused_and_had_as_the_refusal_says_with_tls_alone(
     assert certificate(production, "tls") != old
     assert certificate(production, "ca") == authority
     told = helm_test(production)
-    assert "all brokers have joined the cluster" in told
-    assert "5672 is closed" in told
+    assert re.search(r"-broker-0 +4\.3\.6 +1/1 +none +\d+ days left", told)
 
 
 @ONE
 def test_an_upgrade_of_one_broker_loses_nothing(default: Target) -> None:
     with loses_nothing(default):
         upgrade(default)
+    assert "Success" in rabbitmqctl(Watch(default), "authenticate_user", "app", "kept")
     said = helm_test(default)
     assert ".helm-test" in said
     assert "all brokers have joined the cluster" in said

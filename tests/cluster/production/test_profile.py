@@ -61,12 +61,11 @@ def test_helm_3_tests_it_behind_policies_and_kubectl_has_the_lines(closed: Targe
     where: Words = ["--kubeconfig", closed.cluster.kubeconfig, "--namespace", NAMESPACE]
     command: Words = [HELM3.path(), "test", RELEASE, "--logs", *where]
     tested = subprocess.run(command, capture_output=True, text=True, check=False)
-    (pod,) = (name(pod) for pod in Watch(closed).pods("app.kubernetes.io/component=test"))
+    (pod,) = (name(pod) for pod in Watch(closed).pods("app.kubernetes.io/component=doctor"))
     command = [kubectl(), "logs", "--all-containers", pod, *where]
     lines = subprocess.run(command, capture_output=True, text=True, check=False).stdout
     assert tested.returncode == 0, lines
-    assert "all brokers have joined the cluster" in lines
-    assert "over TLS, with a valid certificate" in lines
+    assert len(re.findall(r"-broker-\d +4\.3\.6 +3/3 +none +\d+ days left", lines)) == 3
 
 
 def test_a_client_verifies_the_broker_and_takes_no_other_authority(closed: Target) -> None:
