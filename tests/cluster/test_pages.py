@@ -85,11 +85,22 @@ def test_a_worker_starts_without_compiling_anything(demo: Reader) -> None:
 def test_the_notes_show_commands_that_work(demo: Reader) -> None:
     notes = demo.runs(f"helm get notes {RELEASE}")
     typed = [line.strip() for line in notes.splitlines() if re.match(r"  (kubectl|helm) ", line)]
-    assert [line.split()[1] for line in typed] == ["logs", "get", "port-forward", "test"]
-    logs, secret, _, test = typed
+    assert [line.split()[1] for line in typed] == ["logs", "get", "port-forward", "exec", "test"]
+    logs, secret, _, doctor, test = typed
+    assert "The release is healthy" in demo.runs(doctor)
     assert "Hello World" in demo.runs(logs.replace(" --follow", ""))
     assert len(demo.runs(secret)) > 10
     assert test == f"helm test --namespace {demo.target.namespace} {RELEASE}"
+
+
+def test_the_reconcilers_log_and_doctor_show_a_healthy_release(demo: Reader) -> None:
+    text = page("docs/reconciler.md")
+    log, doctor = demo.types(text)
+    assert "created queue test" in log.printed
+    (sample,) = re.findall(r"^```text\n(.*?)^```$", text, re.M | re.S)
+    printed = [line.split() for line in doctor.printed.splitlines()]
+    without_figures = [line.split() for line in sample.splitlines() if not line.startswith("/")]
+    assert [line for line in without_figures if line not in printed] == []
 
 
 def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reader) -> None:

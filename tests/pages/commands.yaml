@@ -16,6 +16,8 @@ followed:
   docs/migrating/from-render-chart.md: tests/pages/test_followed.py::test_coming_from_a_render_chart
   docs/migrating/converter.md: tests/pages/test_followed.py::test_converting_values_and_definitions
   docs/operating.md: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
+  docs/reconciler.md: tests/cluster/test_pages.py::test_the_reconcilers_log_and_doctor_show_a_healthy_release
+  docs/subchart.md: tests/cluster/test_subchart.py::test_swap_from_bitnami_needs_consent_and_helm_test_shows_the_warnings
   docs/new.md: tests/pages/test_followed.py::test_beginning_a_chart
   docs/publishing.md#Package: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
   docs/publishing.md#Sign and verify: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
@@ -66,6 +68,7 @@ run:
   make faults: tests/pages/test_make.py::test_make_runs_what_is_named
   make bench-tools: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   make bench-bad-deploy: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
+  make bench-reconciler: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   make bench-move: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   make bench-workers: tests/pages/test_make.py::test_a_program_is_where_make_runs_it
   pip install ./apps: tests/pages/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
@@ -92,9 +95,9 @@ run:
   helm unittest chart: tests/pages/test_followed.py::test_coming_from_helm_unittest
   kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers dead list test: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
   kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers dead redrive test: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
-  rabbitmqctl delete_queue: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
+  helm rollback: tests/cluster/test_reconciler.py::test_release_without_workers_is_tested_guarded_and_told_why
   kubectl rollout restart: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
-  kubectl logs job/<fullname>-upgrade-guard: tests/cluster/test_upgrade.py::test_an_older_rabbitmq_is_refused_before_a_broker_is_touched
+  kubectl logs --selector app.kubernetes.io/component=upgrade-guard: tests/cluster/test_upgrade.py::test_an_older_rabbitmq_is_refused_before_a_broker_is_touched
   kubectl exec <fullname>-broker-0 -- rabbitmqctl ...: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   kubectl get pods: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
   kubectl describe pod: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod

@@ -13,7 +13,8 @@ TEXT = PAGE.read_text()
 ROWS = [line for line in TEXT.splitlines() if re.match(r"\| [^|\s-]", line)]
 VALUES = sorted(set(re.findall(r"\[`([^`]+)`\]\((\.\./[^)]+)\)", TEXT)))
 ANCHORS = set(re.findall(r'<a id="([^"]+)">', (REPOSITORY / "chart/README.md").read_text()))
-TESTS = sorted(set(re.findall(r'\[test\]\(\.\./([^ ]+) "(\w+)"\)', TEXT)))
+TRAPS = PAGE.with_name("reconciler.md").read_text()
+TESTS = sorted(set(re.findall(r'\[test\]\(\.\./([^ ]+) "(\w+)"\)', TEXT + TRAPS)))
 
 
 def test_each_value_is_one_of_the_charts_and_leads_to_its_description() -> None:

@@ -78,6 +78,7 @@ def test_github_runs_a_command_that_there_is() -> None:
         "bench-render",
         "bench-move",
         "bench-bad-deploy",
+        "bench-reconciler",
         "bench-workers",
         "mutate-rules",
     ],

@@ -41,7 +41,7 @@ def _login(draft: Draft, defaults: dict[str, Any]) -> None:
     if draft.get("broker.auth.existingSecret"):
         for key in ("password", "erlangCookie"):
             draft.drop(f"broker.auth.{key}", "set a credential; broker.auth.existingSecret has it")
-        # The old Secret has one login, so `helm test` uses it too.
+        # The old Secret has one login, so the workers use it too.
         keys = defaults["secretKeys"] | (draft.get("broker.auth.secretKeys") or {})
         for key in ("username", "workerUsername"):
             draft.set(f"broker.auth.{key}", username or _ADMINISTRATOR)

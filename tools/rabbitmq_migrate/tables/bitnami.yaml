@@ -90,7 +90,7 @@ renames:
 notes:
   auth.enableLoopbackUser: kept the user to localhost; set loopback_users in broker.extraConfig
   auth.existingPasswordSecret auth.existingErlangSecret: held one credential; broker.auth.existingSecret needs the password and the cookie in one Secret
-  auth.securePassword auth.updatePassword usePasswordFiles: chose how to set the password; this chart imports it from a file whenever it changes
+  auth.securePassword auth.updatePassword usePasswordFiles: chose how to set the password; this chart updates it whenever it changes
   auth.tls: supplied or checked certificates; set broker.tls.source, or clients must trust a new CA
   automountServiceAccountToken: let brokers query the Kubernetes API; they don't need it here
   clustering: tuned clustering; broker.replicas is all you need
