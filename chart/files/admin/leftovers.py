@@ -118,7 +118,7 @@ def _without_limits(key: Key, policy: Body) -> dict[str, object]:
 def _retained_bindings(
     policies: Definitions, desired: Definitions, actual: Actual
 ) -> Iterator[tuple[Key, Body]]:
-    """Keep the bindings of a leftover's dead-letter exchange, unless the values bind them anew.
+    """Keep the bindings of a leftover's dead-letter exchange, unless the values replace them.
 
     Also keep those of an exchange whose type differs: the new ones are meant for another type.
     """

@@ -38,7 +38,7 @@ def _count_messages(api: Management) -> dict[Key, int | None]:
 def _leftover(key: Key, messages: int | None, release: Release) -> Finding:
     if key.kind == "exchange":
         message = "no longer in the values, but still in use"
-        step = "It is deleted once no binding, policy or queue refers to it."
+        step = "Remove what refers to it. A delayed-message exchange has to be deleted by hand."
         return Finding("warning", LEFTOVER, str(key), message, step)
     holds = {None: "may hold messages", 1: "holds 1 message"}.get(
         messages, f"holds {messages} messages"

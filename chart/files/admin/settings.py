@@ -97,7 +97,7 @@ class Settings:
     def own_login(self) -> Login | None:
         """Derive the reconciler's login from the Erlang cookie, as start.sh does.
 
-        Whoever has the cookie controls the brokers anyway, and it outlives every other password.
+        The cookie gives full control of the brokers anyway, and it outlives every other password.
         """
         cookie = self.read("erlang-cookie")
         if not cookie:

@@ -41,7 +41,10 @@ starting with a dash.
 - the release name {{ .Release.Name | quote }} gives the Service name {{ .facts.broker | quote }}, which must begin with a letter: set fullnameOverride
 {{- end }}
 {{- $components := .facts.workers }}
-{{- if .Values.broker.enabled }}{{ $components = prepend $components (dict "path" "broker" "values" .Values.broker) }}{{ end }}
+{{- if .Values.broker.enabled }}
+{{- $components = prepend $components (dict "path" "reconciler" "values" .Values.reconciler) }}
+{{- $components = prepend $components (dict "path" "broker" "values" .Values.broker) }}
+{{- end }}
 {{- $accounts := dict }}
 {{- range $components }}
 {{- $path := .path }}
