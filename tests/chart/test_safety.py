@@ -60,7 +60,9 @@ def test_release_without_workers_has_both_guards_and_a_test(render: Render) -> N
     assert command(upgrade, "upgrade-guard")[3:] == ["check-upgrade", *version]
     assert command(rollback, "upgrade-guard")[3:] == ["check-rollback", "--replicas", "1", *version]
     service = release.get("Service", "broker").name
-    assert variables(upgrade)["MANAGEMENT_URL"] == f"http://{service}:15672"
+    assert (
+        variables(upgrade)["MANAGEMENT_URL"] == f"http://{service}.default.svc.cluster.local.:15672"
+    )
     assert command(pod_spec(release, "doctor"), "doctor")[3] == "doctor"
     assert "helm test" in release.notes
 

@@ -24,7 +24,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 INSTALL = "I run queue workers"
 REFUSED = "Mistakes"
-SIZES = {"broker": 1, "producer": 1, "consumer": 1}
+SIZES = {"broker": 1, "reconciler": 1, "producer": 1, "consumer": 1}
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"
 # Rejects what the producer of the chart's defaults sends, until it is mended.
 PICKY = """\

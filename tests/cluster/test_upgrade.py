@@ -160,7 +160,7 @@ def test_an_upgrade_of_one_broker_loses_nothing(default: Target) -> None:
     assert "Success" in rabbitmqctl(Watch(default), "authenticate_user", "app", "kept")
     said = helm_test(default)
     assert ".helm-test" in said
-    assert "all brokers have joined the cluster" in said
+    assert "The release is healthy" in said
 
 
 @ONE

@@ -104,12 +104,16 @@ spec:
 {{- end }}
 {{- end -}}
 
-{{/* The variables that lead to the management API, as YAML. Usage: dict "root" $ "management" (as in `.facts`) */}}
+{{/*
+The variables that lead to the management API, as YAML.
+Usage: dict "root" $ "management" (as in `.facts`) ["host" (another name of the Service)]
+*/}}
 {{- define "rabbitmq-workers.admin.managementEnv" -}}
-MANAGEMENT_URL: {{ printf "%s://%s:%v%s" .management.scheme .root.facts.broker .management.number .management.path | quote }}
+{{- $service := .root.facts.broker -}}
+MANAGEMENT_URL: {{ printf "%s://%s:%v%s" .management.scheme (.host | default $service) .management.number .management.path | quote }}
 ADMINISTRATOR: {{ quote .root.Values.broker.auth.username }}
-{{- with .root.facts.tls.serverName }}
-MANAGEMENT_SERVER_NAME: {{ quote . }}
+{{- if eq .management.scheme "https" }}
+MANAGEMENT_SERVER_NAME: {{ .root.facts.tls.serverName | default $service | quote }}
 {{- end }}
 {{- end -}}
 

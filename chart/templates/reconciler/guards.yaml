@@ -19,13 +19,15 @@
     ) $guard) }}
 {{- if and .Values.broker.upgradeGuard.enabled $version (include "rabbitmq-workers.guard.imageChanges" .) }}
 {{- $management := include "rabbitmq-workers.guard.liveManagement" . | fromYaml }}
+{{- /* A missing Service means no brokers yet. Only for an absolute name is the cluster's DNS sure to say that. */}}
+{{- $host := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain }}
 ---
 # Checks that the running brokers can be upgraded to the new RabbitMQ version.
 {{ include "rabbitmq-workers.admin.job" (merge (dict
       "name" "upgrade-guard"
       "hook" "pre-upgrade"
       "command" (prepend $version "check-upgrade")
-      "env" (include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" $management) | fromYaml)
+      "env" (include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" $management "host" $host) | fromYaml)
     ) $guard) }}
 {{- end }}
 {{- end }}

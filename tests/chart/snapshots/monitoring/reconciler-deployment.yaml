@@ -43,6 +43,8 @@ spec:
               value: admin
             - name: CHECKSUM
               value: 174251b8c660f266a6e06cf1eab2b7aef35dffca9e957af4864e5e449ba0e925
+            - name: MANAGEMENT_SERVER_NAME
+              value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL
               value: https://release-name-rabbitmq-workers-broker:15671
             - name: PYTHONPATH

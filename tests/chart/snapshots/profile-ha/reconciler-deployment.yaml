@@ -43,6 +43,8 @@ spec:
               value: admin
             - name: CHECKSUM
               value: 97913af75df6aaf361397ea16de2da4d93b91d4764912fb2a52a8a9ec7f15b8f
+            - name: MANAGEMENT_SERVER_NAME
+              value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL
               value: https://release-name-rabbitmq-workers-broker:15671
             - name: PYTHONPATH

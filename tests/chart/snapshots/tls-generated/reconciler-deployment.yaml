@@ -43,6 +43,8 @@ spec:
               value: admin
             - name: CHECKSUM
               value: d53eb52cfcd9b4456aad27758ae1318240bc6e48ccd64a8866bc79dc09eca30b
+            - name: MANAGEMENT_SERVER_NAME
+              value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL
               value: https://release-name-rabbitmq-workers-broker:15671
             - name: PYTHONPATH

@@ -43,6 +43,8 @@ spec:
               value: admin
             - name: CHECKSUM
               value: d11f3144eaf2d357eaa28a18240181292b1a121c58d66f74657dc1905be23440
+            - name: MANAGEMENT_SERVER_NAME
+              value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL
               value: https://release-name-rabbitmq-workers-broker:15671
             - name: PYTHONPATH
