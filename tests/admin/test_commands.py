@@ -138,7 +138,7 @@ def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
         channel.basic_reject(2, requeue=True)
         channel.basic_reject(3, requeue=True)
 
-        def figures() -> tuple[int, ...]:
+        def figures() -> tuple[int | None, ...]:
             jobs = next(it for it in doctor(running, monkeypatch).queues if it.name == "jobs")
             return jobs.ready, jobs.unacknowledged, jobs.delayed, jobs.dead
 
