@@ -78,12 +78,6 @@ cases:
     expectFailure: use 1 or 3
 
 waivers:
-  - rule: config-map-holds-no-secret
-    object: ConfigMap/*-reconciler
-    reason: &is-code It holds Python code, which reads passwords from files
-  - rule: config-map-holds-no-secret
-    object: ConfigMap/*-upgrade-guard
-    reason: *is-code
   - rule: policy-port-is-a-container-port
     object: NetworkPolicy/*-network-brokers
     reason: Stream replication (6000-6500) and CLI tools (35672-35682) open their ports on demand

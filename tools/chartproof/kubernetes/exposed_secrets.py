@@ -11,7 +11,8 @@ SECRET_NAME = re.compile(
 _NO_SECRETS = ("cluster-token", "cluster_token")
 """etcd's cluster token is an identifier, not a credential."""
 _SETTING = re.compile(
-    r"""^\s*(?:export\s+|-{1,2})?["']?(?P<name>[\w.-]+)["']?\s*[:=]\s*["']?(?P<value>[^\s"',;#]+)"""
+    r"""^\s*(?:export\s+|-{1,2})?["']?(?P<name>[\w.-]+)["']?\s*[:=]\s*"""
+    r"""(?P<quote>["'])?(?P<value>[^\s"',;#]+)"""
 )
 _LOGIN = re.compile(r"(?<=[a-z0-9+])://[^\s/:@]*:(?P<password>[^\s/@]+)@")
 _STAND_IN = re.compile(
@@ -27,19 +28,22 @@ def _is_secret(name: str, value: str) -> bool:
 
 
 def exposed(
-    key: str, text: str, is_secret: Callable[[str, str], bool] = _is_secret
+    key: str, text: str, is_secret: Callable[[str, str], bool] = _is_secret, is_code: bool = False
 ) -> Iterator[tuple[int, str]]:
     """Yield the 0-based line and the name of each secret. A URL's password is named `URL`.
 
     A secret is a literal value whose name ends in password, secret, token or similar. The name is
     either `key` or a setting in the text. Placeholders (`$VAR`, `%s`, `<given>`), paths and
-    booleans are ignored, unless `is_secret` decides otherwise.
+    booleans are ignored, unless `is_secret` decides otherwise. In code, so are unquoted words: they
+    are variables or types.
     """
     if "\n" not in text.strip() and is_secret(key, text.strip()):
         yield 0, key
         return
     for number, line in enumerate(without_comments(text).splitlines()):
         setting, login = _SETTING.match(line), _LOGIN.search(words_of(line))
+        if setting and is_code and not setting["quote"]:
+            setting = None
         if setting and is_secret(setting["name"], setting["value"]):
             yield number, setting["name"]
         elif login and is_secret("url-password", login["password"]):

@@ -465,3 +465,8 @@ def test_data_without_a_space_in_it_is_no_text_to_search(rule: str) -> None:
     data = "{{ repeat 50000 `a1f0` }}"
     config_map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: %s}}"
     assert found_in(rule, config_map % data) == []
+
+
+def test_only_a_quoted_value_is_a_secret_in_python_code() -> None:
+    code = 'password: str\ntoken = settings.token_value\nsecret = "hidden"\n'
+    assert list(exposed("app.py", code, is_code=True)) == [(2, "secret")]

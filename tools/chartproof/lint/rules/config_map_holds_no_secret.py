@@ -29,7 +29,8 @@ def check(release: Release) -> Iterator[Finding]:
         text = text_at(manifest, path)
         if text in names:
             continue
-        for line, name in exposed(name_of(manifest, path), text):
+        key = name_of(manifest, path)
+        for line, name in exposed(key, text, is_code=key.endswith(".py")):
             where = f" in line {line + 1}" if "\n" in text.strip() else ""
             yield Finding.at(
                 manifest,
