@@ -120,7 +120,7 @@ def test_an_alert_can_be_changed_or_left_out(render: Render) -> None:
         "RabbitMQConnectionChurn": {"enabled": False},
     }
     rule = {**ON, "alerts": changes, "alertLabels": {"team": "orders"}}
-    changed = named(render({"monitoring": {"prometheusRule": rule}}))
+    changed = named(render({"monitoring": {"prometheusRule": rule, "serviceMonitor": ON}}))
     backlog = changed["RabbitMQQueueBacklog"]
     assert backlog["expr"].endswith("> 2500000")
     assert (backlog["for"], backlog["labels"]) == ("1h", {"severity": "critical", "team": "orders"})

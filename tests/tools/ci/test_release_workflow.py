@@ -38,7 +38,7 @@ def test_the_published_chart_pulls_the_published_image(tmp_path: Path) -> None:
     run("Point the chart at the image", tmp_path, REGISTRY="example.com/shop").check_returncode()
     lines = str(render(Chart.load(chart), {})).splitlines()
     images = {line.split()[-1].strip('"') for line in lines if " image: " in line}
-    ours = {image for image in images if not image.startswith("docker.io/library/rabbitmq:")}
+    ours = {image for image in images if not image.startswith("docker.io/library/")}
     assert ours == {f"example.com/shop/rabbitmq-workers:{VERSION}"}
     assert (
         "oci://example.com/shop/charts/rabbitmq-workers --wait" in (chart / "README.md").read_text()

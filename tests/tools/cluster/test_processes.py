@@ -85,7 +85,12 @@ def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_
     said = as_nobody("up", "chart", "--engine", "processes", "--release", RELEASE, *sets)
     assert "proven: lost 0" in said
     assert ProcessesEngine.not_proven in said
-    assert {member.component for member in engine.members()} == {"broker", "producer", "more"}
+    assert {member.component for member in engine.members()} == {
+        "broker",
+        "reconciler",
+        "producer",
+        "more",
+    }
 
     with recording(engine) as logs:
         proof = Proof(logs)

@@ -283,7 +283,7 @@ def test_the_broker_is_planned_as_its_manifests_say(
     (task,) = own_plans(tmp_path)["broker-0"].tasks
     name = "demo-rabbitmq-workers-broker"
     health = "/api/health/checks/ready-to-serve-clients"
-    assert task.ready == f"http://10.244.0.4:15672{health}"
+    assert task.ready == f"http://10.244.0.5:15672{health}"
     assert task.container.command == ["bash", "/etc/rabbitmq/conf.d/start.sh"]
     assert (task.container.user, task.container.group) == (999, 999)
     assert task.container.env["HOME"] == stored_rabbitmq.env["HOME"]
@@ -298,7 +298,7 @@ def test_the_broker_is_planned_as_its_manifests_say(
     data = "/var/lib/rabbitmq/mnesia"
     assert mounts[data] == Mount(str(claim), data, read_only=False)
     encrypted = own_plans(tmp_path, "default", "broker.tls.enabled=true")["broker-0"]
-    assert encrypted.tasks[0].ready == f"https://10.244.0.4:15671{health}"
+    assert encrypted.tasks[0].ready == f"https://10.244.0.5:15671{health}"
 
 
 @pytest.mark.usefixtures("stored_rabbitmq")

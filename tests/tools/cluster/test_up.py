@@ -71,6 +71,7 @@ def test_the_chart_runs_the_image_that_up_builds_and_never_pulls_it() -> None:
 def test_the_images_of_a_release_are_those_of_all_its_pods_each_once() -> None:
     values = {"broker": {"image": {"tag": "4"}}, "worker": {"image": {"tag": "1"}}}
     assert image_references(render(Chart.load(CHART), values)) == [
+        "docker.io/library/python:3.13-slim",
         "rabbitmq-workers:1",
         "docker.io/library/rabbitmq:4",
     ]
