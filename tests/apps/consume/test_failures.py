@@ -216,7 +216,7 @@ def test_worker_counts_attempts_on_a_classic_queue(harness: WorkerHarness) -> No
 def test_message_that_outlasts_the_consumer_timeout_is_dead_lettered(
     harness: WorkerHarness,
 ) -> None:
-    # No retry: RabbitMQ 4.3.6 loses the timer of a delivery that follows a settled one.
+    # No retry: RabbitMQ 4.3.6 can lose the timer of a delivery that follows a settled one.
     harness.replace_queue(x_queue_type="quorum", x_consumer_timeout=500, x_delivery_limit=0)
     harness.publish(b"slow 4")
     consumer = start(harness, retry_delay=10, reconnect_wait=0.1)
