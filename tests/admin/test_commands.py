@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import Any
 
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
@@ -34,10 +35,11 @@ def deploy(running: Deployment, values: Values) -> None:
     running.broker.deploy(running.render(values))
 
 
-def doctor(running: Deployment, monkeypatch: pytest.MonkeyPatch, **release: object) -> Report:
+def doctor(running: Deployment, monkeypatch: pytest.MonkeyPatch, **release: Any) -> Report:
     """Examine a release whose one broker is on loopback."""
     settings = running.pod.settings
-    local = replace(settings.release(), **{"hosts": ["127.0.0.1"], **release})  # type: ignore[arg-type]
+    release.setdefault("hosts", ["127.0.0.1"])
+    local = replace(settings.release(), **release)
     with monkeypatch.context() as patch:
         patch.setattr(type(settings), "release", lambda _: local)
         return examine(settings)
@@ -163,7 +165,7 @@ def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
         ({"plugins": ["rabbitmq_mqtt"]}, ["plugin"]),
     ],
 )
-def test_doctor_finds_brokers_that_differ_from_the_values(
+def test_doctor_fails_for_missing_brokers_or_plugins_and_gives_next_steps(
     running: Deployment, monkeypatch: pytest.MonkeyPatch, release: Values, expected: list[str]
 ) -> None:
     wait_until(lambda: doctor(running, monkeypatch).brokers[0].alarms is not None)  # statistics

@@ -24,7 +24,7 @@ READER = {"/": {"read": "^test$"}}
 BAD_POLICY = {"pattern": "^nothing$", "definition": {"bogus": 1}}
 
 
-def app(password: str = "one", **more: Any) -> Values:  # noqa: S107
+def app(password: str = "one", **more: Any) -> Values:  # noqa: S107 - a test login
     return {"users": {"app": {"password": password, "permissions": READER, **more}}}
 
 
@@ -347,6 +347,7 @@ def test_renamed_user_with_stubborn_clients_is_deleted_after_the_handover(
 ) -> None:
     monkeypatch.setattr(reconciler, "HANDOVER_SECONDS", 0)
     connected = deployment.broker.connection("worker", AUTH["workerPassword"])
+    # The connection must be open during the upgrade, and is broken when it leaves the block.
     with pytest.raises(AMQPError), connected as connection:  # noqa: PT012
         deployment.upgrade(auth(workerUsername="next"))
         connection.process_data_events(30)

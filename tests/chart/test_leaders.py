@@ -33,7 +33,7 @@ while True:
 
 
 @pytest.mark.parametrize("is_on", [True, False])
-def test_spread_leaders_reaches_the_reconciler(render: Render, is_on: bool) -> None:
+def test_spread_leaders_on_or_off_is_passed_to_the_reconciler(render: Render, is_on: bool) -> None:
     assert described(render({"broker": {"spreadLeaders": is_on}}))["spread_leaders"] is is_on
 
 

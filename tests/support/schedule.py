@@ -20,11 +20,25 @@ GROUPS = {
 BROKERS = ("broker", "topology_broker", "reconciled_broker")
 """Session fixtures whose users run in one process, so that each starts once."""
 LONGEST = (
-    *("broker", "faults", "three brokers", "test_reconciler", "test_up", "test_pages"),
-    *("test_keda", "reconciled_broker"),
-    *("upgrade of one broker", "test_published", "test_everything", "test_node", "test_migrating"),
-    *("test_cpu_scaling", "test_cert_manager", "test_existing"),
-    *("test_leaders", "test_processes", "test_ready_ci"),
+    "broker",
+    "faults",
+    "three brokers",
+    "test_reconciler",
+    "test_up",
+    "test_pages",
+    "test_keda",
+    "reconciled_broker",
+    "upgrade of one broker",
+    "test_published",
+    "test_everything",
+    "test_node",
+    "test_migrating",
+    "test_cpu_scaling",
+    "test_cert_manager",
+    "test_existing",
+    "test_leaders",
+    "test_processes",
+    "test_ready_ci",
 )
 """Groups that wait for minutes. They start first, while other processes run the quick tests."""
 

@@ -40,9 +40,10 @@ def _leftover(key: Key, messages: int | None, release: Release) -> Finding:
         message = "no longer in the values, but still in use"
         step = "Remove what refers to it. A delayed-message exchange has to be deleted by hand."
         return Finding("warning", LEFTOVER, str(key), message, step)
-    holds = {None: "may hold messages", 1: "holds 1 message"}.get(
-        messages, f"holds {messages} messages"
-    )
+    if messages is None:
+        holds = "may hold messages"
+    else:
+        holds = "holds 1 message" if messages == 1 else f"holds {messages} messages"
     step = f"To drain it, add it again. To delete it as it is: {_delete_command(key, release)}"
     return Finding("warning", LEFTOVER, str(key), f"no longer in the values, and {holds}", step)
 

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from admin.definitions import Body
+from admin.definitions import Body, Key
 from admin.findings import Finding
 from admin.leftovers import is_retry_queue
 from admin.management import Management
@@ -92,7 +92,7 @@ def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
 
 def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
     """Yield what is wrong with one queue."""
-    subject = f"queue {queue.name}" + ("" if queue.vhost == "/" else f" in vhost {queue.vhost}")
+    subject = str(Key("queue", queue.vhost, queue.name))
     if queue.state not in HEALTHY_STATES:
         step = f"Start all brokers, then read their logs: {release.kubectl('get', 'pods')}"
         yield Finding("error", "queue", subject, f"its state is {queue.state}", step)

@@ -50,8 +50,7 @@ class Reconciler:
             running = sum(node.running for node in nodes)
             if running <= len(nodes) / 2:
                 message = f"{running} of {len(nodes)} are running, and changes need a majority"
-                step = f"See why: {release.kubectl('describe', 'statefulset', release.broker)}"
-                return [Finding("error", WAITING, "brokers", message, step)]
+                return [_waiting_for_brokers(message, release)]
             this_pass = Pass(self, api, desired, release, nodes)
             plan = this_pass.converge()
             for key in self.obsolete_since.keys() - {change.key for change in plan.changes}:
@@ -187,10 +186,7 @@ class Pass:
         joined, replicas = len(self._nodes), len(self._release.hosts)
         if _declares_queues(change) and joined < replicas:
             message = f"{joined} of {replicas} have joined; new queues wait to get all replicas"
-            step = (
-                f"See why: {self._release.kubectl('describe', 'statefulset', self._release.broker)}"
-            )
-            return Finding("error", WAITING, "brokers", message, step)
+            return _waiting_for_brokers(message, self._release)
         if self._topology_waits and admits_clients(change):
             return self._topology_waits
         if other := blocker(change, self._unapplied, actual.objects):
@@ -229,6 +225,11 @@ def _declares_queues(change: Change) -> bool:
     return change.action != "delete" and (
         change.key.kind == "queue" or change.key == imports.TOPOLOGY
     )
+
+
+def _waiting_for_brokers(message: str, release: Release) -> Finding:
+    step = f"See why: {release.kubectl('describe', 'statefulset', release.broker)}"
+    return Finding("error", WAITING, "brokers", message, step)
 
 
 def _held(change: Change, why: str) -> Finding:
