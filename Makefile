@@ -7,34 +7,48 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up down test test-all test-code test-cluster programs lint format coverage docs screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers mutate-rules
+.PHONY: help up status logs down test test-all test-code test-cluster programs lint format coverage docs screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers mutate-rules
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
 
+# pip's retries and tracebacks go to a log, and its last line to the screen.
+PIP_INSTALL = $(BIN)/python -m pip install $(1) >> .venv/pip.log 2>&1 || { \
+  echo "cannot install the Python packages: $$(tail -n 1 .venv/pip.log); check the network or .venv/pip.log, and run again to continue" >&2; \
+  exit 1; }
+
 .venv/runtime: pyproject.toml apps/pyproject.toml
-	$(PYTHON) -m venv --clear .venv || { apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv; }
-	$(BIN)/python -m pip install --quiet --upgrade 'pip>=25.1'
-	$(BIN)/python -m pip install --quiet --editable . --editable apps
-	touch $@
+	@echo "Installing Python packages in .venv"
+	@$(PYTHON) -m venv --clear .venv || { apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv; }
+	@$(call PIP_INSTALL,--upgrade 'pip>=25.1')
+	@$(call PIP_INSTALL,--editable . --editable apps --group devcluster)
+	@touch $@
 
 # A separate step, so that the first `make up` doesn't wait for linters and test tools.
 .venv/ready: .venv/runtime
-	$(BIN)/python -m pip install --quiet --group dev
-	touch $@
+	@$(call PIP_INSTALL,--group dev)
+	@touch $@
 
-up: .venv/runtime ## install the chart on a local cluster and check that no message is lost
-	$(BIN)/chartproof up chart --set producer.rate=100
+DEVCLUSTER := $(BIN)/python -m devcluster
+
+up: .venv/runtime ## install the chart on a local cluster and check that no message is lost; see ARGS=--help
+	@$(DEVCLUSTER) up $(ARGS)
+
+status: .venv/runtime ## show the pods of that release
+	@$(DEVCLUSTER) status $(ARGS)
+
+logs: .venv/runtime ## follow their logs; select with ARGS=consumer
+	@$(DEVCLUSTER) logs $(ARGS)
 
 down: .venv/runtime ## remove the release and the local cluster
-	$(BIN)/chartproof down
+	@$(DEVCLUSTER) down $(ARGS)
 
 # GOGC: at Go's default, Helm spends a third of each render collecting garbage.
 PYTEST := GOGC=400 $(BIN)/python -m pytest --durations=10 --failed-first
 # More processes than cores, since some of them wait. tests/support/schedule.py has the groups.
 IN_GROUPS := --dist=loadgroup --no-loadscope-reorder
 
-# The first run takes twice as long, because it builds Kubernetes and other tools.
+# The first run takes longer, because it downloads and builds what the tests need.
 BEGAN := $(shell date +%s)
 TELL_IF_LATE = @minutes=$$((($$(date +%s) - $(BEGAN)) / 60)); [ $$minutes -lt $(MINUTES) ] || \
   echo "make $@ took $$minutes minutes; once all is built it should take $(MINUTES): see tests/README.md"

@@ -1,4 +1,4 @@
-# The base may be any image with Python 3.11+ and its venv module as `python3`.
+# The base may be any image with Python 3.11+ as `python3`, its venv module, and pip 22.3+.
 ARG PYTHON_IMAGE=docker.io/library/python:3.13-slim
 
 FROM ${PYTHON_IMAGE} AS build
@@ -10,9 +10,8 @@ COPY pyproject.toml rabbitmq_workers.py /source/
 COPY workers /source/workers
 # Compile now, because the root file system is read-only at runtime. Validate bytecode by hash,
 # because image builders may round file timestamps.
-RUN python3 -m venv /opt/workers \
- && /opt/workers/bin/python3 -m pip install --no-compile --no-cache-dir --disable-pip-version-check /source \
- && /opt/workers/bin/python3 -m pip uninstall --yes pip \
+RUN python3 -m venv --without-pip /opt/workers \
+ && python3 -m pip --python /opt/workers install --no-compile --no-cache-dir --disable-pip-version-check /source \
  && /opt/workers/bin/python3 -m compileall -q -f --invalidation-mode checked-hash /opt/workers/lib
 
 FROM ${PYTHON_IMAGE}
@@ -22,8 +21,8 @@ LABEL org.opencontainers.image.title="rabbitmq-workers" \
 COPY --from=build /opt/workers /opt/workers
 # The official image has no bytecode for the standard library: compile what a worker imports.
 RUN /opt/workers/bin/workers --help > /dev/null
-# Put your handlers in /app.
-ENV PATH=/opt/workers/bin:$PATH PYTHONPATH=/app
+# Put your handlers in /app. As root, `pip install` adds packages for them.
+ENV PATH=/opt/workers/bin:$PATH PYTHONPATH=/app PIP_PYTHON=/opt/workers
 WORKDIR /app
 USER 10001:10001
 EXPOSE 8080

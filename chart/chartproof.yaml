@@ -1,15 +1,3 @@
-# For `chartproof up`: build the workers, log message ids, and check that none is lost.
-prove: python3 ../apps/message_proof.py
-up:
-  values:
-    audit: true
-  images:
-    worker.image: ../apps
-  processes: # as in apps/Dockerfile
-    entrypoint: workers
-    env:
-      PYTHONPATH: /app
-
 # The program in files/admin has its own tests, and would fill every snapshot.
 masks:
   - &code

@@ -20,8 +20,8 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/cache@v4
         with:
-          path: ~/.cache/chartproof
-          key: chartproof-${{ hashFiles('tools/chartproof/cluster/**', 'apps/**') }}
-          restore-keys: chartproof-
+          path: ~/.cache/devcluster
+          key: devcluster-${{ hashFiles('tools/devcluster/**', 'apps/**') }}
+          restore-keys: devcluster-
       - run: make site
       - run: make test

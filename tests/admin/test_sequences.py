@@ -25,7 +25,7 @@ from hypothesis.stateful import (
 )
 
 from admin.findings import LEFTOVER, REFUSED
-from chartproof.cluster.processes.container import KILL
+from devcluster.processes.container import KILL
 from tests.admin.deployment import ALWAYS_THERE, EVERYTHING, Deployment, Values
 
 PASSWORDS = ("one", "two", "three")

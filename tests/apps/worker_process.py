@@ -18,7 +18,7 @@ from typing import Any, TypeVar
 
 from prometheus_client.parser import text_string_to_metric_families
 
-from chartproof.cluster.processes import linux
+from devcluster import linux
 from tests.apps import program
 
 WORKERS = Path(sys.executable).with_name("workers")

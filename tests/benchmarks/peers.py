@@ -7,8 +7,8 @@ import shutil
 import sys
 from pathlib import Path
 
-from chartproof.cache import cache_dir, once
-from chartproof.cluster.node.programs import go
+from devcluster.cache import cache_dir, once
+from tests.support.go import go
 from chartproof.shell import run
 from tests.benchmarks.measure import Command
 from tests.support.go_modules import HELM_UNITTEST

@@ -12,7 +12,7 @@ import yaml
 from pika.exceptions import AMQPError
 
 from chartproof.chart import Chart
-from chartproof.cluster.processes.images import broker_image
+from devcluster.processes.images import broker_image
 from chartproof.release import Release
 from tests.chart.refusals import faults
 from tests.support.broker import Broker

@@ -10,8 +10,8 @@ import pytest
 from rich.console import Console
 
 from chartproof.chart import Chart
-from chartproof.cluster.processes.engine import ProcessesEngine
-from chartproof.cluster.progress import Progress
+from devcluster.processes.engine import ProcessesEngine
+from devcluster.progress import Progress
 from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import render as render_chart
@@ -40,7 +40,7 @@ def test_spread_leaders_on_or_off_is_passed_to_the_reconciler(render: Render, is
 @pytest.fixture
 def engine(monkeypatch: pytest.MonkeyPatch) -> Iterator[ProcessesEngine]:
     """Give an engine of the test's own; whatever it started is gone afterwards."""
-    monkeypatch.setenv("CHARTPROOF_CLUSTER", f"leaders-{os.getpid()}")
+    monkeypatch.setenv("DEVCLUSTER_NAME", f"leaders-{os.getpid()}")
     engine = ProcessesEngine()
     yield engine
     engine.stop()
@@ -57,7 +57,7 @@ def last_line(engine: ProcessesEngine, container: str) -> str:
 def test_three_brokers_on_ipv6_alone_lead_as_many_queues_each_and_copy_streams_over_tls(
     engine: ProcessesEngine, chart: Chart, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setenv("CHARTPROOF_PODS", "fd00:244::/112")
+    monkeypatch.setenv("DEVCLUSTER_POD_NETWORK", "fd00:244::/112")
     sidecar = {"name": "leaders", "image": "python", "command": ["python3", "-c", COUNT_LEADERS]}
     values = {
         "audit": True,

@@ -14,12 +14,12 @@ from typing import Any
 
 import yaml
 
-from chartproof.cluster import oci
-from chartproof.cluster.engine import Image
-from chartproof.cluster.install import ensure_namespace
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.oci import Entry
-from chartproof.cluster.watch import connect
+from devcluster import oci
+from devcluster.engine import Image
+from devcluster.install import ensure_namespace
+from devcluster.node.cluster import NodeCluster
+from devcluster.oci import Entry
+from devcluster.watch import connect
 from tests.cluster.releases import helm
 from tests.support import programs
 from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, GoModule

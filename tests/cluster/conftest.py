@@ -13,20 +13,21 @@ from typing import IO
 import pytest
 import yaml
 
-from chartproof.cache import cache_dir, locked
+from chartproof.cache import locked
+from devcluster.cache import cache_dir
 from chartproof.chart import Chart
 from chartproof.chart.render import render
-from chartproof.cluster.images import build_image, image_values
-from chartproof.cluster.node import NodeEngine
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.node.layout import ClusterLayout, cluster_layout
-from chartproof.cluster.progress import Progress
-from chartproof.cluster.up import image_references
+from devcluster.images import build_image, image_values
+from devcluster.node.engine import NodeEngine
+from devcluster.node.cluster import NodeCluster
+from devcluster.node.layout import ClusterLayout, cluster_layout
+from devcluster.progress import Progress
+from devcluster.up import image_references
 from tests.cluster.releases import worker_image
 
 REPOSITORY = Path(__file__).parents[2]
 # Use different names to isolate two runs on one machine.
-CLUSTER_NAME = os.environ.get("CHARTPROOF_CLUSTER", "tests")
+CLUSTER_NAME = os.environ.get("DEVCLUSTER_NAME", "tests")
 # Locks: one held by each user of the cluster, one while checking for other users.
 USERS = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
 TURN = USERS.with_suffix(".turn")
@@ -43,7 +44,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 def named(name: str) -> Iterator[ClusterLayout]:
     """Select the named cluster for this process and its children."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("CHARTPROOF_CLUSTER", name)
+        patch.setenv("DEVCLUSTER_NAME", name)
         yield cluster_layout()
 
 

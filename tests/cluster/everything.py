@@ -19,12 +19,12 @@ from kr8s.objects import (
 )
 
 from chartproof.chart import Chart
-from chartproof.cluster.install import ensure_namespace
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.node.files import PAUSE_IMAGE
-from chartproof.cluster.node.layout import ClusterLayout, NodeLayout
-from chartproof.cluster.node.machine import boot_process, ctr
-from chartproof.cluster.watch import connect
+from devcluster.install import ensure_namespace
+from devcluster.node.cluster import NodeCluster
+from devcluster.node.files import PAUSE_IMAGE
+from devcluster.node.layout import ClusterLayout, NodeLayout
+from devcluster.node.machine import init_pid, ctr
+from devcluster.watch import connect
 from chartproof.shell import run
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import image_of_workers
@@ -119,7 +119,7 @@ def digest_of(cluster: NodeCluster, image: str) -> str:
 def nodes(cluster: NodeCluster) -> list[NodeLayout]:
     """Return the cluster's nodes."""
     layout = ClusterLayout(cluster.context or "", cluster.kubeconfig.parent)
-    return [node for node in layout.nodes() if boot_process(node) is not None]
+    return [node for node in layout.nodes() if init_pid(node) is not None]
 
 
 def ensure(wanted: Any) -> None:

@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.install import ensure_namespace
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.watch import Watch, connect
+from devcluster.helm import Target
+from devcluster.install import ensure_namespace
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import Watch, connect
 from tests.cluster.conftest import REPOSITORY
 from tests.pages.guide import Outcome, follow
 from tests.support.go_modules import kubectl

@@ -14,11 +14,11 @@ import kr8s
 import yaml
 from kr8s.objects import Namespace, Pod, Secret
 
-from chartproof.cluster.engine import Cluster
-from chartproof.cluster.helm import Target
-from chartproof.cluster.install import ensure_namespace
-from chartproof.cluster.proof import recording
-from chartproof.cluster.watch import Watch, connect
+from devcluster.engine import Cluster
+from devcluster.helm import Target
+from devcluster.install import ensure_namespace
+from devcluster.proof import recording
+from devcluster.watch import Watch, connect
 from message_proof import Proof
 from tests.support.tools import GoTool
 from workers.settings import RENAMED
@@ -55,7 +55,7 @@ def image_of_workers(cluster: Cluster) -> str:
 
 def sizes(watch: Watch) -> Counter[str]:
     """Count the ready pods of each component."""
-    return Counter(member.component for member in watch.members() if member.ready)
+    return Counter(member.component for member in watch.statuses() if member.ready)
 
 
 def wait_for(condition: Callable[[], bool]) -> None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.watch import Watch
+from devcluster.helm import Target
+from devcluster.watch import Watch
 from tests.cluster.releases import loses_nothing, rabbitmqctl, wait_for
 
 
@@ -23,5 +23,5 @@ def rotates_without_loss(target: Target, change: Any, password: str) -> None:
 
 def _worker_pods(watch: Watch) -> list[tuple[str, int]]:
     """Return the names of the workers' pods, with how often each was restarted."""
-    found = [member for member in watch.members() if member.component in ("producer", "consumer")]
+    found = [member for member in watch.statuses() if member.component in ("producer", "consumer")]
     return sorted((member.name, member.restarts) for member in found)

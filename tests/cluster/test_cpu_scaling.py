@@ -9,9 +9,9 @@ import pytest
 import yaml
 from kr8s.objects import HorizontalPodAutoscaler
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.watch import Watch
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import Watch
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import end, helm, namespace_of, sizes, wait_for, worker_image

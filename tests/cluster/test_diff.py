@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 from kr8s.objects import Deployment
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.watch import connect
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import connect
 from tests.cluster.releases import namespace_of
 from tests.support.inline import write_chart
 from tests.support.tools import HELM3, HELM4, GoTool

@@ -13,9 +13,9 @@ import yaml
 
 from chartproof.chart import Chart
 from chartproof.chart.values import load_values, merge
-from chartproof.cluster.helm import Target
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.watch import Watch
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import Watch
 from tests.cluster import everything
 from tests.cluster.everything import CHART, SIZES
 from tests.cluster.releases import (

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 import pytest
 from kr8s.objects import PersistentVolumeClaim, Secret
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.watch import Watch, connect
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import Watch, connect
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import end, helm, namespace_of, worker_image
 from tests.cluster.rotation import rotates_without_loss

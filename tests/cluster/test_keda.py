@@ -10,10 +10,10 @@ import pytest
 import yaml
 from kr8s.objects import HorizontalPodAutoscaler, new_class
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.proof import recording
-from chartproof.cluster.watch import Watch
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from devcluster.proof import recording
+from devcluster.watch import Watch
 from message_proof import Proof
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY

@@ -13,10 +13,10 @@ from kr8s.objects import Pod
 from chartproof.chart import Chart
 from chartproof.chart.render import render
 from chartproof.cli.scaffold import Kind, create
-from chartproof.cluster import oci
-from chartproof.cluster.engine import Image
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.oci import Entry
+from devcluster import oci
+from devcluster.engine import Image
+from devcluster.node.cluster import NodeCluster
+from devcluster.oci import Entry
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end, wait_for
 from tests.support.broker import free_ports

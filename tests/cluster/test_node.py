@@ -13,14 +13,14 @@ import pytest
 import yaml
 from kr8s.objects import Node, PersistentVolumeClaim, Pod, Service
 
-from chartproof.cluster.node import NodeEngine
-from chartproof.cluster.node.api import Api
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.node.images import PYTHON_BASE, python_image
-from chartproof.cluster.node.layout import cluster_layout
-from chartproof.cluster.node.machine import boot_process
-from chartproof.cluster.progress import Progress
-from chartproof.cluster.watch import connect
+from devcluster.node.engine import NodeEngine
+from devcluster.node.api import Api
+from devcluster.node.cluster import NodeCluster
+from devcluster.node.images import PYTHON_BASE, python_image
+from devcluster.node.layout import cluster_layout
+from devcluster.node.machine import init_pid
+from devcluster.progress import Progress
+from devcluster.watch import connect
 from tests.cluster.conftest import CLUSTER_NAME, named, traces
 from tests.cluster.releases import PATIENCE_S, wait_for
 from tests.cluster.visitors import RESTRICTED, SOMEBODY
@@ -229,7 +229,7 @@ def test_a_node_that_was_killed_comes_back_with_what_it_had(
     cluster: NodeCluster, client: Pod, number: int
 ) -> None:
     node = cluster_layout().node(number)
-    killed = boot_process(node)
+    killed = init_pid(node)
     assert killed
     os.kill(killed, signal.SIGKILL)
     wait_for(lambda: node.name not in cluster.nodes)
@@ -242,11 +242,11 @@ def test_a_node_that_was_killed_comes_back_with_what_it_had(
 
 @pytest.mark.usefixtures("cluster")
 def test_a_second_start_changes_nothing() -> None:
-    before = [boot_process(node) for node in cluster_layout().nodes()]
+    before = [init_pid(node) for node in cluster_layout().nodes()]
 
     NodeEngine(nodes=3).start(Progress())
 
-    assert [boot_process(node) for node in cluster_layout().nodes()] == before
+    assert [init_pid(node) for node in cluster_layout().nodes()] == before
 
 
 def test_a_stopped_cluster_leaves_no_trace_and_can_start_again(cluster: NodeCluster) -> None:

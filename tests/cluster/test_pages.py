@@ -10,7 +10,7 @@ import pytest
 from kr8s.objects import PersistentVolumeClaim, Pod
 
 from chartproof import yamlio
-from chartproof.cluster.node.cluster import NodeCluster
+from devcluster.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.everything import tag
 from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader

@@ -13,9 +13,9 @@ import pytest
 # Here and not when it is needed: while pytest rewrites a module, Python 3.11 cannot bear that
 # leftovers of kr8s are collected and told of.
 import chartproof.publish.repository.registry  # noqa: F401
-from chartproof.cluster.install import ensure_namespace
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.watch import connect
+from devcluster.install import ensure_namespace
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import connect
 from chartproof.publish.package import package
 from chartproof.publish.provenance import sign
 from chartproof.publish.repository import Settings, publish

@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.watch import Watch
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import Watch
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import BROKERS, end, loses_nothing, namespace_of, wait_for, worker_image
 from tests.support.go_modules import kubectl

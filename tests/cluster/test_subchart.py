@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from chartproof.cluster.node.cluster import NodeCluster
+from devcluster.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end

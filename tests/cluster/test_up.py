@@ -17,13 +17,13 @@ import pytest
 import yaml
 from kr8s.objects import ConfigMap
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.images import build_image, image_values
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.node.layout import ClusterLayout
-from chartproof.cluster.node.machine import boot_process
-from chartproof.cluster.progress import Progress
-from chartproof.cluster.watch import Watch
+from devcluster.helm import Target
+from devcluster.images import build_image, image_values
+from devcluster.node.cluster import NodeCluster
+from devcluster.node.layout import ClusterLayout
+from devcluster.node.machine import init_pid
+from devcluster.progress import Progress
+from devcluster.watch import Watch
 from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, named, traces
 from tests.cluster.releases import helm, kill, loses_nothing
 from tests.support.inline import write_chart
@@ -88,7 +88,7 @@ def test_up_ends_in_messages_flowing_and_none_lost(brought: str) -> None:
 
 def test_status_shows_every_pod_ready(demo: Target) -> None:
     status = output(chartproof("status"))
-    for member in Watch(demo).members():
+    for member in Watch(demo).statuses():
         assert member.ready
         assert member.name in status
 
@@ -166,7 +166,7 @@ def test_up_brings_back_what_was_there_when_the_machine_was_switched_off(
     layout: ClusterLayout,
 ) -> None:
     for node in layout.nodes():
-        if process := boot_process(node):
+        if process := init_pid(node):
             os.kill(process, signal.SIGKILL)
     again = output(chartproof("up", "chart", *GENTLE))
     assert "start 1 node(s)" in again

@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 from kr8s.objects import Pod
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.watch import Watch, name
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import (
     BROKERS,

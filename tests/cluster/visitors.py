@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from kr8s.objects import Pod
 
-from chartproof.cluster.install import ensure_namespace
-from chartproof.cluster.node.cluster import NodeCluster
-from chartproof.cluster.watch import connect
+from devcluster.install import ensure_namespace
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import connect
 from tests.cluster.releases import PATIENCE_S, image_of_workers
 
 # Connects to each HOST:PORT it is given and prints those that answer.

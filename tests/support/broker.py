@@ -22,9 +22,9 @@ import pika
 from pika.adapters.blocking_connection import BlockingChannel
 from pika.exceptions import AMQPError
 
-from chartproof.cluster.processes import container
-from chartproof.cluster.processes.container import Container, Mount
-from chartproof.cluster.processes.images import broker_image
+from devcluster.processes import container
+from devcluster.processes.container import Container, Mount
+from devcluster.processes.images import broker_image
 from tests.support.certificates import Authority
 
 LOGIN = "guest"

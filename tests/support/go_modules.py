@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from chartproof.cache import cache_dir, once
-from chartproof.cluster.node.programs import BUILD_ENV, BUILD_FLAGS, LINK_FLAGS, go, source
+from devcluster.cache import cache_dir, once
+from tests.support.go import BUILD_ENV, BUILD_FLAGS, LINK_FLAGS, go, source
 from chartproof.shell import run
 from tests.support.words import Words
 

@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 from pathlib import Path
 
-from chartproof.cache import cache_dir, once
+from devcluster.cache import cache_dir, once
 from chartproof.shell import run
 
 MERMAID, JSDOM = "11.17.2", "29.1.1"

@@ -97,7 +97,7 @@ def missing_packages() -> str | None:
 @cache
 def missing_containers() -> str | None:
     """Return why this user cannot create namespaces, or None."""
-    from chartproof.cluster.processes.check import container_fault
+    from devcluster.processes.check import container_fault
 
     return container_fault() if sys.platform == "linux" else f"it needs Linux, not {sys.platform}"
 

@@ -9,7 +9,7 @@ import re
 import sys
 from pathlib import Path
 
-from chartproof.cluster.node.programs import programs as kubernetes
+from tests.support.go import programs as kubernetes
 from chartproof.errors import ChartproofError
 from tests.support import needs
 from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, kubectl

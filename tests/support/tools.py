@@ -11,8 +11,9 @@ from pathlib import Path
 
 import kubernetes_validate
 
-from chartproof.cache import cache_dir, locked, once
-from chartproof.cluster.node.programs import BUILD_ENV, BUILD_FLAGS, LINK_FLAGS, go
+from chartproof.cache import locked
+from devcluster.cache import cache_dir, once
+from tests.support.go import BUILD_ENV, BUILD_FLAGS, LINK_FLAGS, go
 from chartproof.shell import run
 
 

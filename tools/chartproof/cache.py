@@ -2,7 +2,6 @@
 
 import fcntl
 import os
-import shutil
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -13,13 +12,6 @@ def cache_dir() -> Path:
     chosen = os.environ.get("CHARTPROOF_CACHE")
     folder = Path(chosen).expanduser() if chosen else Path.home() / ".cache" / "chartproof"
     folder.mkdir(parents=True, exist_ok=True)
-    return folder
-
-
-def private(folder: Path) -> Path:
-    """Create a folder that only its owner can access, and return it."""
-    folder.mkdir(parents=True, exist_ok=True)
-    folder.chmod(0o700)
     return folder
 
 
@@ -37,30 +29,3 @@ def locked(path: Path, waiting: Callable[[], None] = lambda: None) -> Iterator[N
             waiting()
             fcntl.flock(file, fcntl.LOCK_EX)
         yield
-
-
-def once(target: Path, make: Callable[[Path], None]) -> Path:
-    """Return `target`, creating it with `make(temporary_path)` if it doesn't exist.
-
-    The temporary path keeps the suffix, for tools that choose a format by it. It is renamed after
-    `make` returns, so other processes never see a partial result.
-    """
-    if not target.exists():
-        with locked(target.with_name(f".{target.name}.lock")):
-            if not target.exists():
-                part = target.with_name(f"part-{target.name}")
-                remove(part)
-                try:
-                    make(part)
-                    part.rename(target)
-                finally:
-                    remove(part)
-    return target
-
-
-def remove(path: Path) -> None:
-    """Remove a file or a folder, if there is one."""
-    if path.is_dir() and not path.is_symlink():
-        shutil.rmtree(path)
-    else:
-        path.unlink(missing_ok=True)

@@ -4,8 +4,7 @@ import os
 import shlex
 import shutil
 import subprocess
-from collections import deque
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import IO
 
@@ -48,36 +47,6 @@ def run(
     if check and done.returncode != 0:
         raise ChartproofError(failure(words, done.returncode, done.stderr or done.stdout))
     return done
-
-
-def follow(
-    command: Sequence[str | Path],
-    said: Callable[[str], None],
-    *,
-    env: Mapping[str, str] | None = None,
-    cwd: Path | None = None,
-) -> None:
-    """Run a command and call `said` with each line of stdout and stderr as it arrives.
-
-    Raises ChartproofError as `run` does.
-    """
-    words = _words(command)
-    last: deque[str] = deque(maxlen=LAST_LINES)
-    with subprocess.Popen(
-        words,
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        errors="replace",
-        env=_environment(env),
-        cwd=cwd,
-    ) as process:
-        for line in process.stdout or ():
-            last.append(line)
-            said(line.rstrip("\n"))
-    if process.returncode != 0:
-        raise ChartproofError(failure(words, process.returncode, "".join(last)))
 
 
 def failure(command: Sequence[str], code: int, output: str) -> str:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TypeVar
 from urllib.parse import quote
 
-from chartproof.cluster.processes.container import Container, Mount
+from devcluster.processes.container import Container, Mount
 from tests.apps.faults.network_namespaces import NetworkNamespaces, inside
 from tests.support.broker import LOGIN, SETTINGS, START_S, Broker
 from tests.support.waiting import wait_until

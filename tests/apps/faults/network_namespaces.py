@@ -11,7 +11,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import TypeVar
 
-from chartproof.cluster.processes import linux
+from devcluster import linux
 
 KEPT = Path("/run/netns")
 NETWORKS = {"clients": "10.77.0", "cluster": "10.78.0"}

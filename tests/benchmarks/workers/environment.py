@@ -9,8 +9,8 @@ import venv
 from collections.abc import Callable
 from pathlib import Path
 
-from chartproof.cache import cache_dir, once
-from chartproof.cluster.node.programs import go
+from devcluster.cache import cache_dir, once
+from tests.support.go import go
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
 

@@ -8,8 +8,8 @@ import subprocess
 import pytest
 from kr8s.objects import Pod
 
-from chartproof.cluster.helm import Target
-from chartproof.cluster.watch import Watch, name
+from devcluster.helm import Target
+from devcluster.watch import Watch, name
 from tests.cluster.production.conftest import BROKER, CHART, NAMESPACE, SIZES, Lasting
 from tests.cluster.reader import RELEASE
 from tests.cluster.releases import BROKERS, ask_broker, kill, loses_nothing, rabbitmqctl, sizes

@@ -5,7 +5,7 @@ import re
 import shutil
 from pathlib import Path
 
-from chartproof.cache import cache_dir, once
+from devcluster.cache import cache_dir, once
 from chartproof.shell import run
 from tests.support.tools import GoTool
 

@@ -10,19 +10,15 @@ import typer
 from chartproof.cli.coverage import coverage
 from chartproof.cli.diff import diff
 from chartproof.cli.docs import docs
-from chartproof.cli.down import down
 from chartproof.cli.graph import graph
 from chartproof.cli.lint import lint
-from chartproof.cli.logs import logs
 from chartproof.cli.new import new
 from chartproof.cli.package import package
 from chartproof.cli.publish import publish
 from chartproof.cli.release import release
 from chartproof.cli.render import render
 from chartproof.cli.sign import sign
-from chartproof.cli.status import status
 from chartproof.cli.test import test
-from chartproof.cli.up import up
 from chartproof.cli.verify import verify
 from chartproof.errors import ChartproofError
 from chartproof.terminal import say
@@ -41,15 +37,11 @@ COMMANDS = (
     sign,
     verify,
     publish,
-    up,
-    down,
-    status,
-    logs,
 )
 
 app = typer.Typer(
     name="chartproof",
-    help="Lint, test, compare, publish and run Helm charts.",
+    help="Lint, test, compare and publish Helm charts.",
     no_args_is_help=True,
     pretty_exceptions_enable=False,
 )

@@ -41,17 +41,5 @@ SetFiles = Annotated[
     typer.Option("--set-file", metavar="KEY=FILE", help="Set a value from a file."),
 ]
 PlainHttp = Annotated[bool, typer.Option("--plain-http", help="Use HTTP for the registry.")]
-Context = Annotated[
-    str | None,
-    typer.Option("--context", help="Use this kubeconfig context; others are never touched."),
-]
-Engine = Annotated[
-    str | None,
-    typer.Option("--engine", help="k3d, kind, node or processes; default: first available."),
-]
 Release = Annotated[str, typer.Option("--release", help="The release's name.")]
-OneRelease = Annotated[str | None, typer.Option("--release", help="Remove only this release.")]
-OneNamespace = Annotated[
-    str | None, typer.Option("--namespace", "-n", help="Remove only the release in this namespace.")
-]
 Namespace = Annotated[str, typer.Option("--namespace", "-n", help="The release's namespace.")]

@@ -14,7 +14,7 @@ from chartproof.chart.config.settings import SETTINGS, apply, masks_of
 from chartproof.errors import InputError, nearest
 from chartproof.files import check_inside
 
-_SECTIONS = ("cases", "masks", "waivers", "release", "prove", "up")
+_SECTIONS = ("cases", "masks", "waivers", "release")
 _CASE = (*SETTINGS, "matrix")
 _VALUES = {"values", "set"}
 """A case without a file in ci/ needs one of these."""

@@ -1,0 +1,102 @@
+"""Debian packages: file systems made once, tools installed or asked for."""
+
+import os
+import subprocess
+import tarfile
+from pathlib import Path
+
+import pytest
+
+from devcluster.debian import Root, install_missing, mirror
+from chartproof.errors import ChartproofError
+from tests.devcluster.standins import StandIns
+
+pytestmark = pytest.mark.usefixtures("cache")
+
+APT = "apt-get -o DPkg::Lock::Timeout=300"
+INDEX = "apt-get indextargets --format $(SITE) Created-By: Packages Label: Debian"
+
+
+@pytest.mark.slow
+@pytest.mark.needs("root", "broker")
+def test_a_root_file_system_runs_the_programs_of_its_packages(cache: Path) -> None:
+    root = Root("tiny", "trixie", ["base-files", "dash"], {"etc/here": "here"})
+
+    folder = root.folder()
+    said = subprocess.check_output(
+        ["chroot", folder, "/bin/sh", "-c", "read x </etc/here; echo $x"]
+    )
+
+    assert said == b"here\n"
+    assert (folder / "usr/bin/sh").stat().st_uid == 0
+    assert folder.parent == cache / "debian"
+    with tarfile.open(root.archive()) as tar:
+        assert tar.getmember("./etc/here").size == 4
+
+
+def test_other_packages_suites_or_files_make_another_root() -> None:
+    roots = [
+        Root("tiny", "trixie", ["dash"]),
+        Root("tiny", "forky", ["dash"]),
+        Root("tiny", "forky", ["bash"]),
+        Root("tiny", "forky", ["bash"], {"etc/here": "here"}),
+    ]
+    assert len({root.target for root in roots}) == 4
+
+
+def test_the_mirror_is_known_only_after_an_update(
+    stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    stand_ins.install("apt-get")
+
+    with pytest.raises(ChartproofError, match="apt has no Debian source: add one"):
+        mirror()
+
+    assert stand_ins.calls() == [INDEX, f"{APT} update", INDEX]
+
+
+def test_tools_that_are_there_are_not_installed(stand_ins: StandIns) -> None:
+    stand_ins.install("buildah", "apt-get")
+
+    install_missing("buildah")
+
+    assert stand_ins.calls() == []
+
+
+def test_root_installs_what_is_missing(
+    stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    stand_ins.install("buildah", "apt-get")
+
+    install_missing("ip", "buildah", "nsenter", "unshare")
+
+    assert stand_ins.calls() == [
+        f"{APT} update",
+        f"{APT} install --yes --no-install-recommends iproute2 util-linux",
+    ]
+
+
+def test_another_user_is_told_what_to_run(
+    stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    stand_ins.install("apt-get")
+
+    with pytest.raises(ChartproofError) as error:
+        install_missing("ip")
+
+    assert str(error.value) == (
+        "not on PATH: ip. Run as root: apt-get update && apt-get install iproute2"
+    )
+
+
+@pytest.mark.usefixtures("stand_ins")
+def test_without_apt_the_packages_are_named() -> None:
+    with pytest.raises(ChartproofError) as error:
+        install_missing("buildah", "ip")
+
+    assert str(error.value) == (
+        "not on PATH: buildah, ip. Install: buildah iproute2 (Debian's names)"
+    )

@@ -1,0 +1,137 @@
+"""The k3d and kind engines, against fakes that follow those tools' documentation."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from devcluster.docker import K3dEngine, KindEngine
+from devcluster.engine import Image
+from devcluster.progress import Progress
+from chartproof.errors import ChartproofError
+from tests.devcluster.standins import StandIns
+
+K3D_LIST = "k3d cluster list --output json"
+CONFIG = {"k3d kubeconfig get demo": (0, "apiVersion: v1\n")}
+WORKERS = Image("localhost/workers", "1a2b", Path("/cache/workers.tar"))
+
+
+def listed(*, running: int = 1) -> str:
+    """What k3d lists: our cluster of two nodes and its load balancer, and someone else's."""
+    nodes = [
+        {"name": "k3d-demo-server-0", "role": "server"},
+        {"name": "k3d-demo-agent-0", "role": "agent"},
+        {"name": "k3d-demo-serverlb", "role": "loadbalancer"},
+    ]
+    ours = {"name": "demo", "serversRunning": running, "serversCount": 1, "nodes": nodes}
+    other = {"name": "other", "serversRunning": 1, "serversCount": 1, "nodes": []}
+    return json.dumps([other, ours])
+
+
+@pytest.fixture(autouse=True)
+def docker(cache: Path, stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch) -> StandIns:
+    """Give a machine with all three commands, and a cluster named demo of each kind."""
+    assert not cache.exists()
+    monkeypatch.setenv("DEVCLUSTER_NAME", "demo")
+    stand_ins.install("docker", "k3d", "kind")
+    stand_ins.answer(
+        {
+            K3D_LIST: (0, listed()),
+            **CONFIG,
+            "kind get clusters": (0, "other\ndemo\n"),
+            "kind get nodes --name demo": (0, "demo-control-plane\ndemo-worker\n"),
+        }
+    )
+    return stand_ins
+
+
+def test_they_are_usable_where_docker_answers_and_they_are_there(docker: StandIns) -> None:
+    assert K3dEngine().check().usable
+    assert KindEngine().check().usable
+    docker.answer({"docker info": (1, "Cannot connect to the Docker daemon\n")})
+    check = K3dEngine().check()
+    assert check.reason == "cannot reach Docker: Cannot connect to the Docker daemon"
+    assert check.remedy == "install or start Docker"
+    for command in ("docker", "k3d", "kind"):
+        (docker.folder / command).unlink()
+    check = K3dEngine().check()
+    assert check.reason == "docker is not installed, k3d is not installed"
+    assert check.remedy == "install or start Docker and install k3d: https://k3d.io"
+    assert not K3dEngine().running()
+    assert not KindEngine().running()
+
+
+def test_k3d_creates_a_cluster_and_leaves_the_kubeconfig_of_the_user_alone(
+    docker: StandIns, cache: Path, progress: Progress
+) -> None:
+    docker.answer({K3D_LIST: (0, "[]"), **CONFIG})
+    cluster = K3dEngine(nodes=3).start(progress)
+    assert (
+        "k3d cluster create demo --wait --agents 2 --kubeconfig-update-default=false "
+        "--kubeconfig-switch-context=false"
+    ) in docker.calls()
+    assert (cluster.context, cluster.kubeconfig.read_text()) == ("k3d-demo", "apiVersion: v1\n")
+    assert cache in cluster.kubeconfig.parents
+    assert cluster.kubeconfig.stat().st_mode & 0o077 == 0
+    docker.answer({K3D_LIST: (0, "[]"), "k3d cluster create": (1, "port 6443 is in use\n")})
+    with pytest.raises(ChartproofError, match="port 6443 is in use"):
+        K3dEngine().start(progress)
+
+
+def test_k3d_uses_the_cluster_that_is_there(docker: StandIns, progress: Progress) -> None:
+    cluster = K3dEngine().start(progress)
+    assert cluster.nodes == ["k3d-demo-server-0", "k3d-demo-agent-0"]
+    assert not [call for call in docker.calls() if "create" in call or "start" in call]
+    docker.answer({K3D_LIST: (0, listed(running=0))})
+    K3dEngine().start(progress)
+    assert "k3d cluster start demo --wait" in docker.calls()
+
+
+def test_kind_creates_a_cluster_with_an_own_kubeconfig(
+    docker: StandIns, cache: Path, progress: Progress
+) -> None:
+    docker.answer({"kind get clusters": (0, "democracy\n")})
+    cluster = KindEngine(nodes=3).start(progress)
+    kubeconfig = cache / "clusters" / "demo" / "kind.kubeconfig"
+    create = "kind create cluster --name demo --wait 180s --config -"
+    assert f"{create} --kubeconfig {kubeconfig}" in docker.calls()
+    nodes = json.loads(docker.stdin_of(create))["nodes"]
+    assert [node["role"] for node in nodes] == ["control-plane", "worker", "worker"]
+    assert (cluster.kubeconfig, cluster.context) == (kubeconfig, "kind-demo")
+
+
+def test_kind_uses_the_cluster_that_is_there(docker: StandIns, progress: Progress) -> None:
+    cluster = KindEngine().start(progress)
+    assert cluster.nodes == ["demo-control-plane", "demo-worker"]
+    assert not [call for call in docker.calls() if call.startswith("kind create")]
+    assert any(call.startswith("kind export kubeconfig --name demo") for call in docker.calls())
+
+
+@pytest.mark.parametrize(
+    ("engine", "load"),
+    [
+        (K3dEngine, "k3d image import /cache/workers.tar --cluster demo"),
+        (KindEngine, "kind load image-archive /cache/workers.tar --name demo"),
+    ],
+)
+def test_an_image_is_loaded_when_a_node_lacks_it(
+    docker: StandIns, progress: Progress, engine: type[K3dEngine | KindEngine], load: str
+) -> None:
+    cluster = engine().start(progress)
+    cluster.load([WORKERS])
+    assert load not in docker.calls()
+    inspect = f"docker exec {cluster.nodes[1]} crictl inspecti --quiet localhost/workers:1a2b"
+    docker.answer({inspect: (1, "no such image")})
+    cluster.load([WORKERS])
+    assert docker.calls()[-2:] == [inspect, load]
+
+
+def test_stop_deletes_our_cluster_only(docker: StandIns) -> None:
+    K3dEngine().stop()
+    assert docker.calls()[-1] == "k3d cluster delete demo"
+    KindEngine().stop()
+    assert docker.calls()[-1].startswith("kind delete cluster --name demo --kubeconfig")
+    docker.answer({K3D_LIST: (0, "[]"), "kind get clusters": (0, "other\n")})
+    K3dEngine().stop()
+    KindEngine().stop()
+    assert docker.calls()[-2:] == [K3D_LIST, "kind get clusters"]

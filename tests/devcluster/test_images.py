@@ -1,0 +1,99 @@
+"""An image's tag is the hash of its build context, and each tag is built once."""
+
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+
+from devcluster.images import build_arguments, build_image, context_hash
+from devcluster.progress import Progress
+from chartproof.errors import InputError
+from tests.devcluster.standins import StandIns
+
+
+@pytest.fixture
+def context(tmp_path: Path) -> Path:
+    """Give a build context."""
+    folder = tmp_path / "apps"
+    (folder / "workers" / "__pycache__").mkdir(parents=True)
+    shutil.copy(Path(__file__).parents[3] / "apps/.dockerignore", folder)
+    (folder / "Dockerfile").write_text("FROM scratch\n")
+    (folder / "workers" / "cli.py").write_text("print()\n")
+    return folder
+
+
+def test_the_hash_changes_with_what_a_build_sees(context: Path, tmp_path: Path) -> None:
+    first = context_hash(context, "docker")
+    context = context.rename(tmp_path / "elsewhere")
+    os.utime(context / "Dockerfile", (0, 0))
+    (context / "workers/__pycache__/cli.pyc").write_text("bytes")
+    (context / "examples").mkdir()
+    (context / "examples/pyproject.toml").write_text("not in the image")
+    assert context_hash(context, "docker") == first
+    seen = {first, context_hash(context, "buildah")}
+    (context / "workers/cli.py").chmod(0o755)
+    seen.add(context_hash(context, "docker"))
+    (context / "workers/cli.py").write_text("changed")
+    seen.add(context_hash(context, "docker"))
+    (context / "workers/cli.py").rename(context / "workers/main.py")
+    seen.add(context_hash(context, "docker"))
+    (context / "Dockerfile").write_text("FROM other")
+    seen.add(context_hash(context, "docker"))
+    assert len(seen) == 6
+
+
+@pytest.fixture
+def docker(stand_ins: StandIns) -> StandIns:
+    """Give a Docker engine that saves whatever it is asked for."""
+    stand_ins.install("docker")
+    return stand_ins
+
+
+@pytest.mark.usefixtures("cache")
+def test_docker_builds_once_where_an_engine_answers(
+    context: Path, docker: StandIns, progress: Progress, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("HTTPS_PROXY", "http://proxy:3128")
+    image = build_image("shop", context, progress)
+    built, saved = docker.calls()[-2:]
+    assert built.startswith(f"docker build --tag {image.reference} ")
+    assert "--build-arg HTTPS_PROXY " in built
+    assert built.endswith(str(context))
+    assert saved.startswith("docker save --output")
+    assert saved.endswith(image.reference)
+    assert image.archive.exists()
+    assert build_image("shop", context, progress) == image
+    assert docker.calls().count(built) == len(progress.timings) == 1
+
+
+@pytest.mark.usefixtures("docker")
+def test_the_oldest_archives_are_thrown_away(
+    context: Path, cache: Path, progress: Progress
+) -> None:
+    for change in range(4):
+        (context / "workers" / "cli.py").write_text(str(change))
+        newest = build_image("shop", context, progress).archive
+        os.utime(newest, (change, change))
+    left = sorted((cache / "images").glob("*/*.tar"))
+    assert len(left) == 3
+    assert newest in left
+
+
+def test_a_folder_without_a_dockerfile_is_refused(tmp_path: Path, progress: Progress) -> None:
+    with pytest.raises(InputError, match="no Dockerfile"):
+        build_image("shop", tmp_path, progress)
+
+
+def test_only_what_a_build_needs_of_the_environment_is_passed_on(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    for name in list(os.environ):
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("PIP_INDEX_URL", "https://user:token@mirror/simple")
+    monkeypatch.setenv("no_proxy", "localhost")
+    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "secret")
+    assert build_arguments() == [
+        *("--build-arg", "PIP_INDEX_URL"),
+        *("--build-arg", "no_proxy"),
+    ]

@@ -1,0 +1,130 @@
+"""The configuration and names of embedded nodes."""
+
+import ipaddress
+import json
+import re
+import tomllib
+from itertools import combinations
+from pathlib import Path
+
+import pytest
+import yaml
+
+from devcluster.choose import ENGINES
+from devcluster.node.engine import NodeEngine
+from devcluster.node.components import PKI, boot_file, components
+from devcluster.node.files import CONFIG, config_files
+from devcluster.node.layout import SERVICES, ClusterLayout, NodeLayout, cluster_layout
+from devcluster.node.pki import make_pki
+from devcluster.progress import Progress
+from devcluster.up import down
+from chartproof.errors import InputError
+
+CLUSTER = ClusterLayout("testing", Path("/cache/clusters/testing/node"))
+NODES = pytest.mark.parametrize("node", CLUSTER.nodes(), ids=lambda node: node.name)
+
+
+@NODES
+def test_every_configuration_file_can_be_parsed(node: NodeLayout) -> None:
+    files = config_files(CLUSTER, node)
+
+    kubelet = yaml.safe_load(files["kubelet.yaml"])
+    assert kubelet["authentication"]["anonymous"] == {"enabled": False}
+    assert kubelet["authorization"] == {"mode": "Webhook"}
+    # Images are never deleted, because they can't be pulled again.
+    assert kubelet["imageGCHighThresholdPercent"] == 100, "the mark at which it is off"
+    assert [signal for signal in kubelet["evictionHard"] if "fs." in signal] == []
+    assert yaml.safe_load(files["proxy.yaml"])["hostnameOverride"] == node.name
+    assert tomllib.loads(files["containerd.toml"])["version"] == 3
+    plugins = json.loads(files["cni/10-pods.conflist"])["plugins"]
+    assert plugins[0]["ipam"]["subnet"] == node.pods
+
+
+def test_no_pod_is_admitted_that_could_harm_the_machine_whatever_its_namespace() -> None:
+    first = CLUSTER.node(1)
+    admission = yaml.safe_load(config_files(CLUSTER, first)["admission.yaml"])
+    assert admission["plugins"][0]["configuration"]["defaults"]["enforce"] == "restricted"
+    (api,) = (it.command for it in components(CLUSTER, first) if it.name == "apiserver")
+    assert f"{CONFIG}/admission.yaml" in api
+    assert "--allow-privileged" not in api
+
+
+@NODES
+def test_every_certificate_that_a_node_is_told_of_exists(node: NodeLayout, tmp_path: Path) -> None:
+    make_pki(CLUSTER, tmp_path / "pki")
+    told = json.dumps([component.command for component in components(CLUSTER, node)])
+    told += config_files(CLUSTER, node)["kubelet.yaml"]
+
+    files = set(re.findall(rf"{PKI}/([\w.-]+)", told))
+
+    assert files
+    assert files <= {file.name for file in (tmp_path / "pki").iterdir()}
+
+
+def test_only_the_first_node_runs_the_control_plane() -> None:
+    first, second, _ = (
+        {component.name for component in components(CLUSTER, node)} for node in CLUSTER.nodes()
+    )
+
+    assert second == {"containerd", "kubelet", "proxy", "policies"}
+    assert first - second == {
+        *("etcd", "apiserver", "controller-manager", "scheduler", "dns", "storage")
+    }
+
+
+def test_a_node_boots_with_its_own_folders_and_the_shared_volumes() -> None:
+    described = boot_file(CLUSTER, CLUSTER.node(2), "/lower", "/programs")
+
+    assert described["forward"] == ""
+    # Connections from outside go to the API server.
+    assert boot_file(CLUSTER, CLUSTER.node(1), "/l", "/p")["forward"] == "10.89.0.1:6443"
+    assert described["root"] == {
+        "lower": "/lower",
+        "upper": f"{CLUSTER.folder}/node2/upper",
+        "work": f"{CLUSTER.folder}/node2/work",
+        "target": f"{CLUSTER.folder}/node2/root",
+    }
+    mounts = json.dumps(described["mounts"])
+    assert f'"{CLUSTER.folder}/volumes"' in mounts
+    assert f'"{CLUSTER.folder}/node2/config", "target": "{CONFIG}"' in mounts
+    assert "node1" not in mounts
+
+
+def test_no_two_subnets_of_a_cluster_overlap() -> None:
+    subnets = [SERVICES, "10.89.0.0/24", *(node.pods for node in CLUSTER.nodes())]
+    for one, other in combinations(map(ipaddress.ip_network, subnets), 2):
+        assert not one.overlaps(other)
+
+
+def test_two_clusters_share_no_name_on_the_machine(monkeypatch: pytest.MonkeyPatch) -> None:
+    def names(cluster: str) -> set[object]:
+        monkeypatch.setenv("DEVCLUSTER_NAME", cluster)
+        layout = cluster_layout()
+        own = (node.namespace for node in layout.nodes())
+        return {layout.folder, layout.lock, layout.switch, *own}
+
+    assert not names("one") & names("other")
+
+
+@pytest.mark.parametrize("name", ["", "Upper", "../../x", "-a", "a-", "a" * 41])
+def test_a_name_that_cannot_name_a_namespace_is_refused(
+    monkeypatch: pytest.MonkeyPatch, name: str
+) -> None:
+    monkeypatch.setenv("DEVCLUSTER_NAME", name)
+    for engine in ENGINES:
+        with pytest.raises(InputError, match=f"DEVCLUSTER_NAME: found '{name}', expected"):
+            down(None, engine, "namespace", "release", Progress())
+
+
+@pytest.mark.parametrize("count", [0, 4])
+def test_only_one_to_three_nodes_can_be_had(count: int) -> None:
+    with pytest.raises(InputError, match=f"--nodes: found {count}, expected 1 to 3"):
+        NodeEngine(nodes=count)
+
+
+def test_other_images_than_rabbitmq_are_left_alone_and_a_digest_cannot_be_stood_in_for(
+    progress: Progress,
+) -> None:
+    assert NodeEngine().images(["redis", "localhost/rabbitmq-workers:1"], progress) == []
+    with pytest.raises(InputError, match="found a digest, expected a tag only"):
+        NodeEngine().images(["docker.io/library/rabbitmq:4.3-management@sha256:0123"], progress)

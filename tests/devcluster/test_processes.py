@@ -1,0 +1,159 @@
+"""Releases that really run as processes: messages flow, failures heal, and nothing is left."""
+
+import os
+import re
+import signal
+import subprocess
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from devcluster.cache import cache_dir
+from chartproof.chart import Chart
+from chartproof.chart.render import render
+from devcluster.preview import preview
+from devcluster.processes.engine import ProcessesEngine
+from devcluster.progress import Progress
+from devcluster.proof import recording
+from devcluster.settings import Settings
+from chartproof.errors import ChartproofError
+from message_proof import Proof
+from tests.support.command_line import CHARTPROOF
+from tests.support.inline import write_chart
+from tests.support.waiting import wait_until
+from tests.devcluster.conftest import printed
+
+pytestmark = pytest.mark.needs("broker")
+REPOSITORY = Path(__file__).parents[3]
+eventually = partial(wait_until, within_s=180, every_s=0.2)
+# Must be unique on this machine, because the test kills processes by this name.
+RELEASE = f"test-{os.getpid()}"
+FULL_NAME = f"{RELEASE}-rabbitmq-workers"
+FAILING = """
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: shop}
+spec:
+  template:
+    spec:
+      containers:
+        - name: till
+          image: workers
+          command: [sh, -c, "echo no change left; exit 3"]
+          readinessProbe: {httpGet: {port: 80}}
+"""
+
+
+@pytest.fixture
+def engine(monkeypatch: pytest.MonkeyPatch) -> Iterator[ProcessesEngine]:
+    """Give an engine of the test's own; whatever it started is gone afterwards."""
+    monkeypatch.setenv("DEVCLUSTER_NAME", RELEASE)
+    engine = ProcessesEngine()
+    yield engine
+    engine.stop()
+
+
+def as_nobody(*words: str) -> str:
+    """Run chartproof as an unprivileged user, and return its output."""
+    user = ["unshare", "--user", "--map-user=65534", "--map-group=65534"]
+    command = [*user, str(CHARTPROOF), *words]
+    done = subprocess.run(command, cwd=REPOSITORY, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def processes_of(pod: str) -> list[int]:
+    """Return the ids of all processes whose environment names the pod."""
+    found = []
+    for folder in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            if f"_NAME={FULL_NAME}-{pod}\0".encode() in (folder / "environ").read_bytes():
+                found.append(int(folder.name))
+    return found
+
+
+@pytest.mark.slow
+def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_nothing(
+    engine: ProcessesEngine,
+) -> None:
+    # The only consumer has a custom name.
+    workers = ("producer.rate=200", "consumer.enabled=false", "workers.more.role=consumer")
+    sets = [word for each in workers for word in ("--set", each)]
+    said = as_nobody("up", "chart", "--engine", "processes", "--release", RELEASE, *sets)
+    assert "proven: lost 0" in said
+    assert ProcessesEngine.not_proven in said
+    assert {status.component for status in engine.statuses()} == {
+        "broker",
+        "reconciler",
+        "producer",
+        "more",
+    }
+
+    with recording(engine) as logs:
+        proof = Proof(logs)
+        killed = {f"{FULL_NAME}-more-0", f"{FULL_NAME}-broker-0"}
+        for process in [*processes_of("more-0"), *processes_of("broker-0")]:
+            with suppress(ProcessLookupError):  # it ended with the first of its container
+                os.kill(process, signal.SIGKILL)
+        eventually(lambda: restarted(engine) == killed)
+        eventually(lambda: all(status.ready for status in engine.statuses()))
+        before = proof.confirmed()
+        eventually(lambda: proof.confirmed() > before + 100)
+        result = proof.settle()
+    assert result.lost == 0, result.lost_lines()
+    assert restarted(engine) == killed
+
+    assert (cache_dir() / "processes" / RELEASE).stat().st_mode & 0o777 == 0o700
+    as_nobody("down", "--release", "another")
+    assert engine.running()
+    as_nobody("down", "--engine", "processes", "--release", RELEASE)
+    assert not processes_of("broker-0")
+    assert (engine.running(), engine.statuses(), engine.logs("broker")) == (False, [], [])
+
+
+def restarted(engine: ProcessesEngine) -> set[str]:
+    """Return the pods that were started again."""
+    return {status.name for status in engine.statuses() if status.restarts}
+
+
+def test_a_container_that_keeps_failing_is_reported_with_its_last_lines(
+    engine: ProcessesEngine, progress: Progress, tmp_path: Path
+) -> None:
+    chart = write_chart(tmp_path, {"templates/all.yaml": FAILING})
+    with pytest.raises(ChartproofError) as caught:
+        engine.run(render(chart), progress)
+    said = str(caught.value).splitlines()
+    assert said[0].startswith("shop-0: till ")
+    assert said[-1] == "  shop-0.till: no change left"
+
+
+def test_messages_flow_while_kubernetes_is_built_and_still_do_when_that_is_broken_off(
+    engine: ProcessesEngine, progress: Progress
+) -> None:
+    release = render(Chart.load(REPOSITORY / "chart"), {"audit": True, "producer": {"rate": 50}})
+
+    def build() -> None:
+        eventually(lambda: bool(re.search(r"[1-9]\d* messages confirmed", printed(progress))))
+        raise KeyboardInterrupt
+
+    command = Settings.read(REPOSITORY / "chart").prove
+    with pytest.raises(KeyboardInterrupt), preview(engine, release, command, progress):
+        build()
+    assert "The release still runs as processes" in printed(progress)
+    with subprocess.Popen([CHARTPROOF, "logs", "consumer"], stdout=subprocess.PIPE) as logs:
+        assert logs.stdout
+        assert any(b"Hello World" in line for line in logs.stdout)
+        logs.terminate()
+    subprocess.check_call([CHARTPROOF, "down"])
+    assert not engine.running()
+
+
+def test_a_release_that_cannot_run_as_processes_holds_nothing_up(
+    engine: ProcessesEngine, progress: Progress, tmp_path: Path
+) -> None:
+    with preview(engine, render(write_chart(tmp_path, {})), "true", progress):
+        assert not engine.running()
+    assert "cannot run as processes meanwhile: nothing to run" in printed(progress)

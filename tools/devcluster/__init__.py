@@ -1,0 +1,8 @@
+"""The local Kubernetes and broker behind `make up` and the tests. See docs/devcluster.md."""
+
+from pathlib import Path
+
+REPOSITORY = Path(__file__).resolve().parents[2]
+CHART = REPOSITORY / "chart"
+DEFAULT_RELEASE = "demo"
+DEFAULT_NAMESPACE = "rabbitmq-workers"

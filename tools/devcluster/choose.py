@@ -1,0 +1,63 @@
+"""Picks an engine: the named one, else the running one, else the first usable one."""
+
+from collections.abc import Callable, Mapping, Sequence
+
+from chartproof.errors import InputError, meant
+from devcluster.context import ContextEngine
+from devcluster.docker import K3dEngine, KindEngine
+from devcluster.node.engine import NodeEngine
+from devcluster.processes.engine import ProcessesEngine
+
+ClusterEngine = K3dEngine | KindEngine | NodeEngine | ContextEngine
+Engine = ClusterEngine | ProcessesEngine
+# In order of preference: fastest first, least realistic last.
+ENGINES: Mapping[str, Callable[[int], Engine]] = {
+    "k3d": K3dEngine,
+    "kind": KindEngine,
+    "node": NodeEngine,
+    "processes": lambda _: ProcessesEngine(),
+}
+
+
+def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[Engine]:
+    """Return the engine or context that the user named, or else all local engines."""
+    if context and engine:
+        raise InputError("--context and --engine: use one or the other, not both")
+    if context:
+        return [ContextEngine(context)]
+    if engine and engine not in ENGINES:
+        hint = meant(engine, ENGINES)
+        raise InputError(
+            f"--engine {engine}: no such engine{hint}; choose from {', '.join(ENGINES)}"
+        )
+    return [make(nodes) for name, make in ENGINES.items() if engine in (None, name)]
+
+
+def running_engine(context: str | None, engine: str | None) -> Engine | None:
+    """Return the engine that is already running, if any.
+
+    Raises InputError if `context` is unknown or its cluster doesn't answer.
+    """
+    engines = candidates(context, engine)
+    if context:
+        return choose(engines)
+    return next((found for found in engines if found.running()), None)
+
+
+def choose(engines: Sequence[Engine]) -> Engine:
+    """Return the running engine, or else the first usable one.
+
+    Raises InputError with what each one lacks if none is usable.
+    """
+    for engine in engines:
+        if engine.running():
+            return engine
+    problems = []
+    for engine in engines:
+        problem = engine.problem()
+        if problem is None:
+            return engine
+        problems.append(f"{engine.name}: {problem.reason}; {problem.remedy}")
+    if len(problems) == 1:
+        raise InputError(problems[0])
+    raise InputError("\n  ".join(["no engine can run here:", *problems]))

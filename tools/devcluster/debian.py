@@ -1,0 +1,154 @@
+"""Builds root file systems from Debian packages, and installs missing tools."""
+
+import hashlib
+import os
+import shutil
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from chartproof.cache import locked
+from chartproof.errors import ChartproofError
+from chartproof.shell import run
+from devcluster.cache import cache_dir, once, remove
+from devcluster.errors import DownloadError
+
+KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
+# Tools whose package has another name.
+PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "unshare": "util-linux"}
+# Containers don't need these, and smaller images import faster.
+UNUSED = ("usr/share/doc", "usr/share/man", "usr/share/locale")
+
+# A fresh machine often runs unattended upgrades, so wait for apt's lock.
+_PATIENT = ("-o", "DPkg::Lock::Timeout=300")
+
+
+@dataclass(frozen=True)
+class Root:
+    """A cached root file system: Debian packages and their dependencies, plus `files`.
+
+    Maintainer scripts don't run, so users and alternatives are missing. Essential packages such as
+    `dash` and `coreutils` must be listed explicitly.
+    """
+
+    name: str
+    suite: str
+    packages: Sequence[str]
+    files: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def target(self) -> Path:
+        """The cache folder, keyed by suite, packages and files."""
+        key = hashlib.sha256(repr((self.suite, self.packages, self.files)).encode()).hexdigest()
+        return cache_dir() / "debian" / f"{self.name}-{key[:12]}"
+
+    def folder(self) -> Path:
+        """Return the folder, building it if needed. Raises ChartproofError."""
+        return once(self.target, self._make)
+
+    def archive(self) -> Path:
+        """Return it as a tar. Needs root, to preserve file owners."""
+        folder = self.folder()
+
+        def pack(part: Path) -> None:
+            run(["tar", "--numeric-owner", "-C", folder, "-cf", part, "."])
+
+        return once(folder.with_suffix(".tar"), pack)
+
+    def _make(self, root: Path) -> None:
+        root.mkdir(parents=True)
+        # After a failure this folder stays, so that the next run downloads only the rest.
+        downloads = root.with_name(f"apt-{self.target.name}")
+        for package in _download(downloads, self.suite, self.packages):
+            run(["dpkg-deb", "--extract", package, root])
+        remove(downloads)
+        for unused in UNUSED:
+            remove(root / unused)
+        if (root / "usr/bin/mawk").exists():
+            (root / "usr/bin/awk").symlink_to("mawk")
+        if (root / "usr/bin/python3").exists():  # or every process would recompile the library
+            libraries = [f"/usr/lib/{found.name}" for found in (root / "usr/lib").glob("python3*")]
+            compiled = ["-m", "compileall", "-q", "--invalidation-mode", "unchecked-hash"]
+            run(["chroot", root, "python3", *compiled, *libraries])
+        for path, text in self.files.items():
+            (root / path).parent.mkdir(parents=True, exist_ok=True)
+            (root / path).write_text(text)
+
+
+def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]:
+    """Download packages and their dependencies, ignoring what is installed here."""
+    if not KEYRING.exists():
+        raise ChartproofError(f"{KEYRING}: not found; install debian-archive-keyring")
+    for folder in ("state/lists/partial", "cache/archives/partial"):
+        (work / folder).mkdir(parents=True, exist_ok=True)
+    (work / "state/status").touch()
+    source = work / "sources.list"
+    source.write_text(f"deb [signed-by={KEYRING}] {mirror()} {suite} main\n")
+    settings = {
+        "Dir::State": work / "state",
+        "Dir::State::status": work / "state/status",
+        "Dir::Cache": work / "cache",
+        "Dir::Etc::SourceList": source,
+        "Dir::Etc::SourceParts": "/dev/null",
+        "APT::Sandbox::User": "",  # root would download as _apt, who cannot write here
+        "APT::Install-Recommends": "false",
+        "APT::Update::Error-Mode": "any",  # or an unreachable mirror is only a warning
+        "Acquire::Languages": "none",
+        # Snapshot mirrors serve expired indexes. Signatures are still checked.
+        "Acquire::Check-Valid-Until": "false",
+    }
+    options = [f"--option={name}={value}" for name, value in settings.items()]
+    _fetch(*options, "update")
+    run(["apt-get", *options, "autoclean"])  # An earlier run may have left older versions.
+    _fetch(*options, "--yes", "--download-only", "install", *packages)
+    return sorted((work / "cache/archives").glob("*.deb"))
+
+
+def mirror() -> str:
+    """Return the URL of the Debian mirror that apt is configured to use."""
+    query = ["apt-get", "indextargets", "--format", "$(SITE)"]
+    debian = ["Created-By: Packages", "Label: Debian"]
+    sites = run([*query, *debian]).stdout.split()
+    if not sites and os.geteuid() == 0:  # apt knows a label only after its first update
+        _update()
+        sites = run([*query, *debian]).stdout.split()
+    if not sites:
+        raise ChartproofError(
+            "apt has no Debian source: add one to /etc/apt/sources.list.d and run apt-get update"
+        )
+    return sites[0]
+
+
+def install_missing(*tools: str) -> None:
+    """Install the `tools` that are not on PATH, or raise ChartproofError with instructions."""
+    with locked(cache_dir() / ".apt.lock"):
+        missing = [tool for tool in tools if shutil.which(tool) is None]
+        if not missing:
+            return
+        packages = sorted({PACKAGES.get(tool, tool) for tool in missing})
+        wanted = f"not on PATH: {', '.join(missing)}"
+        if shutil.which("apt-get") is None:
+            raise ChartproofError(f"{wanted}. Install: {' '.join(packages)} (Debian's names)")
+        if os.geteuid() != 0:
+            command = f"apt-get update && apt-get install {' '.join(packages)}"
+            raise ChartproofError(f"{wanted}. Run as root: {command}")
+        _update()
+        quiet = {"DEBIAN_FRONTEND": "noninteractive"}
+        run(["dpkg", "--configure", "--pending"], env=quiet, check=False)  # after a Ctrl-C
+        install = [*_PATIENT, "install", "--yes", "--no-install-recommends", *packages]
+        _fetch(*install, "--download-only")
+        run(["apt-get", *install], env=quiet)
+
+
+def _update() -> None:
+    _fetch(*_PATIENT, "update")
+
+
+def _fetch(*arguments: str) -> None:
+    """Run an apt-get command that downloads. Raises DownloadError with apt's first error."""
+    done = run(["apt-get", *arguments], env={"LC_ALL": "C"}, check=False)
+    if done.returncode == 0:
+        return
+    errors = [line for line in done.stderr.splitlines() if line.startswith("E: ")]
+    reason = errors[0].removeprefix("E: ") if errors else f"exit code {done.returncode}"
+    raise DownloadError("Debian's packages", reason)

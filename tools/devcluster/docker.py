@@ -1,0 +1,170 @@
+"""Clusters in Docker containers, created by k3d or kind."""
+
+import json
+import shutil
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from chartproof.errors import ChartproofError
+from chartproof.shell import run
+from devcluster.cache import cache_dir, private
+from devcluster.engine import Cluster, Image, Problem, cluster_name, requested_version
+from devcluster.progress import Progress
+
+
+def unavailable_reason() -> str | None:
+    """Return why Docker is unavailable, or None if it works."""
+    if shutil.which("docker") is None:
+        return "docker is not installed"
+    try:
+        run(["docker", "info", "--format", "{{.ServerVersion}}"], timeout=20)
+    except ChartproofError as error:
+        return f"cannot reach Docker: {str(error).splitlines()[-1].strip()}"
+    return None
+
+
+@dataclass
+class DockerCluster(Cluster):
+    """A cluster whose nodes are containers named like the nodes."""
+
+    nodes: Sequence[str]
+    import_archive: Callable[[Path], object]
+
+    def load(self, images: Sequence[Image]) -> None:
+        """Import the images that any node lacks."""
+        for image in images:
+            ask = ["crictl", "inspecti", "--quiet", image.reference]
+            asked = (run(["docker", "exec", node, *ask], check=False) for node in self.nodes)
+            if any(done.returncode for done in asked):
+                self.import_archive(image.archive)
+
+
+class DockerEngine:
+    """Our cluster, with a kubeconfig separate from the user's."""
+
+    name: str
+    site: str
+
+    def __init__(self, nodes: int = 1) -> None:
+        self.cluster = cluster_name()
+        self.nodes = nodes
+
+    def problem(self) -> Problem | None:
+        """Return a problem unless Docker responds and k3d or kind is on PATH."""
+        reasons, remedies = [], []
+        if missing := unavailable_reason():
+            reasons.append(missing)
+            remedies.append("install or start Docker")
+        if shutil.which(self.name) is None:
+            reasons.append(f"{self.name} is not installed")
+            remedies.append(f"install {self.name}: {self.site}")
+        if reasons:
+            return Problem(", ".join(reasons), " and ".join(remedies))
+        return None
+
+    def _kubeconfig(self) -> Path:
+        folder = private(cache_dir() / "clusters" / self.cluster)
+        return folder / f"{self.name}.kubeconfig"
+
+
+class K3dEngine(DockerEngine):
+    """Runs k3s with k3d."""
+
+    name = "k3d"
+    site = "https://k3d.io"
+
+    def running(self) -> bool:
+        """Return whether our cluster exists, stopped or not."""
+        return self._described() is not None
+
+    def start(self, progress: Progress) -> DockerCluster:
+        """Create the cluster, or start it if it is stopped."""
+        if (found := self._described()) is None:
+            theirs = ["--kubeconfig-update-default=false", "--kubeconfig-switch-context=false"]
+            options = ["--wait", "--agents", str(self.nodes - 1), *theirs]
+            if version := requested_version():
+                options += ["--image", f"rancher/k3s:v{version}-k3s1"]
+            with progress.step("create the k3d cluster"):
+                run(["k3d", "cluster", "create", self.cluster, *options])
+        elif found["serversRunning"] < found["serversCount"]:
+            with progress.step("start the k3d cluster"):
+                run(["k3d", "cluster", "start", self.cluster, "--wait"])
+        return self.connect()
+
+    def connect(self) -> DockerCluster:
+        """Return the cluster, which must exist."""
+        kubeconfig = self._kubeconfig()
+        kubeconfig.touch(mode=0o600)
+        kubeconfig.write_text(run(["k3d", "kubeconfig", "get", self.cluster]).stdout)
+        described = self._described() or {"nodes": []}
+        nodes = [it["name"] for it in described["nodes"] if it["role"] in ("server", "agent")]
+        return DockerCluster(
+            kubeconfig,
+            f"k3d-{self.cluster}",
+            nodes,
+            lambda archive: run(["k3d", "image", "import", archive, "--cluster", self.cluster]),
+        )
+
+    def stop(self) -> None:
+        """Delete the cluster."""
+        if self.running():
+            run(["k3d", "cluster", "delete", self.cluster])
+
+    def _described(self) -> dict[str, Any] | None:
+        if shutil.which("k3d") is None:
+            return None
+        listed = run(["k3d", "cluster", "list", "--output", "json"], check=False)
+        clusters = json.loads(listed.stdout) if listed.returncode == 0 else []
+        return next((found for found in clusters if found["name"] == self.cluster), None)
+
+
+class KindEngine(DockerEngine):
+    """Runs upstream Kubernetes with kind."""
+
+    name = "kind"
+    site = "https://kind.sigs.k8s.io"
+
+    def running(self) -> bool:
+        """Return whether our cluster exists."""
+        if shutil.which("kind") is None:
+            return False
+        listed = run(["kind", "get", "clusters"], check=False)
+        return listed.returncode == 0 and self.cluster in listed.stdout.split()
+
+    def start(self, progress: Progress) -> DockerCluster:
+        """Create the cluster if it doesn't exist."""
+        if self.running():
+            return self.connect()
+        roles = ["control-plane"] + ["worker"] * (self.nodes - 1)
+        config = {
+            "apiVersion": "kind.x-k8s.io/v1alpha4",
+            "kind": "Cluster",
+            "nodes": [{"role": role} for role in roles],
+        }
+        create = ["kind", "create", "cluster", "--name", self.cluster]
+        create += ["--wait", "180s", "--config", "-"]
+        if version := requested_version():
+            create += ["--image", f"kindest/node:v{version}"]
+        with progress.step("create the kind cluster"):
+            run([*create, "--kubeconfig", self._kubeconfig()], input=json.dumps(config))
+        return self.connect()
+
+    def connect(self) -> DockerCluster:
+        """Return the cluster, which must exist."""
+        named = ["--name", self.cluster]
+        kubeconfig = self._kubeconfig()
+        run(["kind", "export", "kubeconfig", *named, "--kubeconfig", kubeconfig])
+        return DockerCluster(
+            kubeconfig,
+            f"kind-{self.cluster}",
+            run(["kind", "get", "nodes", *named]).stdout.split(),
+            lambda archive: run(["kind", "load", "image-archive", archive, *named]),
+        )
+
+    def stop(self) -> None:
+        """Delete the cluster."""
+        if self.running():
+            delete = ["kind", "delete", "cluster", "--name", self.cluster]
+            run([*delete, "--kubeconfig", self._kubeconfig()])

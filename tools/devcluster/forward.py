@@ -1,0 +1,68 @@
+"""Forwards TCP connections into an isolated network.
+
+A listening socket stays in the network namespace that created it. So a process inside that
+inherits one can be reached from the host, on that port only.
+"""
+
+import socket
+import threading
+from collections.abc import Sequence
+from contextlib import suppress
+
+LOOPBACK = "127.0.0.1"
+BUFFER_BYTES = 256 * 1024
+
+Address = tuple[str, int]
+
+
+def listen(preferred_port: int = 0) -> socket.socket:
+    """Return a socket that listens on loopback: on this port if it is free, else on any."""
+    with suppress(OSError):
+        return socket.create_server((LOOPBACK, preferred_port))
+    return socket.create_server((LOOPBACK, 0))
+
+
+def forward_in_background(listener: socket.socket, targets: Sequence[Address]) -> None:
+    """Connect each accepted connection to the first target that answers. Hosts are IP addresses."""
+    listener.set_inheritable(False)
+    threading.Thread(target=_accept, args=(listener, targets), daemon=True).start()
+
+
+def connect(address: Address) -> socket.socket | None:
+    """Return a connection to an IP address and port, or None if it is refused.
+
+    Unlike `socket.create_connection`, it imports no codec: a node's init process can't import.
+    """
+    connection = socket.socket(socket.AF_INET6 if ":" in address[0] else socket.AF_INET)
+    if connection.connect_ex(address) == 0:
+        return connection
+    connection.close()
+    return None
+
+
+def _accept(listener: socket.socket, targets: Sequence[Address]) -> None:
+    while True:
+        client, _ = listener.accept()
+        threading.Thread(target=_serve, args=(client, targets), daemon=True).start()
+
+
+def _serve(client: socket.socket, targets: Sequence[Address]) -> None:
+    """Copy both ways until both are done: a half-closed peer may still expect a reply."""
+    with client:
+        server = next(filter(None, map(connect, targets)), None)
+        if server is None:
+            return
+        with server:
+            replies = threading.Thread(target=_copy, args=(server, client), daemon=True)
+            replies.start()
+            _copy(client, server)
+            replies.join()
+
+
+def _copy(source: socket.socket, destination: socket.socket) -> None:
+    with suppress(OSError):  # A reset ends the copy, as the end of the stream does.
+        destination.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        while chunk := source.recv(BUFFER_BYTES):
+            destination.sendall(chunk)
+    with suppress(OSError):
+        destination.shutdown(socket.SHUT_WR)

@@ -1,0 +1,132 @@
+"""Runs the Helm CLI on one release."""
+
+import json
+import subprocess
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from tempfile import NamedTemporaryFile
+from typing import Any
+
+import yaml
+
+from chartproof.errors import ChartproofError
+from devcluster.engine import Cluster
+from devcluster.programs import HELM
+
+POLL_S = 1.0
+KEPT_REVISIONS = 5
+
+
+@dataclass(frozen=True)
+class Target:
+    """Where a release lives."""
+
+    cluster: Cluster
+    namespace: str
+    release: str
+
+
+@dataclass(frozen=True)
+class Revision:
+    """One state of a release in Helm's history."""
+
+    number: int
+    status: str
+
+    @property
+    def pending(self) -> bool:
+        """Whether an action on this revision never finished."""
+        return self.status.startswith("pending-") or self.status == "uninstalling"
+
+
+class HelmError(ChartproofError):
+    """A failed action, with Helm's message."""
+
+
+class Helm:
+    """Helm actions on one release. Each raises HelmError."""
+
+    def __init__(self, target: Target) -> None:
+        self.target = target
+
+    def history(self) -> list[Revision]:
+        """Return the revisions, oldest first, or [] if the release doesn't exist."""
+        try:
+            found = json.loads(self._run("history", "--output=json"))
+        except HelmError as error:
+            if "release: not found" in str(error):
+                return []
+            raise
+        return [Revision(revision["revision"], revision["status"]) for revision in found]
+
+    def upgrade(
+        self, chart: Path, values: Mapping[str, Any], timeout_s: int, poll: Callable[[], None]
+    ) -> None:
+        """Install or upgrade the release, and wait until all of it is ready.
+
+        Calls `poll` every second. If that raises, Helm stops and marks the revision as failed.
+        """
+        with NamedTemporaryFile("w", suffix=".yaml") as file:
+            yaml.safe_dump(dict(values), file)
+            file.flush()
+            self._run(
+                "upgrade",
+                str(chart),
+                "--install",
+                "--reset-values",
+                f"--values={file.name}",
+                f"--history-max={KEPT_REVISIONS}",
+                "--wait",
+                f"--timeout={timeout_s}s",
+                poll=poll,
+            )
+
+    def rollback(self, revision: int) -> None:
+        """Roll back to a revision without waiting."""
+        self._run("rollback", str(revision))
+
+    def uninstall(self, timeout_s: int) -> None:
+        """Uninstall the release, if it exists, and wait until its objects are gone."""
+        self._run("uninstall", "--ignore-not-found", "--wait", f"--timeout={timeout_s}s")
+
+    def test(self, timeout_s: int) -> None:
+        """Run the chart's tests."""
+        self._run("test", f"--timeout={timeout_s}s")
+
+    def _run(self, action: str, *arguments: str, poll: Callable[[], None] = lambda: None) -> str:
+        target = self.target
+        command = [
+            str(HELM.path()),
+            action,
+            target.release,
+            *arguments,
+            f"--kubeconfig={target.cluster.kubeconfig}",
+            f"--kube-context={target.cluster.context}",
+            f"--namespace={target.namespace}",
+        ]
+        with subprocess.Popen(
+            command,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            errors="replace",
+        ) as process:
+            output, errors = _communicate(process, poll)
+        if process.returncode != 0:
+            raise HelmError(errors.strip() or f"helm {action}: exit code {process.returncode}")
+        return output
+
+
+def _communicate(process: subprocess.Popen[str], poll: Callable[[], None]) -> tuple[str, str]:
+    """Return a process's stdout and stderr. Terminate it if `poll` raises, or on Ctrl-C."""
+    try:
+        while True:
+            with suppress(subprocess.TimeoutExpired):
+                return process.communicate(timeout=POLL_S)
+            poll()
+    except BaseException:
+        process.terminate()
+        process.communicate()
+        raise

@@ -1,0 +1,107 @@
+"""System calls for containers that Python 3.11 doesn't wrap."""
+
+import ctypes
+import enum
+import os
+import signal
+from pathlib import Path
+
+_LIBC = ctypes.CDLL(None, use_errno=True)
+_PR_SET_PDEATHSIG = 1  # linux/prctl.h
+_MNT_DETACH = 2  # sys/mount.h
+
+
+class Namespace(enum.IntFlag):
+    """Namespace flags of unshare(2) (linux/sched.h)."""
+
+    MOUNT = 0x00020000
+    HOSTNAME = 0x04000000
+    USER = 0x10000000
+    PROCESS = 0x20000000
+    NETWORK = 0x40000000
+
+
+class _Mount(enum.IntFlag):
+    """Flags of mount(2) (linux/mount.h)."""
+
+    READ_ONLY = 1
+    REMOUNT = 32
+    BIND = 4096
+    RECURSIVE = 16384
+    PRIVATE = 1 << 18
+    SHARED = 1 << 20
+
+
+def unshare(namespaces: Namespace) -> None:
+    """Enter new namespaces; a PID namespace applies only to children. Raises OSError."""
+    _check(_LIBC.unshare(int(namespaces)), "unshare")
+
+
+def join(namespace: Path) -> None:
+    """Enter a namespace by its file under /proc. Raises OSError."""
+    with namespace.open() as file:
+        _check(_LIBC.setns(file.fileno(), 0), f"setns {namespace}")
+
+
+def map_user(user: int, group: int, outside: tuple[int, int]) -> None:
+    """Map the `outside` uid and gid to `user` and `group` in a new user namespace."""
+    for file, text in (
+        ("uid_map", f"{user} {outside[0]} 1"),
+        ("setgroups", "deny"),
+        ("gid_map", f"{group} {outside[1]} 1"),
+    ):
+        Path("/proc/self", file).write_text(text)
+
+
+def keep_mounts_private() -> None:
+    """Stop mounts from propagating to other namespaces. Raises OSError."""
+    _mount("none", Path("/"), "", _Mount.RECURSIVE | _Mount.PRIVATE)
+
+
+def share_mounts() -> None:
+    """Let mounts propagate to the namespaces that children make. Raises OSError."""
+    _mount("none", Path("/"), "", _Mount.RECURSIVE | _Mount.SHARED)
+
+
+def pivot_root(root: Path) -> None:
+    """Make a mount point the root of this mount namespace, and drop the old one. Raises OSError."""
+    os.chdir(root)
+    # The same folder twice stacks the old root on the new one, ready to unmount: pivot_root(2).
+    _check(_LIBC.pivot_root(b".", b"."), f"pivot_root {root}")
+    _check(_LIBC.umount2(b".", _MNT_DETACH), "unmount the old root")
+    os.chdir("/")
+
+
+def mount(kind: str, target: Path, options: str = "") -> None:
+    """Mount a virtual file system such as tmpfs or proc. Raises OSError."""
+    _mount(kind, target, kind, _Mount(0), options)
+
+
+def bind(source: Path, target: Path, *, read_only: bool) -> None:
+    """Bind-mount a file or folder, recursively. Raises OSError."""
+    _mount(str(source), target, "", _Mount.BIND | _Mount.RECURSIVE)
+    if read_only:
+        make_read_only(target)
+
+
+def make_read_only(target: Path) -> None:
+    """Remount `target` read-only. Raises OSError."""
+    # In a user namespace, a remount must keep these flags.
+    locked = os.statvfs(target).f_flag & (os.ST_NOSUID | os.ST_NODEV | os.ST_NOEXEC)
+    _mount("none", target, "", _Mount.REMOUNT | _Mount.BIND | _Mount.READ_ONLY | locked)
+
+
+def die_with_parent() -> None:
+    """Have the kernel kill this process when its parent exits. Raises OSError."""
+    _check(_LIBC.prctl(_PR_SET_PDEATHSIG, int(signal.SIGKILL), 0, 0, 0), "prctl")
+
+
+def _mount(source: str, target: Path, kind: str, flags: int, options: str = "") -> None:
+    words = (source.encode(), os.fsencode(target), kind.encode())
+    _check(_LIBC.mount(*words, ctypes.c_ulong(flags), options.encode()), f"mount {target}")
+
+
+def _check(result: int, what: str) -> None:
+    if result != 0:
+        number = ctypes.get_errno()
+        raise OSError(number, f"{what}: {os.strerror(number)}")

@@ -1,0 +1,195 @@
+"""Follows the logs of many pods, or many files, at once."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import kr8s
+
+from devcluster.helm import Target
+from devcluster.processes.engine import ProcessesEngine
+from devcluster.watch import COMPONENT, FAULTS, Object, Watch, container_statuses, name
+
+LOOK_S = 1.0
+HISTORY_S = 120.0
+# Reconnect after this much silence, because a dead connection looks like a quiet pod.
+SILENCE_S = 15.0
+
+
+@dataclass(frozen=True)
+class Line:
+    """A line that `source`, a pod's container, logged.
+
+    `whole` means that the container's log is followed from its first line, and `early` that the
+    line predates the following. `cut` marks, without text, that the pod vanished before its log was
+    read to the end.
+    """
+
+    source: str
+    text: str
+    whole: bool
+    early: bool = False
+    cut: bool = False
+
+
+Emit = Callable[[Line], None]
+Place = Target | ProcessesEngine
+
+
+def follower(place: Place, emit: Emit, component: str = "") -> PodFollower | FileFollower:
+    """Return a context manager that follows the logs of a release, or of one component."""
+    if isinstance(place, ProcessesEngine):
+        return FileFollower(lambda: place.logs(component), emit)
+    return PodFollower(Watch(place), component and f"{COMPONENT}={component}", emit, HISTORY_S)
+
+
+class PodFollower:
+    """Follows every container of the pods that match a selector, including future pods.
+
+    Logs of existing pods start `history_s` seconds back. Each line is emitted once, even across
+    reconnects. If a pod vanishes before the end of its log is read, a `cut` marker is emitted.
+    """
+
+    def __init__(self, watch: Watch, selector: str, emit: Emit, history_s: float) -> None:
+        self._watch = watch
+        self._selector = selector
+        self._emit = emit
+        now, layout = datetime.now(UTC), "%Y-%m-%dT%H:%M:%S.%f000Z"
+        self._began = now.strftime(layout)
+        self._since = (now - timedelta(seconds=history_s)).strftime(layout)
+        self._stop = threading.Event()
+        self._followed: set[tuple[str, str]] = set()
+        self._first_look = threading.Event()
+
+    def __enter__(self) -> PodFollower:
+        threading.Thread(target=self._look, daemon=True).start()
+        self._first_look.wait()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._stop.set()
+
+    def _look(self) -> None:
+        while not self._stop.is_set():
+            with suppress(*FAULTS):
+                for pod in self._watch.pods(self._selector):
+                    self._follow_new(pod)
+                self._first_look.set()
+            self._stop.wait(LOOK_S)
+
+    def _follow_new(self, pod: Object) -> None:
+        for status in container_statuses(pod):
+            key = (pod["metadata"]["uid"], status["name"])
+            started = "waiting" not in status["state"] or status["restartCount"] > 0
+            if started and key not in self._followed:
+                self._followed.add(key)
+                source = f"{name(pod)}/{status['name']}"
+                follow = (source, pod, status["name"], self._first_look.is_set())
+                threading.Thread(target=self._follow, args=follow, name=source, daemon=True).start()
+
+    def _follow(self, source: str, pod: Object, container: str, whole: bool) -> None:
+        stream = _Stream(self._watch, pod, container, "" if whole else self._since)
+        now: Object | None = pod
+        ended = False
+        while not self._stop.is_set():
+            try:
+                now = self._watch.find(pod)
+                for text in stream.read(now or pod):
+                    early = not stream.whole and stream.last < self._began
+                    self._emit(Line(source, text, stream.whole, early))
+                    if self._stop.is_set():
+                        return
+                ended = True
+            except FAULTS:  # The next poll shows whether the pod or the connection was lost.
+                ended = ended and now is None
+            if now is None and not ended:
+                self._emit(Line(source, "", stream.whole, cut=True))
+            if now is None or _over(now, container):
+                return
+            self._stop.wait(LOOK_S)
+
+
+class _Stream:
+    """One container's log across reconnects and restarts, deduplicated by timestamp.
+
+    The kubelet's timestamps have a fixed width, so they sort as text. `since` is one, or empty.
+    """
+
+    def __init__(self, watch: Watch, pod: Object, container: str, since: str) -> None:
+        self._watch = watch
+        self._container = container
+        self.last = since
+        self.whole = not since
+        self._restarts = 0 if self.whole else self._restarts_of(pod)
+
+    def read(self, pod: Object) -> Iterator[str]:
+        """Yield new lines until the log ends or goes silent."""
+        if self._restarts < (restarts := self._restarts_of(pod)):
+            with suppress(kr8s.ServerError):  # The kubelet may have dropped the previous log.
+                yield from self._new(pod, previous=True)
+            self._restarts = restarts
+            self.whole = True
+        yield from self._new(pod, follow=True, timeout=SILENCE_S)
+
+    def _new(self, pod: Object, **options: Any) -> Iterator[str]:
+        if self.last:
+            options["since_time"] = self.last
+        for line in self._watch.log(pod, self._container, timestamps=True, **options):
+            stamp, _, text = line.partition(" ")
+            if stamp > self.last:
+                self.last = stamp
+                yield text
+
+    def _restarts_of(self, pod: Object) -> int:
+        return next(
+            int(status["restartCount"])
+            for status in container_statuses(pod)
+            if status["name"] == self._container
+        )
+
+
+def _over(pod: Object, container: str) -> bool:
+    """Return whether a container will never write again."""
+    status = pod["status"]
+    return status["phase"] in ("Succeeded", "Failed") or any(
+        init["name"] == container and "terminated" in init["state"]
+        for init in status.get("initContainerStatuses", [])
+    )
+
+
+class FileFollower:
+    """Follows each file that `files` returns from its first line, including future files."""
+
+    def __init__(self, files: Callable[[], Iterable[Path]], emit: Emit) -> None:
+        self._files = files
+        self._emit = emit
+        self._stop = threading.Event()
+        self._read: dict[Path, int] = {}
+
+    def __enter__(self) -> FileFollower:
+        threading.Thread(target=self._look, daemon=True).start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._stop.set()
+
+    def _look(self) -> None:
+        while not self._stop.is_set():
+            for file in self._files():
+                self._read_new(file)
+            self._stop.wait(LOOK_S)
+
+    def _read_new(self, file: Path) -> None:
+        with file.open("rb") as log:
+            log.seek(self._read.get(file, 0))
+            for line in log:
+                if not line.endswith(b"\n"):
+                    return  # still being written
+                self._read[file] = self._read.get(file, 0) + len(line)
+                self._emit(Line(file.stem, line.decode(errors="replace").rstrip("\n"), True))

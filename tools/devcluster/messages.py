@@ -1,0 +1,56 @@
+"""The last step of `up`: messages flow, and none is lost."""
+
+import time
+
+from chartproof.chart.manifest import Manifest
+from chartproof.chart.release import Release
+from chartproof.errors import ChartproofError
+from chartproof.kubernetes.pods import pods
+from chartproof.paths import fields
+from devcluster.ledger import Ledger, format_result
+from devcluster.progress import Progress
+
+WATCH_S = 10
+FIRST_MESSAGE_S = 60
+
+
+def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
+    """Watch messages flow, and return the result in one line.
+
+    Raises ChartproofError if a confirmed message is never handled, or if a producer that should
+    keep publishing has none confirmed.
+    """
+    producers = workloads(release, "produce")
+    if not producers:
+        return "The release has no producer, so no messages were checked."
+    if not workloads(release, "consume"):
+        return "The release has no consumer, so no messages were checked."
+    is_finite = all(producer.kind == "Job" for producer in producers)
+    with progress.step("watch the messages") as show:
+        for second in range(1, FIRST_MESSAGE_S + 1):
+            time.sleep(1)
+            show(f"{ledger.confirmed():,} confirmed")
+            if second >= WATCH_S and (ledger.confirmed() or is_finite):
+                break
+        result = ledger.settle()
+        if result.lost:
+            raise ChartproofError(format_result(result))
+        if result.confirmed:
+            return format_result(result)
+        if is_finite:
+            return "The producer's Job published nothing new, so no messages were checked."
+        raise ChartproofError(
+            f"no message was confirmed in {FIRST_MESSAGE_S} s; "
+            "see the producer's log with: make logs ARGS=producer"
+        )
+
+
+def workloads(release: Release, command: str) -> list[Manifest]:
+    """Return the workloads with at least one pod that runs `workers COMMAND`, without hooks."""
+    found = []
+    for pod in pods(release):
+        if pod.owner.is_hook or fields(pod.owner.body, "spec").get("replicas") == 0:
+            continue
+        if any(container.get("args") == [command] for _, container in pod.containers()):
+            found.append(pod.owner)
+    return found

@@ -1,0 +1,1 @@
+"""The `node` engine: real Kubernetes nodes in namespaces of this machine."""

@@ -1,0 +1,20 @@
+"""Runs steps side by side."""
+
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from typing import TypeVar
+
+First = TypeVar("First")
+Second = TypeVar("Second")
+
+
+def in_parallel(first: Callable[[], First], second: Callable[[], Second]) -> tuple[First, Second]:
+    """Return both results. If one raises, wait for the other, which may hold a lock.
+
+    Ctrl-C doesn't wait: the caller must exit the process.
+    """
+    pool = ThreadPoolExecutor()
+    first_future, second_future = pool.submit(first), pool.submit(second)
+    pool.shutdown(wait=False)
+    second_future.exception()  # waits
+    return first_future.result(), second_future.result()

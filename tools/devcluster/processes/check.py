@@ -1,0 +1,51 @@
+"""Checks whether this machine allows rootless containers."""
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from devcluster.engine import Problem
+from devcluster.processes import container
+from devcluster.processes.container import Container
+from devcluster.processes.images import BROKER_ROOT, local_image
+
+# Sysctls that can block user namespaces: (blocking value, working value).
+BARRIERS = {
+    "user.max_user_namespaces": ("0", "10000"),
+    "kernel.unprivileged_userns_clone": ("0", "1"),
+    "kernel.apparmor_restrict_unprivileged_userns": ("1", "0"),
+}
+
+
+def machine_problem() -> Problem | None:
+    """Check for Linux, user namespaces, and apt-get to download RabbitMQ."""
+    if sys.platform != "linux":
+        return Problem(f"needs Linux, this is {sys.platform}", "use Linux")
+    can_download = shutil.which("apt-get") and shutil.which("dpkg-deb")
+    if not BROKER_ROOT.target.exists() and not can_download:
+        return Problem("needs apt-get to download RabbitMQ", "use a Debian system")
+    if error := container_error():
+        return Problem(f"rootless containers do not work: {error}", remedy())
+    return None
+
+
+def container_error() -> str | None:
+    """Run a trivial container, and return its error or None."""
+    image = local_image()
+    trial = Container(["true"], image.mounts, image.env)
+    with container.start(trial, subprocess.PIPE) as process:
+        assert process.stdout  # noqa: S101 - it is a pipe
+        said = process.stdout.read().decode(errors="replace").strip()
+    return None if process.returncode == 0 else said.removeprefix("devcluster: ")
+
+
+def remedy(settings: Path = Path("/proc/sys")) -> str:
+    """Suggest the sysctls to change."""
+    changes = [
+        f"{name}={allowing}"
+        for name, (forbidding, allowing) in BARRIERS.items()
+        if (file := settings / name.replace(".", "/")).exists()
+        and file.read_text().strip() == forbidding
+    ]
+    return f"sysctl {' '.join(changes)} (as root)" if changes else "run it outside of a container"

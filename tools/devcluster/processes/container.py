@@ -1,0 +1,185 @@
+"""A container without a runtime: a process with its own mount, user and PID namespaces.
+
+`start` runs this module as a wrapper that exits with the container. It forwards SIGTERM, and kills
+the container on SIGUSR1 or when its stdin closes, so that it never outlives its parent.
+"""
+
+import os
+import pickle
+import select
+import signal
+import socket
+import subprocess
+import sys
+import traceback
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import IO
+
+from chartproof.errors import ChartproofError
+from devcluster import linux
+from devcluster.linux import Namespace
+
+PASSED_ON = {signal.SIGTERM: signal.SIGTERM, signal.SIGUSR1: signal.SIGKILL}
+KILL = signal.SIGUSR1
+# Shell exit codes: "cannot execute", and the base for signal numbers.
+NOT_RUN, SIGNALLED = 126, 128
+# Where to build the new root. It always exists and is never a mount source.
+ROOT = Path("/sys")
+DEVICES = ("null", "zero", "full", "random", "urandom")
+
+
+@dataclass(frozen=True)
+class Mount:
+    """A bind mount of the host's `source`, or of `sub_path` within it, at `target`."""
+
+    source: str
+    target: str
+    read_only: bool = True
+    sub_path: str = ""
+
+
+@dataclass(frozen=True)
+class Container:
+    """A command and its environment. It sees only `mounts`, /dev and /proc."""
+
+    command: Sequence[str]
+    mounts: Sequence[Mount]
+    env: Mapping[str, str] = field(default_factory=dict)
+    user: int = 0
+    group: int = 0
+    hostname: str = "localhost"
+    workdir: str = "/"
+    network: str | None = None
+    """The path of a network namespace to join."""
+
+    def enter(self) -> None:
+        """Replace this process with the container. Raises OSError or ChartproofError."""
+        socket.sethostname(self.hostname)
+        linux.keep_mounts_private()
+        linux.mount("tmpfs", ROOT, "mode=755")
+        for mount in sorted(self.mounts, key=lambda mount: mount.target):
+            try:
+                source = Path(mount.source)
+                if mount.sub_path:
+                    source = inside(source, mount.sub_path)
+                _place(source, inside(ROOT, mount.target.lstrip("/")), mount.read_only)
+            except OSError as error:
+                raise ChartproofError(f"cannot mount {mount.target}: {error.strerror}") from error
+        _make_devices(ROOT / "dev")
+        (ROOT / "proc").mkdir(exist_ok=True)
+        linux.mount("proc", ROOT / "proc")
+        linux.make_read_only(ROOT)
+        os.chroot(ROOT)
+        os.chdir(self.workdir)
+        os.dup2(os.open("/dev/null", os.O_RDONLY), sys.stdin.fileno())
+        try:
+            os.execvpe(self.command[0], list(self.command), self.env)  # noqa: S606 - no shell on purpose
+        except OSError as error:
+            raise ChartproofError(f"{self.command[0]}: {error.strerror}") from error
+
+
+def inside(folder: Path, path: str) -> Path:
+    """Resolve a path in a folder, following symlinks. Raises ChartproofError if it escapes."""
+    with suppress(OSError, RuntimeError, ValueError):  # too long, a symlink loop, a null byte
+        found = (folder / path).resolve()
+        if found.is_relative_to(folder.resolve()):
+            return found
+    raise ChartproofError(f"{path!r} points outside its volume: expected a path below {folder}")
+
+
+def start(container: Container, output: IO[bytes] | int) -> subprocess.Popen[bytes]:
+    """Start a container, sending its stdout and stderr to `output`."""
+    process = subprocess.Popen(
+        [sys.executable, "-P", "-m", __name__],
+        stdin=subprocess.PIPE,
+        stdout=output,
+        stderr=subprocess.STDOUT,
+        start_new_session=True,
+    )
+    assert process.stdin  # noqa: S101 - it is a pipe
+    pickle.dump(container, process.stdin)
+    process.stdin.flush()
+    return process
+
+
+def isolated(
+    namespaces: Namespace,
+    user: tuple[int, int],
+    inside: Callable[[], None],
+    lifeline: IO[str] | None = None,
+) -> int:
+    """Run `inside` as `user` (uid, gid) in new namespaces, and return its exit code.
+
+    Forwards the signals in PASSED_ON, and kills it when `lifeline` closes. Raises OSError.
+    """
+    outside = os.geteuid(), os.getegid()
+    linux.unshare(namespaces)
+    linux.map_user(*user, outside)
+    child = os.fork()
+    if child == 0:
+        linux.die_with_parent()
+        try:
+            inside()
+        except (OSError, ChartproofError) as error:
+            _complain(error)
+        except BaseException:
+            traceback.print_exc()
+        finally:
+            os._exit(NOT_RUN)
+    for received, sent in PASSED_ON.items():
+        signal.signal(received, lambda *_, sent=sent: os.kill(child, sent))
+    # Use select, because a process can't start threads after unsharing its PID namespace.
+    ended = os.pidfd_open(child)
+    watched = [ended, *([lifeline.fileno()] if lifeline else [])]
+    if ended not in select.select(watched, [], [])[0]:
+        os.kill(child, signal.SIGKILL)
+    code = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+    return code if code >= 0 else SIGNALLED - code
+
+
+def main() -> None:
+    """Run the container that standard input describes."""
+    container = pickle.load(sys.stdin.buffer)  # noqa: S301 - from `start`
+    if container.network:
+        linux.join(Path(container.network))
+    namespaces = Namespace.USER | Namespace.MOUNT | Namespace.PROCESS | Namespace.HOSTNAME
+    user = (container.user, container.group)
+    try:
+        code = isolated(namespaces, user, container.enter, lifeline=sys.stdin)
+    except OSError as error:
+        _complain(error)
+        code = NOT_RUN
+    sys.exit(code)
+
+
+def _complain(error: Exception) -> None:
+    print(f"devcluster: {error}", file=sys.stderr, flush=True)  # noqa: T201 - the container's log
+
+
+def _place(source: Path, target: Path, read_only: bool) -> None:
+    target.parent.mkdir(parents=True, exist_ok=True)
+    if source.is_symlink():
+        target.symlink_to(source.readlink())
+        return
+    if source.is_dir():
+        target.mkdir(exist_ok=True)
+    elif not target.exists():
+        target.touch()
+    linux.bind(source, target, read_only=read_only)
+
+
+def _make_devices(folder: Path) -> None:
+    (folder / "shm").mkdir(parents=True)
+    linux.mount("tmpfs", folder / "shm", "mode=1777")
+    for name in DEVICES:
+        _place(Path("/dev", name), folder / name, read_only=False)
+    (folder / "fd").symlink_to("/proc/self/fd")
+    for number, name in enumerate(("stdin", "stdout", "stderr")):
+        (folder / name).symlink_to(f"/proc/self/fd/{number}")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,125 @@
+"""A release's pods and their host names."""
+
+import os
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_network
+from typing import Any
+
+from chartproof.chart.manifest import Manifest
+from chartproof.chart.release import Release
+from chartproof.errors import ChartproofError, InputError
+from chartproof.kubernetes.names import Fault, faults, faults_of_pod
+from chartproof.kubernetes.pods import Pod as Described
+from chartproof.kubernetes.pods import pods as described_pods
+from chartproof.kubernetes.pods import selected
+from chartproof.paths import each, fields
+
+WORKLOADS = ("StatefulSet", "Deployment")
+COMPONENT = "app.kubernetes.io/component"
+
+
+@dataclass(frozen=True)
+class Pod:
+    """One replica of a workload."""
+
+    name: str
+    address: IPv4Address | IPv6Address
+    described: Described
+    release: Release = field(repr=False)
+
+    @property
+    def workload(self) -> Manifest:
+        """The StatefulSet or Deployment that owns it."""
+        return self.described.owner
+
+    @property
+    def spec(self) -> dict[str, Any]:
+        """The pod spec from the workload's template."""
+        return fields(self.workload.body, *self.described.spec)
+
+    @property
+    def component(self) -> str:
+        """The component label, or else the workload's short name."""
+        return str(self.described.labels.get(COMPONENT) or self.workload.short_name)
+
+
+def pod_network() -> IPv4Network | IPv6Network:
+    """Return the pod network from $DEVCLUSTER_POD_NETWORK. Raises InputError if it is invalid."""
+    given = os.environ.get("DEVCLUSTER_POD_NETWORK", "10.244.0.0/16")
+    try:
+        return ip_network(given)
+    except ValueError as error:
+        raise InputError(
+            f"DEVCLUSTER_POD_NETWORK: found {given!r}, expected a network such as 10.244.0.0/16 or"
+            f" fd00:244::/112: {error}"
+        ) from error
+
+
+def pods(release: Release) -> list[Pod]:
+    """Return numbered pods for every StatefulSet and Deployment.
+
+    Raises ChartproofError if a Service maps ports, or if a name is invalid: names become paths.
+    """
+    for manifest in release.manifests:
+        _refuse(manifest, faults(manifest))
+    for described in described_pods(release):
+        _refuse(described.owner, faults_of_pod(described))
+    for service in release.of_kind("Service"):
+        for described in selected(release, service):
+            _check_ports(service, described)
+    network = pod_network()
+    workloads = [it for it in described_pods(release) if it.owner.kind in WORKLOADS]
+    replicas = [fields(it.owner.body, "spec").get("replicas", 1) for it in workloads]
+    # The network, bridge and broadcast addresses are reserved.
+    if sum(replicas) > network.num_addresses - 3:
+        raise ChartproofError(
+            f"{sum(replicas):,} pods do not fit in {network}; widen DEVCLUSTER_POD_NETWORK"
+        )
+    names = [
+        (f"{it.owner.name}-{number}", it)
+        for it, count in zip(workloads, replicas, strict=True)
+        for number in range(count)
+    ]
+    return [
+        Pod(name, network[number], described, release)
+        for number, (name, described) in enumerate(names, 2)
+    ]
+
+
+def hosts(release: Release, running: Sequence[Pod]) -> str:
+    """Return an /etc/hosts that lists every pod, and resolves each Service to its pods."""
+    lines = ["127.0.0.1 localhost", "::1 localhost"]
+    for pod in running:
+        # A StatefulSet's pod has a name in its headless Service, too.
+        service = fields(pod.workload.body, "spec").get("serviceName")
+        names = _names(f"{pod.name}.{service}", pod.workload) if service else []
+        lines.append(" ".join([str(pod.address), *names, pod.name]))
+    for service in release.of_kind("Service"):
+        behind = [described.owner for described in selected(release, service)]
+        names = _names(service.name, service)
+        lines += [" ".join([str(pod.address), *names]) for pod in running if pod.workload in behind]
+    return "".join(f"{line}\n" for line in lines)
+
+
+def _names(name: str, of: Manifest) -> list[str]:
+    short = f"{name}.{of.namespace}"
+    return [f"{short}.svc.cluster.local", f"{short}.svc", short, name]
+
+
+def _refuse(manifest: Manifest, found: Iterable[Fault]) -> None:
+    for _, fault in found:
+        raise ChartproofError(f"{manifest.kind}/{manifest.name}: {fault}")
+
+
+def _check_ports(service: Manifest, described: Described) -> None:
+    """Reject a Service port that differs from its target, because nothing here maps ports."""
+    named = {port.get("name"): port.get("containerPort") for port in described.ports()}
+    for _, port in each(service.body, "spec", "ports"):
+        target = port.get("targetPort", port.get("port"))
+        if named.get(target, target) != port.get("port"):
+            leads = f"port {port.get('port')} targets port {target} of {described.owner.name}"
+            raise ChartproofError(
+                f"Service/{service.name}: {leads}: on this engine, the port must be the "
+                "container's own"
+            )

@@ -1,0 +1,100 @@
+"""A release's revision, pods, queue lengths and logs."""
+
+import os
+import re
+import sys
+from collections.abc import Sequence
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+
+from rich.table import Table
+
+from chartproof.errors import ChartproofError
+from chartproof.terminal import legible
+from devcluster.choose import Engine, running_engine
+from devcluster.engine import PodStatus
+from devcluster.helm import Helm, Target
+from devcluster.logs import Line, follower
+from devcluster.processes.engine import ProcessesEngine
+from devcluster.watch import COMPONENT, FAULTS, Watch, is_hook, pod_status
+
+METRICS_PORT = 15692
+QUEUED = re.compile(r"^rabbitmq_queue_messages (\d+)", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class Status:
+    """A release's headline and pods."""
+
+    headline: str
+    pods: Sequence[PodStatus]
+
+    @property
+    def all_ready(self) -> bool:
+        """Whether there are pods, and each is ready or has finished its job."""
+        return bool(self.pods) and all(pod.ready or pod.state == "Succeeded" for pod in self.pods)
+
+
+def release_status(context: str | None, engine: str | None, namespace: str, release: str) -> Status:
+    """Return a release's status. Raises ChartproofError if nothing is up."""
+    running = _running(context, engine)
+    if isinstance(running, ProcessesEngine):
+        return Status(f"{running.release()} as processes", running.statuses())
+    target = Target(running.connect(), namespace, release)
+    watch = Watch(target)
+    history = Helm(target).history()
+    if not history:
+        return Status(f"no release {release} in namespace {namespace}", ())
+    parts = [f"{release} in {namespace}", f"revision {history[-1].number} {history[-1].status}"]
+    if (queued := messages_queued(watch)) is not None:
+        parts.append(f"messages in queues: {queued:,}")
+    return Status(", ".join(parts), watch.statuses())
+
+
+def messages_queued(watch: Watch) -> int | None:
+    """Return the number of queued messages, or None if no RabbitMQ pod reports it."""
+    counts = []
+    for pod in watch.pods(f"{COMPONENT}=broker"):
+        if not is_hook(pod) and pod_status(pod).ready:
+            try:
+                counts += QUEUED.findall(watch.get_from(pod, METRICS_PORT, "metrics"))
+            except FAULTS:
+                continue
+    return sum(map(int, counts)) if counts else None
+
+
+def table(statuses: Sequence[PodStatus]) -> Table:
+    """Tabulate the pods."""
+    shown = Table(box=None, pad_edge=False, header_style="bold")
+    for column in ("component", "name", "ready", "restarts", "state"):
+        shown.add_column(column, justify="right" if column == "restarts" else "left")
+    for found in statuses:
+        ready = "[green]yes[/]" if found.ready else "[red]no[/]"
+        shown.add_row(found.component, found.name, ready, str(found.restarts), found.state)
+    return shown
+
+
+def following(
+    component: str, context: str | None, engine: str | None, namespace: str, release: str
+) -> AbstractContextManager[object]:
+    """Return a context manager that prints pod logs. Raises ChartproofError if nothing is up."""
+    running = _running(context, engine)
+    if isinstance(running, ProcessesEngine):
+        return follower(running, write, component)
+    return follower(Target(running.connect(), namespace, release), write, component)
+
+
+def _running(context: str | None, engine: str | None) -> Engine:
+    running = running_engine(context, engine)
+    if running is None:
+        raise ChartproofError("nothing is up; run: make up")
+    return running
+
+
+def write(line: Line) -> None:
+    """Print a line with its source in one write. Exit if the pipe is closed, as by `| head`."""
+    try:
+        sys.stdout.write(legible(f"{line.source} | {line.text}") + "\n")
+        sys.stdout.flush()
+    except BrokenPipeError:
+        os._exit(0)  # Unlike sys.exit, this works from any thread.

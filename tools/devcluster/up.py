@@ -1,0 +1,173 @@
+"""Brings the chart up on a cluster, and checks that it loses no message."""
+
+import os
+import shlex
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+from chartproof.chart import Chart
+from chartproof.chart.options import RenderOptions
+from chartproof.chart.release import Release
+from chartproof.chart.render import render
+from chartproof.chart.values import Given, load_values, merge
+from chartproof.errors import InputError
+from devcluster import CHART, DEFAULT_NAMESPACE, DEFAULT_RELEASE
+from devcluster.choose import ClusterEngine, candidates, choose
+from devcluster.clients import download_clients, write_clients
+from devcluster.context import ContextEngine
+from devcluster.engine import Cluster, Image, requested_version
+from devcluster.helm import Target
+from devcluster.images import (
+    build_worker_image,
+    extend_worker_image,
+    image_references,
+    image_values,
+)
+from devcluster.install import install, run_tests
+from devcluster.ledger import auditing
+from devcluster.messages import check_messages, workloads
+from devcluster.node.engine import NodeEngine
+from devcluster.parallel import in_parallel
+from devcluster.processes.engine import ProcessesEngine
+from devcluster.progress import Progress
+
+# Enough messages that a loss would show.
+DEFAULT_VALUES = {"producer": {"rate": 100}}
+# The ledger reads the workers' audit lines.
+FIXED_VALUES = {"audit": True}
+
+
+@dataclass(frozen=True)
+class Request:
+    """What to bring up, and where. `build` is a folder whose Dockerfile extends the worker's."""
+
+    files: Sequence[Path] = ()
+    sets: Sequence[Given] = ()
+    build: Path | None = None
+    release: str = DEFAULT_RELEASE
+    namespace: str = DEFAULT_NAMESPACE
+    context: str | None = None
+    engine: str | None = None
+    nodes: int = 1
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """What to tell the user: the lines of the result, and shell commands to try next."""
+
+    result: Sequence[str]
+    commands: Sequence[str]
+
+
+def up(request: Request, progress: Progress) -> Outcome:
+    """Start a cluster if needed, install the chart, test it, and check its messages.
+
+    Raises InputError for bad input or if no engine is usable, and ChartproofError for failures.
+    """
+    requested_version()  # Refuse a malformed one before anything starts.
+    if request.build and not (request.build / "Dockerfile").is_file():
+        raise InputError(f"--build {request.build}: expected a folder with a Dockerfile")
+    given = load_values(request.files, request.sets)
+    values = merge(merge(DEFAULT_VALUES, given), FIXED_VALUES)
+    options = RenderOptions(release=request.release, namespace=request.namespace)
+    release = render(Chart.load(CHART), values, options)
+    engine = choose(candidates(request.context, request.engine, request.nodes))
+    if request.build and isinstance(engine, ProcessesEngine | ContextEngine):
+        raise InputError(
+            f"--build: the {engine.name} engine can't load images; use k3d, kind or node"
+        )
+    if isinstance(engine, ProcessesEngine):
+        return _up_as_processes(engine, release, request, progress)
+    return _up_on_cluster(engine, release, request, progress)
+
+
+def _up_on_cluster(
+    engine: ClusterEngine, release: Release, request: Request, progress: Progress
+) -> Outcome:
+    values = release.values
+    if isinstance(engine, ContextEngine):  # It pulls the images that the values name.
+        download_clients(progress)
+        cluster = engine.connect()
+    else:
+        cluster, worker = in_parallel(
+            partial(_start_cluster, engine, release, progress),
+            partial(_worker_image, request.build, progress),
+        )
+        with progress.step("load the worker image"):
+            cluster.load([worker])
+        values = merge(values, image_values(worker))
+    target = Target(cluster, request.namespace, request.release)
+    clients = Path(os.path.relpath(write_clients(target)))
+    # Start the ledger first, so that it also covers the rollout.
+    with auditing(target) as ledger:
+        install(target, values, progress)
+        run_tests(target, progress)
+        result = [check_messages(release, ledger, progress), *_warnings(release)]
+    if isinstance(engine, NodeEngine) and release.of_kind("NetworkPolicy"):
+        result.append("This cluster doesn't enforce NetworkPolicies.")
+    consumers = workloads(release, "consume")
+    look = ["logs", "--tail=5", f"deploy/{consumers[0].name}"] if consumers else ["get", "pods"]
+    commands = [
+        shlex.join([str(clients / "kubectl"), *look]),
+        shlex.join([str(clients / "helm"), "status", request.release]),
+        make_command("down", request),
+    ]
+    return Outcome(result, commands)
+
+
+def _start_cluster(engine: ClusterEngine, release: Release, progress: Progress) -> Cluster:
+    """Return a running cluster that has, or can pull, every image but the worker's."""
+    download_clients(progress)
+    if not isinstance(engine, NodeEngine):
+        return engine.start(progress)
+    cluster, images = in_parallel(
+        partial(engine.start, progress),
+        partial(engine.stand_in_images, image_references(release), progress),
+    )
+    cluster.load(images)
+    return cluster
+
+
+def _worker_image(build: Path | None, progress: Progress) -> Image:
+    image = build_worker_image(progress)
+    return extend_worker_image(image, build, progress) if build else image
+
+
+def _up_as_processes(
+    engine: ProcessesEngine, release: Release, request: Request, progress: Progress
+) -> Outcome:
+    ports = engine.run(release, progress)
+    with auditing(engine) as ledger:
+        result = [check_messages(release, ledger, progress)]
+    result.append("It runs as processes, without Kubernetes. For a cluster, use Docker or root.")
+    for port in ports:
+        label = "AMQP" if port.url.startswith("amqp") else "Management page"
+        result.append(f"{label}: {port.url}")
+    first = make_command("status", request)
+    if engine.login_file.exists():
+        first = shlex.join(["cat", str(engine.login_file)])
+    return Outcome(result, [first, make_command("logs", request), make_command("down", request)])
+
+
+def _warnings(release: Release) -> list[str]:
+    return [line for line in release.notes.splitlines() if line.startswith("WARNING")]
+
+
+def make_command(target: str, request: Request) -> str:
+    """Return a `make` command with the variables and options that select this release."""
+    options = []
+    if request.context:
+        options += ["--context", request.context]
+    if request.engine:
+        options += ["--engine", request.engine]
+    if request.release != DEFAULT_RELEASE:
+        options += ["--release", request.release]
+    if request.namespace != DEFAULT_NAMESPACE:
+        options += ["--namespace", request.namespace]
+    variables = filter(os.environ.get, ("DEVCLUSTER_NAME", "DEVCLUSTER_CACHE"))
+    words = ["make", target, *(f"{name}={shlex.quote(os.environ[name])}" for name in variables)]
+    if options:
+        words.append(f"ARGS={shlex.quote(shlex.join(options))}")
+    return " ".join(words)
