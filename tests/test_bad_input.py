@@ -104,6 +104,6 @@ def test_up_without_root_and_without_an_engine_says_what_would_help() -> None:
     with tempfile.TemporaryDirectory() as home:
         Path(home).chmod(0o777)
         no_tools = {"PATH": home, "HOME": home}
-        said = refused("chartproof", "up", CHART, prefix=UNPRIVILEGED, env=no_tools)
+        said = refused("python", "-m", "devcluster", "up", prefix=UNPRIVILEGED, env=no_tools)
     for engine in ("k3d", "kind", "node", "processes"):
         assert engine in said

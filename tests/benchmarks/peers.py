@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import json
-import shutil
 import sys
 from pathlib import Path
 
-from devcluster.cache import cache_dir, once
-from tests.support.go import go
 from chartproof.shell import run
+from devcluster.cache import cache_dir, once
 from tests.benchmarks.measure import Command
+from tests.support.go import go
 from tests.support.go_modules import HELM_UNITTEST
 from tests.support.tools import HELM4
 from tests.support.words import Words
@@ -51,17 +50,6 @@ def helm_unittest() -> Path:
     return once(cache_dir() / "tools" / f"helm-unittest-{HELM_UNITTEST.version}", build)
 
 
-def helm() -> Path:
-    """Return the installed Helm, or build one with the optimizations that the tests' copy lacks."""
-
-    def build(part: Path) -> None:
-        env = {"CGO_ENABLED": "0", "GOBIN": str(part)}
-        run([go(), "install", f"{HELM4.package}@{HELM4.version}"], env=env)
-
-    folder = cache_dir() / "tools" / f"helm-{HELM4.version}-optimized"
-    return Path(shutil.which("helm") or once(folder, build) / "helm")
-
-
 def write_suites(project: Path) -> None:
     """Write a suite for helm-unittest that checks what chartproof checks: all of every case.
 
@@ -86,4 +74,4 @@ def run_suites(project: Path, *options: str) -> Command:
 
 def helm_template(project: Path, case: Path) -> Command:
     """Render a case with the Helm CLI; what a test would do with its output is left out."""
-    return Command([helm(), "template", "chart", "-f", case], project)
+    return Command([HELM4.path(), "template", "chart", "-f", case], project)

@@ -12,8 +12,8 @@ import yaml
 from pika.exceptions import AMQPError
 
 from chartproof.chart import Chart
-from devcluster.processes.images import broker_image
 from chartproof.release import Release
+from devcluster.processes.images import broker_image
 from tests.chart.refusals import faults
 from tests.support.broker import Broker
 

@@ -10,11 +10,11 @@ import pytest
 from rich.console import Console
 
 from chartproof.chart import Chart
-from devcluster.processes.engine import ProcessesEngine
-from devcluster.progress import Progress
 from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import render as render_chart
+from devcluster.processes.engine import ProcessesEngine
+from devcluster.progress import Progress
 from tests.admin.pod import described
 from tests.support.waiting import wait_until
 

@@ -17,8 +17,9 @@ from chartproof.chart import Chart
 from chartproof.paths import dig
 from chartproof.render import render
 from chartproof.values import merge
+from devcluster.programs import Program
 from tests.support.charts import rendering_cases
-from tests.support.tools import HELM3, HELM4, KUBE_SCORE, GoTool
+from tests.support.tools import HELM3, HELM4, KUBE_SCORE
 from tests.support.words import Words
 
 CHART = Path(__file__).parents[2] / "chart"
@@ -121,7 +122,7 @@ def test_every_waiver_has_a_reason_and_is_needed(waiver: dict[str, Any]) -> None
         pytest.param(HELM3, LARGEST, marks=pytest.mark.needs("helm3"), id="helm3"),
     ],
 )
-def test_helms_strict_lint_says_nothing(helm: GoTool, case: str, tmp_path: Path) -> None:
+def test_helms_strict_lint_says_nothing(helm: Program, case: str, tmp_path: Path) -> None:
     values = tmp_path / "values.yaml"
     values.write_text(yaml.safe_dump(CASES[case].values))
     # Built from their modules the two take themselves to be made for an older Kubernetes.

@@ -12,8 +12,9 @@ import yaml
 
 from chartproof.chart import Chart
 from chartproof.release import Release
+from devcluster.programs import Program
 from tests.admin.pod import pod_spec
-from tests.support.tools import HELM3, HELM4, GoTool
+from tests.support.tools import HELM3, HELM4
 from tests.support.words import Words
 
 CHANGES = {"added", "changed", "deprecated", "removed", "fixed", "security"}
@@ -49,7 +50,7 @@ def test_the_icon_needs_no_other_site(chart: Chart) -> None:
 @pytest.mark.parametrize("tool", [HELM4, HELM3], ids=["helm4", "helm3"])
 @pytest.mark.needs("helm4", "helm3")
 def test_a_package_holds_what_a_user_needs_and_nothing_of_the_tests(
-    chart: Chart, tool: GoTool, tmp_path: Path
+    chart: Chart, tool: Program, tmp_path: Path
 ) -> None:
     command: Words = [tool.path(), "package", chart.path, "--destination", tmp_path]
     subprocess.run(command, check=True, capture_output=True)

@@ -12,9 +12,10 @@ import yaml
 from chartproof.chart import Chart
 from chartproof.render import render
 from chartproof.values import load_values
+from devcluster.programs import Program
 from tests.support import custom_resources
 from tests.support.charts import rendering_cases
-from tests.support.tools import HELM3, HELM4, KUBECONFORM, GoTool, kubernetes_schemas
+from tests.support.tools import HELM3, HELM4, KUBECONFORM, kubernetes_schemas
 from tests.support.words import Words
 
 CHART = Path(__file__).parents[2] / "chart"
@@ -24,7 +25,7 @@ OLDEST, NEWEST = "1.29.0", "1.37.0"
 each_case = pytest.mark.parametrize("values", CASES, ids=lambda path: path.stem)
 
 
-def helm_template(helm: GoTool, values: Path, *options: str) -> str:
+def helm_template(helm: Program, values: Path, *options: str) -> str:
     """Return what `helm template` prints for the chart with a values file."""
     command: Words = [helm.path(), "template", "release-name", CHART, "-f", values, *options]
     return subprocess.run(command, check=True, capture_output=True, text=True).stdout

@@ -5,6 +5,7 @@ It stays for as long as the cluster does.
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
@@ -18,6 +19,10 @@ from devcluster import oci
 from devcluster.engine import Image
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
+from devcluster.node.files import CONFIG
+from devcluster.node.layout import SERVICES
+from devcluster.node.machine import ENVIRONMENT, inside
+from devcluster.node.pki import kubeconfig, save_secret
 from devcluster.oci import Entry
 from devcluster.watch import connect
 from tests.cluster.releases import helm
@@ -34,6 +39,26 @@ KEDA_IMAGE = f"localhost/keda:{KEDA.version}"
 METRICS_SERVER_IMAGE = f"localhost/metrics-server:{METRICS_SERVER.version}"
 # The kubelet's certificate is the cluster's own, which every pod has the authority of.
 AUTHORITY = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"
+
+
+def network_policies(cluster: NodeCluster) -> None:
+    """Enforce NetworkPolicies on every running node, until it stops."""
+    layout = cluster.layout
+    for node in cluster.running_nodes():
+        shutil.copy(programs.network_policies(), node.config / "network-policies")
+        login = kubeconfig(layout.pki, "admin", layout.api, layout.name)
+        save_secret(node.config / "admin.kubeconfig", login.encode())
+        command = [f"{CONFIG}/network-policies", f"{CONFIG}/admin.kubeconfig"]
+        command += [node.name, SERVICES, layout.node(1).address]
+        with (node.logs / "network-policies.log").open("ab") as log:
+            subprocess.run(
+                [*inside(node), "setsid", "--fork", *command],
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                env=ENVIRONMENT,
+                check=True,
+            )
 
 
 def keda(cluster: NodeCluster) -> None:

@@ -14,15 +14,15 @@ import pytest
 import yaml
 
 from chartproof.cache import locked
-from devcluster.cache import cache_dir
 from chartproof.chart import Chart
 from chartproof.chart.render import render
-from devcluster.images import build_image, image_values
-from devcluster.node.engine import NodeEngine
+from devcluster.cache import cache_dir
+from devcluster.images import build_worker_image, image_references, image_values
 from devcluster.node.cluster import NodeCluster
+from devcluster.node.engine import NodeEngine
 from devcluster.node.layout import ClusterLayout, cluster_layout
 from devcluster.progress import Progress
-from devcluster.up import image_references
+from tests.cluster import addons
 from tests.cluster.releases import worker_image
 
 REPOSITORY = Path(__file__).parents[2]
@@ -31,7 +31,7 @@ CLUSTER_NAME = os.environ.get("DEVCLUSTER_NAME", "tests")
 # Locks: one held by each user of the cluster, one while checking for other users.
 USERS = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
 TURN = USERS.with_suffix(".turn")
-# With an empty cache, a module's first test waits for Kubernetes or KEDA to build.
+# With an empty cache, a module's first test waits for KEDA or another add-on to build.
 BUILDING_S = 3600
 
 
@@ -50,11 +50,11 @@ def named(name: str) -> Iterator[ClusterLayout]:
 
 @pytest.fixture(scope="session")
 def cluster() -> Iterator[NodeCluster]:
-    """Provide three embedded nodes with the chart's images, shared by the processes of a run."""
+    """Provide three nodes with the chart's images, shared by the processes of a run."""
     with _users() as used:
         with locked(TURN), named(CLUSTER_NAME) as layout:
             if _alone(used):
-                _bring_up(layout)
+                _bring_up()
             fcntl.flock(used, fcntl.LOCK_SH)
         yield NodeCluster(layout)
 
@@ -83,17 +83,19 @@ def _alone(used: IO[str]) -> bool:
     return True
 
 
-def _bring_up(layout: ClusterLayout) -> None:
+def _bring_up() -> None:
     """Start the nodes, and write values that let several releases fit on them."""
     engine, progress = NodeEngine(nodes=3), Progress()
     engine.stop()  # clean up after a killed run
-    worker = build_image("rabbitmq-workers", REPOSITORY / "apps", progress)
+    worker = build_worker_image(progress)
     release = render(Chart.load(REPOSITORY / "chart"), {})
-    others = engine.images(image_references(release), progress)
-    engine.start(progress).load([worker, *others])
-    values = image_values("worker.image", worker)
+    others = engine.stand_in_images(image_references(release), progress)
+    cluster = engine.start(progress)
+    cluster.load([worker, *others])
+    addons.network_policies(cluster)
+    values = image_values(worker)
     values["broker"] = {"resources": {"requests": {"cpu": "100m"}}}
-    worker_image(NodeCluster(layout)).write_text(yaml.safe_dump(values))
+    worker_image(cluster).write_text(yaml.safe_dump(values))
 
 
 def traces(name: str) -> list[str]:
@@ -102,6 +104,6 @@ def traces(name: str) -> list[str]:
     processes = subprocess.check_output(["ps", "-eo", "args"], text=True).splitlines()
     mounts = Path("/proc/mounts").read_text().splitlines()
     found = [line for line in [*processes, *mounts] if str(folder) in line]
-    found += [path.name for path in Path("/run/netns").glob(f"chartproof-{name}-*")]
-    found += [str(path) for path in Path("/sys/fs/cgroup").glob(f"**/chartproof-{name}-*")]
+    found += [path.name for path in Path("/run/netns").glob(f"devcluster-{name}-*")]
+    found += [str(path) for path in Path("/sys/fs/cgroup").glob(f"**/devcluster-{name}-*")]
     return found + ([str(folder)] if folder.exists() else [])

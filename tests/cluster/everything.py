@@ -19,13 +19,13 @@ from kr8s.objects import (
 )
 
 from chartproof.chart import Chart
+from chartproof.shell import run
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.files import PAUSE_IMAGE
-from devcluster.node.layout import ClusterLayout, NodeLayout
-from devcluster.node.machine import init_pid, ctr
+from devcluster.node.machine import ctr
+from devcluster.node.volumes import PROVISIONER
 from devcluster.watch import connect
-from chartproof.shell import run
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import image_of_workers
 from tests.support.custom_resources import definition
@@ -106,20 +106,14 @@ def tag_images(cluster: NodeCluster) -> dict[str, Any]:
 
 def tag(cluster: NodeCluster, source: str, name: str) -> None:
     """Give an image of the nodes another name as well."""
-    for node in nodes(cluster):
+    for node in cluster.running_nodes():
         run([*ctr(node), "images", "tag", "--force", source, name])
 
 
 def digest_of(cluster: NodeCluster, image: str) -> str:
     """Return the digest of an image on the first node."""
-    listed = run([*ctr(nodes(cluster)[0]), "images", "list", f"name=={image}"]).stdout
+    listed = run([*ctr(cluster.running_nodes()[0]), "images", "list", f"name=={image}"]).stdout
     return listed.splitlines()[1].split()[2]
-
-
-def nodes(cluster: NodeCluster) -> list[NodeLayout]:
-    """Return the cluster's nodes."""
-    layout = ClusterLayout(cluster.context or "", cluster.kubeconfig.parent)
-    return [node for node in layout.nodes() if init_pid(node) is not None]
 
 
 def ensure(wanted: Any) -> None:
@@ -140,6 +134,6 @@ def storage_class(name: str) -> dict[str, Any]:
     """Return a class of the volumes that the nodes have."""
     return {
         "metadata": {"name": name},
-        "provisioner": "chartproof/folder",
+        "provisioner": PROVISIONER,
         "volumeBindingMode": "WaitForFirstConsumer",
     }

@@ -17,10 +17,9 @@ from kr8s.objects import Namespace, Pod, Secret
 from devcluster.engine import Cluster
 from devcluster.helm import Target
 from devcluster.install import ensure_namespace
-from devcluster.proof import recording
+from devcluster.ledger import Ledger, auditing
+from devcluster.programs import Program
 from devcluster.watch import Watch, connect
-from message_proof import Proof
-from tests.support.tools import GoTool
 from workers.settings import RENAMED
 
 # Far more than anything takes, also where other tests share the processors.
@@ -34,7 +33,7 @@ NO_OLD_NAMES = {"producer": {"env": OLD_VARIABLES}, "consumer": {"env": OLD_VARI
 UNREACHED = {69, 75}
 
 
-def helm(tool: GoTool, cluster: Cluster, namespace: str, *words: str | Path) -> str:
+def helm(tool: Program, cluster: Cluster, namespace: str, *words: str | Path) -> str:
     """Run a real Helm CLI on the cluster and return what it printed."""
     command = [tool.path(), *words, "--kubeconfig", cluster.kubeconfig, "--namespace", namespace]
     run = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -55,7 +54,7 @@ def image_of_workers(cluster: Cluster) -> str:
 
 def sizes(watch: Watch) -> Counter[str]:
     """Count the ready pods of each component."""
-    return Counter(member.component for member in watch.statuses() if member.ready)
+    return Counter(pod.component for pod in watch.statuses() if pod.ready)
 
 
 def wait_for(condition: Callable[[], bool]) -> None:
@@ -84,18 +83,17 @@ def loses_nothing(target: Target) -> Iterator[None]:
     Let it publish few a second: for each line of a log that is followed the kubelet asks how the
     container is, and two cores have no time for more.
     """
-    with recording(target) as logs:
-        proof = Proof(logs)
-        _flows(proof)
+    with auditing(target) as ledger:
+        _flows(ledger)
         yield
-        _flows(proof)
-        result = proof.settle(PATIENCE_S)
+        _flows(ledger)
+        result = ledger.settle(PATIENCE_S)
     assert result.lost_lines() == []
 
 
-def _flows(proof: Proof) -> None:
-    confirmed = proof.confirmed()
-    wait_for(lambda: proof.confirmed() > confirmed + 20)
+def _flows(ledger: Ledger) -> None:
+    confirmed = ledger.confirmed()
+    wait_for(lambda: ledger.confirmed() > confirmed + 20)
 
 
 def kill(watch: Watch, component: str) -> None:

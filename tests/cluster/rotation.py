@@ -23,5 +23,5 @@ def rotates_without_loss(target: Target, change: Any, password: str) -> None:
 
 def _worker_pods(watch: Watch) -> list[tuple[str, int]]:
     """Return the names of the workers' pods, with how often each was restarted."""
-    found = [member for member in watch.statuses() if member.component in ("producer", "consumer")]
-    return sorted((member.name, member.restarts) for member in found)
+    found = [pod for pod in watch.statuses() if pod.component in ("producer", "consumer")]
+    return sorted((pod.name, pod.restarts) for pod in found)

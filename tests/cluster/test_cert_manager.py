@@ -129,7 +129,7 @@ def test_the_broker_serves_what_cert_manager_issued_to_workers_that_verify_it(
 def test_a_renewed_certificate_is_served_without_a_restart(target: Target) -> None:
     watch = Watch(target)
     before = issued(watch)
-    pods = {member.name: member.restarts for member in watch.statuses()}
+    pods = {pod.name: pod.restarts for pod in watch.statuses()}
     # As cert-manager's own command asks for a renewal.
     renew = {"type": "Issuing", "status": "True", "reason": "Renewal", "message": "by a test"}
     (certificate,) = watch.api.get(Certificate, SERVER, namespace=NAMESPACE)
@@ -137,4 +137,4 @@ def test_a_renewed_certificate_is_served_without_a_restart(target: Target) -> No
     certificate.patch({"status": {"conditions": [*conditions, renew]}}, subresource="status")
     wait_for(lambda: issued(watch) != before and is_ready(watch, SERVER))
     wait_for(lambda: served(watch).strip() == issued(watch).strip())
-    assert {member.name: member.restarts for member in watch.statuses()} == pods
+    assert {pod.name: pod.restarts for pod in watch.statuses()} == pods

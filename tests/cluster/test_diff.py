@@ -12,10 +12,11 @@ from kr8s.objects import Deployment
 
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
+from devcluster.programs import Program
 from devcluster.watch import connect
 from tests.cluster.releases import namespace_of
 from tests.support.inline import write_chart
-from tests.support.tools import HELM3, HELM4, GoTool
+from tests.support.tools import HELM3, HELM4
 from tests.support.words import Words
 from tests.tools.diff.planted import planted
 
@@ -39,7 +40,7 @@ Done = subprocess.CompletedProcess[str]
 
 @contextmanager
 def upgraded(
-    tool: GoTool, cluster: NodeCluster, name: str, folder: Path
+    tool: Program, cluster: NodeCluster, name: str, folder: Path
 ) -> Iterator[tuple[Done, Target]]:
     """Install the old chart of a planted upgrade and upgrade it; take the release away at last."""
     target = namespace_of(cluster, f"diff-{name}-{tool.version[1]}")
@@ -65,7 +66,7 @@ def upgraded(
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
 @pytest.mark.parametrize("name", REFUSED)
 def test_what_diff_says_fails_is_refused(
-    tool: GoTool, cluster: NodeCluster, name: str, tmp_path: Path
+    tool: Program, cluster: NodeCluster, name: str, tmp_path: Path
 ) -> None:
     assert planted(name).judged(tmp_path / "judged").is_refused
     with upgraded(tool, cluster, name, tmp_path) as (done, _):
@@ -76,7 +77,7 @@ def test_what_diff_says_fails_is_refused(
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
 @pytest.mark.parametrize("name", TAKEN)
 def test_what_diff_says_works_is_taken(
-    tool: GoTool, cluster: NodeCluster, name: str, tmp_path: Path
+    tool: Program, cluster: NodeCluster, name: str, tmp_path: Path
 ) -> None:
     assert not planted(name).judged(tmp_path / "judged").is_refused
     with upgraded(tool, cluster, name, tmp_path) as (done, _):
@@ -85,7 +86,7 @@ def test_what_diff_says_works_is_taken(
 
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
 def test_one_pod_is_left_where_their_number_is_no_longer_given(
-    tool: GoTool, cluster: NodeCluster, tmp_path: Path
+    tool: Program, cluster: NodeCluster, tmp_path: Path
 ) -> None:
     with upgraded(tool, cluster, "autoscaler-comes", tmp_path) as (done, target):
         assert done.returncode == 0, done.stderr

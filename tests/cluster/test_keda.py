@@ -11,10 +11,9 @@ import yaml
 from kr8s.objects import HorizontalPodAutoscaler, new_class
 
 from devcluster.helm import Target
+from devcluster.ledger import auditing
 from devcluster.node.cluster import NodeCluster
-from devcluster.proof import recording
 from devcluster.watch import Watch
-from message_proof import Proof
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import (
@@ -116,8 +115,7 @@ def test_consumers_come_with_a_backlog_and_go_after_it_also_under_another_passwo
     wait_for_consumers(watch, 0)
     idle = {"Ready": "True", "Active": "False"}
     assert scaled_object(watch).items() >= idle.items()
-    with recording(target) as logs:
-        proof = Proof(logs)
+    with auditing(target) as ledger:
         change(target, f"producer.enabled=true,broker.auth.scalerPassword={SECOND}")
         login = ("authenticate_user", "scaler")
         wait_for(lambda: "Success" in rabbitmqctl(watch, *login, SECOND))
@@ -132,7 +130,7 @@ def test_consumers_come_with_a_backlog_and_go_after_it_also_under_another_passwo
         # KEDA needs the new password to see that the queue is empty.
         change(target, "producer.enabled=false")
         # First the books: what the last consumers say goes with their pods.
-        result = proof.settle(PATIENCE_S)
+        result = ledger.settle(PATIENCE_S)
         wait_for_consumers(watch, 0)
     assert result.lost_lines() == []
     assert result.confirmed > 50

@@ -20,9 +20,9 @@ from kr8s.objects import Pod
 
 from chartproof.chart import Chart
 from chartproof.chart.render import render
+from devcluster.images import image_references
 from devcluster.node.cluster import NodeCluster
 from devcluster.standin import is_broker
-from devcluster.up import image_references
 from tests.cluster import migrating_clients as clients
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, QUEUES, Arrival

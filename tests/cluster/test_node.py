@@ -1,4 +1,4 @@
-"""The embedded nodes, for real: three of them, and what becomes of them when they are ended."""
+"""The nodes, for real: three of them, and what becomes of them when they are ended."""
 
 from __future__ import annotations
 
@@ -6,19 +6,25 @@ import os
 import signal
 import subprocess
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 import kr8s
 import pytest
 import yaml
-from kr8s.objects import Node, PersistentVolumeClaim, Pod, Service
+from kr8s.objects import Node, PersistentVolume, PersistentVolumeClaim, Pod, Service
 
-from devcluster.node.engine import NodeEngine
+from chartproof.errors import ChartproofError
+from devcluster.engine import requested_version
+from devcluster.node import network
 from devcluster.node.api import Api
 from devcluster.node.cluster import NodeCluster
+from devcluster.node.engine import NodeEngine
 from devcluster.node.images import PYTHON_BASE, python_image
 from devcluster.node.layout import cluster_layout
 from devcluster.node.machine import init_pid
+from devcluster.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
 from devcluster.watch import connect
 from tests.cluster.conftest import CLUSTER_NAME, named, traces
@@ -121,8 +127,8 @@ def test_three_nodes_are_ready(api: kr8s.Api) -> None:
     assert ready_nodes(api) == {"node1", "node2", "node3"}
 
 
-def test_the_version_is_the_one_that_was_built(api: kr8s.Api) -> None:
-    assert api.version()["gitVersion"].startswith("v1.")
+def test_the_version_is_the_pinned_one(api: kr8s.Api) -> None:
+    assert api.version()["gitVersion"] == f"v{requested_version() or DEFAULT_KUBERNETES}"
 
 
 def test_a_pod_reaches_a_service_on_another_node_by_its_name(web: Pod, client: Pod) -> None:
@@ -166,24 +172,23 @@ LOCAL = {**VOLUME, "nodeAffinity": {"required": {"nodeSelectorTerms": [ANY_NODE]
         ("APIService", "apiservices/v1.", {"spec": {"service": {"namespace": "a", "name": "a"}}}),
     ],
 )
-def test_not_even_an_administrator_can_bypass_pod_security(
+def test_host_policy_refuses_ways_around_pod_security(
     cluster: NodeCluster, kind: str, url: str, body: dict[str, Any]
 ) -> None:
     version = "apiregistration.k8s.io/v1" if kind == "APIService" else "v1"
     metadata = {"name": url.split("/")[1], **body.get("metadata", {})}
-    response = Api(cluster.kubeconfig)._request(
-        "PATCH",
-        f"/{'api' if version == 'v1' else 'apis'}/{version}/{url}",
-        params={"fieldManager": "test", "force": "true", "dryRun": "All"},
-        headers={"Content-Type": "application/apply-patch+yaml"},
-        json={**body, "apiVersion": version, "kind": kind, "metadata": metadata},
-    )
+    with Api(cluster.kubeconfig) as client, pytest.raises(ChartproofError, match="the node engine"):
+        client._request(
+            "PATCH",
+            f"/{'api' if version == 'v1' else 'apis'}/{version}/{url}",
+            params={"fieldManager": "test", "force": "true", "dryRun": "All"},
+            headers={"Content-Type": "application/apply-patch+yaml"},
+            json={**body, "apiVersion": version, "kind": kind, "metadata": metadata},
+        )
 
-    assert "denied request: the node engine" in response.text
 
-
-def test_a_non_root_pod_writes_to_its_volume_as_its_group(api: kr8s.Api) -> None:
-    PersistentVolumeClaim(
+def test_volume_is_writable_by_the_pods_group_and_goes_with_its_claim(api: kr8s.Api) -> None:
+    claim = PersistentVolumeClaim(
         {
             "metadata": {"name": "data", "namespace": "default"},
             "spec": {
@@ -192,7 +197,8 @@ def test_a_non_root_pod_writes_to_its_volume_as_its_group(api: kr8s.Api) -> None
             },
         },
         api=api,
-    ).create()
+    )
+    claim.create()
     pod = start_pod(
         api,
         "writer",
@@ -205,6 +211,14 @@ def test_a_non_root_pod_writes_to_its_volume_as_its_group(api: kr8s.Api) -> None
     said = pod.exec(["sh", "-c", "echo 1 >/data/message; stat -c %u:%g /data/message"])
 
     assert said.stdout.decode() == "1000:2000\n"
+    volumes = cluster_layout().volumes
+    assert [file.name for file in volumes.glob("*/*")] == ["message"]
+
+    pod.delete()
+    claim.delete()
+
+    wait_for(lambda: not list(PersistentVolume.list(api=api)))
+    assert list(volumes.iterdir()) == []
 
 
 def test_a_cut_cable_parts_a_node_from_the_others_until_it_is_plugged_in(
@@ -238,6 +252,23 @@ def test_a_node_that_was_killed_comes_back_with_what_it_had(
 
     assert cluster.nodes == ["node1", "node2", "node3"]
     wait_for(lambda: python(client, fetch("http://site")) == "200\n")
+
+
+@pytest.mark.usefixtures("cluster")
+def test_killed_component_is_started_again() -> None:
+    node = cluster_layout().node(2)
+
+    def proxies() -> list[int]:
+        found = []
+        for pid in network.processes(node.namespace):
+            with suppress(OSError):  # It has exited.
+                if Path(f"/proc/{pid}/comm").read_text() == "kube-proxy\n":
+                    found.append(pid)
+        return found
+
+    killed = min(proxies())
+    os.kill(killed, signal.SIGKILL)
+    wait_for(lambda: bool(proxies()) and killed not in proxies())
 
 
 @pytest.mark.usefixtures("cluster")

@@ -13,12 +13,12 @@ import pytest
 # Here and not when it is needed: while pytest rewrites a module, Python 3.11 cannot bear that
 # leftovers of kr8s are collected and told of.
 import chartproof.publish.repository.registry  # noqa: F401
-from devcluster.install import ensure_namespace
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import connect
 from chartproof.publish.package import package
 from chartproof.publish.provenance import sign
 from chartproof.publish.repository import Settings, publish
+from devcluster.install import ensure_namespace
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import connect
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import worker_image
 from tests.pages.guide import follow, section

@@ -14,11 +14,11 @@ import pytest
 
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
+from devcluster.programs import Program
 from devcluster.watch import Watch
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import BROKERS, end, loses_nothing, namespace_of, wait_for, worker_image
-from tests.support.go_modules import kubectl
-from tests.support.tools import HELM3, HELM4, GoTool
+from tests.support.tools import HELM3, HELM4, KUBECTL
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
 
@@ -51,7 +51,7 @@ class Operator:
     """Runs Helm and kubectl on one release."""
 
     target: Target
-    tool: GoTool = HELM4
+    tool: Program = HELM4
 
     def run(self, program: Path, *words: str | Path, text: str = "") -> tuple[int, str]:
         """Return a program's exit code and output."""
@@ -77,14 +77,14 @@ class Operator:
 
     def kubectl(self, *words: str, text: str = "") -> str:
         """Run kubectl, and expect success."""
-        code, output = self.run(kubectl(), *words, text=text)
+        code, output = self.run(KUBECTL.path(), *words, text=text)
         assert code == 0, output
         return output
 
     def in_reconciler(self, *words: str) -> tuple[int, str]:
         """Run Python in the reconciler's pod."""
         deployment = f"deploy/{self.target.release}-rabbitmq-workers-reconciler"
-        return self.run(kubectl(), "exec", deployment, "--", "python3", *words)
+        return self.run(KUBECTL.path(), "exec", deployment, "--", "python3", *words)
 
     def broker(self) -> Any:
         """Return the broker's users, with the passwords that we know, and its policies."""

@@ -1,4 +1,4 @@
-"""`chartproof up` on a machine without Docker, in a cluster of one node that these tests break.
+"""`make up` on a machine without Docker, in a cluster of one node that these tests break.
 
 Those that are not slow are all that `make test` asks of a real Kubernetes.
 """
@@ -18,32 +18,33 @@ import yaml
 from kr8s.objects import ConfigMap
 
 from devcluster.helm import Target
-from devcluster.images import build_image, image_values
+from devcluster.images import build_worker_image, image_values
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.layout import ClusterLayout
 from devcluster.node.machine import init_pid
 from devcluster.progress import Progress
 from devcluster.watch import Watch
 from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, named, traces
-from tests.cluster.releases import helm, kill, loses_nothing
-from tests.support.inline import write_chart
+from tests.cluster.releases import kill, loses_nothing
 from tests.support.make import make
-from tests.support.tools import HELM4
-from tests.support.words import Words
 
 pytestmark = pytest.mark.needs("cluster")
 
-APPS = REPOSITORY / "apps"
+EXTENDED = """
+FROM rabbitmq-workers
+USER root
+RUN pip install --no-cache-dir six
+USER 10001
+COPY orders.py /app/
+"""
 GENTLE = ("--set", "producer.rate=5")
 Done = subprocess.CompletedProcess[str]
 
 
-def chartproof(*words: str | Path) -> Done:
-    """Run chartproof as a user does."""
-    program = Path(sys.executable).with_name("chartproof")
-    return subprocess.run(
-        [program, *words], cwd=REPOSITORY, capture_output=True, text=True, check=False
-    )
+def devcluster(*words: str | Path) -> Done:
+    """Run devcluster as make does."""
+    command = [sys.executable, "-m", "devcluster", *words]
+    return subprocess.run(command, cwd=REPOSITORY, capture_output=True, text=True, check=False)
 
 
 def output(done: Done) -> str:
@@ -66,10 +67,9 @@ def layout() -> Iterator[ClusterLayout]:
 
 @pytest.fixture(scope="module")
 def brought(layout: ClusterLayout) -> str:
-    """Bring the chart up on one embedded node, and return what was said."""
-    said = output(chartproof("up", "chart", "--engine", "node", *GENTLE))
-    assert f"export KUBECONFIG={layout.kubeconfig}\n" in said
-    return said
+    """Bring the chart up on one node, and return the output."""
+    assert not layout.folder.exists()
+    return output(make("up", "ARGS=--engine node --set producer.rate=5"))
 
 
 @pytest.fixture
@@ -80,17 +80,32 @@ def demo(layout: ClusterLayout, brought: str) -> Target:
 
 
 def test_up_ends_in_messages_flowing_and_none_lost(brought: str) -> None:
-    confirmed = re.search(r"^confirmed by the producers +([\d,]+)$", brought, re.MULTILINE)
-    assert confirmed, brought
-    assert int(confirmed[1].replace(",", "")) > 0
-    assert f"proven: lost 0 of {confirmed[1]} confirmed messages" in brought
+    assert re.search(r"^Messages: ([1-9][\d,]*) confirmed, \1 handled, .* 0 lost$", brought, re.M)
+
+
+def test_up_output_fits_one_screen(brought: str) -> None:
+    # Without a terminal, a step on a busy machine also reports once a minute.
+    lines = [line for line in brought.splitlines() if not re.match(r"  [\w ]+: ", line)]
+    assert len(lines) <= 24
+    assert max(map(len, lines)) <= 80
+
+
+def test_next_commands_work_as_printed(brought: str) -> None:
+    logs, status, down = brought.partition("Try next:\n")[2].splitlines()
+    without_clients = {"PATH": os.devnull}
+    for command, expected in ((logs, "Hello World"), (status, "STATUS: deployed")):
+        shell = ["/bin/sh", "-c", command]
+        assert expected in subprocess.check_output(
+            shell, cwd=REPOSITORY, env=without_clients, text=True
+        )
+    assert down.startswith(f"  make down DEVCLUSTER_NAME={CLUSTER_NAME}-up ")
 
 
 def test_status_shows_every_pod_ready(demo: Target) -> None:
-    status = output(chartproof("status"))
-    for member in Watch(demo).statuses():
-        assert member.ready
-        assert member.name in status
+    status = output(make("status"))
+    for pod in Watch(demo).statuses():
+        assert pod.ready
+        assert pod.name in status
 
 
 def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(
@@ -103,26 +118,23 @@ def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(
 
 def test_make_up_upgrades_what_is_there(demo: Target) -> None:
     again = output(make("up"))
-    for stage in ("upgrade the release", "run the chart's tests", "proven: lost 0 of"):
-        assert stage in again
+    for step in ("upgrade the release", "run helm test", ", 0 lost"):
+        assert step in again
     assert rates(demo) == {"100"}, "make up asks for 100"
 
 
 @pytest.mark.slow
-def test_a_chart_without_notes_proves_itself_and_down_removes_only_its_release(
+def test_extended_image_runs_in_a_release_without_producer_and_down_removes_only_that(
     demo: Target, tmp_path: Path
 ) -> None:
-    template = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {{ toJson .Values }}"
-    files = {"values.yaml": "worker: a", "templates/a.yaml": template, "text": "from a file"}
-    write_chart(tmp_path, {**files, "chartproof.yaml": "prove: echo $KUBECONFIG; exit 3"})
-    where = ("--release", "shop", "--namespace", "n1")
-    up = chartproof("up", tmp_path, "--trust", f"--set-file=worker={tmp_path}/text", *where)
-    assert up.returncode == 1
-    assert up.stdout.endswith(f"exit code 3\n\n{demo.cluster.kubeconfig}\n"), up.stderr
-    installed = ConfigMap.get("a", namespace="n1", api=Watch(demo).api)
-    assert installed.data == {"worker": "from a file"}
-    output(chartproof("down", *where))
-    assert not installed.exists()
+    (tmp_path / "Dockerfile").write_text(EXTENDED)
+    (tmp_path / "orders.py").write_text("import six\ndef handle(message): ...\n")
+    where = ("--release=shop", "--namespace=shop")
+    values = "producer.enabled=false,consumer.handler=orders:handle,tests.enabled=false"
+    up = output(devcluster("up", "--build", tmp_path, "--set", values, *where))
+    assert "The release has no producer, so no messages were checked." in up
+    output(devcluster("down", *where))
+    assert devcluster("status", *where).stdout == "no release shop in namespace shop\n"
     assert rates(demo)
 
 
@@ -133,31 +145,24 @@ def rates(target: Target) -> set[str]:
 
 
 @pytest.mark.slow
-@pytest.mark.needs("helm4")
-def test_helms_own_command_upgrades_what_up_installed(demo: Target) -> None:
-    words: Words = ["upgrade", demo.release, "chart", "--reset-then-reuse-values", "--wait"]
-    helm(HELM4, demo.cluster, demo.namespace, *words, *GENTLE)
-    assert rates(demo) == {"5"}
-
-
-@pytest.mark.slow
 def test_a_failed_rollout_is_explained_and_up_mends_it(
     demo: Target, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    failed = chartproof("up", "chart", *GENTLE, "--set", "consumer.handler=no_such_module:handle")
+    failed = devcluster("up", *GENTLE, "--set", "consumer.handler=no_such_module:handle")
     assert failed.returncode == 1
     assert "no_such_module" in failed.stdout + failed.stderr
     assert "consumer" in failed.stdout + failed.stderr
+    assert "✗ upgrade the release" in failed.stdout
     assert "Traceback" not in failed.stdout + failed.stderr
 
     config = demo.cluster.kubeconfig
     monkeypatch.setenv("KUBECONFIG", str(config))
     context = yaml.safe_load(config.read_text())["current-context"]
     image = tmp_path / "image.yaml"
-    built = build_image("rabbitmq-workers", APPS, Progress())
-    image.write_text(yaml.safe_dump(image_values("worker.image", built)))
-    up = output(chartproof("up", "chart", "--context", context, "-f", image, *GENTLE))
-    assert "proven: lost 0 of" in up
+    built = build_worker_image(Progress())
+    image.write_text(yaml.safe_dump(image_values(built)))
+    up = output(devcluster("up", "--context", context, "-f", image, *GENTLE))
+    assert ", 0 lost" in up
 
 
 @pytest.mark.slow
@@ -168,7 +173,7 @@ def test_up_brings_back_what_was_there_when_the_machine_was_switched_off(
     for node in layout.nodes():
         if process := init_pid(node):
             os.kill(process, signal.SIGKILL)
-    again = output(chartproof("up", "chart", *GENTLE))
-    assert "start 1 node(s)" in again
+    again = output(devcluster("up", *GENTLE))
+    assert "on 1 node" in again
     assert "upgrade the release" in again
-    assert "proven: lost 0 of" in again
+    assert ", 0 lost" in again

@@ -29,8 +29,7 @@ from tests.cluster.releases import (
     sizes,
     worker_image,
 )
-from tests.support.go_modules import kubectl
-from tests.support.tools import HELM4
+from tests.support.tools import HELM4, KUBECTL
 from tests.support.words import Words
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
@@ -83,7 +82,7 @@ def run_kubectl(target: Target, arguments: str) -> str:
     """Run kubectl in the release's namespace and return its output."""
     words = shlex.split(arguments)
     where: Words = ["--kubeconfig", target.cluster.kubeconfig, "--namespace", target.namespace]
-    return str(subprocess.check_output([kubectl(), *words, *where], text=True))
+    return str(subprocess.check_output([KUBECTL.path(), *words, *where], text=True))
 
 
 def helm_test(target: Target) -> str:

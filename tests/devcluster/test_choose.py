@@ -1,24 +1,23 @@
 """How an engine is chosen, and what `down` stops."""
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
-from devcluster import choose as module
-from devcluster.choose import running_engine, candidates, choose
-from devcluster.context import ContextEngine, find
-from devcluster.engine import Check
-from devcluster.progress import Progress
-from devcluster.up import down
 from chartproof.errors import InputError
+from devcluster import choose as module
+from devcluster.choose import candidates, choose, running_engine
+from devcluster.context import find
+from devcluster.down import remove_clusters, remove_release
+from devcluster.engine import Problem
+from devcluster.progress import Progress
 from tests.devcluster.conftest import printed
 
-YES = Check(True, "it is there", first_start_s=400)
-NO = Check(False, "exit [1]", "install [red] Docker")
+NO = Problem("exit [1]", "install [red] Docker")
 
 
 @dataclass
@@ -26,15 +25,18 @@ class Recorded:
     """A fake engine that counts its stops."""
 
     name: str
-    found: Check = YES
+    found: Problem | None = None
     is_running: bool = False
     stops: int = 0
 
-    def check(self) -> Check:
+    def problem(self) -> Problem | None:
         return self.found
 
     def running(self) -> bool:
         return self.is_running
+
+    def connect(self) -> str:
+        return self.name
 
     def stop(self) -> None:
         self.stops += 1
@@ -55,42 +57,23 @@ def offer(monkeypatch: pytest.MonkeyPatch) -> Offer:
     return put
 
 
-def test_the_first_usable_engine_is_taken_after_a_table_of_all(
-    offer: Offer, progress: Progress
-) -> None:
-    engines = offer(Recorded("k3d", NO), Recorded("node"), Recorded("processes"))
-    assert choose(engines, progress).name == "node"
-    lines = printed(progress).splitlines()
-    assert lines[1].split() == ["k3d", "no", "exit", "[1]", "install", "[red]", "Docker"]
-    assert lines[2].split()[:5] == ["node", "yes", "it", "is", "there"]
-    assert lines[2].rstrip().endswith("about 7 min, the first time")
+def test_first_usable_engine_is_chosen(offer: Offer) -> None:
+    assert (
+        choose(offer(Recorded("k3d", NO), Recorded("node"), Recorded("processes"))).name == "node"
+    )
 
 
-def test_an_engine_at_work_is_used_without_a_word(offer: Offer, progress: Progress) -> None:
+def test_running_engine_is_chosen_before_a_usable_one(offer: Offer) -> None:
     engines = offer(Recorded("k3d"), Recorded("node", NO, is_running=True))
-    assert choose(engines, progress).name == "node"
+    assert choose(engines).name == "node"
     assert running_engine(None, None) == engines[1]
     assert running_engine(None, "k3d") is None
-    assert printed(progress) == ""
 
 
-def test_processes_at_work_give_way_to_a_cluster_unless_nothing_else_is_usable(
-    offer: Offer, progress: Progress
-) -> None:
-    processes = Recorded("processes", is_running=True)
-    assert choose(offer(Recorded("node", NO), processes), progress).name == "processes"
-    assert choose(offer(processes), progress).name == "processes"
-    assert printed(progress) == ""
-    assert choose(offer(Recorded("node"), processes), progress).name == "node"
-
-
-def test_where_nothing_is_usable_every_remedy_is_in_the_error_and_nothing_else_is_said(
-    offer: Offer, progress: Progress
-) -> None:
-    with pytest.raises(InputError, match="nothing here can run a release") as refused:
-        choose(offer(Recorded("k3d", NO), Recorded("node", NO)), progress)
+def test_no_usable_engine_is_an_error_with_every_remedy(offer: Offer) -> None:
+    with pytest.raises(InputError, match="no engine can run here") as refused:
+        choose(offer(Recorded("k3d", NO), Recorded("node", NO)))
     assert str(refused.value).count("install [red] Docker") == 2
-    assert printed(progress) == ""
 
 
 def test_only_own_engines_are_taken_unless_another_is_named() -> None:
@@ -108,10 +91,10 @@ def test_down_ends_what_runs_and_clears_what_broke_off(offer: Offer, progress: P
     k3d, kind, node = offer(
         Recorded("k3d", NO), Recorded("kind", is_running=True), Recorded("node")
     )
-    assert down(None, None, "namespace", "release", progress)
+    assert remove_clusters(None, progress)
     assert (k3d.stops, kind.stops, node.stops) == (0, 1, 1)
-    assert [stage for stage, _ in progress.timings] == ["stop kind"]
-    assert not down(None, "node", "namespace", "release", progress)
+    assert printed(progress).startswith("✓ stop the kind engine")
+    assert not remove_clusters("node", progress)
     assert (kind.stops, node.stops) == (1, 2)
 
 
@@ -120,9 +103,8 @@ def test_down_takes_no_more_than_a_release_that_is_named(
 ) -> None:
     (kind,) = offer(Recorded("kind", is_running=True))
     gone: list[object] = []
-    monkeypatch.setattr("devcluster.up.reach", lambda at, *place: (at.name, *place))
-    monkeypatch.setattr("devcluster.up.uninstall", lambda target, _: gone.append(target))
-    down(None, None, "n1", "shop", progress, is_named=True)
+    monkeypatch.setattr("devcluster.down.uninstall", lambda target, _: gone.append(astuple(target)))
+    remove_release(None, None, "n1", "shop", progress)
     assert (gone, kind.stops) == ([("kind", "n1", "shop")], 0)
 
 
@@ -140,9 +122,8 @@ def test_a_context_is_found_in_whichever_file_has_it(
     assert (find("production"), find("laptop")) == (files[0], files[1])
     with pytest.raises(InputError, match=r"did you mean production\?\) among: staging, production"):
         find("produktion")
-    check = ContextEngine("laptop").check()
-    assert not check.usable
-    assert "cannot reach Kubernetes" in check.reason
+    with pytest.raises(InputError, match="cannot reach Kubernetes"):
+        running_engine("laptop", None)
     files[0].write_text("contexts: [")
     with pytest.raises(InputError, match=f"{files[0]}: cannot read the kubeconfig"):
         find("any")

@@ -7,8 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.debian import Root, install_missing, mirror
 from chartproof.errors import ChartproofError
+from devcluster.debian import Root, install_missing, mirror
+from devcluster.errors import DownloadError
 from tests.devcluster.standins import StandIns
 
 pytestmark = pytest.mark.usefixtures("cache")
@@ -32,6 +33,31 @@ def test_a_root_file_system_runs_the_programs_of_its_packages(cache: Path) -> No
     assert folder.parent == cache / "debian"
     with tarfile.open(root.archive()) as tar:
         assert tar.getmember("./etc/here").size == 4
+
+
+@pytest.mark.slow
+@pytest.mark.needs("root", "broker")
+def test_failed_download_is_one_line_and_the_next_run_keeps_what_arrived(
+    cache: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    root = Root("tiny", "trixie", ["dash"])
+    with monkeypatch.context() as patch:
+        unreachable = 'Acquire::http::Proxy "http://127.0.0.1:9"; Acquire::Retries "0";'
+        (tmp_path / "apt.conf").write_text(unreachable)
+        patch.setenv("APT_CONFIG", str(tmp_path / "apt.conf"))
+        with pytest.raises(
+            DownloadError, match=r"^cannot download Debian's packages: .* continue$"
+        ):
+            root.folder()
+    with monkeypatch.context() as patch:
+        (tmp_path / "dpkg-deb").symlink_to("/bin/false")
+        patch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
+        with pytest.raises(ChartproofError, match="dpkg-deb"):
+            root.folder()
+    (dash,) = cache.glob("debian/apt-*/cache/archives/dash_*.deb")
+
+    assert (root.folder() / "usr/bin/dash").exists()
+    assert not dash.exists()
 
 
 def test_other_packages_suites_or_files_make_another_root() -> None:
@@ -68,12 +94,14 @@ def test_root_installs_what_is_missing(
     stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    stand_ins.install("buildah", "apt-get")
+    stand_ins.install("buildah", "apt-get", "dpkg")
 
     install_missing("ip", "buildah", "nsenter", "unshare")
 
     assert stand_ins.calls() == [
         f"{APT} update",
+        "dpkg --configure --pending",
+        f"{APT} install --yes --no-install-recommends iproute2 util-linux --download-only",
         f"{APT} install --yes --no-install-recommends iproute2 util-linux",
     ]
 

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.docker import K3dEngine, KindEngine
-from devcluster.engine import Image
-from devcluster.progress import Progress
 from chartproof.errors import ChartproofError
+from devcluster.docker import K3dEngine, KindEngine
+from devcluster.engine import Image, Problem
+from devcluster.progress import Progress
 from tests.devcluster.standins import StandIns
 
 K3D_LIST = "k3d cluster list --output json"
@@ -46,17 +46,18 @@ def docker(cache: Path, stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch) ->
 
 
 def test_they_are_usable_where_docker_answers_and_they_are_there(docker: StandIns) -> None:
-    assert K3dEngine().check().usable
-    assert KindEngine().check().usable
+    assert K3dEngine().problem() is None
+    assert KindEngine().problem() is None
     docker.answer({"docker info": (1, "Cannot connect to the Docker daemon\n")})
-    check = K3dEngine().check()
-    assert check.reason == "cannot reach Docker: Cannot connect to the Docker daemon"
-    assert check.remedy == "install or start Docker"
+    assert K3dEngine().problem() == Problem(
+        "cannot reach Docker: Cannot connect to the Docker daemon", "install or start Docker"
+    )
     for command in ("docker", "k3d", "kind"):
         (docker.folder / command).unlink()
-    check = K3dEngine().check()
-    assert check.reason == "docker is not installed, k3d is not installed"
-    assert check.remedy == "install or start Docker and install k3d: https://k3d.io"
+    assert K3dEngine().problem() == Problem(
+        "docker is not installed, k3d is not installed",
+        "install or start Docker and install k3d: https://k3d.io",
+    )
     assert not K3dEngine().running()
     assert not KindEngine().running()
 
@@ -124,6 +125,24 @@ def test_an_image_is_loaded_when_a_node_lacks_it(
     docker.answer({inspect: (1, "no such image")})
     cluster.load([WORKERS])
     assert docker.calls()[-2:] == [inspect, load]
+
+
+@pytest.mark.parametrize(
+    ("engine", "image"),
+    [(K3dEngine, "rancher/k3s:v1.29.4-k3s1"), (KindEngine, "kindest/node:v1.29.4")],
+)
+def test_kubernetes_version_selects_the_node_image(
+    docker: StandIns,
+    progress: Progress,
+    monkeypatch: pytest.MonkeyPatch,
+    engine: type[K3dEngine | KindEngine],
+    image: str,
+) -> None:
+    monkeypatch.setenv("KUBERNETES_VERSION", "v1.29.4")
+    docker.answer({K3D_LIST: (0, "[]")})
+    engine().start(progress)
+    (create,) = (call for call in docker.calls() if " create " in call)
+    assert f"--image {image}" in create
 
 
 def test_stop_deletes_our_cluster_only(docker: StandIns) -> None:

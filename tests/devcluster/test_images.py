@@ -6,9 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.images import build_arguments, build_image, context_hash
+from devcluster.images import build_arguments, build_worker_image, context_hash, extend_worker_image
 from devcluster.progress import Progress
-from chartproof.errors import InputError
 from tests.devcluster.standins import StandIns
 
 
@@ -17,7 +16,7 @@ def context(tmp_path: Path) -> Path:
     """Give a build context."""
     folder = tmp_path / "apps"
     (folder / "workers" / "__pycache__").mkdir(parents=True)
-    shutil.copy(Path(__file__).parents[3] / "apps/.dockerignore", folder)
+    shutil.copy(Path(__file__).parents[2] / "apps/.dockerignore", folder)
     (folder / "Dockerfile").write_text("FROM scratch\n")
     (folder / "workers" / "cli.py").write_text("print()\n")
     return folder
@@ -55,16 +54,17 @@ def test_docker_builds_once_where_an_engine_answers(
     context: Path, docker: StandIns, progress: Progress, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("HTTPS_PROXY", "http://proxy:3128")
-    image = build_image("shop", context, progress)
-    built, saved = docker.calls()[-2:]
+    image = build_worker_image(progress, context)
+    built, saved, tagged = docker.calls()[-3:]
     assert built.startswith(f"docker build --tag {image.reference} ")
     assert "--build-arg HTTPS_PROXY " in built
     assert built.endswith(str(context))
     assert saved.startswith("docker save --output")
     assert saved.endswith(image.reference)
+    assert tagged == f"docker tag {image.reference} rabbitmq-workers"
     assert image.archive.exists()
-    assert build_image("shop", context, progress) == image
-    assert docker.calls().count(built) == len(progress.timings) == 1
+    assert build_worker_image(progress, context) == image
+    assert docker.calls().count(built) == 1
 
 
 @pytest.mark.usefixtures("docker")
@@ -73,16 +73,24 @@ def test_the_oldest_archives_are_thrown_away(
 ) -> None:
     for change in range(4):
         (context / "workers" / "cli.py").write_text(str(change))
-        newest = build_image("shop", context, progress).archive
+        newest = build_worker_image(progress, context).archive
         os.utime(newest, (change, change))
     left = sorted((cache / "images").glob("*/*.tar"))
     assert len(left) == 3
     assert newest in left
 
 
-def test_a_folder_without_a_dockerfile_is_refused(tmp_path: Path, progress: Progress) -> None:
-    with pytest.raises(InputError, match="no Dockerfile"):
-        build_image("shop", tmp_path, progress)
+@pytest.mark.usefixtures("cache", "docker")
+def test_extended_image_is_rebuilt_when_the_worker_image_changes(
+    context: Path, tmp_path: Path, progress: Progress
+) -> None:
+    own = tmp_path / "own"
+    own.mkdir()
+    (own / "Dockerfile").write_text("FROM rabbitmq-workers")
+    first = extend_worker_image(build_worker_image(progress, context), own, progress)
+    (context / "workers/cli.py").write_text("changed")
+    second = extend_worker_image(build_worker_image(progress, context), own, progress)
+    assert first.tag != second.tag
 
 
 def test_only_what_a_build_needs_of_the_environment_is_passed_on(

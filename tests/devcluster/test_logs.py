@@ -13,7 +13,7 @@ import httpx
 import kr8s
 import pytest
 
-from devcluster import follow
+from devcluster import logs as follow
 from devcluster.logs import FileFollower, Line, PodFollower
 from tests.support.waiting import wait_until
 
@@ -207,9 +207,7 @@ def test_files_are_read_from_their_first_line_and_as_they_grow(tmp_path: Path) -
 
 
 def test_logs_end_quietly_once_nobody_reads_on() -> None:
-    write = (
-        "from devcluster.status import Line, write\nwhile True: write(Line('a', 'b', True))"
-    )
+    write = "from devcluster.status import Line, write\nwhile True: write(Line('a', 'b', True))"
     with subprocess.Popen(
         [sys.executable, "-c", write], stdout=subprocess.PIPE, stderr=subprocess.PIPE
     ) as logs:

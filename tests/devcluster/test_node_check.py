@@ -1,4 +1,4 @@
-"""The errors for an embedded node that can't run or doesn't start."""
+"""The errors for a node that can't run or doesn't start."""
 
 import os
 import shutil
@@ -9,10 +9,11 @@ from pathlib import Path
 import pytest
 
 from chartproof.cache import locked
-from devcluster.node.engine import NodeEngine
-from devcluster.node.check import fault
-from devcluster.node.layout import NodeLayout, cluster_layout
 from chartproof.errors import ChartproofError
+from devcluster.engine import Problem
+from devcluster.node.check import node_error
+from devcluster.node.engine import NodeEngine
+from devcluster.node.layout import NodeLayout, cluster_layout
 
 Usage = namedtuple("Usage", "total used free")
 
@@ -32,16 +33,16 @@ def test_a_fault_names_the_node_the_reason_and_the_errors_in_the_log(
 ) -> None:
     node = NodeLayout("testing", 1, tmp_path)
     told = f"node1: not ready after 120 s\n{node.logs}/kubelet.log ends with:"
-    assert str(fault(node, "kubelet", "not ready after 120 s")) == told  # it never started
+    assert str(node_error(node, "kubelet", "not ready after 120 s")) == told  # it never started
     node.logs.mkdir()
     (node.logs / "kubelet.log").write_text(f"I1123 started\n{error}\nI1123 stopping\n")
-    assert str(fault(node, "kubelet", "not ready after 120 s")) == f"{told}\n  {error}"
+    assert str(node_error(node, "kubelet", "not ready after 120 s")) == f"{told}\n  {error}"
 
 
 def test_a_log_without_errors_shows_its_end(tmp_path: Path) -> None:
     (tmp_path / "logs").mkdir()
     (tmp_path / "logs/boot.log").write_text("".join(f"line {number}\n" for number in range(20)))
-    said = str(fault(NodeLayout("testing", 1, tmp_path), "boot", "off")).splitlines()
+    said = str(node_error(NodeLayout("testing", 1, tmp_path), "boot", "off")).splitlines()
     assert (len(said), said[-1]) == (8, "  line 19")
 
 
@@ -57,50 +58,30 @@ def machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> pytest.MonkeyPat
     return monkeypatch
 
 
-def test_a_machine_that_has_all_of_it_is_told_how_long_the_build_takes(
-    machine: pytest.MonkeyPatch,
-) -> None:
-    machine.setattr(os, "cpu_count", lambda: 2)
-
-    check = NodeEngine().check()
-
-    assert check.usable, check.reason
-    assert 480 <= check.first_start_s <= 600
+@pytest.mark.usefixtures("machine")
+def test_machine_with_everything_has_no_problem() -> None:
+    assert NodeEngine().problem() is None
 
 
-def test_a_machine_that_is_not_linux_is_sent_to_docker(machine: pytest.MonkeyPatch) -> None:
+def test_machine_without_linux_is_sent_to_docker(machine: pytest.MonkeyPatch) -> None:
     machine.setattr(sys, "platform", "darwin")
-
-    check = NodeEngine().check()
-
-    assert (check.usable, check.reason) == (False, "needs Linux, this is darwin")
-    assert "k3d or kind" in check.remedy
+    expected = Problem("needs Linux, this is darwin", "use k3d or kind, which need Docker")
+    assert NodeEngine().problem() == expected
 
 
-def test_a_user_who_is_not_root_is_told_to_be(machine: pytest.MonkeyPatch) -> None:
+def test_user_without_root_is_sent_to_sudo(machine: pytest.MonkeyPatch) -> None:
     machine.setattr(os, "geteuid", lambda: 1000)
-
-    check = NodeEngine().check()
-
-    assert (check.reason, check.remedy) == ("needs root, this is user 1000", "run it with sudo")
+    assert NodeEngine().problem() == Problem("needs root, this is user 1000", "run it with sudo")
 
 
-def test_a_full_disk_is_noticed_before_the_build(
+def test_full_disk_is_noticed_before_any_download(
     machine: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     machine.setattr(shutil, "disk_usage", lambda _: Usage(10**12, 10**12, 10**9))
-
-    check = NodeEngine().check()
-
-    assert check.reason == f"needs 6 GB in {tmp_path}, 1.0 GB are free"
-    assert "DEVCLUSTER_CACHE" in check.remedy
-
-
-def test_neither_go_nor_pip_is_one_clear_line(machine: pytest.MonkeyPatch) -> None:
-    machine.setattr(shutil, "which", lambda name: "/usr/bin/x" if name != "go" else None)
-    machine.setattr("tests.support.go.find_spec", lambda _: None)
-
-    assert NodeEngine().check().reason == "needs Go 1.26 or newer, or pip to fetch it"
+    problem = NodeEngine().problem()
+    assert problem
+    assert problem.reason == f"needs 3 GB in {tmp_path}, 1.0 GB are free"
+    assert "DEVCLUSTER_CACHE" in problem.remedy
 
 
 @pytest.mark.needs("root")

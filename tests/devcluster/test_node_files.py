@@ -1,4 +1,4 @@
-"""The configuration and names of embedded nodes."""
+"""The configuration and names of the nodes."""
 
 import ipaddress
 import json
@@ -10,15 +10,15 @@ from pathlib import Path
 import pytest
 import yaml
 
+from chartproof.errors import InputError
 from devcluster.choose import ENGINES
-from devcluster.node.engine import NodeEngine
-from devcluster.node.components import PKI, boot_file, components
+from devcluster.down import remove_clusters
+from devcluster.node.components import PKI, Software, components, description
+from devcluster.node.engine import NodeEngine, cluster_version
 from devcluster.node.files import CONFIG, config_files
 from devcluster.node.layout import SERVICES, ClusterLayout, NodeLayout, cluster_layout
 from devcluster.node.pki import make_pki
 from devcluster.progress import Progress
-from devcluster.up import down
-from chartproof.errors import InputError
 
 CLUSTER = ClusterLayout("testing", Path("/cache/clusters/testing/node"))
 NODES = pytest.mark.parametrize("node", CLUSTER.nodes(), ids=lambda node: node.name)
@@ -44,9 +44,9 @@ def test_no_pod_is_admitted_that_could_harm_the_machine_whatever_its_namespace()
     first = CLUSTER.node(1)
     admission = yaml.safe_load(config_files(CLUSTER, first)["admission.yaml"])
     assert admission["plugins"][0]["configuration"]["defaults"]["enforce"] == "restricted"
-    (api,) = (it.command for it in components(CLUSTER, first) if it.name == "apiserver")
-    assert f"{CONFIG}/admission.yaml" in api
-    assert "--allow-privileged" not in api
+    (api,) = (it.command for it in components(CLUSTER, first) if it.name == "kube-apiserver")
+    assert f"--admission-control-config-file={CONFIG}/admission.yaml" in api
+    assert "--allow-privileged" not in " ".join(api)
 
 
 @NODES
@@ -66,27 +66,32 @@ def test_only_the_first_node_runs_the_control_plane() -> None:
         {component.name for component in components(CLUSTER, node)} for node in CLUSTER.nodes()
     )
 
-    assert second == {"containerd", "kubelet", "proxy", "policies"}
+    assert second == {"containerd", "kubelet", "kube-proxy"}
     assert first - second == {
-        *("etcd", "apiserver", "controller-manager", "scheduler", "dns", "storage")
+        "etcd",
+        "kube-apiserver",
+        "kube-controller-manager",
+        "kube-scheduler",
+        "coredns",
     }
 
 
 def test_a_node_boots_with_its_own_folders_and_the_shared_volumes() -> None:
-    described = boot_file(CLUSTER, CLUSTER.node(2), "/lower", "/programs")
+    software = Software(Path("/lower"), Path("/kubernetes"), Path("/coredns"))
+    described = description(CLUSTER, CLUSTER.node(2), software)
 
-    assert described["forward"] == ""
+    assert (described["forward"], described["host_commands"]) == ("", [])
     # Connections from outside go to the API server.
-    assert boot_file(CLUSTER, CLUSTER.node(1), "/l", "/p")["forward"] == "10.89.0.1:6443"
+    assert description(CLUSTER, CLUSTER.node(1), software)["forward"] == "10.89.0.1:6443"
     assert described["root"] == {
         "lower": "/lower",
         "upper": f"{CLUSTER.folder}/node2/upper",
         "work": f"{CLUSTER.folder}/node2/work",
         "target": f"{CLUSTER.folder}/node2/root",
     }
-    mounts = json.dumps(described["mounts"])
+    mounts = json.dumps(described["binds"])
     assert f'"{CLUSTER.folder}/volumes"' in mounts
-    assert f'"{CLUSTER.folder}/node2/config", "target": "{CONFIG}"' in mounts
+    assert f'"{CONFIG}": "{CLUSTER.folder}/node2/config"' in mounts
     assert "node1" not in mounts
 
 
@@ -113,7 +118,7 @@ def test_a_name_that_cannot_name_a_namespace_is_refused(
     monkeypatch.setenv("DEVCLUSTER_NAME", name)
     for engine in ENGINES:
         with pytest.raises(InputError, match=f"DEVCLUSTER_NAME: found '{name}', expected"):
-            down(None, engine, "namespace", "release", Progress())
+            remove_clusters(engine, Progress())
 
 
 @pytest.mark.parametrize("count", [0, 4])
@@ -125,6 +130,21 @@ def test_only_one_to_three_nodes_can_be_had(count: int) -> None:
 def test_other_images_than_rabbitmq_are_left_alone_and_a_digest_cannot_be_stood_in_for(
     progress: Progress,
 ) -> None:
-    assert NodeEngine().images(["redis", "localhost/rabbitmq-workers:1"], progress) == []
+    assert NodeEngine().stand_in_images(["redis", "localhost/rabbitmq-workers:1"], progress) == []
     with pytest.raises(InputError, match="found a digest, expected a tag only"):
-        NodeEngine().images(["docker.io/library/rabbitmq:4.3-management@sha256:0123"], progress)
+        NodeEngine().stand_in_images(
+            ["docker.io/library/rabbitmq:4.3-management@sha256:0123"], progress
+        )
+
+
+def test_cluster_keeps_its_version_and_refuses_another(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    cluster = ClusterLayout("testing", tmp_path)
+    monkeypatch.setenv("KUBERNETES_VERSION", "1.31.4")
+    assert cluster_version(cluster) == "1.31.4"
+    cluster.version_file.write_text("1.29.4")
+    with pytest.raises(InputError, match=r"found 1.31.4, but the cluster has 1.29.4; .* make down"):
+        cluster_version(cluster)
+    monkeypatch.delenv("KUBERNETES_VERSION")
+    assert cluster_version(cluster) == "1.29.4"

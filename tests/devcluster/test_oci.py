@@ -42,6 +42,7 @@ def test_everything_is_found_from_the_index_by_its_digest(archive: Path) -> None
     assert config["config"] == {"Cmd": ["run"]}
     assert manifest_digest(archive) == named["digest"]
     assert config["os"] == "linux"
+    assert len(config["history"]) == len(manifest["layers"])
     stored = [follow(files, descriptor) for descriptor in manifest["layers"]]
     assert [f"sha256:{hashlib.sha256(content).hexdigest()}" for content in stored] == config[
         "rootfs"

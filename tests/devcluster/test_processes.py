@@ -4,30 +4,28 @@ import os
 import re
 import signal
 import subprocess
+import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
+import httpx
+import pika
 import pytest
+import yaml
 
-from devcluster.cache import cache_dir
-from chartproof.chart import Chart
 from chartproof.chart.render import render
-from devcluster.preview import preview
+from chartproof.errors import ChartproofError
+from devcluster.cache import cache_dir
+from devcluster.ledger import auditing
 from devcluster.processes.engine import ProcessesEngine
 from devcluster.progress import Progress
-from devcluster.proof import recording
-from devcluster.settings import Settings
-from chartproof.errors import ChartproofError
-from message_proof import Proof
-from tests.support.command_line import CHARTPROOF
 from tests.support.inline import write_chart
 from tests.support.waiting import wait_until
-from tests.devcluster.conftest import printed
 
 pytestmark = pytest.mark.needs("broker")
-REPOSITORY = Path(__file__).parents[3]
+REPOSITORY = Path(__file__).parents[2]
 eventually = partial(wait_until, within_s=180, every_s=0.2)
 # Must be unique on this machine, because the test kills processes by this name.
 RELEASE = f"test-{os.getpid()}"
@@ -57,9 +55,9 @@ def engine(monkeypatch: pytest.MonkeyPatch) -> Iterator[ProcessesEngine]:
 
 
 def as_nobody(*words: str) -> str:
-    """Run chartproof as an unprivileged user, and return its output."""
+    """Run devcluster as an unprivileged user, and return its output."""
     user = ["unshare", "--user", "--map-user=65534", "--map-group=65534"]
-    command = [*user, str(CHARTPROOF), *words]
+    command = [*user, sys.executable, "-m", "devcluster", *words]
     done = subprocess.run(command, cwd=REPOSITORY, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
@@ -82,9 +80,16 @@ def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_
     # The only consumer has a custom name.
     workers = ("producer.rate=200", "consumer.enabled=false", "workers.more.role=consumer")
     sets = [word for each in workers for word in ("--set", each)]
-    said = as_nobody("up", "chart", "--engine", "processes", "--release", RELEASE, *sets)
-    assert "proven: lost 0" in said
-    assert ProcessesEngine.not_proven in said
+    said = as_nobody("up", "--engine", "processes", "--release", RELEASE, *sets)
+    assert ", 0 lost" in said
+    assert "It runs as processes, without Kubernetes" in said
+    assert_broker_is_published(said)
+    with subprocess.Popen(
+        [sys.executable, "-m", "devcluster", "logs", "more"], stdout=subprocess.PIPE
+    ) as logs:
+        assert logs.stdout
+        assert any(b"Hello World" in line for line in logs.stdout)
+        logs.terminate()
     assert {status.component for status in engine.statuses()} == {
         "broker",
         "reconciler",
@@ -92,19 +97,19 @@ def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_
         "more",
     }
 
-    with recording(engine) as logs:
-        proof = Proof(logs)
+    with auditing(engine) as ledger:
         killed = {f"{FULL_NAME}-more-0", f"{FULL_NAME}-broker-0"}
         for process in [*processes_of("more-0"), *processes_of("broker-0")]:
             with suppress(ProcessLookupError):  # it ended with the first of its container
                 os.kill(process, signal.SIGKILL)
         eventually(lambda: restarted(engine) == killed)
         eventually(lambda: all(status.ready for status in engine.statuses()))
-        before = proof.confirmed()
-        eventually(lambda: proof.confirmed() > before + 100)
-        result = proof.settle()
+        before = ledger.confirmed()
+        eventually(lambda: ledger.confirmed() > before + 100)
+        result = ledger.settle()
     assert result.lost == 0, result.lost_lines()
     assert restarted(engine) == killed
+    assert_broker_is_published(said)
 
     assert (cache_dir() / "processes" / RELEASE).stat().st_mode & 0o777 == 0o700
     as_nobody("down", "--release", "another")
@@ -112,6 +117,19 @@ def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_
     as_nobody("down", "--engine", "processes", "--release", RELEASE)
     assert not processes_of("broker-0")
     assert (engine.running(), engine.statuses(), engine.logs("broker")) == (False, [], [])
+
+
+def assert_broker_is_published(output: str) -> None:
+    """Log in over AMQP and HTTP, with only what `up` printed."""
+    (file,) = re.findall(r"^  cat (.*)$", output, re.MULTILINE)
+    login = yaml.load(Path(file).read_text(), yaml.BaseLoader)  # noqa: S506 - builds only strings
+    (page,) = re.findall(r"^Management page: (.*)$", output, re.MULTILINE)
+    answer = httpx.get(f"{page}/api/whoami", auth=(login["user"], login["password"]))
+    assert answer.json()["name"] == "admin"
+    (amqp,) = re.findall(r"^AMQP: amqp://(.*)$", output, re.MULTILINE)
+    url = f"amqp://{login['user']}:{login['password']}@{amqp}"
+    with pika.BlockingConnection(pika.URLParameters(url)) as connection:
+        connection.channel().queue_declare("test", passive=True)
 
 
 def restarted(engine: ProcessesEngine) -> set[str]:
@@ -128,32 +146,3 @@ def test_a_container_that_keeps_failing_is_reported_with_its_last_lines(
     said = str(caught.value).splitlines()
     assert said[0].startswith("shop-0: till ")
     assert said[-1] == "  shop-0.till: no change left"
-
-
-def test_messages_flow_while_kubernetes_is_built_and_still_do_when_that_is_broken_off(
-    engine: ProcessesEngine, progress: Progress
-) -> None:
-    release = render(Chart.load(REPOSITORY / "chart"), {"audit": True, "producer": {"rate": 50}})
-
-    def build() -> None:
-        eventually(lambda: bool(re.search(r"[1-9]\d* messages confirmed", printed(progress))))
-        raise KeyboardInterrupt
-
-    command = Settings.read(REPOSITORY / "chart").prove
-    with pytest.raises(KeyboardInterrupt), preview(engine, release, command, progress):
-        build()
-    assert "The release still runs as processes" in printed(progress)
-    with subprocess.Popen([CHARTPROOF, "logs", "consumer"], stdout=subprocess.PIPE) as logs:
-        assert logs.stdout
-        assert any(b"Hello World" in line for line in logs.stdout)
-        logs.terminate()
-    subprocess.check_call([CHARTPROOF, "down"])
-    assert not engine.running()
-
-
-def test_a_release_that_cannot_run_as_processes_holds_nothing_up(
-    engine: ProcessesEngine, progress: Progress, tmp_path: Path
-) -> None:
-    with preview(engine, render(write_chart(tmp_path, {})), "true", progress):
-        assert not engine.running()
-    assert "cannot run as processes meanwhile: nothing to run" in printed(progress)

@@ -12,7 +12,7 @@ from uuid import uuid4
 import pytest
 
 from devcluster.processes import container
-from devcluster.processes.check import container_fault, remedy
+from devcluster.processes.check import container_error, remedy
 from devcluster.processes.container import NOT_RUN, Container, Mount
 from devcluster.processes.images import local_image
 from tests.support.waiting import wait_until
@@ -136,11 +136,11 @@ def test_what_forbids_containers_is_named_with_its_remedy(tmp_path: Path) -> Non
 
 
 def test_a_machine_that_forbids_containers_says_how_to_change_that() -> None:
-    ask = "from devcluster.processes.check import check; print(check())"
+    ask = "from devcluster.processes.check import machine_problem; print(machine_problem())"
     script = 'echo 0 >/proc/sys/user/max_user_namespaces; exec "$0" -c "$1"'
     command = ["unshare", "--user", "--map-root-user", "sh", "-c", script, sys.executable, ask]
     said = subprocess.run(command, capture_output=True, text=True, check=True).stdout
-    assert said.startswith("Check(usable=False, reason='rootless containers do not work: ")
+    assert said.startswith("Problem(reason='rootless containers do not work: ")
     assert "remedy='sysctl user.max_user_namespaces=10000 (as root)'" in said
 
 
@@ -149,4 +149,4 @@ def test_no_module_is_imported_from_the_current_folder(
 ) -> None:
     (tmp_path / "pickle.py").write_text("raise SystemExit('imported from a chart')")
     monkeypatch.chdir(tmp_path)
-    assert container_fault() is None
+    assert container_error() is None

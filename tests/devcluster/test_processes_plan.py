@@ -13,17 +13,16 @@ from chartproof.chart.options import RenderOptions
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.chart.values import load_values
+from chartproof.errors import ChartproofError, InputError
 from devcluster.processes import images
 from devcluster.processes.container import Container, Mount
 from devcluster.processes.images import StandIn
 from devcluster.processes.plan import PodPlan, command, expand, plan
 from devcluster.processes.pods import Pod, hosts, pods
-from devcluster.settings import Settings
-from chartproof.errors import ChartproofError, InputError
 from tests.support.inline import write_chart
 
 Rendered = Callable[..., Release]
-CHART = Path(__file__).parents[3] / "chart"
+CHART = Path(__file__).parents[2] / "chart"
 OBJECTS = """
     apiVersion: v1
     kind: ConfigMap
@@ -113,6 +112,7 @@ def test_variables_are_those_of_whole_objects_with_single_ones_over_them(
         ],
     )
     assert dict(container.env) == {
+        "PYTHONPATH": "/app",
         "PATH": container.env["PATH"],
         "HOSTNAME": "shop-0",
         "RATE": "7",
@@ -347,14 +347,16 @@ def test_the_image_says_what_the_manifest_leaves_open(
 def test_the_official_image_is_known_by_its_name(
     stored_rabbitmq: StandIn, reference: str, is_broker: bool
 ) -> None:
-    assert (images.stand_in(reference, Settings.read(CHART)) == stored_rabbitmq) is is_broker
+    assert (images.stand_in(reference) == stored_rabbitmq) is is_broker
 
 
 def test_what_is_no_network_of_pods_is_reported_by_the_variables_name(
     rendered: Rendered, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("DEVCLUSTER_POD_NETWORK", "10.0.0.1/8")
-    with pytest.raises(InputError, match=r"^DEVCLUSTER_POD_NETWORK: found '10\.0\.0\.1/8', expected a n"):
+    with pytest.raises(
+        InputError, match=r"^DEVCLUSTER_POD_NETWORK: found '10\.0\.0\.1/8', expected a n"
+    ):
         pods(rendered())
 
 
@@ -369,8 +371,6 @@ def test_pods_without_room_in_their_network_are_refused(
         pods(release)
 
 
-def test_a_missing_entrypoint_is_reported(pod: Pod, tmp_path: Path) -> None:
-    with pytest.raises(ChartproofError, match="shop-0: shop has no command"):
-        planned(pod, tmp_path, command=[])
+def test_a_missing_entrypoint_is_reported() -> None:
     with pytest.raises(InputError, match="/no-such-script: not found; install"):
         images.local_image("no-such-script")

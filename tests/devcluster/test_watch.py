@@ -6,7 +6,7 @@ import pytest
 
 from devcluster.engine import PodStatus
 from devcluster.helm import Revision
-from devcluster.install import hopeless, last_good, summarize
+from devcluster.install import last_good, reason_to_give_up, summarize
 from devcluster.watch import is_hook, pod_status, state
 
 
@@ -60,7 +60,9 @@ def test_a_member_sums_up_a_pod() -> None:
     labels = {"app.kubernetes.io/component": "consumer"}
     containers = container(ready=True, restarts=2, **RUNNING), container("init", restarts=1)
     found = pod_status(pod(*containers, ready=True, labels=labels))
-    assert found == PodStatus("demo-consumer-1", "consumer", ready=True, restarts=3, state="Running")
+    assert found == PodStatus(
+        "demo-consumer-1", "consumer", ready=True, restarts=3, state="Running"
+    )
 
 
 def test_a_pod_that_helm_runs_as_a_test_is_a_hook() -> None:
@@ -91,17 +93,22 @@ def test_standing_counts_the_ready_pods_of_each_component() -> None:
 def test_up_gives_up_only_if_waiting_cannot_help(
     at: str, restarts: int, seconds: int, gives_up: bool
 ) -> None:
-    statuses = [PodStatus("b-0", "broker", ready=True), PodStatus("c-0", "consumer", False, restarts, at)]
-    assert hopeless(statuses, [], seconds) == (f"c-0 does not start: {at}" if gives_up else None)
+    statuses = [
+        PodStatus("b-0", "broker", ready=True),
+        PodStatus("c-0", "consumer", False, restarts, at),
+    ]
+    assert reason_to_give_up(statuses, [], seconds) == (
+        f"c-0 does not start: {at}" if gives_up else None
+    )
 
 
-def test_pods_that_the_namespace_forbids_are_hopeless_though_there_are_none() -> None:
+def test_pods_that_the_namespace_forbids_are_reason_to_give_up_though_there_are_none() -> None:
     refused = "ReplicaSet/c: FailedCreate: pods c is forbidden: violates PodSecurity restricted"
-    assert hopeless([], ["Pod/b: Unhealthy: probe failed", refused], seconds=0) == refused
+    assert reason_to_give_up([], ["Pod/b: Unhealthy: probe failed", refused], seconds=0) == refused
 
 
 def test_a_failed_probe_leaves_hope() -> None:
-    assert hopeless([], ["Pod/b: Unhealthy: probe failed"], seconds=500) is None
+    assert reason_to_give_up([], ["Pod/b: Unhealthy: probe failed"], seconds=500) is None
 
 
 def revisions(*statuses: str) -> list[Revision]:

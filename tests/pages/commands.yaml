@@ -44,10 +44,6 @@ run:
   chartproof graph chart --case default --output svg > docs/images/graph.svg: tests/tools/docs/graph/test_command.py::test_the_pictures_of_the_documentation_show_what_the_command_draws
   chartproof graph tests/tools/charts/broken-wiring --output svg > docs/images/graph-broken.svg: tests/tools/docs/graph/test_command.py::test_the_pictures_of_the_documentation_show_what_the_command_draws
   chartproof graph chart --output dot | dot -Tpng > wiring.png: tests/tools/docs/graph/test_dot.py::test_graphviz_takes_a_large_chart
-  chartproof up: tests/cluster/test_up.py::test_up_ends_in_messages_flowing_and_none_lost
-  chartproof logs consumer: tests/tools/cluster/test_processes.py::test_messages_flow_while_kubernetes_is_built_and_still_do_when_that_is_broken_off
-  chartproof down: tests/tools/cluster/test_processes.py::test_messages_flow_while_kubernetes_is_built_and_still_do_when_that_is_broken_off
-  chartproof up chart --context NAME: tests/cluster/test_up.py::test_a_failed_rollout_is_explained_and_up_mends_it
   pytest chart/ci: tests/pages/test_snapshots_page.py::test_its_commands_find_all_as_approved
   pytest chart/ci/<case>-values.yaml: tests/pages/test_snapshots_page.py::test_its_commands_find_all_as_approved
   pytest chart/chartproof.yaml: tests/pages/test_snapshots_page.py::test_its_commands_find_all_as_approved
@@ -56,6 +52,13 @@ run:
   python -m tests.benchmarks.upgrades CLONE:PATH:PREFIX... --keep VERDICTS: tests/pages/test_every_command.py::test_a_module_that_python_runs_is_there
   python -m tests.benchmarks.documentation FOLDER... --rows: tests/pages/test_every_command.py::test_a_module_that_python_runs_is_there
   make up: tests/cluster/test_up.py::test_make_up_upgrades_what_is_there
+  make status: tests/cluster/test_up.py::test_status_shows_every_pod_ready
+  make logs ARGS=consumer: tests/devcluster/test_processes.py::test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_nothing
+  make up ARGS=--help: tests/pages/test_make.py::test_make_up_passes_args_to_devcluster
+  make up ARGS="--set producer.rate=5": tests/cluster/test_up.py::brought
+  make up ARGS="--context NAME": tests/cluster/test_up.py::test_a_failed_rollout_is_explained_and_up_mends_it
+  make up ARGS="--build FOLDER": tests/cluster/test_up.py::test_extended_image_runs_in_a_release_without_producer_and_down_removes_only_that
+  make up KUBERNETES_VERSION=1.29.4: tests/devcluster/test_node_files.py::test_cluster_keeps_its_version_and_refuses_another
   make down: tests/cluster/test_up.py::layout
   chartproof release chart 0.2.0: tests/tools/publish/release/test_release.py::test_without_apply_it_shows_what_would_be_done_and_every_gate
   chartproof coverage CHART --fail-under PERCENT: tests/tools/publish/release/test_release.py::test_without_apply_it_shows_what_would_be_done_and_every_gate

@@ -1,4 +1,4 @@
-"""`make screenshot`: draws the stages and the proof of `make up`, read from stdin, as an SVG."""
+"""`make screenshot`: draws the output of `make up`, read from stdin, as an SVG."""
 
 import io
 import re
@@ -12,12 +12,10 @@ PICTURE = Path(__file__).parents[2] / "docs/images/make-up.svg"
 
 
 def draw(output: str) -> str:
-    """Return a terminal window. It leaves out the install notes, which contain local paths."""
-    stages = [line for line in output.splitlines() if line.startswith("✓")]
-    proof = output.strip().rpartition("\n\n")[2]
-    text = Text("\n".join(["$ make up", *stages, "...", proof]))
-    text.highlight_regex("✓|proven: .*", "#5fd75f")
-    console = Console(record=True, width=64, file=io.StringIO())
+    """Return a terminal window."""
+    text = Text(f"$ make up\n{output.strip()}")
+    text.highlight_regex("✓|0 lost", "#5fd75f")
+    console = Console(record=True, width=80, file=io.StringIO())
     console.print(text)
     # Rich's fonts would come from a third party's server.
     return re.sub(r"@font-face \{.*?\}\s*", "", console.export_svg(title=""), flags=re.S)

@@ -25,6 +25,21 @@ def test_make_help_lists_the_commands() -> None:
     assert re.search(r"^  make test-all +every test", make("help"), re.M)
 
 
+def test_make_up_passes_args_to_devcluster() -> None:
+    assert "--context" in make("up", "ARGS=--help")
+
+
+def test_failed_pip_install_is_one_line_with_the_next_step(tmp_path: Path) -> None:
+    for file in ("Makefile", "pyproject.toml"):
+        (tmp_path / file).symlink_to(REPOSITORY / file)
+    (tmp_path / ".venv").mkdir()
+    offline = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(tmp_path)}
+    recipe = "--eval=try: ; @$(call PIP_INSTALL,no-such-package)"
+    done = commands.make(recipe, "try", folder=tmp_path, **offline)
+    ours, _makes = done.stderr.splitlines()
+    assert re.fullmatch("cannot install the Python packages: .*no-such-package.* continue", ours)
+
+
 def pytest_runs(target: str) -> list[str]:
     """Return the pytest commands of a target, which must lint first."""
     steps = make("--dry-run", target)

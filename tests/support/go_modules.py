@@ -12,10 +12,12 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from devcluster.cache import cache_dir, once
-from tests.support.go import BUILD_ENV, BUILD_FLAGS, LINK_FLAGS, go, source
 from chartproof.shell import run
+from devcluster.cache import cache_dir, once
+from tests.support.go import BUILD_ENV, BUILD_FLAGS, go
 from tests.support.words import Words
+
+NETWORK_POLICIES = Path(__file__).with_name("network_policies")
 
 
 @dataclass(frozen=True)
@@ -39,7 +41,7 @@ class GoModule:
         ChartproofError with the compiler's output.
         """
         files = files or {}
-        inputs = (packages, sorted(files.items()), (source() / "go.mod").read_text())
+        inputs = (packages, sorted(files.items()), (NETWORK_POLICIES / "go.mod").read_text())
         key = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]
         name = self.path.removesuffix("/v2").rsplit("/", 1)[-1]
 
@@ -48,7 +50,7 @@ class GoModule:
             with tempfile.TemporaryDirectory() as copy:
                 folder = _with(self.folder(), files, Path(copy))
                 _share_dependencies(folder)
-                flags = [*BUILD_FLAGS, "-mod=mod", "-buildvcs=false", f"-ldflags={LINK_FLAGS}"]
+                flags = [*BUILD_FLAGS, "-mod=mod", "-buildvcs=false"]
                 command: Words = [go(), "build", *flags, "-o", f"{part}{os.sep}", *packages]
                 run(command, cwd=folder, env=BUILD_ENV)
 
@@ -69,19 +71,19 @@ def _with(folder: Path, files: Mapping[str, str | None], copy: Path) -> Path:
 
 
 def _share_dependencies(folder: Path) -> None:
-    """Pin shared dependencies to the versions that the nodes use.
+    """Pin shared dependencies to the versions that the NetworkPolicy controller uses.
 
     They make up most of each program, and Go has already compiled them.
     """
-    nodes = json.loads(run([go(), "mod", "edit", "-json"], cwd=source()).stdout)
+    shared = json.loads(run([go(), "mod", "edit", "-json"], cwd=NETWORK_POLICIES).stdout)
     edits = []
-    for each in nodes["Require"]:
+    for each in shared["Require"]:
         edits += ["-require={Path}@{Version}".format(**each), "-dropreplace={Path}".format(**each)]
-    for each in nodes["Replace"]:
+    for each in shared["Replace"]:
         edits.append("-replace={Old[Path]}={New[Path]}@{New[Version]}".format(**each))
     run([go(), "mod", "edit", *edits], cwd=folder)
     with (folder / "go.sum").open("a") as sums:
-        sums.write((source() / "go.sum").read_text())
+        sums.write((NETWORK_POLICIES / "go.sum").read_text())
 
 
 @cache
@@ -93,14 +95,6 @@ def _folder(module: GoModule) -> Path:
 CERT_MANAGER = GoModule("github.com/cert-manager/cert-manager", "v1.21.2")
 GATEWAY_API = GoModule("sigs.k8s.io/gateway-api", "v1.6.3")
 HELM_UNITTEST = GoModule("github.com/helm-unittest/helm-unittest", "v1.1.2")
-KUBECTL = GoModule("k8s.io/kubectl", "v0.36.3")
 KEDA = GoModule("github.com/kedacore/keda/v2", "v2.21.0")
 METRICS_SERVER = GoModule("sigs.k8s.io/metrics-server", "v0.9.0")
 PROMETHEUS_OPERATOR = GoModule("github.com/prometheus-operator/prometheus-operator", "v0.85.0")
-
-
-def kubectl() -> Path:
-    """Return a kubectl that matches the embedded nodes. The first call builds it."""
-    main = Path(__file__).with_name("kubectl") / "main.go"
-    files = {"cmd/kubectl/main.go": main.read_text()}
-    return KUBECTL.build("./cmd/kubectl", files=files) / "kubectl"

@@ -8,7 +8,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.support.tools import HELM3, HELM4, GoTool
+from devcluster.programs import Program
+from tests.support.tools import HELM3, HELM4
 
 HELMS = {"helm 3": HELM3, "helm 4": HELM4}
 
@@ -22,7 +23,7 @@ def homes(folder: Path) -> Mapping[str, str]:
 class Helm:
     """A Helm CLI whose settings, caches and logins are under `home`."""
 
-    tool: GoTool
+    tool: Program
     home: Path
 
     def run(self, *words: str | Path) -> subprocess.CompletedProcess[str]:

@@ -13,6 +13,7 @@ REPOSITORY = Path(__file__).parents[2]
 INHERITED = (
     *("MAKELEVEL", "MAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "MAKE_TERMOUT", "MAKE_TERMERR"),
     "ONLY",
+    "ARGS",
 )
 ALREADY_SET_UP = ("--old-file=.venv/runtime", "--old-file=.venv/ready")
 

@@ -6,8 +6,8 @@ import json
 from collections.abc import Sequence
 from pathlib import Path
 
-from devcluster.cache import cache_dir, once
 from chartproof.shell import run
+from devcluster.cache import cache_dir, once
 
 MERMAID, JSDOM = "11.17.2", "29.1.1"
 # Mermaid's label sanitizer needs a DOM, even for parsing.

@@ -97,9 +97,9 @@ def missing_packages() -> str | None:
 @cache
 def missing_containers() -> str | None:
     """Return why this user cannot create namespaces, or None."""
-    from devcluster.processes.check import container_fault
+    from devcluster.processes.check import container_error
 
-    return container_fault() if sys.platform == "linux" else f"it needs Linux, not {sys.platform}"
+    return container_error() if sys.platform == "linux" else f"it needs Linux, not {sys.platform}"
 
 
 def first(*checks: Callable[[], str | None]) -> Callable[[], str | None]:
@@ -110,9 +110,9 @@ def first(*checks: Callable[[], str | None]) -> Callable[[], str | None]:
 NEEDS: Mapping[str, Callable[[], str | None]] = {
     "root": missing_root,
     "broker": first(missing_debian, missing_containers),
-    "cluster": first(missing_root, missing_debian, missing_go),
-    "helm3": missing_go,
-    "helm4": missing_go,
+    "cluster": first(missing_root, missing_debian),
+    "helm3": lambda: None,  # prebuilt for every platform
+    "helm4": lambda: None,
     "kubeconform": missing_go,
     "promtool": missing_package("promtool"),
     "registry": missing_package("docker-registry"),

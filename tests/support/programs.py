@@ -1,18 +1,33 @@
-"""The programs that the cluster's tests need, each built once into the cache.
+"""The programs that the cluster's tests need and nobody ships prebuilt, each built once.
 
 `make test-all` runs this module beside the tests that need no cluster.
 """
 
 from __future__ import annotations
 
+import hashlib
 import re
 import sys
 from pathlib import Path
 
-from tests.support.go import programs as kubernetes
 from chartproof.errors import ChartproofError
+from chartproof.shell import run
+from devcluster.cache import cache_dir, once
 from tests.support import needs
-from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, kubectl
+from tests.support.go import BUILD_ENV, BUILD_FLAGS, go
+from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, NETWORK_POLICIES
+
+
+def network_policies() -> Path:
+    """Return the program that enforces NetworkPolicies on a node."""
+    sources = [file.read_bytes() for file in sorted(NETWORK_POLICIES.iterdir())]
+    key = hashlib.sha256(repr(sources).encode()).hexdigest()[:12]
+
+    def build(program: Path) -> None:
+        command = [str(go()), "build", *BUILD_FLAGS, "-buildvcs=false", "-o", str(program)]
+        run(command, cwd=NETWORK_POLICIES, env=BUILD_ENV)
+
+    return once(cache_dir() / "tools" / f"network-policies-{key}", build)
 
 
 def keda() -> Path:
@@ -44,7 +59,7 @@ def build() -> None:
     """Build them all. Raises ChartproofError."""
     if needs.fault("cluster"):
         return  # The cluster tests report the reason.
-    for program in (kubernetes, kubectl, keda, metrics_server, cert_manager):
+    for program in (network_policies, keda, metrics_server, cert_manager):
         program()
 
 

@@ -1,4 +1,4 @@
-"""Tools that the tests compare chartproof with, built once from their Go modules."""
+"""Third-party programs for the tests, each downloaded or built once."""
 
 from __future__ import annotations
 
@@ -12,9 +12,10 @@ from pathlib import Path
 import kubernetes_validate
 
 from chartproof.cache import locked
-from devcluster.cache import cache_dir, once
-from tests.support.go import BUILD_ENV, BUILD_FLAGS, LINK_FLAGS, go
 from chartproof.shell import run
+from devcluster.cache import cache_dir, once
+from devcluster.programs import HELM, Program, kubectl
+from tests.support.go import BUILD_ENV, BUILD_FLAGS, go
 
 
 @dataclass(frozen=True)
@@ -29,8 +30,8 @@ class GoTool:
         name = self.package.rsplit("/", 1)[-1]
 
         def build(part: Path) -> None:
-            # Use the nodes' build flags, so that Go compiles shared packages only once.
-            words = [*BUILD_FLAGS, f"-ldflags={LINK_FLAGS}", f"{self.package}@{self.version}"]
+            # The same flags for all programs, so that Go compiles shared packages only once.
+            words = [*BUILD_FLAGS, f"{self.package}@{self.version}"]
             run([go(), "install", *words], env={**BUILD_ENV, "GOBIN": str(part)})
 
         return once(cache_dir() / "tools" / f"{name}-{self.version}", build) / name
@@ -62,8 +63,9 @@ class DebianTool:
 
 
 ABSOLUTE_ID = re.compile(r',\s*"\$id": "[^"]*"')
-HELM3 = GoTool("helm.sh/helm/v3/cmd/helm", "v3.22.0")
-HELM4 = GoTool("helm.sh/helm/v4/cmd/helm", "v4.3.1")
+HELM3 = Program("helm", "kubernetes-helm", "3.18.5")  # the oldest that the README promises
+HELM4 = HELM
+KUBECTL = kubectl()
 KUBE_SCORE = GoTool("github.com/zegl/kube-score/cmd/kube-score", "v1.20.0")
 KUBECONFORM = GoTool("github.com/yannh/kubeconform/cmd/kubeconform", "v0.8.0")
 PROMTOOL = DebianTool("prometheus", "promtool")

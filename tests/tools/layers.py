@@ -5,10 +5,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 SOURCE = Path(__file__).parents[2] / "tools" / "chartproof"
-LAYERS = (
-    *("tools", "chart", "kubernetes", "lint", "testing"),
-    *("docs", "publish", "diff", "cluster", "cli"),
-)
+LAYERS = ("tools", "chart", "kubernetes", "lint", "testing", "docs", "publish", "diff", "cli")
 """Each room imports only from those before it. `tools` are the modules that stand alone."""
 _OTHERS = {
     **dict.fromkeys(("options", "release", "render", "values"), "chart"),  # what users import

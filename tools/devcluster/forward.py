@@ -4,12 +4,15 @@ A listening socket stays in the network namespace that created it. So a process 
 inherits one can be reached from the host, on that port only.
 """
 
+import errno
 import socket
 import threading
+import time
 from collections.abc import Sequence
 from contextlib import suppress
 
 LOOPBACK = "127.0.0.1"
+RETRY_S = 0.1
 BUFFER_BYTES = 256 * 1024
 
 Address = tuple[str, int]
@@ -42,7 +45,13 @@ def connect(address: Address) -> socket.socket | None:
 
 def _accept(listener: socket.socket, targets: Sequence[Address]) -> None:
     while True:
-        client, _ = listener.accept()
+        try:
+            client, _ = listener.accept()
+        except OSError as error:
+            if error.errno in (errno.EBADF, errno.EINVAL):  # The listener was closed.
+                return
+            time.sleep(RETRY_S)  # out of file descriptors, for example
+            continue
         threading.Thread(target=_serve, args=(client, targets), daemon=True).start()
 
 

@@ -24,7 +24,7 @@ TEST_S = 180
 SHOWN_WARNINGS = 8
 # Seconds after which to give up on a pod in this state. After a reboot, pods ask for images before
 # they are reloaded, and the kubelet takes 10 to 15 seconds to retry.
-GIVE_UP_AFTER_S = {"ErrImageNeverPull": 45, "InvalidImageName": 0}
+GIVE_UP_AFTER_S = {"ErrImageNeverPull": 45, "ImagePullBackOff": 120, "InvalidImageName": 0}
 CRASHES = 3
 FORBIDDEN = "violates PodSecurity"
 RESTRICTED = {"pod-security.kubernetes.io/enforce": "restricted"}

@@ -37,8 +37,8 @@ class Result:
     handled: int
     duplicates: int
     dead_lettered: int = 0
-    lost_ranges: Sequence[str] = ()
-    cut: Sequence[str] = ()
+    lost_ranges: list[str] = field(default_factory=list)
+    cut: list[str] = field(default_factory=list)
 
     @property
     def lost(self) -> int:
@@ -48,7 +48,7 @@ class Result:
     def lost_lines(self) -> list[str]:
         """Return the first SHOWN_LOST ranges of lost ids, and a count of the rest."""
         more = len(self.lost_ranges) - SHOWN_LOST
-        shown = list(self.lost_ranges[:SHOWN_LOST])
+        shown = self.lost_ranges[:SHOWN_LOST]
         return shown if more <= 0 else [*shown, f"and {more} more ranges"]
 
 

@@ -51,6 +51,7 @@ def workloads(release: Release, command: str) -> list[Manifest]:
     for pod in pods(release):
         if pod.owner.is_hook or fields(pod.owner.body, "spec").get("replicas") == 0:
             continue
-        if any(container.get("args") == [command] for _, container in pod.containers()):
+        commands = [container.get("command") for _, container in pod.containers()]
+        if ["workers", command] in commands:
             found.append(pod.owner)
     return found

@@ -104,11 +104,11 @@ def _up_on_cluster(
     with auditing(target) as ledger:
         install(target, values, progress)
         run_tests(target, progress)
-        result = [check_messages(release, ledger, progress), *_warnings(release)]
+        result = [check_messages(release, ledger, progress)]
     if isinstance(engine, NodeEngine) and release.of_kind("NetworkPolicy"):
         result.append("This cluster doesn't enforce NetworkPolicies.")
     consumers = workloads(release, "consume")
-    look = ["logs", "--tail=5", f"deploy/{consumers[0].name}"] if consumers else ["get", "pods"]
+    look = ["logs", f"deploy/{consumers[0].name}"] if consumers else ["get", "pods"]
     commands = [
         shlex.join([str(clients / "kubectl"), *look]),
         shlex.join([str(clients / "helm"), "status", request.release]),
@@ -149,10 +149,6 @@ def _up_as_processes(
     if engine.login_file.exists():
         first = shlex.join(["cat", str(engine.login_file)])
     return Outcome(result, [first, make_command("logs", request), make_command("down", request)])
-
-
-def _warnings(release: Release) -> list[str]:
-    return [line for line in release.notes.splitlines() if line.startswith("WARNING")]
 
 
 def make_command(target: str, request: Request) -> str:

@@ -9,10 +9,10 @@ import venv
 from collections.abc import Callable
 from pathlib import Path
 
-from devcluster.cache import cache_dir, once
-from tests.support.go import go
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
+from devcluster.cache import cache_dir, once
+from tests.support.go import go
 
 HERE = Path(__file__).parent
 LIBRARIES = (

@@ -13,8 +13,7 @@ from devcluster.watch import Watch, name
 from tests.cluster.production.conftest import BROKER, CHART, NAMESPACE, SIZES, Lasting
 from tests.cluster.reader import RELEASE
 from tests.cluster.releases import BROKERS, ask_broker, kill, loses_nothing, rabbitmqctl, sizes
-from tests.support.go_modules import kubectl
-from tests.support.tools import HELM3, HELM4
+from tests.support.tools import HELM3, HELM4, KUBECTL
 from tests.support.words import Words
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4", "helm3")]
@@ -62,7 +61,7 @@ def test_helm_3_tests_it_behind_policies_and_kubectl_has_the_lines(closed: Targe
     command: Words = [HELM3.path(), "test", RELEASE, "--logs", *where]
     tested = subprocess.run(command, capture_output=True, text=True, check=False)
     (pod,) = (name(pod) for pod in Watch(closed).pods("app.kubernetes.io/component=doctor"))
-    command = [kubectl(), "logs", "--all-containers", pod, *where]
+    command = [KUBECTL.path(), "logs", "--all-containers", pod, *where]
     lines = subprocess.run(command, capture_output=True, text=True, check=False).stdout
     assert tested.returncode == 0, lines
     assert len(re.findall(r"-broker-\d +4\.3\.6 +3/3 +none +\d+ days left", lines)) == 3

@@ -20,8 +20,9 @@ from chartproof.kubernetes.pod_security import obstacles
 from chartproof.kubernetes.pods import pods
 from chartproof.lint.run import judge
 from chartproof.publish.package import package
+from devcluster.programs import Program
 from tests.support.charts import rendering_cases
-from tests.support.tools import HELM3, HELM4, KUBECONFORM, GoTool, kubernetes_schemas
+from tests.support.tools import HELM3, HELM4, KUBECONFORM, kubernetes_schemas
 
 
 @pytest.fixture(scope="module", params=Kind)
@@ -62,7 +63,7 @@ def test_all_its_tests_pass_and_no_snapshot_is_missing_or_unused(project: Path) 
 
 @pytest.mark.needs("helm3", "helm4")
 @pytest.mark.parametrize("helm", [HELM3, HELM4], ids=["helm3", "helm4"])
-def test_both_helms_lint_and_template_every_case(project: Path, helm: GoTool) -> None:
+def test_both_helms_lint_and_template_every_case(project: Path, helm: Program) -> None:
     program = helm.path()
     for case in rendering_cases(project / "chart"):
         files = [word for file in case.files for word in ("--values", file)]

@@ -5,8 +5,8 @@ import re
 import shutil
 from pathlib import Path
 
-from devcluster.cache import cache_dir, once
 from chartproof.shell import run
+from devcluster.cache import cache_dir, once
 from tests.support.tools import GoTool
 
 HELM_DOCS = GoTool("github.com/norwoodj/helm-docs/cmd/helm-docs", "v1.14.2")

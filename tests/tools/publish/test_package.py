@@ -11,9 +11,10 @@ import pytest
 from chartproof.diff.reference import Source, both
 from chartproof.errors import InputError
 from chartproof.publish.package import package
+from devcluster.programs import Program
 from tests.support.clones import commit, git
 from tests.support.command_line import CHARTPROOF
-from tests.support.tools import HELM3, HELM4, GoTool
+from tests.support.tools import HELM3, HELM4
 from tests.tools.publish.release.conftest import write
 
 
@@ -71,7 +72,7 @@ def test_a_clone_at_another_time_under_another_mask_and_zone_gives_the_same_arch
 @pytest.mark.needs("helm3", "helm4")
 @pytest.mark.parametrize("helm", [HELM3, HELM4], ids=["helm 3", "helm 4"])
 def test_it_unpacks_to_what_helms_own_archive_does(
-    chart: Path, tmp_path: Path, helm: GoTool
+    chart: Path, tmp_path: Path, helm: Program
 ) -> None:
     versions = ["--version", "2.0.0", "--app-version", "v7"]
     subprocess.run([helm.path(), "package", chart, "-d", tmp_path, *versions], check=True)
