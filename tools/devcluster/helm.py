@@ -9,8 +9,7 @@ from pathlib import Path
 from tempfile import NamedTemporaryFile
 from typing import Any
 
-import yaml
-
+from chartproof import yamlio
 from chartproof.errors import ChartproofError
 from devcluster.engine import Cluster
 from devcluster.programs import HELM
@@ -68,8 +67,9 @@ class Helm:
 
         Calls `poll` every second. If that raises, Helm stops and marks the revision as failed.
         """
-        with NamedTemporaryFile("w", suffix=".yaml") as file:
-            yaml.safe_dump(dict(values), file)
+        plain = json.loads(json.dumps(values))  # `--set` gives integers a class of their own.
+        with NamedTemporaryFile("w", encoding="utf-8", suffix=".yaml") as file:
+            file.write(yamlio.dump(plain))
             file.flush()
             self._run(
                 "upgrade",
