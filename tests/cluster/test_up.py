@@ -63,6 +63,7 @@ def layout() -> Iterator[ClusterLayout]:
         finally:
             output(make("down"))
         assert traces(layout.name) == []
+        assert not (REPOSITORY / "build" / layout.name).exists()
 
 
 @pytest.fixture(scope="module")

@@ -15,12 +15,17 @@ import pika
 import pytest
 import yaml
 
+from chartproof.chart import Chart
+from chartproof.chart.options import RenderOptions
 from chartproof.chart.render import render
-from chartproof.errors import ChartproofError
+from chartproof.errors import ChartproofError, InputError
+from devcluster import CHART, DEFAULT_NAMESPACE
 from devcluster.cache import cache_dir
 from devcluster.ledger import auditing
 from devcluster.processes.engine import ProcessesEngine
+from devcluster.processes.ports import administrator_login
 from devcluster.progress import Progress
+from devcluster.status import following
 from tests.support.inline import write_chart
 from tests.support.waiting import wait_until
 
@@ -85,7 +90,8 @@ def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_
     assert "It runs as processes, without Kubernetes" in said
     assert_broker_is_published(said)
     with subprocess.Popen(
-        [sys.executable, "-m", "devcluster", "logs", "more"], stdout=subprocess.PIPE
+        [sys.executable, "-m", "devcluster", "logs", "more", "--release", RELEASE],
+        stdout=subprocess.PIPE,
     ) as logs:
         assert logs.stdout
         assert any(b"Hello World" in line for line in logs.stdout)
@@ -112,6 +118,12 @@ def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_
     assert_broker_is_published(said)
 
     assert (cache_dir() / "processes" / RELEASE).stat().st_mode & 0o777 == 0o700
+    with pytest.raises(InputError, match="no component mroe; choose from broker, more,"):
+        following("mroe", None, "processes", DEFAULT_NAMESPACE, RELEASE)
+    again = RenderOptions(RELEASE, DEFAULT_NAMESPACE, objects=engine.secrets())
+    assert (
+        administrator_login(render(Chart.load(CHART), {}, again)) == engine.login_file.read_text()
+    )
     as_nobody("down", "--release", "another")
     assert engine.running()
     as_nobody("down", "--engine", "processes", "--release", RELEASE)

@@ -37,6 +37,14 @@ def test_long_step_without_terminal_reports_its_status_verbatim(
     assert end.startswith("✓ build [node] (")
 
 
+def test_long_status_on_a_narrow_terminal_keeps_the_name_and_the_clock() -> None:
+    screen = io.StringIO()
+    with Progress(Console(file=screen, force_terminal=True, width=80)).step("install it") as show:
+        start = screen.tell()
+        show("consumer 1/2 (Pending), " * 5)
+        assert re.search("install it .*0:00:", screen.getvalue()[start:])
+
+
 def test_a_terminal_sees_each_finished_step_once() -> None:
     screen = io.StringIO()
     live = Progress(Console(file=screen, force_terminal=True, width=80))

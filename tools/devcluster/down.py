@@ -1,8 +1,11 @@
 """Removes a local cluster, or one release."""
 
 from devcluster.choose import candidates, running_engine
+from devcluster.clients import remove_clients
+from devcluster.engine import cluster_name
 from devcluster.helm import Target
 from devcluster.install import uninstall
+from devcluster.node.engine import NodeEngine
 from devcluster.processes.engine import ProcessesEngine
 from devcluster.progress import Progress
 
@@ -15,6 +18,8 @@ def remove_clusters(engine: str | None, progress: Progress) -> bool:
             was_running = True
             with progress.step(f"stop the {found.name} engine"):
                 found.stop()
+            is_node = found.name == NodeEngine.name
+            remove_clients(cluster_name() if is_node else f"{found.name}-{cluster_name()}")
         elif found.problem() is None:
             found.stop()  # An interrupted start or stop may have left something behind.
     return was_running

@@ -32,6 +32,7 @@ def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
             show(f"{ledger.confirmed():,} confirmed")
             if second >= WATCH_S and (ledger.confirmed() or is_finite):
                 break
+        show(f"waiting until all {ledger.confirmed():,} are handled")
         result = ledger.settle()
         if result.lost:
             raise ChartproofError(format_result(result))

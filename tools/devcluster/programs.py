@@ -9,6 +9,7 @@ from devcluster.cache import cache_dir, once
 from devcluster.errors import DownloadError
 
 CHANNEL = "conda-forge"
+OLDEST_KUBERNETES = "1.29.4"
 DEFAULT_KUBERNETES = "1.34.3"
 # Seconds for one request; the largest package has 60 MB.
 TIMEOUT_S = 600
@@ -55,7 +56,7 @@ class Program:
         except exceptions.SolverError as error:
             raise InputError(
                 f"{CHANNEL} has no {self.package} {self.version} for this machine; "
-                f"`conda search --channel {CHANNEL} {self.package}` lists its versions"
+                f"Kubernetes {OLDEST_KUBERNETES} and {DEFAULT_KUBERNETES} are known to work"
             ) from error
         except (exceptions.GatewayError, exceptions.InstallerError) as error:
             root_cause = str(error).rpartition("Caused by: ")[2]

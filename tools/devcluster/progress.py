@@ -9,6 +9,7 @@ from rich.console import Console
 from rich.markup import escape
 from rich.progress import Progress as Live
 from rich.progress import SpinnerColumn, TextColumn, TimeElapsedColumn
+from rich.table import Column
 
 from chartproof.terminal import legible
 
@@ -29,10 +30,11 @@ class Progress:
     def __init__(self, shown_on: Console | None = None) -> None:
         self.console = shown_on or console()
         self._live = Live(
-            SpinnerColumn(),
+            SpinnerColumn(table_column=Column(no_wrap=True)),
             TextColumn("{task.description}"),
-            TimeElapsedColumn(),
-            TextColumn("{task.fields[status]}", style="dim"),
+            TimeElapsedColumn(table_column=Column(no_wrap=True)),
+            # The only column that may wrap, and so the only one that shrinks.
+            TextColumn("{task.fields[status]}", style="dim", table_column=Column()),
             console=self.console,
             transient=True,
             disable=not self.console.is_terminal,

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from rich.table import Table
 
-from chartproof.errors import ChartproofError
+from chartproof.errors import ChartproofError, InputError
 from chartproof.terminal import legible
 from devcluster.choose import Engine, running_engine
 from devcluster.engine import PodStatus
@@ -39,6 +39,8 @@ def release_status(context: str | None, engine: str | None, namespace: str, rele
     """Return a release's status. Raises ChartproofError if nothing is up."""
     running = _running(context, engine)
     if isinstance(running, ProcessesEngine):
+        if running.release() != f"{release} in {namespace}":
+            return Status(f"no release {release} in namespace {namespace}", ())
         return Status(f"{running.release()} as processes", running.statuses())
     target = Target(running.connect(), namespace, release)
     watch = Watch(target)
@@ -66,18 +68,26 @@ def messages_queued(watch: Watch) -> int | None:
 def table(statuses: Sequence[PodStatus]) -> Table:
     """Tabulate the pods."""
     shown = Table(box=None, pad_edge=False, header_style="bold")
-    for column in ("component", "name", "ready", "restarts", "state"):
-        shown.add_column(column, justify="right" if column == "restarts" else "left")
+    shown.add_column("name", no_wrap=True)
+    shown.add_column("ready")
+    shown.add_column("restarts", justify="right")
+    shown.add_column("state")
     for found in statuses:
         ready = "[green]yes[/]" if found.ready else "[red]no[/]"
-        shown.add_row(found.component, found.name, ready, str(found.restarts), found.state)
+        shown.add_row(found.name, ready, str(found.restarts), found.state)
     return shown
 
 
 def following(
     component: str, context: str | None, engine: str | None, namespace: str, release: str
 ) -> AbstractContextManager[object]:
-    """Return a context manager that prints pod logs. Raises ChartproofError if nothing is up."""
+    """Return a context manager that prints pod logs. Raises ChartproofError if there are none."""
+    found = release_status(context, engine, namespace, release)
+    components = sorted({pod.component for pod in found.pods})
+    if not components:
+        raise ChartproofError(f"no pods to follow: {found.headline}")
+    if component and component not in components:
+        raise InputError(f"no component {component}; choose from {', '.join(components)}")
     running = _running(context, engine)
     if isinstance(running, ProcessesEngine):
         return follower(running, write, component)

@@ -1,9 +1,10 @@
 """Brings the chart up on a cluster, and checks that it loses no message."""
 
 import os
+import re
 import shlex
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
@@ -28,10 +29,13 @@ from devcluster.images import (
 from devcluster.install import install, run_tests
 from devcluster.ledger import auditing
 from devcluster.messages import check_messages, workloads
-from devcluster.node.engine import NodeEngine
+from devcluster.node.engine import NodeEngine, cluster_version
+from devcluster.node.layout import cluster_layout
 from devcluster.parallel import in_parallel
 from devcluster.processes.engine import ProcessesEngine
+from devcluster.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
+from devcluster.watch import connect
 
 # Enough messages that a loss would show.
 DEFAULT_VALUES = {"producer": {"rate": 100}}
@@ -87,19 +91,23 @@ def _up_on_cluster(
     engine: ClusterEngine, release: Release, request: Request, progress: Progress
 ) -> Outcome:
     values = release.values
+    version = requested_version() or DEFAULT_KUBERNETES
+    if isinstance(engine, NodeEngine):
+        version = cluster_version(cluster_layout())
     if isinstance(engine, ContextEngine):  # It pulls the images that the values name.
-        download_clients(progress)
+        download_clients(version, progress)
         cluster = engine.connect()
     else:
         cluster, worker = in_parallel(
-            partial(_start_cluster, engine, release, progress),
+            partial(_start_cluster, engine, release, version, progress),
             partial(_worker_image, request.build, progress),
         )
         with progress.step("load the worker image"):
             cluster.load([worker])
         values = merge(values, image_values(worker))
+    _check_version(cluster)
     target = Target(cluster, request.namespace, request.release)
-    clients = Path(os.path.relpath(write_clients(target)))
+    clients = Path(os.path.relpath(write_clients(target, version)))
     # Start the ledger first, so that it also covers the rollout.
     with auditing(target) as ledger:
         install(target, values, progress)
@@ -108,7 +116,7 @@ def _up_on_cluster(
     if isinstance(engine, NodeEngine) and release.of_kind("NetworkPolicy"):
         result.append("This cluster doesn't enforce NetworkPolicies.")
     consumers = workloads(release, "consume")
-    look = ["logs", f"deploy/{consumers[0].name}"] if consumers else ["get", "pods"]
+    look = ["logs", f"deploy/{consumers[0].name}", "--tail=10"] if consumers else ["get", "pods"]
     commands = [
         shlex.join([str(clients / "kubectl"), *look]),
         shlex.join([str(clients / "helm"), "status", request.release]),
@@ -117,9 +125,11 @@ def _up_on_cluster(
     return Outcome(result, commands)
 
 
-def _start_cluster(engine: ClusterEngine, release: Release, progress: Progress) -> Cluster:
+def _start_cluster(
+    engine: ClusterEngine, release: Release, version: str, progress: Progress
+) -> Cluster:
     """Return a running cluster that has, or can pull, every image but the worker's."""
-    download_clients(progress)
+    download_clients(version, progress)
     if not isinstance(engine, NodeEngine):
         return engine.start(progress)
     cluster, images = in_parallel(
@@ -130,6 +140,17 @@ def _start_cluster(engine: ClusterEngine, release: Release, progress: Progress) 
     return cluster
 
 
+def _check_version(cluster: Cluster) -> None:
+    """Refuse a cluster that existed before, with another version than the requested one."""
+    requested = requested_version()
+    running = connect(cluster.kubeconfig, cluster.context).version()["gitVersion"]
+    if requested and not re.match(rf"v{re.escape(requested)}\b", running):
+        raise InputError(
+            f"KUBERNETES_VERSION: found {requested}, but the cluster has {running}; "
+            "unset it, or remove the cluster first"
+        )
+
+
 def _worker_image(build: Path | None, progress: Progress) -> Image:
     image = build_worker_image(progress)
     return extend_worker_image(image, build, progress) if build else image
@@ -138,10 +159,14 @@ def _worker_image(build: Path | None, progress: Progress) -> Image:
 def _up_as_processes(
     engine: ProcessesEngine, release: Release, request: Request, progress: Progress
 ) -> Outcome:
-    ports = engine.run(release, progress)
+    if request.nodes > 1 or requested_version():
+        raise InputError(f"--nodes and KUBERNETES_VERSION need Kubernetes. {_why_no_cluster()}")
+    # As in an upgrade, the chart finds the passwords that it generated before.
+    options = replace(release.options, objects=engine.secrets())
+    ports = engine.run(render(release.chart, release.values, options), progress)
     with auditing(engine) as ledger:
         result = [check_messages(release, ledger, progress)]
-    result.append("It runs as processes, without Kubernetes. For a cluster, use Docker or root.")
+    result += ["It runs as processes, without Kubernetes.", _why_no_cluster()]
     for port in ports:
         label = "AMQP" if port.url.startswith("amqp") else "Management page"
         result.append(f"{label}: {port.url}")
@@ -151,6 +176,13 @@ def _up_as_processes(
     return Outcome(result, [first, make_command("logs", request), make_command("down", request)])
 
 
+def _why_no_cluster() -> str:
+    problem = NodeEngine.problem()
+    if problem is None:
+        return "For a cluster, run make down, and then make up without --engine."
+    return f"The node engine can't run: {problem.reason}; {problem.remedy}."
+
+
 def make_command(target: str, request: Request) -> str:
     """Return a `make` command with the variables and options that select this release."""
     options = []
@@ -158,9 +190,11 @@ def make_command(target: str, request: Request) -> str:
         options += ["--context", request.context]
     if request.engine:
         options += ["--engine", request.engine]
-    if request.release != DEFAULT_RELEASE:
+    # With a release, `down` would leave a local cluster running.
+    names_release = target != "down" or request.context
+    if names_release and request.release != DEFAULT_RELEASE:
         options += ["--release", request.release]
-    if request.namespace != DEFAULT_NAMESPACE:
+    if names_release and request.namespace != DEFAULT_NAMESPACE:
         options += ["--namespace", request.namespace]
     variables = filter(os.environ.get, ("DEVCLUSTER_NAME", "DEVCLUSTER_CACHE"))
     words = ["make", target, *(f"{name}={shlex.quote(os.environ[name])}" for name in variables)]

@@ -1,20 +1,24 @@
 """The `processes` engine, for machines that can't run Kubernetes."""
 
+import json
 import os
 import pickle
 import signal
 import subprocess
 import sys
 import time
+from base64 import b64encode
 from collections.abc import Sequence
 from contextlib import suppress
 from fcntl import LOCK_EX, LOCK_NB, flock
 from pathlib import Path
-from typing import IO
+from typing import IO, Any
 
+from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.pods import pods as described
+from chartproof.paths import fields
 from chartproof.shell import failure
 from devcluster.cache import cache_dir, private, remove
 from devcluster.engine import PodStatus, cluster_name
@@ -98,6 +102,11 @@ class ProcessesEngine:
         file = self._folder / "release"
         return file.read_text() if file.exists() else ""
 
+    def secrets(self) -> tuple[str, ...]:
+        """Return the Secrets of the release that was started last, as JSON documents."""
+        file = self._folder / "secrets.json"
+        return tuple(map(json.dumps, json.loads(file.read_text()))) if file.exists() else ()
+
     def statuses(self) -> Sequence[PodStatus]:
         """Return the status of each pod, or [] if nothing is running."""
         return supervisor.read_statuses(self._folder) if self.running() else []
@@ -128,6 +137,8 @@ class ProcessesEngine:
             (self._folder / "etc" / name).write_text(text)
         options = release.options
         (self._folder / "release").write_text(f"{options.release} in {options.namespace}")
+        secrets = [_as_stored(secret) for secret in release.of_kind("Secret")]
+        (self._folder / "secrets.json").write_text(json.dumps(secrets))
         if login := administrator_login(release):
             self.login_file.write_text(login)
 
@@ -194,3 +205,12 @@ class ProcessesEngine:
             return None
         file.truncate(0)
         return file
+
+
+def _as_stored(secret: Manifest) -> dict[str, Any]:
+    """Return a Secret as the API server would, with `stringData` moved into `data`."""
+    data = dict(fields(secret.body, "data"))
+    for key, text in fields(secret.body, "stringData").items():
+        data[key] = b64encode(str(text).encode()).decode()
+    metadata = {**fields(secret.body, "metadata"), "namespace": secret.namespace}
+    return {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": data}
