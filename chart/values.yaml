@@ -70,7 +70,8 @@ users: {}
 broker:
   # -- Run RabbitMQ in this release; set to false to use externalBroker
   enabled: true
-  # -- Number of brokers, which must be odd: 3 tolerate one failure, 5 tolerate two
+  # -- Number of brokers, which must be odd: 3 tolerate one failure, 5 tolerate two. An upgrade or
+  # rollback that changes it moves the replicas of quorum queues and streams
   replicas: 1
 
   # The official image with the management plugin, which the probes need.
@@ -277,9 +278,6 @@ broker:
     version: ""
   # -- Rebalance queue leaders after a broker restarts or queues are declared
   spreadLeaders: true
-  # -- Allow an upgrade to lower replicas. First remove the extra brokers from their queues and the
-  # cluster; an upgrade without this value prints the steps
-  allowScaleDown: false
   # -- Allow an upgrade to add this broker to a release that has another chart's RabbitMQ. Its
   # queues, users and messages don't carry over
   allowOtherBroker: false

@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from kr8s.objects import Pod
 
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
@@ -133,19 +132,13 @@ def test_an_upgrade_of_three_brokers_to_tls_loses_nothing(production: Target) ->
     assert helm_test(production).count(" days left") == 3
 
 
-def test_fewer_brokers_are_refused_and_had_as_the_refusal_says_with_tls_alone(
+def test_one_upgrade_to_one_broker_and_tls_alone_loses_nothing(
     production: Target,
 ) -> None:
-    said = refused(production, "broker.replicas=1")
-    assert "broker.replicas is 1, but there are 3 brokers" in said
-    watch = Watch(production)
     old, authority = certificate(production, "tls"), certificate(production, "ca")
-    fewer = "broker.replicas=1,broker.allowScaleDown=true"
     another_name = "broker.tls.extraNames[0]=rabbit.example.com"
     with loses_nothing(production):
-        for broker in re.findall(r"[\w-]+-broker-\d", said.partition(" would stop")[0]):
-            take_out(watch, said, broker)
-        upgrade(production, "--set", f"{fewer},{TLS_ALONE},{another_name}")
+        upgrade(production, "--set", f"broker.replicas=1,{TLS_ALONE},{another_name}")
     assert certificate(production, "tls") != old
     assert certificate(production, "ca") == authority
     told = helm_test(production)
@@ -193,13 +186,3 @@ def test_a_claim_grows_by_the_steps_in_the_refusal_without_a_restart(default: Ta
     size = run_kubectl(default, "get pvc -o jsonpath={.items[*].spec.resources.requests.storage}")
     assert size == "16Gi"
     assert run_kubectl(default, brokers) == before
-
-
-def take_out(watch: Watch, said: str, broker: str) -> None:
-    """Follow what the refusal says about one broker, to the letter."""
-    api = watch.api
-    for command in re.findall(r"`kubectl exec --namespace \S+ ([^`]+)`", said):
-        pod, _, words = command.replace("BROKER", broker).partition(" -- ")
-        (body,) = (each for each in watch.pods(BROKERS) if name(each) == pod)
-        done = Pod(dict(body), api=api).exec(words.split(), container="broker", check=False)
-        assert done.returncode == 0, f"{words}: {done.stdout!r} {done.stderr!r}"

@@ -23,6 +23,7 @@ LONGEST = (
     "broker",
     "faults",
     "three brokers",
+    "test_scaling",
     "test_reconciler",
     "test_up",
     "test_pages",

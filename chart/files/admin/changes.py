@@ -23,8 +23,11 @@ COLLECTIONS = {
 NOT_SENT = ("name", "vhost", "role")
 
 
-def apply(api: Management, change: Change) -> None:
-    """Make the change. Raises ApiError with the broker's reason, or UnreachableError."""
+def apply(api: Management, change: Change, first_node: str) -> None:
+    """Make the change. Raises ApiError with the broker's reason, or UnreachableError.
+
+    A classic queue can't move, so it is declared on `first_node`, which no scale-down removes.
+    """
     if change.action == "delete":
         _delete(api, change.key, change.old)
     elif change.key.kind == "binding":
@@ -34,6 +37,8 @@ def apply(api: Management, change: Change) -> None:
         _import(api, change.key, change.new)
     else:
         fields = {name: value for name, value in change.new.items() if name not in NOT_SENT}
+        if change.key.kind == "queue" and fields["arguments"].get("x-queue-type") == "classic":
+            fields["node"] = first_node
         api.request("PUT", _path(change.key), fields)
 
 

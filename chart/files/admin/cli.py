@@ -13,11 +13,13 @@ from dataclasses import asdict
 from admin.cluster import Version
 from admin.doctor import examine_until_healthy, show_report
 from admin.errors import InputError
+from admin.findings import show
 from admin.loop import Loop
 from admin.reconciler import Reconciler
 from admin.server import Server
 from admin.settings import Settings
-from admin.upgrade import check_rollback, check_upgrade
+from admin.shrink import shrink
+from admin.upgrade import WAY_OUT, check_rollback, check_upgrade
 from admin.wait import wait_for_match
 
 INTERRUPTED = 130
@@ -61,8 +63,19 @@ def _check_upgrade(settings: Settings, arguments: argparse.Namespace) -> bool:
     return check_upgrade(settings, arguments.version, arguments.timeout)
 
 
-def _check_rollback(settings: Settings, arguments: argparse.Namespace) -> bool:
-    return check_rollback(settings, arguments.version, arguments.replicas)
+def _prepare_rollback(settings: Settings, arguments: argparse.Namespace) -> bool:
+    if not check_rollback(settings, arguments.version):
+        return False
+    if _shrink(settings, arguments):
+        return True
+    show(WAY_OUT)
+    return False
+
+
+def _shrink(settings: Settings, arguments: argparse.Namespace) -> bool:
+    # Helm deletes this Job when it is run again. Release the lease then.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    return shrink(settings, arguments.replicas, arguments.first_leaving_host)
 
 
 def _version(text: str) -> Version:
@@ -94,11 +107,22 @@ def _parser() -> argparse.ArgumentParser:
     _add_timeout(upgrade, 60)
     upgrade.set_defaults(run=_check_upgrade)
 
-    rollback = commands.add_parser("check-rollback", help="check that a rollback does no harm")
+    rollback = commands.add_parser("prepare-rollback", help="check the version, then shrink")
     rollback.add_argument("--version", type=_version, help="the target version")
-    rollback.add_argument("--replicas", type=int, required=True, help="the target broker count")
-    rollback.set_defaults(run=_check_rollback)
+    _add_size(rollback)
+    rollback.set_defaults(run=_prepare_rollback)
+
+    smaller = commands.add_parser("shrink", help="move replicas off brokers, and remove those")
+    _add_size(smaller)
+    smaller.set_defaults(run=_shrink)
     return parser
+
+
+def _add_size(command: argparse.ArgumentParser) -> None:
+    command.add_argument("--replicas", type=int, required=True, help="the target broker count")
+    command.add_argument(
+        "--first-leaving-host", required=True, help="the DNS name of the first broker beyond it"
+    )
 
 
 def _add_timeout(command: argparse.ArgumentParser, default: float) -> None:

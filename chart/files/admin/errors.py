@@ -27,3 +27,7 @@ class ApiError(AdminError):
 
 class LoginError(AdminError):
     """The broker accepts none of our logins."""
+
+
+class ToolError(AdminError):
+    """One of RabbitMQ's command-line tools failed. The message is its output."""

@@ -79,7 +79,7 @@ class Loop:
             step = "Restart a broker: it takes the reconciler's login from the Erlang cookie."
             failure = Finding("error", WAITING, "login", str(error), step)
         except AdminError as error:
-            step = "Check that the brokers' pods are ready."
+            step = "Check that the brokers' pods are ready. One that waits says why in its log."
             failure = Finding("error", WAITING, "brokers", str(error), step)
         except Exception as error:  # An answer that we don't understand may not come again.
             message = f"a pass failed: {type(error).__name__}: {error}"

@@ -11,6 +11,7 @@ from admin.definitions import Body, Key
 from admin.findings import Finding
 from admin.leftovers import is_retry_queue
 from admin.management import Management
+from admin.replicas import USUAL_REPLICAS
 from admin.settings import Release
 
 COLUMNS = (
@@ -19,8 +20,6 @@ COLUMNS = (
     "message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
 )
 HEALTHY_STATES = ("running", "idle", "flow")
-MOST_REPLICAS = 3
-"""The chart replicates a queue to at most this many brokers."""
 
 Name = tuple[str, str]
 """A virtual host, and the name of a queue or exchange in it."""
@@ -96,11 +95,11 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
     if queue.state not in HEALTHY_STATES:
         step = f"Start all brokers, then read their logs: {release.kubectl('get', 'pods')}"
         yield Finding("error", "queue", subject, f"its state is {queue.state}", step)
-    wanted = min(len(release.hosts), MOST_REPLICAS)
+    wanted = min(len(release.hosts), USUAL_REPLICAS)
     if queue.type != "classic" and queue.replicas < wanted:
-        tool = "rabbitmq-streams add_replica" if queue.type == "stream" else "rabbitmq-queues grow"
         message = f"it has {queue.replicas} of {wanted} replicas, so one failure can lose it"
-        yield Finding("warning", "replicas", subject, message, f"Add some with `{tool}`.")
+        step = "The reconciler adds more, unless the queue's arguments ask for fewer."
+        yield Finding("warning", "replicas", subject, message, step)
     is_consumed = [queue.vhost, queue.name] in release.consumed_queues
     if is_consumed and queue.ready and not queue.consumers:
         message = f"it has no consumer, and its backlog is {queue.ready}"

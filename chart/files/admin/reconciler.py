@@ -15,10 +15,12 @@ from admin.dependencies import admits_clients, blocker
 from admin.desired import Desired, read_desired
 from admin.errors import ApiError, InputError
 from admin.findings import REFUSED, WAITING, Finding, show
+from admin.growth import Growth
 from admin.management import Management, log_in, path
 from admin.notices import notices
 from admin.plan import Change, Plan, make_plan
 from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
+from admin.shrink import ordinal
 
 HANDOVER_SECONDS = 60.0
 """How long a renamed user outlives its successor's creation while clients still use it."""
@@ -37,6 +39,7 @@ class Reconciler:
         """When each renamed user was first due for deletion, in monotonic seconds."""
         self._last_login: Login | None = None
         self._leaders_need_spreading = True
+        self._growth = Growth(settings.tools_folder)
 
     def reconcile(self) -> list[Finding]:
         """Run one pass. The broker matches if no finding is REFUSED or WAITING.
@@ -55,8 +58,19 @@ class Reconciler:
             plan = this_pass.converge()
             for key in self.obsolete_since.keys() - {change.key for change in plan.changes}:
                 del self.obsolete_since[key]
-            self._spread_leaders(api, release, nodes, this_pass.declared_queues)
-            return [*desired.findings, *this_pass.findings(plan), *notices(api, plan, release)]
+            scaling = self._scale(api, release, nodes)
+            self._spread_leaders(api, release, nodes, this_pass.declared_queues or bool(scaling))
+            findings = [*desired.findings, *this_pass.findings(plan), *scaling]
+            return [*dict.fromkeys(findings), *notices(api, plan, release)]
+
+    def _scale(self, api: Management, release: Release, nodes: list[Node]) -> list[Finding]:
+        """Give new brokers their replicas, and return what keeps the cluster from its size."""
+        if len(release.hosts) == 1:
+            return []
+        findings = self._growth.advance(api, nodes)
+        if len(nodes) < len(release.hosts):
+            findings.append(_waiting_to_join(nodes, release))
+        return findings
 
     def _log_in(self) -> Management:
         """Connect with our own login. Restore it first if it was deleted, or the cookie changed."""
@@ -75,7 +89,7 @@ class Reconciler:
         return api
 
     def _spread_leaders(
-        self, api: Management, release: Release, nodes: list[Node], declared_queues: bool
+        self, api: Management, release: Release, nodes: list[Node], has_new_replicas: bool
     ) -> None:
         """Rebalance: we declare all queues on one broker, and one that restarts leads none."""
         if not release.spread_leaders or len(release.hosts) == 1:
@@ -83,7 +97,7 @@ class Reconciler:
         is_settled = len(nodes) >= len(release.hosts) and all(
             node.uptime >= SETTLED_SECONDS for node in nodes
         )
-        if declared_queues or not is_settled:
+        if has_new_replicas or not is_settled:
             self._leaders_need_spreading = True
         elif self._leaders_need_spreading:
             api.request("POST", "rebalance/queues", {})
@@ -107,6 +121,7 @@ class Pass:
         self._desired = desired
         self._release = release
         self._nodes = nodes
+        self._first_node = min((node.name for node in nodes), key=ordinal)
         self._tried: set[Key] = set()
         self._unapplied: dict[Key, Change] = {}
         self._reasons: dict[Key, Finding] = {}
@@ -150,7 +165,7 @@ class Pass:
 
     def _apply(self, change: Change) -> Finding | None:
         try:
-            changes.apply(self._api, change)
+            changes.apply(self._api, change, self._first_node)
         except ApiError as error:
             return self._refusal(change, error)
         show(changes.describe(change))
@@ -183,10 +198,8 @@ class Pass:
         return ""
 
     def _reason_to_wait(self, change: Change, actual: Actual) -> Finding | None:
-        joined, replicas = len(self._nodes), len(self._release.hosts)
-        if _declares_queues(change) and joined < replicas:
-            message = f"{joined} of {replicas} have joined; new queues wait to get all replicas"
-            return _waiting_for_brokers(message, self._release)
+        if _declares_queues(change) and len(self._nodes) < len(self._release.hosts):
+            return _waiting_to_join(self._nodes, self._release)
         if self._topology_waits and admits_clients(change):
             return self._topology_waits
         if other := blocker(change, self._unapplied, actual.objects):
@@ -229,6 +242,14 @@ def _declares_queues(change: Change) -> bool:
 
 def _waiting_for_brokers(message: str, release: Release) -> Finding:
     step = f"See why: {release.kubectl('describe', 'statefulset', release.broker)}"
+    return Finding("error", WAITING, "brokers", message, step)
+
+
+def _waiting_to_join(nodes: list[Node], release: Release) -> Finding:
+    replicas = len(release.hosts)
+    message = f"{len(nodes)} of {replicas} have joined; new queues wait to get all replicas"
+    missing = min(set(range(replicas)) - {ordinal(node.name) for node in nodes})
+    step = f"See why: {release.kubectl('logs', f'{release.broker}-{missing}')}"
     return Finding("error", WAITING, "brokers", message, step)
 
 

@@ -64,6 +64,8 @@ class Settings:
     reconciler_url: str = ""
     checksum: str = ""
     """The SHA-256 of desired.json and release.json in the pod's revision."""
+    tools_folder: Path = Path("/run/tools")
+    """The folder that it shares with the sidecar that has RabbitMQ's tools."""
 
     @classmethod
     def from_environment(cls, environment: Mapping[str, str]) -> Settings:

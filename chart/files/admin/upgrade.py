@@ -29,6 +29,10 @@ ENABLE = "run `rabbitmqctl enable_feature_flag all` in a broker's pod"
 KHEPRI = "khepri_db"
 """The flag of the Khepri store. Enabled in 3.13 it blocks upgrades; 4.3 requires it."""
 PAUSE = 2.0
+WAY_OUT = (
+    "If `helm history` shows the release as pending-rollback, `helm rollback` to the revision "
+    "before that. Then undo your other changes with `helm upgrade`."
+)
 
 
 @dataclass(frozen=True)
@@ -84,8 +88,8 @@ def check_upgrade(settings: Settings, target: Version, timeout: float) -> bool:
     return True
 
 
-def check_rollback(settings: Settings, target: Version | None, replicas: int) -> bool:
-    """Print whether the brokers can go back to a version and number, and return that.
+def check_rollback(settings: Settings, target: Version | None) -> bool:
+    """Print whether the brokers can go back to a version, and return that.
 
     A rollback is often the repair, so it passes unless the harm is proven.
     """
@@ -94,15 +98,14 @@ def check_rollback(settings: Settings, target: Version | None, replicas: int) ->
     except (UnreachableError, ApiError, LoginError) as error:
         show(f"rollback guard: nothing was checked ({error})")
         return True
-    reasons = list(rollback_refusals(cluster, target, replicas))
+    reasons = list(rollback_refusals(cluster, target))
     if not reasons:
-        show("rollback guard: the brokers can be rolled back")
+        show("rollback guard: the version of RabbitMQ allows the rollback")
         return True
     show(
         "rollback guard: rollback refused; the brokers are unchanged",
         *(f"- {reason}" for reason in reasons),
-        "If `helm history` shows the release as pending-rollback, `helm rollback` to the revision "
-        "before that. Then undo your other changes with `helm upgrade`.",
+        WAY_OUT,
     )
     return False
 
@@ -148,16 +151,11 @@ def upgrade_refusals(cluster: Cluster, target: Version) -> Iterator[str]:
     yield from _flags(cluster.flags, running, target)
 
 
-def rollback_refusals(cluster: Cluster, target: Version | None, replicas: int) -> Iterator[str]:
+def rollback_refusals(cluster: Cluster, target: Version | None) -> Iterator[str]:
     """Yield each proof that a rollback would leave the brokers unable to start."""
     newer = [each for each in cluster.versions if target and each.series > target.series]
     if newer:
         yield f"{target} is older than the running {newer[-1]}: RabbitMQ can't be downgraded"
-    if replicas < len(cluster.nodes):
-        yield (
-            f"broker.replicas is {replicas} in that revision, but the cluster has "
-            f"{len(cluster.nodes)} members: queues would lose their replicas or their quorum"
-        )
 
 
 def route(running: Series, target: Series) -> tuple[Series, ...]:

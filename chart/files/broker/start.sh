@@ -6,6 +6,8 @@ shopt -s nullglob
 umask 077
 
 cookie=/run/secrets/rabbitmq/erlang-cookie
+settings=$(dirname "$0")
+source "$settings/join.sh"
 
 # RabbitMQ names its data directory after the node. Under a new name it would silently start empty.
 check_node_name() { # data-folder
@@ -56,4 +58,7 @@ check_node_name "$HOME/mnesia"
 rm -f "$HOME/.erlang.cookie"
 install -m 400 "$cookie" "$HOME/.erlang.cookie"
 reconciler_definitions >"$HOME/reconciler.json"
+# As process 1 we would ignore SIGTERM while we wait.
+trap 'exit 0' TERM
+choose_seed_node
 exec rabbitmq-server

@@ -105,6 +105,12 @@ node's memory.
 {{- $_ := set .facts "memory" (dict "limit" $limit "watermark" $watermark) -}}
 {{- end -}}
 
+{{/* The DNS name of one broker. Usage: dict "root" $ "ordinal" NUMBER */}}
+{{- define "rabbitmq-workers.broker.host" -}}
+{{- $broker := .root.facts.broker -}}
+{{ $broker }}-{{ int .ordinal }}.{{ $broker }}-nodes.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}
+{{- end -}}
+
 {{/* The default node name. Kubernetes expands the variables. Usage: root */}}
 {{- define "rabbitmq-workers.broker.nodeName" -}}
 rabbit@$(POD_NAME).{{ .facts.broker }}-nodes.$(POD_NAMESPACE).svc.{{ .Values.clusterDomain }}

@@ -36,16 +36,7 @@ key: erlang-cookie
 {{- if .tls.enabled }}
 - name: tls
   secret:
-    secretName: {{ quote $.facts.tls.server }}
-    defaultMode: 0440
-    items:
-      {{- $keys := $.facts.tls.keys }}
-      {{- range $path, $key := dict "tls.crt" $keys.certificate "tls.key" $keys.key "ca.crt" $keys.ca }}
-      {{- if $key }}
-      - key: {{ quote $key }}
-        path: {{ $path }}
-      {{- end }}
-      {{- end }}
+    {{- include "rabbitmq-workers.broker.certificateSource" $ | nindent 4 }}
 {{- end }}
 {{- if not .persistence.enabled }}
 - name: data
@@ -59,6 +50,20 @@ key: erlang-cookie
 {{ include "rabbitmq-workers.rendered" (dict "root" $ "value" .) }}
 {{- end }}
 {{- end }}
+{{- end -}}
+
+{{/* The fields of a `secret` volume with the brokers' certificate. Usage: root */}}
+{{- define "rabbitmq-workers.broker.certificateSource" -}}
+secretName: {{ quote .facts.tls.server }}
+defaultMode: 0440
+items:
+  {{- $keys := .facts.tls.keys }}
+  {{- range $path, $key := dict "tls.crt" $keys.certificate "tls.key" $keys.key "ca.crt" $keys.ca }}
+  {{- if $key }}
+  - key: {{ quote $key }}
+    path: {{ $path }}
+  {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/* Claim templates are immutable, so this leaves out commonLabels and version labels. */}}

@@ -4,7 +4,9 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "broker") | nindent 2 }}
-{{ include "rabbitmq-workers.broker.files" . }}
+{{ include "rabbitmq-workers.broker.files" . -}}
+{{- /* Not among the files above, whose checksum would restart the brokers. */}}
+  replicas: {{ int .Values.broker.replicas | quote }}
 {{- end }}
 
 {{- define "rabbitmq-workers.broker.files" -}}
@@ -14,6 +16,8 @@ data:
     [{{ join ", " $plugins }}].
   start.sh: |
     {{- .Files.Get "files/broker/start.sh" | trim | nindent 4 }}
+  join.sh: |
+    {{- .Files.Get "files/broker/join.sh" | trim | nindent 4 }}
   environment.sh: |
     {{- .Files.Get "files/broker/environment.sh" | trim | nindent 4 }}
   inetrc: |
@@ -105,15 +109,16 @@ data:
   20-cluster.conf: |
     cluster_name = {{ .facts.fullname }}
     cluster_formation.peer_discovery_backend = k8s
-    cluster_formation.target_cluster_size_hint = {{ .Values.broker.replicas }}
-    # Add replicas to existing queues when more brokers join.
-    quorum_queue.continuous_membership_reconciliation.enabled = true
-    quorum_queue.continuous_membership_reconciliation.target_group_size = {{ min .Values.broker.replicas 3 }}
+    cluster_formation.k8s.seed_node = $(SEED_NODE)
   30-memory.conf: |
     {{- with .facts.memory.watermark }}
     vm_memory_high_watermark.absolute = {{ . }}
     # Leave enough disk space to write out everything in memory.
     disk_free_limit.absolute = {{ . }}
+    {{- end }}
+    {{- with .facts.memory.limit }}
+    # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
+    raft.wal_max_size_bytes = {{ div (int64 .) 8 | min 536870912 }}
     {{- end }}
   {{- with .Values.broker.extraConfig }}
   90-user.conf: |2

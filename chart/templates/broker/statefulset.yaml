@@ -21,7 +21,8 @@ spec:
     spec:
       {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
       {{- $apart := .podAntiAffinity }}
-      {{- if and (gt (int .replicas) 1) (not .affinity) (ne $apart.preset "none") }}
+      {{- /* Also for one broker: nothing here may depend on their number, or growing would restart them. */}}
+      {{- if and (not .affinity) (ne $apart.preset "none") }}
       {{- $labels := include "rabbitmq-workers.selectorLabels" $scope | fromYaml }}
       {{- $term := dict "topologyKey" $apart.topologyKey "labelSelector" (dict "matchLabels" $labels) }}
       affinity:

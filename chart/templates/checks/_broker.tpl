@@ -175,16 +175,3 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- end }}
 {{- end }}
 {{- end -}}
-
-{{/* Deleted brokers still count as members: remove three of five, and the rest have no majority. */}}
-{{- define "rabbitmq-workers.checks.scaleDown" -}}
-{{- $name := .facts.broker -}}
-{{- $present := int (dig "spec" "replicas" 0 .facts.liveStatefulSet) -}}
-{{- $replicas := int .Values.broker.replicas -}}
-{{- if and (lt $replicas $present) (not .Values.broker.allowScaleDown) }}
-{{- $removed := list -}}
-{{- range $ordinal := untilStep (sub $present 1 | int) (sub $replicas 1 | int) -1 }}{{ $removed = append $removed (printf "%s-%d" $name $ordinal) }}{{ end }}
-{{- $node := printf "rabbit@BROKER.%s-nodes.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain }}
-- broker.replicas is {{ $replicas }}, but there are {{ $present }} brokers: {{ join ", " $removed }} would stop but remain members, so queues could lose their quorum. For each such BROKER in turn, run `kubectl exec --namespace {{ .Release.Namespace }} {{ $name }}-0 -- rabbitmq-queues shrink {{ $node }}`, `kubectl exec --namespace {{ .Release.Namespace }} BROKER -- rabbitmqctl stop_app` and `kubectl exec --namespace {{ .Release.Namespace }} {{ $name }}-0 -- rabbitmqctl forget_cluster_node {{ $node }}`; upgrade with broker.allowScaleDown true; then delete each claim data-BROKER, since a broker cannot rejoin with that data
-{{- end }}
-{{- end -}}

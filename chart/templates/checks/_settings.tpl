@@ -14,7 +14,7 @@ setting are harmful, its pattern includes them.
       "vm_memory_high_watermark(|\\.relative|\\.absolute)" "set broker.memoryWatermark, which is checked against the memory limit"
       "disk_free_limit(|\\.relative)" "the chart's absolute limit takes precedence; use disk_free_limit.absolute"
       "(management\\.)?(load_definitions|definitions\\.[a-z_.]+)" "set broker.definitions"
-      "cluster_formation\\.peer_discovery_backend" "set broker.replicas to form a cluster"
+      "cluster_formation\\.(peer_discovery_backend|k8s\\.seed_node)" "set broker.replicas to form a cluster"
       "management\\.disable_basic_auth\\s*=\\s*true" "the reconciler and KEDA use basic auth"
       "default_user" "set broker.auth.username"
       "default_pass" "set broker.auth.password"

@@ -43,9 +43,6 @@ WARNING: broker.upgradeGuard.enabled is false: an unsupported RabbitMQ upgrade c
 {{- if and .upgradeGuard.enabled (not $.facts.version) }}
 WARNING: broker.upgradeGuard.enabled is true, but upgrades are not guarded: broker.image.tag {{ .image.tag }} has no version number, so set broker.upgradeGuard.version.
 {{- end }}
-{{- if .allowScaleDown }}
-WARNING: broker.allowScaleDown is true: lowering broker.replicas can cost queues their quorum. Turn it off after scaling down.
-{{- end }}
 {{- if gt (int .replicas) 1 }}
 {{- if not .podDisruptionBudget.enabled }}
 WARNING: broker.podDisruptionBudget.enabled is false: draining nodes can stop all brokers at once.

@@ -1,6 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.networkPolicy.enabled .Values.broker.enabled }}
 {{- $toBrokers := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "reconciler" "doctor" "upgrade-guard")) }}
+{{- $withTools := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "reconciler" "upgrade-guard")) }}
 {{- $toReconciler := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "await" "doctor")) }}
 {{- $reconciler := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "reconciler")) }}
 {{- $brokers := include "rabbitmq-workers.networkPolicy.brokers" (dict "root" . "operator" "In") }}
@@ -25,6 +26,33 @@ spec:
         - {{ $toBrokers | indent 10 | trim }}
       ports:
         {{- $management | nindent 8 }}
+---
+# The reconciler and the guards run RabbitMQ's tools, which need epmd and Erlang distribution.
+{{ include "rabbitmq-workers.networkPolicy.head" (dict "root" . "suffix" "tools") }}
+spec:
+  {{- $withTools | nindent 2 }}
+  policyTypes: [Egress]
+  egress:
+    - to:
+        - {{ $brokers | indent 10 | trim }}
+      ports:
+        - protocol: TCP
+          port: 4369
+        - protocol: TCP
+          port: 25672
+---
+{{ include "rabbitmq-workers.networkPolicy.head" (dict "root" . "suffix" "broker-tools") }}
+spec:
+  {{- $brokers | nindent 2 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - {{ $withTools | indent 10 | trim }}
+      ports:
+        - protocol: TCP
+          port: 4369
+        - protocol: TCP
+          port: 25672
 ---
 # Helm's hook and `helm test` ask the reconciler for its status.
 {{ include "rabbitmq-workers.networkPolicy.head" (dict "root" . "suffix" "status") }}

@@ -4,6 +4,7 @@ The pods that run files/admin: the reconciler, the hooks and `helm test`. They t
   command           the arguments of `python3 -m admin`
   env               variables, if any
   files             sources of the projected volume /run/secrets/rabbitmq, as YAML, if any
+  toolsImage        the broker image, for a pod that needs the sidecar of _tools.tpl
   isPreHook         true for a hook that runs before the release's objects are updated, and can't rely on them
 */}}
 
@@ -53,6 +54,11 @@ volumes:
       sources:
         {{- trim . | nindent 8 }}
   {{- end }}
+  {{- if .toolsImage }}
+  {{- include "rabbitmq-workers.tools.volumes" .root | nindent 2 }}
+initContainers:
+  {{- include "rabbitmq-workers.tools.container" (dict "root" .root "image" .toolsImage) | nindent 2 }}
+  {{- end }}
 containers:
   - name: {{ .component }}
     {{- $image := .root.Values.reconciler.image }}
@@ -68,9 +74,13 @@ containers:
       - name: secrets
         mountPath: /run/secrets/rabbitmq
       {{- end }}
+      {{- if .toolsImage }}
+      - name: tools
+        mountPath: /run/tools
+      {{- end }}
 {{- end -}}
 
-{{/* A hook Job. Usage: ADMIN "name" SUFFIX "hook" EVENTS "logs" OUTPUT_LOG_POLICY "deadline" SECONDS */}}
+{{/* A hook Job. Usage: ADMIN "name" SUFFIX "hook" EVENTS "logs" OUTPUT_LOG_POLICY "deadline" SECONDS ["weight" ORDER] */}}
 {{- define "rabbitmq-workers.admin.job" -}}
 {{- $pod := include "rabbitmq-workers.podMetadata" (dict "root" .root "component" .component "values" .root.facts.admin) -}}
 {{- $spec := include "rabbitmq-workers.admin.podSpec" . -}}
@@ -78,6 +88,7 @@ containers:
       "helm.sh/hook" .hook
       "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
       "helm.sh/hook-output-log-policy" .logs -}}
+{{- with .weight }}{{ $_ := set $annotations "helm.sh/hook-weight" . }}{{ end -}}
 {{- $name := include "rabbitmq-workers.hashedName" (dict "root" .root "suffix" .name "content" (print $pod $spec)) -}}
 apiVersion: batch/v1
 kind: Job
@@ -98,7 +109,7 @@ spec:
 
 {{/* The program, as a ConfigMap's data. Usage: root */}}
 {{- define "rabbitmq-workers.admin.code" -}}
-{{- range $path, $text := .Files.Glob "files/admin/*.py" }}
+{{- range $path, $text := .Files.Glob "files/admin/*.{py,sh}" }}
 {{ base $path }}: |
   {{- toString $text | trim | nindent 2 }}
 {{- end }}

@@ -72,7 +72,7 @@ Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
 {{- $broker := .Values.broker -}}
 {{- $hosts := list -}}
 {{- range $ordinal := until (int $broker.replicas) -}}
-{{- $hosts = append $hosts (printf "%s-%d.%s-nodes.%s.svc.%s" $.facts.broker $ordinal $.facts.broker $.Release.Namespace $.Values.clusterDomain) -}}
+{{- $hosts = append $hosts (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" $ordinal)) -}}
 {{- end -}}
 {{- $closedPorts := list -}}
 {{- if and $broker.tls.enabled (not $broker.tls.plainListeners) }}{{ $closedPorts = list 5672 15672 15692 }}{{ end -}}

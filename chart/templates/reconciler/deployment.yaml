@@ -10,6 +10,9 @@
       "command" (list "reconcile")
       "env" (merge $env (dict "CHECKSUM" .facts.state.checksum "RECONCILER_URL" "http://localhost:8080"))
       "files" (include "rabbitmq-workers.reconciler.files" .) -}}
+{{- if gt (int .Values.broker.replicas) 1 -}}
+{{- $_ := set $admin "toolsImage" (include "rabbitmq-workers.broker.image" .) -}}
+{{- end -}}
 {{- $fingerprints := dict "code" (include "rabbitmq-workers.admin.code" .) -}}
 # Makes the broker's users, permissions, queues, bindings and policies match the values.
 apiVersion: apps/v1

@@ -9,36 +9,57 @@
 {{- $guard := dict "root" . "component" "upgrade-guard" "isPreHook" true "files" $files "logs" "hook-failed" "deadline" 300 -}}
 {{- $version := list -}}
 {{- with .facts.version }}{{ $version = list "--version" . }}{{ end -}}
-# Refuses a rollback to an older RabbitMQ or to fewer brokers. Helm runs the hook of the revision that it goes back to,
-# so every revision has one.
+{{- $image := include "rabbitmq-workers.broker.image" . -}}
+{{- $liveImage := include "rabbitmq-workers.guard.liveImage" . -}}
+{{- $replicas := int .Values.broker.replicas -}}
+{{- /* Only for an absolute name is the cluster's DNS sure to say that it doesn't exist. */ -}}
+{{- $firstLeaving := printf "%s." (include "rabbitmq-workers.broker.host" (dict "root" . "ordinal" $replicas)) -}}
+{{- $size := list "--replicas" (toString $replicas) "--first-leaving-host" $firstLeaving -}}
+{{- $service := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain -}}
+{{- $liveManagement := include "rabbitmq-workers.guard.liveManagement" . | fromYaml -}}
+{{- $liveEnv := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" $liveManagement "host" $service) | fromYaml -}}
+# Refuses a rollback to an older RabbitMQ, and shrinks the cluster for one to fewer brokers. Helm runs the hook of the
+# revision that it goes back to, so every revision has one.
 {{ include "rabbitmq-workers.admin.job" (merge (dict
       "name" "rollback-guard"
       "hook" "pre-rollback"
-      "command" (concat (list "check-rollback" "--replicas" (int .Values.broker.replicas | toString)) $version)
+      "command" (concat (list "prepare-rollback") $size $version)
       "env" (include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" .facts.management) | fromYaml)
+      "toolsImage" $image
+      "deadline" 3600
     ) $guard) }}
-{{- if and .Values.broker.upgradeGuard.enabled $version (include "rabbitmq-workers.guard.imageChanges" .) }}
-{{- $management := include "rabbitmq-workers.guard.liveManagement" . | fromYaml }}
-{{- /* A missing Service means no brokers yet. Only for an absolute name is the cluster's DNS sure to say that. */}}
-{{- $host := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain }}
+{{- /* An upgrade that keeps the image may be the repair of broken brokers. */}}
+{{- if and .Values.broker.upgradeGuard.enabled $version (ne $liveImage $image) }}
 ---
 # Checks that the running brokers can be upgraded to the new RabbitMQ version.
 {{ include "rabbitmq-workers.admin.job" (merge (dict
       "name" "upgrade-guard"
       "hook" "pre-upgrade"
       "command" (prepend $version "check-upgrade")
-      "env" (include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" $management "host" $host) | fromYaml)
+      "env" $liveEnv
+    ) $guard) }}
+{{- end }}
+{{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */}}
+{{- if or (not .facts.liveStatefulSet) (gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) $replicas) }}
+---
+# Moves the replicas off the brokers beyond broker.replicas, and removes those from the cluster.
+{{ include "rabbitmq-workers.admin.job" (merge (dict
+      "name" "scale-down"
+      "hook" "pre-upgrade"
+      "weight" "1"
+      "command" (prepend $size "shrink")
+      "env" $liveEnv
+      "toolsImage" ($liveImage | default $image)
+      "deadline" 3600
     ) $guard) }}
 {{- end }}
 {{- end }}
 
-{{/* Prints "true" unless the brokers keep their image: such an upgrade may be the repair of broken ones. Usage: root */}}
-{{- define "rabbitmq-workers.guard.imageChanges" -}}
-{{- $live := "" -}}
+{{/* Prints the image of the running brokers, if there are any. Usage: root */}}
+{{- define "rabbitmq-workers.guard.liveImage" -}}
 {{- range dig "spec" "template" "spec" "containers" list .facts.liveStatefulSet -}}
-{{- if eq .name "broker" }}{{ $live = .image }}{{ end -}}
+{{- if eq .name "broker" }}{{ .image }}{{ end -}}
 {{- end -}}
-{{- if ne $live (include "rabbitmq-workers.broker.image" .) }}true{{ end -}}
 {{- end -}}
 
 {{/* Like `.facts.management`, as YAML, but for the running brokers, which may not have TLS yet. Usage: root */}}

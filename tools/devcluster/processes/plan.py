@@ -73,10 +73,11 @@ def plan(pod: Pod, folder: Path) -> PodPlan:
         )
         return Task(str(body["name"]), container, _probe(body, pod))
 
-    init, tasks = (
-        [task(body) for _, body in each(pod.spec, kind)]
-        for kind in ("initContainers", "containers")
-    )
+    init = []
+    tasks = [task(body) for _, body in each(pod.spec, "containers")]
+    for _, body in each(pod.spec, "initContainers"):
+        is_sidecar = body.get("restartPolicy") == "Always"
+        (tasks if is_sidecar else init).append(task(body))
     return PodPlan(pod.name, pod.component, str(pod.address), init, tasks)
 
 

@@ -1,0 +1,59 @@
+{{/*
+The sidecar that runs RabbitMQ's command-line tools for files/admin/tools.py. It reaches the brokers as they reach each
+other, so it has their image, settings and certificate.
+*/}}
+
+{{/* The container. Usage: dict "root" $ "image" IMAGE */}}
+{{- define "rabbitmq-workers.tools.container" -}}
+- name: tools
+  image: {{ quote .image }}
+  imagePullPolicy: {{ .root.Values.broker.image.pullPolicy }}
+  # A sidecar: it ends with the main container.
+  restartPolicy: Always
+  command: [bash, /code/admin/tools.sh]
+  {{- $env := dict
+        "ERL_MAX_PORTS" "1024"
+        "HOME" "/run/tools"
+        "POD_IPS" (dict "fieldRef" (dict "fieldPath" "status.podIPs"))
+        "RABBITMQ_CONF_ENV_FILE" "/etc/rabbitmq/conf.d/environment.sh"
+        "RABBITMQ_NODENAME" (printf "rabbit@%s" (include "rabbitmq-workers.broker.host" (dict "root" .root "ordinal" 0)))
+        "RABBITMQ_USE_LONGNAME" "true" }}
+  {{- include "rabbitmq-workers.env" (list $env) | nindent 2 }}
+  {{- include "rabbitmq-workers.resourcesAndSecurity" .root.facts.admin | nindent 2 }}
+  volumeMounts:
+    - name: code
+      mountPath: /code/admin
+    - name: secrets
+      mountPath: /run/secrets/rabbitmq
+    - name: tools
+      mountPath: /run/tools
+    - name: config
+      mountPath: /etc/rabbitmq/conf.d
+    {{- if include "rabbitmq-workers.tools.needsCertificate" .root }}
+    - name: tls
+      mountPath: /run/secrets/rabbitmq-tls
+    {{- end }}
+{{- end -}}
+
+{{/* Its volumes. They are optional, because a hook may run before they exist. Usage: root */}}
+{{- define "rabbitmq-workers.tools.volumes" -}}
+# In memory, because it holds the cookie.
+- name: tools
+  emptyDir:
+    medium: Memory
+    sizeLimit: 16Mi
+- name: config
+  configMap:
+    name: {{ .facts.broker }}
+    optional: true
+{{- if include "rabbitmq-workers.tools.needsCertificate" . }}
+- name: tls
+  secret:
+    {{- include "rabbitmq-workers.broker.certificateSource" . | nindent 4 }}
+    optional: true
+{{- end }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.tools.needsCertificate" -}}
+{{- if and .Values.broker.tls.enabled .Values.broker.tls.interNode }}true{{ end -}}
+{{- end -}}

@@ -1,0 +1,60 @@
+"""A plain pika client for a pod: it publishes numbers to a stream, or reads them back.
+
+It uses confirms without `mandatory`, so a broker that lacks the stream would confirm and drop them.
+"""
+
+import os
+import sys
+import time
+from contextlib import suppress
+
+import pika
+from pika.exceptions import AMQPError
+
+STREAM = "numbers"
+PAUSE_S = 0.2
+SILENCE_S = 30
+
+
+def connect() -> pika.BlockingConnection:
+    """Connect through the Service."""
+    return pika.BlockingConnection(pika.URLParameters(os.environ["URL"]))
+
+
+def publish() -> None:
+    """Publish 1, 2, 3 and so on, and print each number once it is confirmed."""
+    number = 1
+    while True:
+        with suppress(AMQPError, OSError), connect() as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            while True:
+                channel.basic_publish("", STREAM, str(number).encode())
+                print(number, flush=True)
+                number += 1
+                time.sleep(PAUSE_S)
+        time.sleep(1)
+
+
+def print_missing(last: int) -> None:
+    """Print the numbers up to `last` that the stream lacks."""
+    missing = set(range(1, last + 1))
+    with connect() as connection:
+        channel = connection.channel()
+        channel.basic_qos(prefetch_count=1000)
+        from_first = {"x-stream-offset": "first"}
+        for method, _, body in channel.consume(
+            STREAM, arguments=from_first, inactivity_timeout=SILENCE_S
+        ):
+            if method is None or body is None or int(body) > last:
+                break
+            missing.discard(int(body))
+            channel.basic_ack(method.delivery_tag)
+    print(sorted(missing))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) > 1:
+        print_missing(int(sys.argv[1]))
+    else:
+        publish()

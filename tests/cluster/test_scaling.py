@@ -1,0 +1,183 @@
+"""One release under traffic that grows, loses a volume and shrinks, and loses no message.
+
+For a longer sequence of sizes: `SIZES="3 5 3 1 3" make test ONLY="tests/cluster/test_scaling.py -s"`.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+import yaml
+
+from chartproof.chart.values import merge
+from devcluster import CHART
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import Watch, name, pod_status
+from tests.cluster.releases import (
+    BROKERS,
+    end,
+    image_of_workers,
+    loses_nothing,
+    namespace_of,
+    sizes,
+    wait_for,
+    worker_image,
+)
+from tests.cluster.visitors import RESTRICTED
+from tests.support.tools import HELM4, KUBECTL
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+
+SIZES = [int(size) for size in os.environ.get("SIZES", "3").split()]
+CLIENT = Path(__file__).with_name("stream_client.py").read_text()
+PATIENT = ("--wait", "--timeout=15m")
+VALUES = {
+    "fullnameOverride": "mq",
+    "audit": True,
+    "broker": {"auth": {"password": "pw"}, "resources": {"requests": {"cpu": "50m"}}},
+    "reconciler": {"timeoutSeconds": 600},
+    "producer": {"rate": 5},
+    "queues": {"numbers": {"type": "stream"}, "plain": {"type": "classic"}},
+}
+
+
+@dataclass(frozen=True)
+class Operator:
+    """Somebody with Helm and kubectl."""
+
+    target: Target
+
+    def run(self, program: Path, *words: str | Path) -> subprocess.CompletedProcess[str]:
+        where = [f"--kubeconfig={self.target.cluster.kubeconfig}", f"-n{self.target.namespace}"]
+        return subprocess.run(
+            [program, *where, *words],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
+
+    def helm(self, action: str, *words: str | Path, succeeds: bool = True) -> str:
+        done = self.run(HELM4.path(), action, self.target.release, *words)
+        assert (done.returncode == 0) == succeeds, done.stdout
+        return done.stdout
+
+    def kubectl(self, *words: str) -> str:
+        done = self.run(KUBECTL.path(), *words)
+        assert done.returncode == 0, done.stdout
+        return done.stdout
+
+    def scale(self, size: int, *, succeeds: bool = True) -> str:
+        values = ("--reuse-values", f"--set=broker.replicas={size}")
+        return self.helm("upgrade", CHART, *values, *PATIENT, succeeds=succeeds)
+
+    def broker_pods(self) -> dict[str, tuple[str, int]]:
+        """Return each broker's uid and number of restarts."""
+        pods = Watch(self.target).pods(BROKERS)
+        return {name(pod): (pod["metadata"]["uid"], pod_status(pod).restarts) for pod in pods}
+
+    def assert_whole(self, size: int) -> None:
+        """Assert that doctor passes, with `size` members and every replica online."""
+        doctor = ("python3", "-m", "admin", "doctor", "--json", "--timeout=240")
+        report = json.loads(
+            self.kubectl("exec", "deploy/mq-reconciler", "-creconciler", "--", *doctor)
+        )
+        assert [len(broker["members"]) for broker in report["brokers"]] == [size] * size
+        online = {queue["name"]: queue["replicas_online"] for queue in report["queues"]}
+        assert (online["test"], online["numbers"], online["plain"]) == (min(size, 3),) * 2 + (1,)
+
+    def last_number(self) -> int:
+        """Return the last number that the stream has confirmed."""
+        return int(self.kubectl("logs", "deploy/mq-producer", "-cnumbers", "--tail=1") or 0)
+
+    @contextmanager
+    def losing_nothing(self, step: str) -> Iterator[None]:
+        """Check the workers' quorum queue and the stream, and print the step's seconds."""
+        with loses_nothing(self.target):
+            started = time.monotonic()
+            yield
+            print(f"{step}: {time.monotonic() - started:.0f} s")
+            last = self.last_number()
+        wait_for(lambda: self.last_number() > last + 1)
+        read = ("python", "-c", CLIENT, str(last))
+        assert self.kubectl("exec", "deploy/mq-producer", "-cnumbers", "--", *read) == "[]\n"
+
+
+@pytest.fixture(scope="module")
+def operator(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Operator]:
+    """Install one broker with a quorum queue, a stream and a classic queue."""
+    client = {
+        "name": "numbers",
+        "image": image_of_workers(cluster),
+        "command": ["python", "-c", CLIENT],
+        "env": [{"name": "URL", "value": "amqp://admin:pw@mq-broker/%2F?heartbeat=20"}],
+        "securityContext": RESTRICTED,
+    }
+    values = tmp_path_factory.mktemp("scaling") / "values.yaml"
+    values.write_text(yaml.safe_dump(merge(VALUES, {"producer": {"extraContainers": [client]}})))
+    operator = Operator(namespace_of(cluster, "scaling"))
+    operator.helm("install", CHART, "-f", worker_image(cluster), "-f", values, *PATIENT)
+    yield operator
+    end(operator.target)
+
+
+def test_scaling_moves_replicas_and_restarts_no_broker_that_stays(operator: Operator) -> None:
+    for size in SIZES:
+        before = operator.broker_pods()
+        with operator.losing_nothing(f"from {len(before)} to {size} brokers"):
+            operator.scale(size)
+        wait_for(lambda size=size: len(operator.broker_pods()) == size)
+        after = operator.broker_pods()
+        assert all(after[pod] == before[pod] for pod in before.keys() & after.keys())
+        operator.assert_whole(size)
+
+
+def test_empty_first_broker_waits_alone_and_rejoins_with_its_replicas(operator: Operator) -> None:
+    watch = Watch(operator.target)
+    with operator.losing_nothing("all brokers stop, and the first loses its volume"):
+        operator.kubectl("scale", "statefulset/mq-broker", "--replicas=0")
+        operator.kubectl("delete", "pods", "--selector", BROKERS, "--grace-period=1")
+        operator.kubectl("delete", "pvc", "data-mq-broker-0")
+        operator.kubectl("scale", "statefulset/mq-broker", "--replicas=1")
+        waits = "this broker is empty, and waits for mq-broker-1 mq-broker-2"
+        wait_for(lambda: waits in operator.run(KUBECTL.path(), "logs", "mq-broker-0").stdout)
+        assert sizes(watch)["broker"] == 0
+        operator.kubectl("scale", "statefulset/mq-broker", "--replicas=3")
+        wait_for(lambda: sizes(watch)["broker"] == 3)
+    operator.assert_whole(3)
+
+
+def test_classic_queue_on_a_leaving_broker_refuses_the_scale_down(operator: Operator) -> None:
+    declare = "channel.queue_declare('stray', durable=True, arguments={'x-queue-type': 'classic'})"
+    on_last_broker(operator, declare)
+    output = operator.scale(1, succeeds=False)
+    on_last_broker(operator, "channel.queue_delete('stray')")
+    assert "scale-down: refused; the brokers are unchanged" in output
+    assert "the classic queue stray lives only on rabbit@mq-broker-2." in output
+    operator.assert_whole(3)
+
+
+def on_last_broker(operator: Operator, statement: str) -> None:
+    """Run a statement with a `channel` to the third broker."""
+    url = "amqp://admin:pw@mq-broker-2.mq-broker-nodes/%2F"
+    program = (
+        f"import pika; channel = pika.BlockingConnection(pika.URLParameters({url!r})).channel()"
+    )
+    operator.kubectl(
+        "exec", "deploy/mq-producer", "-cnumbers", "--", "python", "-c", f"{program}; {statement}"
+    )
+
+
+def test_rollback_to_one_broker_shrinks_the_cluster(operator: Operator) -> None:
+    with operator.losing_nothing("rollback from 3 to 1 broker"):
+        operator.helm("rollback", "1", *PATIENT)
+    operator.assert_whole(1)
