@@ -14,7 +14,7 @@ from devcluster.progress import Progress
 
 
 def download_clients(version: str, progress: Progress) -> None:
-    """Download Helm and the kubectl of a version, unless they are cached. Raises ChartproofError."""
+    """Download Helm and a version of kubectl, unless they are cached. Raises ChartproofError."""
     if HELM.prefix.exists() and kubectl(version).prefix.exists():
         return
     with progress.step("download Helm and kubectl"):
