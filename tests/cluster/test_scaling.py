@@ -1,6 +1,6 @@
 """One release under traffic that grows, loses a volume and shrinks, and loses no message.
 
-For a longer sequence of sizes: `SIZES="3 5 3 1 3" make test ONLY="tests/cluster/test_scaling.py -s"`.
+For a longer run: `SIZES="3 5 3 1 3" make test ONLY="tests/cluster/test_scaling.py -s"`.
 """
 
 from __future__ import annotations
@@ -108,7 +108,7 @@ class Operator:
             print(f"{step}: {time.monotonic() - started:.0f} s")
             last = self.last_number()
         wait_for(lambda: self.last_number() > last + 1)
-        read = ("python", "-c", CLIENT, str(last))
+        read = ("python", "-Wignore", "-c", CLIENT, str(last))
         assert self.kubectl("exec", "deploy/mq-producer", "-cnumbers", "--", *read) == "[]\n"
 
 
@@ -118,7 +118,7 @@ def operator(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> 
     client = {
         "name": "numbers",
         "image": image_of_workers(cluster),
-        "command": ["python", "-c", CLIENT],
+        "command": ["python", "-Wignore", "-c", CLIENT],
         "env": [{"name": "URL", "value": "amqp://admin:pw@mq-broker/%2F?heartbeat=20"}],
         "securityContext": RESTRICTED,
     }
@@ -173,7 +173,14 @@ def on_last_broker(operator: Operator, statement: str) -> None:
         f"import pika; channel = pika.BlockingConnection(pika.URLParameters({url!r})).channel()"
     )
     operator.kubectl(
-        "exec", "deploy/mq-producer", "-cnumbers", "--", "python", "-c", f"{program}; {statement}"
+        "exec",
+        "deploy/mq-producer",
+        "-cnumbers",
+        "--",
+        "python",
+        "-Wignore",
+        "-c",
+        f"{program}; {statement}",
     )
 
 
