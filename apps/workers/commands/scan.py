@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 from collections import Counter
 from collections.abc import Hashable, Iterator
+from functools import cached_property
 from time import monotonic
 
 from pika.channel import Channel
@@ -14,7 +15,7 @@ from workers.amqp.background import BackgroundPublisher
 from workers.amqp.link import Link, Received
 from workers.amqp.properties import VerbatimProperties, forwarded
 from workers.amqp.publisher import Publication
-from workers.amqp.session import LINGER, TICK
+from workers.amqp.session import LINGER
 from workers.headers import COUNTS, DELIVERY_COUNT, ORIGINAL_USER_ID, REPUBLISHED, read_count
 from workers.message import Outgoing
 
@@ -25,6 +26,10 @@ AT_RISK = 2
 """Failed deliveries. Every rejected message has one, and keeping those too would cost memory."""
 RETURN_WITHIN = 3.0
 """Seconds for returned messages to be counted again."""
+RECOUNT_EVERY = 0.02
+"""Seconds."""
+NACKS_AT_ONCE = 8
+"""With over 32 commands pending for a quorum queue, the broker sends the rest in any order."""
 PROGRESS_EVERY = 5.0
 """Seconds."""
 
@@ -41,33 +46,49 @@ class Scan:
 
     It always reads to the end: a quorum queue puts returned messages behind those that an earlier
     pass returned, so stopping halfway would reorder them.
+
+    Pass the queue's `delivery_limit` if it is known: fewer messages are then kept in memory.
     """
 
-    def __init__(self, link: Link, publisher: BackgroundPublisher, queue: str) -> None:
+    def __init__(
+        self,
+        link: Link,
+        publisher: BackgroundPublisher,
+        queue: str,
+        delivery_limit: float | None = None,
+    ) -> None:
         self.queue = queue
         self.link = link
         self._publisher = publisher
-        self.total = self._count_ready()
+        self.total = self.count_ready()
         self.seen = 0
         self.not_returned = 0
         """Messages that were given back but are not in the queue."""
         self.largest_properties = link.session.frame_max - FRAME_OVERHEAD
         self._held: list[list[int]] = []
         """The delivery tags to give back, by batch."""
+        self._batch_size = 0
+        """How many messages the last batch had, including those that were removed."""
         self._at_risk: dict[int, Received] = {}
         """Messages that a delivery limit may drop when they are given back, by tag."""
+        self._delivery_limit = delivery_limit
+        self._logged_at = monotonic()
 
     def batches(self) -> Iterator[list[Received]]:
         """Yield the messages in order, then give them back. Call `remove` between batches."""
-        logged_at = monotonic()
         for batch in self._read(self.total):
-            self.seen += len(batch)
-            self._note_at_risk(batch)
-            yield batch
-            if monotonic() >= logged_at + PROGRESS_EVERY:
-                logged_at = monotonic()
-                logs.event("progress", read=self.seen, total=self.total)
-        self._give_back()
+            if received := [self._note(each) for each in batch]:
+                yield received
+        self.give_back()
+
+    def messages(self) -> Iterator[Received]:
+        """Yield the messages in order, with one in memory at a time. Then call `give_back`."""
+        for batch in self._read(self.total):
+            yield from map(self._note, batch)
+
+    def count_ready(self) -> int:
+        """Return how many messages the queue could deliver now."""
+        return int(self.link.call(Channel.queue_declare, self.queue, passive=True).message_count)
 
     def remove(self, received: Received) -> None:
         """Delete a message of the current batch from the queue."""
@@ -85,23 +106,42 @@ class Scan:
         late = TimeoutError(f"no confirm: {self._publisher.trouble}")
         return [late if each.cancel() else each.exception() for each in futures]
 
-    def _read(self, count: int) -> Iterator[list[Received]]:
-        while count and (batch := list(self.link.receive(self.queue, min(BATCH, count)))):
-            count -= len(batch)
-            self._held.append([each.method.delivery_tag for each in batch])
-            yield batch
+    def _read(self, count: int) -> Iterator[Iterator[Received]]:
+        """Yield batches that arrive as they are iterated. Exhaust each before the next."""
+        while count:
+            tags: list[int] = []
+            self._held.append(tags)
+            yield self._receive(min(BATCH, count), tags)
+            if not self._batch_size:
+                return
+            count -= self._batch_size
 
-    def _count_ready(self) -> int:
-        return int(self.link.call(Channel.queue_declare, self.queue, passive=True).message_count)
+    def _receive(self, count: int, tags: list[int]) -> Iterator[Received]:
+        for each in self.link.receive(self.queue, count):
+            tags.append(each.method.delivery_tag)
+            yield each
+        self._batch_size = len(tags)
 
-    def _note_at_risk(self, batch: list[Received]) -> None:
+    def _note(self, received: Received) -> Received:
+        """Count a message, and keep it if a delivery limit may drop it."""
+        self.seen += 1
+        if read_count(received.properties.headers or {}, DELIVERY_COUNT) >= self._risky_count:
+            self._at_risk[received.method.delivery_tag] = received
+        if monotonic() >= self._logged_at + PROGRESS_EVERY:
+            self._logged_at = monotonic()
+            logs.event("progress", read=self.seen, total=self.total)
+        return received
+
+    @cached_property
+    def _risky_count(self) -> float:
+        """The number of failed deliveries from which a message is at risk."""
+        if self._delivery_limit is not None:
+            return self._delivery_limit
         # Before RabbitMQ 4.3, giving a message back is itself a failed delivery.
-        least = AT_RISK if self.link.session.version >= (4, 3) else 0
-        for each in batch:
-            if read_count(each.properties.headers or {}, DELIVERY_COUNT) >= least:
-                self._at_risk[each.method.delivery_tag] = each
+        return AT_RISK if self.link.session.version >= (4, 3) else 0
 
-    def _give_back(self) -> None:
+    def give_back(self) -> None:
+        """Return the messages that were read and not removed."""
         if not self.seen:
             return
         at_risk = list(self._at_risk.values())
@@ -115,20 +155,29 @@ class Scan:
 
     def _nack_all(self) -> int:
         """Give back what is held, and return how many fewer the queue has than it should."""
-        expected = self._count_ready() + sum(map(len, self._held))
-        for tags in filter(None, self._held):  # One nack for all would mix up the batches.
+        ready = self.count_ready()
+        expected = ready + sum(map(len, self._held))
+        # One nack for all would mix up the batches.
+        for number, tags in enumerate(filter(None, self._held), start=1):
             self.link.channel().basic_nack(tags[-1], multiple=True, requeue=True)
-        deadline = monotonic() + RETURN_WITHIN
+            ready += len(tags)
+            if number % NACKS_AT_ONCE == 0:
+                ready = self._wait_for_ready(ready)
         self.link.sleep(LINGER)
-        while (missing := expected - self._count_ready()) > 0 and monotonic() < deadline:
-            self.link.sleep(TICK)
-        return missing
+        return expected - self._wait_for_ready(expected)
+
+    def _wait_for_ready(self, expected: int) -> int:
+        """Wait a while for the queue to count this many messages, and return its count."""
+        deadline = monotonic() + RETURN_WITHIN
+        while (ready := self.count_ready()) < expected and monotonic() < deadline:
+            self.link.sleep(RECOUNT_EVERY)
+        return ready
 
     def _find_dropped(self, at_risk: list[Received]) -> list[Received]:
         """Read the queue again, and return those that are no longer in it."""
         self._held = []
         present = Counter(
-            fingerprint(it) for batch in self._read(self._count_ready()) for it in batch
+            fingerprint(it) for batch in self._read(self.count_ready()) for it in batch
         )
         self._nack_all()
         dropped = []
