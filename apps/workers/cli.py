@@ -17,7 +17,7 @@ from workers import dedup, handlers, health, logs
 from workers.amqp.background import BackgroundPublisher
 from workers.amqp.properties import keeping_bytes
 from workers.amqp.session import Role, Session
-from workers.commands import check, dead, move
+from workers.commands import check, dead, dump, load, move
 from workers.consume.consumer import Consumer
 from workers.consume.runners import create_runner
 from workers.errors import ConfigError
@@ -167,6 +167,8 @@ def _parser() -> argparse.ArgumentParser:
     check.add_arguments(_command(commands, check.check))
     dead.add_arguments(_command(commands, dead.dead))
     move.add_arguments(_command(commands, move.move))
+    dump.add_arguments(_command(commands, dump.dump))
+    load.add_arguments(_command(commands, load.load))
     return parser
 
 

@@ -30,7 +30,9 @@ def test_help_groups_variables_by_purpose_with_defaults() -> None:
     assert {name for group in variable_groups().values() for name in group} == set(variables())
 
 
-@pytest.mark.parametrize("command", ["produce", "consume", "wait", "check", "dead", "move"])
+@pytest.mark.parametrize(
+    "command", ["produce", "consume", "wait", "check", "dead", "move", "dump", "load"]
+)
 def test_command_help_has_description_and_relevant_variables(command: str) -> None:
     shown = program.run(command, "--help").stdout
     description = shown.split("\n\n", 1)[1]

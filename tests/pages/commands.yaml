@@ -35,6 +35,8 @@ followed:
 
 # Commands that no test runs, and why.
 excused:
+  kubectl exec POD -- workers dump orders - > orders.dump: needs a pod whose user has the management tag; test_dump.py runs it through a pipe
+  kubectl exec -i POD -- workers load - orders < orders.dump: needs that dump; test_dump.py runs it through a pipe
   docker run --detach --rm --publish 127.0.0.1:5672:5672 rabbitmq:4.3: needs Docker and Docker Hub
   docker build --push --tag registry.example.com/rabbitmq-workers:v1 apps: needs Docker and Docker Hub
 
@@ -83,6 +85,8 @@ run:
   workers consume: tests/pages/test_apps_page.py::test_what_is_produced_is_consumed
   workers wait: tests/pages/test_apps_page.py::test_what_is_produced_is_consumed
   workers move: tests/apps/commands/test_move.py::test_all_queues_move_in_order_and_are_counted
+  workers dump orders orders.dump: tests/apps/commands/test_dump.py::test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order
+  workers load orders.dump orders: tests/apps/commands/test_dump.py::test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order
   PYTHONPATH=. MQ_HANDLER=orders:handle workers consume: tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   "workers check orders:handle --body '{}'": tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   helm template demo chart --values release.yaml --set-file consumer.handlerCode=orders.py: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release

@@ -149,6 +149,11 @@ class Link:
         """Run the loop for a while."""
         self.wait(lambda: False, seconds)
 
+    def keep_alive(self) -> None:
+        """Run the loop once. That sends heartbeats, but takes in few deliveries."""
+        self._poll(0.0)
+        self._check()
+
     def close(self) -> None:
         """Close the connection, without waiting long for a broker that doesn't answer."""
         self.session.close(within=0.0 if self.session.blocked else CLOSE_WITHIN)

@@ -4,18 +4,22 @@ from __future__ import annotations
 
 import base64
 import json
+from collections.abc import Mapping
 from contextlib import closing
 from dataclasses import dataclass
 from http.client import HTTPConnection, HTTPException
 from typing import Any
 from urllib.parse import urlsplit
 
-from workers.amqp.address import TlsFiles
+from workers.amqp.address import Host, TlsFiles
 from workers.errors import ConfigError, WorkersError
+from workers.settings import Settings
 
 TIMEOUT = 10.0
 SHAPE = "http://host:15672"
 PORTS = {"http": 15672, "https": 15671}
+DEFAULT_DELIVERY_LIMIT = 20
+"""Of quorum queues, since RabbitMQ 4.0."""
 
 
 class ManagementError(WorkersError):
@@ -76,3 +80,23 @@ class Management:
                 return answer.status, answer.read()
             except (OSError, HTTPException) as error:
                 raise ManagementError(f"{self.url}: {error or type(error).__name__}") from None
+
+
+def management_of(settings: Settings, host: Host, url: str | None) -> Management:
+    """Return the API at `url`, or on the host's default port, with the login of the settings."""
+    broker = settings.broker
+    scheme = "https" if broker.tls else "http"
+    return Management(
+        url or f"{scheme}://{Host(host.name, PORTS[scheme])}",
+        broker.username or "",
+        broker.password or "",
+        settings.tls_files,
+        settings.tls_server_name,
+    )
+
+
+def queue_setting(listed: Mapping[str, Any], name: str) -> list[Any]:
+    """Return the values that a queue's argument and its policy give to a setting."""
+    argument = (listed.get("arguments") or {}).get(f"x-{name}")
+    policy = (listed.get("effective_policy_definition") or {}).get(name)
+    return [value for value in (argument, policy) if value is not None]

@@ -16,12 +16,19 @@ from typing import Any
 from urllib.parse import quote
 
 from workers import logs
-from workers.amqp.address import Host, parse_address
+from workers.amqp.address import parse_address
 from workers.amqp.faults import Fault, Retry
 from workers.amqp.link import Link, LinkError, shared_loop
 from workers.amqp.properties import keeping_bytes
 from workers.commands import terminal
-from workers.commands.management import PORTS, Management, ManagementError, RefusedError
+from workers.commands.management import (
+    DEFAULT_DELIVERY_LIMIT,
+    Management,
+    ManagementError,
+    RefusedError,
+    management_of,
+    queue_setting,
+)
 from workers.commands.transfer import Queue, Transfer
 from workers.errors import ConfigError
 from workers.settings import NO_QUEUE, SECRETS_DIR, Settings, load_settings
@@ -32,8 +39,6 @@ POLL = 0.5
 REFRESH = 5.0
 """Seconds between progress lines and, with --follow, between looks for new queues."""
 COLUMNS = "name,type,exclusive,auto_delete,arguments,effective_policy_definition"
-DEFAULT_DELIVERY_LIMIT = 20
-"""Of quorum queues, since RabbitMQ 4.0."""
 
 
 class Move:
@@ -62,7 +67,7 @@ class Move:
             if transfer.is_circular():
                 sides = f"--from {old.session.broker} and --to {new.session.broker}"
                 raise ConfigError(f"{sides} are one virtual host")
-            api = _management(source, old.host, management)
+            api = management_of(source, old.host, management)
             self._list(api, source.broker.vhost)
             brokers: dict[str, Any] = {"source": old.session.broker, "target": new.session.broker}
             logs.event("connected", **brokers, queues=len(self._listed))
@@ -146,9 +151,8 @@ def _unmovable(listed: Mapping[str, object]) -> str:
 
 def _check_delivery_limit(listed: Mapping[str, Any]) -> None:
     """Warn if a few kills would make the source give up on a batch."""
-    argument = (listed.get("arguments") or {}).get("x-delivery-limit", -1)
-    policy = (listed.get("effective_policy_definition") or {}).get("delivery-limit", -1)
-    if low := [limit for limit in (argument, policy) if limit in range(DEFAULT_DELIVERY_LIMIT)]:
+    limits = queue_setting(listed, "delivery-limit")
+    if low := [limit for limit in limits if limit in range(DEFAULT_DELIVERY_LIMIT)]:
         detail = "each kill counts towards it, and can drop a batch; stop with Ctrl-C or SIGTERM"
         fields = {"queue": listed["name"], "limit": min(low), "detail": detail}
         logs.event("low_delivery_limit", logging.WARNING, **fields)
@@ -157,18 +161,6 @@ def _check_delivery_limit(listed: Mapping[str, Any]) -> None:
 def _warn(queue: Queue, known: str = "") -> None:
     if queue.problem not in ("", known):
         logs.event("skipped", logging.WARNING, queue=queue.name, detail=queue.problem)
-
-
-def _management(settings: Settings, host: Host, url: str | None) -> Management:
-    broker = settings.broker
-    scheme = "https" if broker.tls else "http"
-    return Management(
-        url or f"{scheme}://{Host(host.name, PORTS[scheme])}",
-        broker.username or "",
-        broker.password or "",
-        settings.tls_files,
-        settings.tls_server_name,
-    )
 
 
 def broker_settings(side: str, url: str, environ: Mapping[str, str] = os.environ) -> Settings:
