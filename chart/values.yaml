@@ -195,6 +195,9 @@ broker:
     annotations: {}
     # -- Existing volume claim to use; single broker only
     existingClaim: ""
+    # -- Restore the brokers when installing: for each, in order, a claim's `dataSource`, such as
+    # {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: monday-0}
+    restoreFrom: []
     # What happens to the volume claims.
     retentionPolicy:
       # -- When the release is uninstalled: Retain or Delete

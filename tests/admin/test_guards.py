@@ -1,4 +1,4 @@
-"""`check-upgrade` and `check-rollback`, on a real broker and on the APIs of older releases."""
+"""`check-upgrade` and `prepare-rollback`, on a real broker and on the APIs of older releases."""
 
 from __future__ import annotations
 
@@ -27,14 +27,19 @@ def guard(
     (tmp_path / "erlang-cookie").write_text("cookie")
     monkeypatch.setenv("SECRETS_DIR", str(tmp_path))
     monkeypatch.setenv("ADMINISTRATOR", "guest")
+    monkeypatch.setattr("admin.cli.signal.signal", lambda *_: None)  # This process is pytest's.
 
     def run(url: str, version: str, command: str = "check-upgrade") -> tuple[int, str]:
         monkeypatch.setenv("MANAGEMENT_URL", url)
-        more = "--timeout=0" if command == "check-upgrade" else "--replicas=1"
-        code = main([command, f"--version={version}", more])
+        more = ["--timeout=0"] if command == "check-upgrade" else size("nothing.invalid.")
+        code = main([command, f"--version={version}", *more])
         return code, "".join(capsys.readouterr())
 
     return run
+
+
+def size(first_leaving_host: str) -> list[str]:
+    return ["--replicas=1", f"--first-leaving-host={first_leaving_host}"]
 
 
 def older(
@@ -48,7 +53,7 @@ def older(
 
 
 @pytest.mark.needs("broker")
-@pytest.mark.parametrize("command", ["check-upgrade", "check-rollback"])
+@pytest.mark.parametrize("command", ["check-upgrade", "prepare-rollback"])
 def test_real_broker_allows_same_version_and_refuses_downgrade(
     broker: Broker, guard: Guard, command: str
 ) -> None:
@@ -69,7 +74,7 @@ def test_wrong_password_stops_an_upgrade_but_no_rollback(
     assert code == 1
     assert "refuses the login of chart-reconciler and guest (401)" in output
     assert "s3cret" not in output
-    assert guard(url, "4.3.6", "check-rollback")[0] == 0
+    assert guard(url, "4.3.6", "prepare-rollback")[0] == 0
 
 
 def test_refused_upgrade_lists_every_reason(guard: Guard) -> None:
@@ -84,7 +89,7 @@ def test_refused_upgrade_lists_every_reason(guard: Guard) -> None:
 
 def test_refused_rollback_names_the_way_out(guard: Guard) -> None:
     with serving(older("4.3.6")) as url:
-        assert "pending-rollback, `helm rollback` to" in guard(url, "4.2.0", "check-rollback")[1]
+        assert "pending-rollback, `helm rollback` to" in guard(url, "4.2.0", "prepare-rollback")[1]
 
 
 def test_upgrade_passes_when_the_service_does_not_exist(guard: Guard, tmp_path: Path) -> None:
@@ -99,7 +104,20 @@ def test_unreachable_broker_stops_an_upgrade_but_no_rollback(guard: Guard) -> No
     assert code == 1
     assert "does not answer" in output
     assert "set broker.upgradeGuard.enabled to false" in output
-    assert guard("http://127.0.0.1:1", "4.3.6", "check-rollback")[0] == 0
+    assert guard("http://127.0.0.1:1", "4.3.6", "prepare-rollback")[0] == 0
+
+
+@pytest.mark.usefixtures("guard")
+@pytest.mark.parametrize("command", ["shrink", "prepare-rollback"])
+def test_unreachable_brokers_stop_a_scale_down_if_a_leaving_pod_exists(
+    command: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("MANAGEMENT_URL", "http://127.0.0.1:1")
+    monkeypatch.setattr("admin.shrink.EPMD_PORT", 1)
+    assert main([command, *size("localhost")]) == 1
+    assert (
+        "refused; the brokers are unchanged\n- the brokers don't answer" in capsys.readouterr().out
+    )
 
 
 def test_certificate_is_verified_against_the_ca_and_server_name(

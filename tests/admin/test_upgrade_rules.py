@@ -127,21 +127,20 @@ def test_all_refusal_reasons_are_reported_together() -> None:
 
 
 @pytest.mark.parametrize(
-    ("running", "target", "replicas", "reason"),
+    ("running", "target", "reason"),
     [
-        (["4.3.6"], "4.2.10", 1, "4.2.10 is older than the running 4.3.6"),
-        (["4.2.10", "4.2.10", "4.3.6"], "4.2.10", 3, "can't be downgraded"),
-        (["4.3.6"] * 3, "4.3.6", 1, "the cluster has 3 members"),
+        (["4.3.6"], "4.2.10", "4.2.10 is older than the running 4.3.6"),
+        (["4.2.10", "4.2.10", "4.3.6"], "4.2.10", "can't be downgraded"),
     ],
 )
 def test_rollback_that_would_stop_the_brokers_is_refused(
-    running: list[str], target: str, replicas: int, reason: str
+    running: list[str], target: str, reason: str
 ) -> None:
-    (found,) = rollback_refusals(cluster(*running), Version.parse(target), replicas)
+    (found,) = rollback_refusals(cluster(*running), Version.parse(target))
     assert reason in found
 
 
 @pytest.mark.parametrize("target", [Version((4, 2), 1), Version((4, 3)), None])
 def test_rollback_passes_despite_alarms_flags_and_stopped_brokers(target: Version | None) -> None:
     nodes = [Node("a", version=Version((4, 2), 9), alarms=("disk",)), Node("b", running=False)]
-    assert list(rollback_refusals(Cluster(nodes, (Flag("a", False, True),)), target, 3)) == []
+    assert list(rollback_refusals(Cluster(nodes, (Flag("a", False, True),)), target)) == []

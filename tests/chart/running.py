@@ -101,9 +101,11 @@ class ChartBroker(Broker):
         return status, json.loads(text or "null")
 
     def _prepare(self) -> None:
-        script = self._release.get("ConfigMap", "broker").body["data"]["start.sh"]
+        files = self._release.get("ConfigMap", "broker").body["data"]
         cookie = mounted(self._release, self._others, "broker")["erlang-cookie"]
-        (self._path / "settings/start.sh").write_text(script.replace(MOUNT, SETTINGS))
+        (self._path / "settings/start.sh").write_text(files["start.sh"].replace(MOUNT, SETTINGS))
+        (self._path / "settings/join.sh").write_text(files["join.sh"])
+        (self._path / "settings/replicas").write_text("1")  # It has no peers, whatever the values.
         (self._path / "settings/erlang-cookie").write_text(cookie)
 
     def _configuration(self) -> str:

@@ -85,14 +85,27 @@ def test_a_limit_given_as_a_number_counts_as_bytes(render: Render) -> None:
     assert conf["vm_memory_high_watermark.absolute"] == "2576980377"
 
 
-@pytest.mark.parametrize(("replicas", "group"), [(1, "1"), (3, "3"), (5, "3")])
-def test_brokers_know_how_many_they_are(render: Render, replicas: int, group: str) -> None:
-    release = render({"broker": {"replicas": replicas}})
-    conf = configuration(release)
-    assert conf["cluster_formation.target_cluster_size_hint"] == str(replicas)
-    size = "quorum_queue.continuous_membership_reconciliation.target_group_size"
-    assert conf[size] == group
-    assert release.get("StatefulSet", "broker").body["spec"]["replicas"] == replicas
+@pytest.mark.parametrize("replicas", [3, 5])
+def test_broker_count_reaches_the_pods_without_changing_their_template(
+    render: Render, replicas: int
+) -> None:
+    pinned = {"auth": {"erlangCookie": "cookie"}}
+    one = render({"broker": pinned})
+    more = render({"broker": {"replicas": replicas, **pinned}})
+    before, after = (each.get("StatefulSet", "broker").body["spec"] for each in (one, more))
+    assert after == before | {"replicas": replicas}
+    assert more.get("ConfigMap", "broker").body["data"]["replicas"] == str(replicas)
+
+
+@pytest.mark.parametrize(("limit", "mebibytes"), [("512Mi", 64), ("2Gi", 256), ("7Gi", 512)])
+def test_write_ahead_log_is_an_eighth_of_the_memory_limit_up_to_the_default(
+    render: Render, limit: str, mebibytes: int
+) -> None:
+    resources = {"limits": {"memory": limit}, "requests": {"memory": limit}}
+    conf = configuration(
+        render({"broker": {"resources": resources, "persistence": {"size": "20Gi"}}})
+    )
+    assert conf["raft.wal_max_size_bytes"] == str(mebibytes * 2**20)
 
 
 def test_a_brokers_name_is_the_one_its_headless_service_gives_it(release: Release) -> None:

@@ -54,3 +54,27 @@ def test_claims_of_brokers_that_left_a_running_release_are_no_matter(render: Ren
 
 def test_brokers_without_volumes_have_nothing_to_take_up(render: Render) -> None:
     assert render({"broker": {"persistence": {"enabled": False}}}, left(0, 1, 2)).manifests
+
+
+def restoring(*names: str, replicas: int = 3) -> dict[str, object]:
+    """Return values that restore the brokers from these claims."""
+    sources = [{"kind": "PersistentVolumeClaim", "name": name} for name in names]
+    return {"broker": {"replicas": replicas, "persistence": {"restoreFrom": sources}}}
+
+
+def test_restore_gives_each_broker_a_kept_claim_from_its_own_source(render: Render) -> None:
+    claims = render(restoring("a", "b", "c"), left()).of_kind("PersistentVolumeClaim")
+    sources = {claim.name: claim.body["spec"]["dataSource"]["name"] for claim in claims}
+    assert sources == {f"{CLAIM}-0": "a", f"{CLAIM}-1": "b", f"{CLAIM}-2": "c"}
+    assert {claim.annotations["helm.sh/resource-policy"] for claim in claims} == {"keep"}
+
+
+def test_restore_with_too_few_sources_is_refused(render: Render) -> None:
+    with pytest.raises(ValuesError, match=r"has 2 sources, but broker\.replicas is 3"):
+        render(restoring("a", "b"), left())
+
+
+@pytest.mark.parametrize("is_upgrade", [False, True])
+def test_restore_over_an_existing_claim_is_refused(render: Render, is_upgrade: bool) -> None:
+    with pytest.raises(ValuesError, match=f"not be restored, because the claim {CLAIM}-0 exists"):
+        render(restoring("a", replicas=1), left(0, is_upgrade=is_upgrade))

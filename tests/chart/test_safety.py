@@ -14,7 +14,7 @@ from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import ValuesError
 from tests.admin.pod import mounted, pod_spec, variables
-from tests.chart.pods import container, helm_test_pod, pod_specs
+from tests.chart.pods import container, pod_specs
 
 Render = Callable[..., Release]
 Running = Callable[..., RenderOptions]
@@ -45,7 +45,7 @@ def running(render: Render) -> Callable[..., RenderOptions]:
 def guard(release: Release, hook: str = "pre-upgrade") -> list[dict[str, Any]]:
     """Return the pod of the upgrade guard or of another hook, or nothing."""
     jobs = (job for job in release.of_kind("Job") if job.annotations["helm.sh/hook"] == hook)
-    return [job.body["spec"]["template"]["spec"] for job in jobs]
+    return [job.body["spec"]["template"]["spec"] for job in jobs if "-guard-" in job.name]
 
 
 def command(pod: dict[str, Any], name: str) -> list[str]:
@@ -58,7 +58,8 @@ def test_release_without_workers_has_both_guards_and_a_test(render: Render) -> N
     (upgrade,), (rollback,) = guard(release), guard(release, "pre-rollback")
     version = ["--version", release.chart.metadata["appVersion"]]
     assert command(upgrade, "upgrade-guard")[3:] == ["check-upgrade", *version]
-    assert command(rollback, "upgrade-guard")[3:] == ["check-rollback", "--replicas", "1", *version]
+    assert command(rollback, "upgrade-guard")[3:6] == ["prepare-rollback", "--replicas", "1"]
+    assert command(rollback, "upgrade-guard")[-2:] == version
     service = release.get("Service", "broker").name
     assert (
         variables(upgrade)["MANAGEMENT_URL"] == f"http://{service}.default.svc.cluster.local.:15672"
@@ -70,7 +71,7 @@ def test_release_without_workers_has_both_guards_and_a_test(render: Render) -> N
 def test_guards_need_no_object_that_the_upgrade_creates(release: Release) -> None:
     hooks = {each.name for each in release.of_kind("ConfigMap") if each.is_hook}
     for pod in (*guard(release), *guard(release, "pre-rollback")):
-        code, secrets = pod["volumes"]
+        code, secrets, *_ = pod["volumes"]
         assert pod["serviceAccountName"] == "default"
         assert code["configMap"]["name"] in hooks
         assert all(source["secret"]["optional"] for source in secrets["projected"]["sources"])
@@ -163,57 +164,22 @@ def test_brokers_that_are_being_deleted_are_not_taken_over(
     assert "is still being deleted" in str(fault.value)
 
 
-@pytest.mark.parametrize(("present", "wanted"), [(3, 1), (5, 3)])
-def test_brokers_are_not_taken_away_by_an_upgrade(
-    render: Render, running: Running, present: int, wanted: int
-) -> None:
-    with pytest.raises(ValuesError) as fault:
-        render({"broker": {"replicas": wanted}}, options=running(present))
-    said = str(fault.value)
-    assert f"broker.replicas is {wanted}, but there are {present} brokers" in said
-    named = re.findall(r"-broker-(\d)", said.partition(" would stop")[0])
-    assert named == [str(ordinal) for ordinal in range(present - 1, wanted - 1, -1)]
-    assert said.count("`kubectl exec --namespace default ") == 3
-    for way_out in ("rabbitmq-queues shrink", "forget_cluster_node", "broker.allowScaleDown"):
-        assert way_out in said
-
-
 @pytest.mark.parametrize(
-    ("broker", "present"),
-    [
-        ({"replicas": 1, "allowScaleDown": True}, 3),
-        ({"replicas": 3}, 3),
-        ({"replicas": 5}, 3),
-        ({"replicas": 1}, 0),
-    ],
-    ids=str,
+    ("present", "wanted", "shrinks"), [(3, 1, True), (5, 3, True), (3, 3, False), (3, 5, False)]
 )
-def test_brokers_may_stay_grow_and_go_where_it_is_allowed(
-    render: Render, running: Running, broker: dict[str, Any], present: int
+def test_scale_down_hook_is_rendered_only_for_fewer_brokers(
+    render: Render, running: Running, present: int, wanted: int, shrinks: bool
 ) -> None:
-    release = render({"broker": broker}, options=running(present))
-    assert release.get("StatefulSet", "broker").body["spec"]["replicas"] == broker["replicas"]
+    release = render({"broker": {"replicas": wanted}}, options=running(present))
+    assert bool(scale_down(release)) is shrinks
 
 
-def helm_test(release: Release) -> dict[str, Any]:
-    pod: dict[str, Any] = helm_test_pod(release).body["spec"]
-    return pod
+def test_scale_down_hook_is_always_rendered_without_a_cluster(release: Release) -> None:
+    (pod,) = scale_down(release)
+    assert command(pod, "upgrade-guard")[3:6] == ["shrink", "--replicas", "1"]
+    assert [each["name"] for each in pod["initContainers"]] == ["tools"]
 
 
-def test_no_probe_kills_a_busy_broker(release: Release) -> None:
-    pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
-    broker = container(pod, "broker")
-    assert "livenessProbe" not in broker
-    assert {"startupProbe", "readinessProbe"} <= broker.keys()
-
-
-def test_nobody_is_let_in_without_a_name_and_a_password(release: Release) -> None:
-    conf = "\n".join(release.get("ConfigMap", "broker").body["data"].values())
-    assert "anonymous_login_user = none" in conf
-    assert re.findall(r"^auth_mechanisms\.\d = (\w+)$", conf, re.MULTILINE) == ["PLAIN", "AMQPLAIN"]
-
-
-def test_helm_tests_pod_is_none_of_those_that_spread(render: Render) -> None:
-    spread = [{"topologyKey": "zone", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}]
-    release = render({"producer": {"topologySpreadConstraints": spread}})
-    assert "topologySpreadConstraints" not in helm_test(release)
+def scale_down(release: Release) -> list[dict[str, Any]]:
+    jobs = (job for job in release.of_kind("Job") if "-scale-down-" in job.name)
+    return [job.body["spec"]["template"]["spec"] for job in jobs]

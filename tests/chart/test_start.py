@@ -13,19 +13,28 @@ from chartproof.release import Release
 
 
 @pytest.fixture
-def script(release: Release) -> str:
-    text: str = release.get("ConfigMap", "broker").body["data"]["start.sh"]
-    return text
+def script(release: Release, tmp_path: Path) -> Path:
+    """Write the broker's files, which take the cookie from `tmp_path`, and return start.sh."""
+    (tmp_path / "conf.d").mkdir()
+    for name, text in release.get("ConfigMap", "broker").body["data"].items():
+        (tmp_path / "conf.d" / name).write_text(
+            text.replace("/run/secrets/rabbitmq", str(tmp_path))
+        )
+    return tmp_path / "conf.d/start.sh"
 
 
-def test_each_start_writes_a_cookie_for_its_owner_alone(script: str, tmp_path: Path) -> None:
+def test_each_start_writes_a_cookie_for_its_owner_alone(script: Path, tmp_path: Path) -> None:
     (tmp_path / "rabbitmq-server").symlink_to("/bin/true")
     cookie = tmp_path / ".erlang.cookie"
     for text in ("first", "second"):
         (tmp_path / "erlang-cookie").write_text(text)
         subprocess.run(
-            ["bash", "-c", script.replace("/run/secrets/rabbitmq", str(tmp_path))],
-            env={"HOME": str(tmp_path), "PATH": f"{tmp_path}:{os.environ['PATH']}"},
+            ["bash", script],
+            env={
+                "HOME": str(tmp_path),
+                "RABBITMQ_NODENAME": "rabbit@a",
+                "PATH": f"{tmp_path}:{os.environ['PATH']}",
+            },
             check=True,
         )
         assert (cookie.read_text(), cookie.stat().st_mode & 0o777) == (text, 0o400)
@@ -33,14 +42,77 @@ def test_each_start_writes_a_cookie_for_its_owner_alone(script: str, tmp_path: P
 
 
 def test_a_broker_does_not_begin_anew_beside_the_messages_of_another_node(
-    script: str, tmp_path: Path
+    script: Path, tmp_path: Path
 ) -> None:
     old = "rabbit@demo-broker-0.demo-broker-nodes.shop.svc.cluster.local"
     (tmp_path / "mnesia" / old).mkdir(parents=True)
-    run = partial(subprocess.run, ["bash", "-c", script], capture_output=True, text=True)
+    run = partial(subprocess.run, ["bash", str(script)], capture_output=True, text=True)
     refused = run(env={"HOME": str(tmp_path), "RABBITMQ_NODENAME": "rabbit@other"})
     assert refused.returncode == 1
     assert f"set broker.env.RABBITMQ_NODENAME to {old}" in refused.stderr
     assert f"hostnames: [{old.removeprefix('rabbit@')}]" in refused.stderr
     taken_up = run(env={"HOME": str(tmp_path), "RABBITMQ_NODENAME": old})
     assert "messages" not in taken_up.stderr
+
+
+def seed_of(script: Path, ordinal: int, states: str, *, has_data: bool = False) -> str:
+    """Run join.sh's decision, and return the last line: the seed's pod, or what it waits for.
+
+    `states` has a letter for each broker: empty, running or silent. Cluster tests ask real peers.
+    """
+    home = script.parents[1]
+    (script.parent / "replicas").write_text(str(len(states)))
+    node = f"rabbit@mq-{ordinal}.mq-nodes"
+    if has_data:
+        (home / "mnesia" / node / "msg_stores/vhosts/a").mkdir(parents=True)
+    program = f"""
+        set -euo pipefail; shopt -s nullglob
+        settings={script.parent} states={states}
+        source $settings/join.sh
+        announce_empty() {{ :; }}
+        sleep() {{ exit; }}
+        peer_state() {{
+          local -A words=([e]=empty [r]=running [s]=silent)
+          echo "${{words[${{states:${{1//[^0-9]/}}:1}}]}}"
+        }}
+        choose_seed_node
+        echo "${{SEED_NODE%%.*}}"
+    """
+    environment = {"HOME": str(home), "POD_NAME": f"mq-{ordinal}", "RABBITMQ_NODENAME": node}
+    output = subprocess.check_output(["bash", "-c", program], env=environment, text=True)
+    return output.splitlines()[-1]
+
+
+@pytest.mark.parametrize(
+    ("ordinal", "states", "outcome"),
+    [
+        (0, "e", "rabbit@mq-0"),
+        (0, "eee", "rabbit@mq-0"),
+        (0, "ees", "waits for mq-2, which may have the cluster's data"),
+        (0, "ess", "waits for mq-1 mq-2,"),
+        (0, "ers", "waits for mq-2,"),
+        (0, "err", "rabbit@mq-1"),
+        (0, "eer", "rabbit@mq-2"),
+        (1, "eee", "waits for mq-0 to found the cluster"),
+        (1, "ree", "rabbit@mq-0"),
+        (1, "res", "waits for mq-2,"),
+        (2, "srerr", "rabbit@mq-1"),
+        (2, "srers", "waits for mq-0 mq-4,"),
+    ],
+)
+def test_empty_broker_starts_only_with_all_peers_or_a_majority_with_data(
+    script: Path, ordinal: int, states: str, outcome: str
+) -> None:
+    assert outcome in seed_of(script, ordinal, states)
+
+
+@pytest.mark.parametrize(("ordinal", "seed"), [(0, "rabbit@mq-1"), (2, "rabbit@mq-0")])
+def test_broker_with_data_waits_for_nobody_and_is_never_its_own_seed(
+    script: Path, ordinal: int, seed: str
+) -> None:
+    assert seed_of(script, ordinal, "sss", has_data=True) == seed
+
+
+def test_removed_broker_does_not_rejoin_when_its_container_restarts(script: Path) -> None:
+    (script.parents[1] / "removed").touch()
+    assert seed_of(script, 2, "rre").endswith("let it rejoin with: kubectl delete pod mq-2")

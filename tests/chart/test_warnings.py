@@ -45,7 +45,10 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
         ),
         (["broker.upgradeGuard.enabled=false"], "broker.upgradeGuard.enabled is false"),
         (["broker.image.tag=nightly"], "upgrades are not guarded"),
-        (["broker.allowScaleDown=true"], "broker.allowScaleDown is true"),
+        (
+            ["broker.persistence.restoreFrom[0].kind=A,broker.persistence.restoreFrom[0].name=a"],
+            "restoreFrom is set",
+        ),
         (
             ["broker.podDisruptionBudget.enabled=false"],
             "broker.podDisruptionBudget.enabled is false",

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import time
 from collections.abc import Iterator
@@ -21,6 +22,7 @@ from chartproof.chart.values import merge
 from devcluster import CHART
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
+from devcluster.node.volumes import SELECTED_NODE
 from devcluster.watch import Watch, name, pod_status
 from tests.cluster.releases import (
     BROKERS,
@@ -43,7 +45,11 @@ PATIENT = ("--wait", "--timeout=15m")
 VALUES = {
     "fullnameOverride": "mq",
     "audit": True,
-    "broker": {"auth": {"password": "pw"}, "resources": {"requests": {"cpu": "50m"}}},
+    "broker": {
+        "auth": {"password": "pw"},
+        # The limit of profiles/dev.yaml.
+        "resources": {"requests": {"cpu": "50m", "memory": "512Mi"}, "limits": {"memory": "512Mi"}},
+    },
     "reconciler": {"timeoutSeconds": 600},
     "producer": {"rate": 5},
     "queues": {"numbers": {"type": "stream"}, "plain": {"type": "classic"}},
@@ -88,12 +94,10 @@ class Operator:
     def assert_whole(self, size: int) -> None:
         """Assert that doctor passes, with `size` members and every replica online."""
         doctor = ("python3", "-m", "admin", "doctor", "--json", "--timeout=240")
-        report = json.loads(
-            self.kubectl("exec", "deploy/mq-reconciler", "-creconciler", "--", *doctor)
-        )
+        report = json.loads(self.kubectl("exec", "deploy/mq-reconciler", "--", *doctor))
         assert [len(broker["members"]) for broker in report["brokers"]] == [size] * size
         online = {queue["name"]: queue["replicas_online"] for queue in report["queues"]}
-        assert (online["test"], online["numbers"], online["plain"]) == (min(size, 3),) * 2 + (1,)
+        assert (online["test"], online["numbers"], online["plain"]) == (min(size, 3), size, 1)
 
     def last_number(self) -> int:
         """Return the last number that the stream has confirmed."""
@@ -188,3 +192,63 @@ def test_rollback_to_one_broker_shrinks_the_cluster(operator: Operator) -> None:
     with operator.losing_nothing("rollback from 3 to 1 broker"):
         operator.helm("rollback", "1", *PATIENT)
     operator.assert_whole(1)
+
+
+FLOOD = """
+import os, pika
+from pika.exceptions import ConnectionBlockedTimeout
+parameters = pika.URLParameters(os.environ["URL"] + "&blocked_connection_timeout=3")
+channel = pika.BlockingConnection(parameters).channel()
+channel.queue_declare("flood", durable=True, arguments={"x-queue-type": "quorum"})
+channel.confirm_delivery()
+confirmed = 0
+try:
+    while confirmed < 1900:  # 475 MiB, nearly the memory limit
+        channel.basic_publish("", "flood", os.urandom(256 * 1024))
+        confirmed += 1
+except ConnectionBlockedTimeout:
+    pass
+print(confirmed)
+"""
+
+
+def test_broker_with_a_large_backlog_is_restored_from_a_cloned_claim_under_its_memory_limit(
+    operator: Operator, tmp_path: Path
+) -> None:
+    flood = ("python", "-Wignore", "-c", FLOOD)
+    confirmed = int(operator.kubectl("exec", "deploy/mq-producer", "-cnumbers", "--", *flood))
+    values = yaml.safe_load(
+        operator.run(HELM4.path(), "get", "values", operator.target.release, "-oyaml").stdout
+    )
+    operator.helm("uninstall", "--cascade=foreground")
+    operator.kubectl("wait", "--for=delete", "statefulset/mq-broker", "--timeout=10m")
+    clone(operator, "data-mq-broker-0", "backup-0", tmp_path)
+    operator.kubectl("delete", "pvc", "--selector=app.kubernetes.io/component=broker")
+
+    source = {"kind": "PersistentVolumeClaim", "name": "backup-0"}
+    restore = {"broker": {"persistence": {"restoreFrom": [source]}}}
+    (tmp_path / "values.yaml").write_text(yaml.safe_dump(merge(values, restore)))
+    operator.helm("install", CHART, "-f", tmp_path / "values.yaml", *PATIENT)
+
+    assert [restarts for _, restarts in operator.broker_pods().values()] == [0]
+    depths = operator.kubectl("exec", "mq-broker-0", "--", "rabbitmqctl", "list_queues", "--quiet")
+    (depth,) = re.findall(r"^flood\t(\d+)$", depths, re.MULTILINE)
+    assert 0 < confirmed <= int(depth)
+
+
+def clone(operator: Operator, source: str, name: str, folder: Path) -> None:
+    """Clone a claim, and wait until the copy is bound."""
+    claim = {
+        "apiVersion": "v1",
+        "kind": "PersistentVolumeClaim",
+        # No pod will use it, so name the node that the scheduler would.
+        "metadata": {"name": name, "annotations": {SELECTED_NODE: "node1"}},
+        "spec": {
+            "accessModes": ["ReadWriteOnce"],
+            "resources": {"requests": {"storage": "8Gi"}},
+            "dataSource": {"kind": "PersistentVolumeClaim", "name": source},
+        },
+    }
+    (folder / "claim.yaml").write_text(yaml.safe_dump(claim))
+    operator.kubectl("apply", f"--filename={folder / 'claim.yaml'}")
+    operator.kubectl("wait", "--for=jsonpath={.status.phase}=Bound", f"pvc/{name}", "--timeout=5m")

@@ -26,22 +26,26 @@ class Growth:
 
     def advance(self, api: Management, nodes: Sequence[Node]) -> list[Finding]:
         """Add the missing replicas, and return what is still under way. Raises AdminError."""
-        running = [node.name for node in nodes if node.running]
-        if len(running) < 2:
+        if len(nodes) == 1:
             return []
         placements = read_placements(api)
         # In this order: a shrink announces itself before it removes a replica.
         if is_shrinking(api):
             return []
+        running = [node.name for node in nodes if node.running]
         replicas = Replicas(api, self._tools_folder, running[0])
-        findings = list(self._add(replicas, placements, running))
+        findings = list(self._add(replicas, placements, nodes))
         self._catching_up &= {queue.key for queue in placements}
         return [*findings, *self._follow(replicas, placements)]
 
     def _add(
-        self, replicas: Replicas, placements: Sequence[Placement], running: Sequence[str]
+        self, replicas: Replicas, placements: Sequence[Placement], nodes: Sequence[Node]
     ) -> Iterator[Finding]:
-        for queue, node in missing_replicas(placements, running):
+        is_running = {node.name: node.running for node in nodes}
+        for queue, node in missing_replicas(placements, is_running.keys()):
+            if not is_running[node]:
+                yield _waiting(queue, f"it has no replica on {node} yet, which is not running")
+                continue
             try:
                 replicas.add(queue, node)
             except (ApiError, ToolError) as error:

@@ -13,8 +13,7 @@ from admin.management import Management, path
 from admin.tools import run_tool
 
 USUAL_REPLICAS = 3
-SIZE_ARGUMENTS = ("x-quorum-initial-group-size", "x-initial-cluster-size")
-"""The arguments by which a quorum queue or a stream asks for another number of replicas."""
+MOST_BROKERS = 9
 
 
 @dataclass(frozen=True)
@@ -43,15 +42,27 @@ def read_placements(api: Management) -> list[Placement]:
 
 def _placement(row: Body) -> Placement:
     nodes = tuple(row.get("members") or filter(None, [row.get("node")]))
-    sizes = (row["arguments"].get(name) for name in SIZE_ARGUMENTS)
     return Placement(
         Key("queue", row["vhost"], row["name"]),
         row["type"],
         nodes,
         is_whole=row.get("state") not in ("down", "minority")
         and len(row.get("online", nodes)) == len(nodes),
-        wanted=next(filter(None, sizes), USUAL_REPLICAS),
+        wanted=_wanted_replicas(row),
     )
+
+
+def _wanted_replicas(row: Body) -> int:
+    """Return as many as RabbitMQ would give a new queue.
+
+    By default a stream is on every broker: an AMQP client can read it only where it has a replica.
+    """
+    arguments = row["arguments"]
+    if row["type"] != "stream":
+        return int(arguments.get("x-quorum-initial-group-size", USUAL_REPLICAS))
+    policy = row.get("effective_policy_definition") or {}
+    size = policy.get("initial-cluster-size") or arguments.get("x-initial-cluster-size")
+    return int(size or MOST_BROKERS)
 
 
 def missing_replicas(

@@ -19,7 +19,7 @@ from admin.cluster import Node, read_nodes
 from admin.errors import AdminError, ApiError, LoginError, ToolError, UnreachableError
 from admin.findings import show
 from admin.management import Management, log_in, path
-from admin.replicas import Placement, Replicas, missing_replicas, read_placements
+from admin.replicas import MOST_BROKERS, Placement, Replicas, missing_replicas, read_placements
 from admin.settings import Settings
 from admin.tools import run_tool
 
@@ -29,7 +29,6 @@ LEASE_SECONDS = 180
 STEP_TIMEOUT = 120.0
 """Seconds for which a step that fails is tried again."""
 PAUSE = 1.0
-MOST_BROKERS = 9
 EPMD_PORT = 4369
 ORDINAL = re.compile(r"(?<=-)\d+(?=\.)")
 """The number in a broker's host name, such as demo-broker-2.demo-broker-nodes."""

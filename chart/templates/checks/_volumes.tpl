@@ -163,9 +163,33 @@ wait forever for their former peers. Needs access to the cluster.
 {{- end -}}
 {{- end -}}
 {{- with $left }}
-- broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the {{ if gt (len .) 1 }}claims{{ else }}claim{{ end }} {{ join ", " . }}: a smaller cluster cannot start. Set broker.replicas to {{ add $replicas (len .) }}, or run `kubectl delete pvc --namespace {{ $.Release.Namespace }} {{ join " " . }}`. If you don't need the old messages, delete the other claims of {{ $.facts.broker }} too
+- broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the {{ if gt (len .) 1 }}claims{{ else }}claim{{ end }} {{ join ", " . }}: unless it was scaled down first, a smaller cluster cannot start. Set broker.replicas to {{ add $replicas (len .) }}, or run `kubectl delete pvc --namespace {{ $.Release.Namespace }} {{ join " " . }}`. If you don't need the old messages, delete the other claims of {{ $.facts.broker }} too
 {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* A restore that can't take place must not look like one that did. */}}
+{{- define "rabbitmq-workers.checks.restore" -}}
+{{- $persistence := .Values.broker.persistence -}}
+{{- $replicas := int .Values.broker.replicas -}}
+{{- with $persistence.restoreFrom }}
+{{- if or (not $persistence.enabled) $persistence.existingClaim }}
+- broker.persistence.restoreFrom is set, but the chart creates no claims: enable broker.persistence, and remove its existingClaim
+{{- end }}
+{{- if and $.Release.IsInstall (ne (len .) $replicas) }}
+- broker.persistence.restoreFrom has {{ len . }} sources, but broker.replicas is {{ $replicas }}: restore as many brokers as the backup has, and scale afterwards
+{{- end }}
+{{- range $ordinal, $source := . }}
+{{- $name := printf "data-%s-%d" $.facts.broker $ordinal }}
+{{- $claim := include "rabbitmq-workers.lookup.claim" (dict "root" $ "name" $name) | fromJson }}
+{{- if and (eq $source.kind "VolumeSnapshot") (not $source.apiGroup) }}
+- broker.persistence.restoreFrom[{{ $ordinal }}] is a VolumeSnapshot without apiGroup: set it to snapshot.storage.k8s.io
+{{- end }}
+{{- if and $claim (or $.Release.IsInstall (ne (dig "spec" "dataSource" "name" "" $claim) $source.name)) }}
+- broker.persistence.restoreFrom[{{ $ordinal }}] would not be restored, because the claim {{ $name }} exists. To keep that, remove restoreFrom. To replace it, uninstall the release and delete the claim first
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end -}}
 
 {{/*

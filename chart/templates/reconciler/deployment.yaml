@@ -12,6 +12,8 @@
       "files" (include "rabbitmq-workers.reconciler.files" .) -}}
 {{- if gt (int .Values.broker.replicas) 1 -}}
 {{- $_ := set $admin "toolsImage" (include "rabbitmq-workers.broker.image" .) -}}
+{{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
+{{- $_ := set $scope "values" (merge (dict "podAnnotations" $annotations) .facts.admin) -}}
 {{- end -}}
 {{- $fingerprints := dict "code" (include "rabbitmq-workers.admin.code" .) -}}
 # Makes the broker's users, permissions, queues, bindings and policies match the values.

@@ -1,4 +1,4 @@
-"""The volume provisioner: a folder for each claim, removed after the claim.
+"""The volume provisioner: a folder per claim, removed with the claim. It can clone claims.
 
 The volumes are `local` ones, because those honor a pod's fsGroup, and `hostPath` ones don't.
 """
@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from chartproof.errors import ChartproofError
+from chartproof.shell import run
 from devcluster.cache import remove
 from devcluster.node.api import Api
 from devcluster.node.files import VOLUMES
@@ -30,7 +31,10 @@ def reconcile(api: Api, folder: Path) -> None:
     volumes = {volume["metadata"]["name"]: volume for volume in api.get(ALL_VOLUMES)["items"]}
     for claim in api.get("/api/v1/persistentvolumeclaims")["items"]:
         if needs_volume(claim) and volume_name(claim) not in volumes:
-            _provision(api, claim, folder)
+            try:
+                _provision(api, claim, folder)
+            except ChartproofError as error:  # One claim must not hold up the others.
+                sys.stderr.write(f"volumes: {claim['metadata']['name']}: {error}\n")
     for name, volume in volumes.items():
         if is_released(volume):
             remove(folder / name)
@@ -62,6 +66,10 @@ def volume_name(claim: Object) -> str:
 def _provision(api: Api, claim: Object, folder: Path) -> None:
     name, metadata, spec = volume_name(claim), claim["metadata"], claim["spec"]
     storage_class = api.get(f"/apis/storage.k8s.io/v1/storageclasses/{spec['storageClassName']}")
+    if source := spec.get("dataSource"):
+        claims = f"/api/v1/namespaces/{metadata['namespace']}/persistentvolumeclaims"
+        original = folder / volume_name(api.get(f"{claims}/{source['name']}"))
+        run(["cp", "--archive", "--no-target-directory", original, folder / name])
     (folder / name).mkdir(exist_ok=True)
     (folder / name).chmod(0o777)  # Pods without fsGroup need to write too.
     on_selected_node = {

@@ -1,0 +1,103 @@
+"""Which replicas are added, what refuses a scale-down, and the sidecar that runs the tools."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from admin import tools
+from admin.cluster import Node
+from admin.definitions import Key
+from admin.errors import ToolError
+from admin.replicas import Placement, missing_replicas
+from admin.shrink import ordinal, refusals
+from admin.tools import run_tool
+
+
+def queue(nodes: str, kind: str = "quorum", name: str = "q") -> Placement:
+    """Return a queue with a replica on the node of each letter."""
+    return Placement(Key("queue", "/", name), kind, tuple(nodes))
+
+
+@pytest.mark.parametrize(
+    ("placement", "nodes", "ignored", "added"),
+    [
+        (queue("a"), "abc", "", "bc"),
+        (queue("a"), "abcde", "", "bc"),
+        (replace(queue("abc", "stream"), wanted=9), "abcde", "", "de"),
+        (queue("abc"), "abcde", "", ""),
+        (queue("a", "classic"), "abc", "", ""),
+        (replace(queue("a"), wanted=1), "abc", "", ""),
+        (queue("ade"), "abc", "de", "bc"),
+        (queue("cde"), "a", "bcde", "a"),
+    ],
+)
+def test_queue_gets_its_wanted_replicas_on_nodes_that_have_none(
+    placement: Placement, nodes: str, ignored: str, added: str
+) -> None:
+    assert "".join(node for _, node in missing_replicas([placement], nodes, ignored)) == added
+
+
+def test_new_replicas_go_to_the_least_loaded_nodes() -> None:
+    queues = [queue("a", name="one"), queue("a", name="two")]
+    assert [node for _, node in missing_replicas(queues, "abcde")] == list("bcde")
+
+
+@pytest.mark.parametrize(
+    ("down", "placement", "reason"),
+    [
+        ("b", queue("abc"), "not running: b"),
+        ("", replace(queue("abc"), is_whole=False), "the queue q lacks a replica or its leader"),
+        ("", queue("c", "classic"), "the classic queue q lives only on c"),
+        ("", queue("a", "classic"), ""),
+        ("", queue("c", "stream"), ""),
+    ],
+)
+def test_scale_down_is_refused_only_if_it_could_lose_messages(
+    down: str, placement: Placement, reason: str
+) -> None:
+    nodes = [Node(name, running=name != down) for name in "abc"]
+    found = [text.partition(".")[0] for text in refusals(nodes, [placement], ["b", "c"])]
+    assert found == ([reason] if reason else [])
+
+
+@pytest.mark.parametrize(
+    ("node", "number"),
+    [("rabbit@v-1-broker-2.v-1-broker-nodes.team-7.svc", 2), ("rabbit@localhost", 0)],
+)
+def test_ordinal_is_the_number_of_the_pod(node: str, number: int) -> None:
+    assert ordinal(node) == number
+
+
+@pytest.fixture
+def sidecar(tmp_path: Path) -> Iterator[Path]:
+    """Run tools.sh with a tool that prints its arguments and the cookie, and return its home."""
+    (tmp_path / "erlang-cookie").write_text("cookie")
+    tool = tmp_path / "tool"
+    tool.write_text('#!/bin/sh\nprintf "%s|" "$@"; cat ~/.erlang.cookie; [ "$4" != fail ]\n')
+    tool.chmod(0o755)
+    environment = {"HOME": str(tmp_path), "SECRETS_DIR": str(tmp_path)}
+    environment["PATH"] = f"{tmp_path}:{os.environ['PATH']}"
+    script = Path(tools.__file__).with_suffix(".sh")
+    with subprocess.Popen(["bash", script], env=environment) as process:
+        yield tmp_path
+        process.terminate()
+
+
+def test_sidecar_passes_any_argument_and_goes_on_after_a_failure(sidecar: Path) -> None:
+    with pytest.raises(ToolError, match=r"^tool fail: --quiet"):
+        run_tool(sidecar, "n", "tool", "fail")
+    (sidecar / "erlang-cookie").write_text("rotated")
+    assert run_tool(sidecar, "n", "tool", "a b\n$(x)", "") == "--quiet|--node|n|a b\n$(x)||rotated"
+
+
+def test_missing_sidecar_is_an_error(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(tools, "START_TIMEOUT", 0)
+    os.mkfifo(tmp_path / "requests")
+    with pytest.raises(ToolError, match="the container `tools` is not running"):
+        run_tool(tmp_path, "n", "tool", "ping")
