@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: fb49ccb863adb24055f1501443e989862dd394ce91bd531010cc25094079470f
+        checksum/configmap: 8f924ff70db7d3929098105575d59648426dcf5959ad83ed24e0d31f51487892
         example.com/backup: data
         example.com/owner: orders
       labels:

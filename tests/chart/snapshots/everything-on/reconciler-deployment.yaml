@@ -28,6 +28,7 @@ spec:
         checksum/code: '<masked>'
         config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
         example.com/owner: orders
+        kubectl.kubernetes.io/default-container: reconciler
         sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: reconciler
@@ -88,6 +89,8 @@ spec:
               mountPath: /code/admin
             - name: secrets
               mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
       dnsConfig:
         options:
           - name: ndots
@@ -96,6 +99,50 @@ spec:
       imagePullSecrets:
         - name: shared-registry
         - name: registry
+      initContainers:
+        - name: tools
+          command:
+            - bash
+            - /code/admin/tools.sh
+          env:
+            - name: ERL_MAX_PORTS
+              value: '1024'
+            - name: HOME
+              value: /run/tools
+            - name: POD_IPS
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIPs
+            - name: RABBITMQ_CONF_ENV_FILE
+              value: /etc/rabbitmq/conf.d/environment.sh
+            - name: RABBITMQ_NODENAME
+              value: rabbit@orders-broker-0.orders-broker-nodes.default.svc.cluster.example
+            - name: RABBITMQ_USE_LONGNAME
+              value: 'true'
+          image: registry.example.com/mirror/rabbitmq:4.3.6-management@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+          imagePullPolicy: Always
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          restartPolicy: Always
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+            - name: config
+              mountPath: /etc/rabbitmq/conf.d
       nodeSelector:
         disk: ssd
       priorityClassName: messaging
@@ -143,3 +190,11 @@ spec:
                     - key: load_definition.json
                       path: import.json
                   optional: true
+        - name: tools
+          emptyDir:
+            medium: Memory
+            sizeLimit: 16Mi
+        - name: config
+          configMap:
+            name: orders-broker
+            optional: true

@@ -22,12 +22,23 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 91de1fe65e26432860456db8789979bfca39e68d3a5a882a3e765edd9d375cd7
+        checksum/configmap: 628e7af432f1d3c1697e9af96615ba608bf9db3f0b15fe7d1c95fe461b144cef
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
         app.kubernetes.io/name: rabbitmq-workers
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: release-name
+                    app.kubernetes.io/name: rabbitmq-workers
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       automountServiceAccountToken: false
       containers:
         - name: broker

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 1068b41939c98766bfecfda82381e6c2115f5b69526d6b5870281f83afe150ea
+        checksum/configmap: 2aca4287685f4ed93af210dec74e0cd9edd36b34e7901f4ceae4bcf4a1616ebc
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

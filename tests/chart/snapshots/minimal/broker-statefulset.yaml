@@ -22,12 +22,23 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 26fbcc7e86346701a54c5940bf8377972a6559e88d84fc450ce6f762665ca3ad
+        checksum/configmap: 5f22dbd0558cd4012db2c944282685c5c10efe1d3462c58d46d6fa0269ed050a
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
         app.kubernetes.io/name: rabbitmq-workers
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: release-name
+                    app.kubernetes.io/name: rabbitmq-workers
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       automountServiceAccountToken: false
       containers:
         - name: broker

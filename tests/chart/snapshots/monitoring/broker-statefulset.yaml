@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: ded61edf0cc93d147ea7a6b7d9d2fffdd81067b8367c8c7818b2ce5550e86c62
+        checksum/configmap: 4db558f99e29463fd743d581f7615554bcaf1e140d2efc272d509fc37487ff17
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

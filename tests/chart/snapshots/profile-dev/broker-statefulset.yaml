@@ -25,12 +25,23 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 6e70a9887929b4cec1f143617b9c41025bdcf423d5effe95ea45bb25fdc92df1
+        checksum/configmap: b1c9c0823a2b30b646743e75ca9afeff151a7fb0baa9e4dfd3c8f3d371d272d8
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
         app.kubernetes.io/name: rabbitmq-workers
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: release-name
+                    app.kubernetes.io/name: rabbitmq-workers
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       automountServiceAccountToken: false
       containers:
         - name: broker

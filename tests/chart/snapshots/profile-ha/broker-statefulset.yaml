@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 8a8fc640059619d4eb7673666ff976812547805bb654f2b9ce169a7a1ea257de
+        checksum/configmap: b355de9972ce4fe9f3b9b0ad4649c964d92779224d833ff867c9d8750176c537
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -24,6 +24,7 @@ spec:
       annotations:
         checksum/code: '<masked>'
         config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        kubectl.kubernetes.io/default-container: reconciler
         sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: reconciler
@@ -85,7 +86,55 @@ spec:
               mountPath: /code/admin
             - name: secrets
               mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
       enableServiceLinks: false
+      initContainers:
+        - name: tools
+          command:
+            - bash
+            - /code/admin/tools.sh
+          env:
+            - name: ERL_MAX_PORTS
+              value: '1024'
+            - name: HOME
+              value: /run/tools
+            - name: POD_IPS
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIPs
+            - name: RABBITMQ_CONF_ENV_FILE
+              value: /etc/rabbitmq/conf.d/environment.sh
+            - name: RABBITMQ_NODENAME
+              value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
+            - name: RABBITMQ_USE_LONGNAME
+              value: 'true'
+          image: docker.io/library/rabbitmq:4.3.6-management
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          restartPolicy: Always
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+            - name: config
+              mountPath: /etc/rabbitmq/conf.d
+            - name: tls
+              mountPath: /run/secrets/rabbitmq-tls
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch
@@ -125,3 +174,23 @@ spec:
                     - key: password
                       path: users/administrator/password
                   optional: true
+        - name: tools
+          emptyDir:
+            medium: Memory
+            sizeLimit: 16Mi
+        - name: config
+          configMap:
+            name: release-name-rabbitmq-workers-broker
+            optional: true
+        - name: tls
+          secret:
+            defaultMode: 288
+            items:
+              - key: ca.crt
+                path: ca.crt
+              - key: tls.crt
+                path: tls.crt
+              - key: tls.key
+                path: tls.key
+            optional: true
+            secretName: release-name-rabbitmq-workers-broker-tls

@@ -25,12 +25,23 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: c011ffe44b472d1a731ece5587cc3390fe587ad0551ac85e547d0b33f670b721
+        checksum/configmap: 9532e42878bcefaa5c87a74467739e3a02ea75e53dfb6420d2d387131f3624e1
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
         app.kubernetes.io/name: rabbitmq-workers
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: release-name
+                    app.kubernetes.io/name: rabbitmq-workers
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       automountServiceAccountToken: false
       containers:
         - name: broker

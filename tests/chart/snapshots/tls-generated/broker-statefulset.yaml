@@ -25,12 +25,23 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 265d32651bd18117f45b7dbbd5fb0bb59f5eaf3f1bc879e8219125f455cc3882
+        checksum/configmap: 4db558f99e29463fd743d581f7615554bcaf1e140d2efc272d509fc37487ff17
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
         app.kubernetes.io/name: rabbitmq-workers
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: release-name
+                    app.kubernetes.io/name: rabbitmq-workers
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       automountServiceAccountToken: false
       containers:
         - name: broker

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: c760b43e28f90c5726e30ee4bdbb89974138bc2b31ae20644658246972956536
+        checksum/configmap: 77d04bfa558a9693573e5d49accacb59297de9e650611f795008bb742500518b
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: d32782a18d9485546e23550e61c01887017424d0a5745958b0e1763d5c043c5e
+        checksum/configmap: 091eec23e5a19948813b721a3574fe726476bdb410a1c73e8070fc3baae0774c
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -27,14 +27,13 @@ data:
   20-cluster.conf: |
     cluster_name = release-name-rabbitmq-workers
     cluster_formation.peer_discovery_backend = k8s
-    cluster_formation.target_cluster_size_hint = 1
-    # Add replicas to existing queues when more brokers join.
-    quorum_queue.continuous_membership_reconciliation.enabled = true
-    quorum_queue.continuous_membership_reconciliation.target_group_size = 1
+    cluster_formation.k8s.seed_node = $(SEED_NODE)
   30-memory.conf: |
     vm_memory_high_watermark.absolute = 644245094
     # Leave enough disk space to write out everything in memory.
     disk_free_limit.absolute = 644245094
+    # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
+    raft.wal_max_size_bytes = 134217728
   enabled_plugins: |
     [rabbitmq_management, rabbitmq_peer_discovery_k8s, rabbitmq_prometheus].
   environment.sh: |
@@ -66,6 +65,114 @@ data:
     RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$between $streams $RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"
   inetrc: |
     {inet6, true}.
+  join.sh: |
+    # Decides which cluster a broker joins. start.sh sources this file.
+    #
+    # RabbitMQ asks a seed node only if it has no data, and founds a new cluster if it is its own seed.
+    # So a broker that lost its volume must not guess. Until it has data it registers the name "empty"
+    # in its epmd, and it reads the names in each peer's:
+    # https://www.erlang.org/doc/apps/erts/erl_dist_protocol.html#epmd-protocol
+
+    epmd_port=${ERL_EPMD_PORT:-4369}
+
+    # The file follows broker.replicas without a restart.
+    cluster_size() {
+      cat "$settings/replicas"
+    }
+
+    node_name() { # ordinal
+      echo "${RABBITMQ_NODENAME/"$POD_NAME"/"${POD_NAME%-*}-$1"}"
+    }
+
+    # RabbitMQ creates a folder for each virtual host once it is a member, and before it takes messages.
+    has_data() {
+      local base=${RABBITMQ_MNESIA_BASE:-$HOME/mnesia}
+      local vhosts=("${RABBITMQ_MNESIA_DIR:-$base/$RABBITMQ_NODENAME}"/msg_stores/vhosts/*/)
+      ((${#vhosts[@]} > 0))
+    }
+
+    # The name stays registered until file descriptor 3 is closed.
+    announce_empty() {
+      epmd -daemon
+      until { exec 3<>"/dev/tcp/127.0.0.1/$epmd_port"; } 2>/dev/null; do
+        sleep 0.1
+      done
+      # ALIVE2_REQ: length, x, port, a hidden node on TCP, versions, the name, no extra.
+      printf '\x00\x12x\x00\x01H\x00\x00\x06\x00\x05\x00\x05empty\x00\x00' >&3
+    }
+
+    # Prints "empty", "running" or "silent".
+    peer_state() { # node
+      local names
+      # NAMES_REQ. The answer begins with four bytes that aren't text.
+      names=$(timeout 3 bash -c 'exec <>"/dev/tcp/$0/$1" && printf "\0\1n" >&0 && tail -c +5' \
+        "${1#*@}" "$epmd_port" 2>/dev/null) || true
+      case $names in
+        *"name empty at"*) echo empty ;;
+        *"name ${1%@*} at"*) echo running ;;
+        *) echo silent ;;
+      esac
+    }
+
+    # Sets SEED_NODE once it is safe to start without data.
+    await_peers() {
+      local size ordinal running silent waiting_for logged=
+      while true; do
+        size=$(cluster_size) running=() silent=()
+        for ((ordinal = 0; ordinal < size; ordinal++)); do
+          ((ordinal == ${POD_NAME##*-})) && continue
+          case $(peer_state "$(node_name "$ordinal")") in
+            running) running+=("$ordinal") ;;
+            silent) silent+=("${POD_NAME%-*}-$ordinal") ;;
+          esac
+        done
+        # A silent peer may have the only other copy of a message. If we voted without it, the rest
+        # could elect a leader that lacks that message. A majority with data has every message.
+        if ((${#silent[@]} > 0 && ${#running[@]} <= size / 2)); then
+          waiting_for="${silent[*]}, which may have the cluster's data. See why with: kubectl get pods"
+        elif ((${#running[@]} > 0)); then
+          SEED_NODE=$(node_name "${running[0]}")
+          echo "start.sh: this broker is empty, and joins $SEED_NODE"
+          return
+        elif [[ $POD_NAME == *-0 ]]; then
+          SEED_NODE=$RABBITMQ_NODENAME
+          echo "start.sh: all brokers are empty, so this one founds the cluster"
+          return
+        else
+          waiting_for="${POD_NAME%-*}-0 to found the cluster"
+        fi
+        [[ $waiting_for == "$logged" ]] || echo "start.sh: this broker is empty, and waits for $waiting_for"
+        logged=$waiting_for
+        sleep 1
+      done
+    }
+
+    # admin/shrink.py leaves this file. A restart of the container must not undo its work.
+    stay_out_if_removed() {
+      [[ -e $HOME/removed ]] || return 0
+      echo "start.sh: this broker was removed from the cluster, for a lower broker.replicas." \
+        "Run that upgrade again, or let it rejoin with: kubectl delete pod $POD_NAME"
+      while true; do sleep 1; done
+    }
+
+    choose_seed_node() {
+      export SEED_NODE=$RABBITMQ_NODENAME
+      stay_out_if_removed
+      (($(cluster_size) > 1)) || return 0
+      if has_data; then
+        # Unused, unless the metadata is gone: then it must not found a cluster either.
+        [[ $POD_NAME == *-0 ]] && SEED_NODE=$(node_name 1) || SEED_NODE=$(node_name 0)
+        return
+      fi
+      announce_empty
+      await_peers
+      if [[ $SEED_NODE != "$RABBITMQ_NODENAME" ]]; then
+        # Stay "empty" while joining, so that no peer takes this broker as its seed.
+        (until has_data; do sleep 1; done) &
+      fi
+      exec 3>&-
+    }
+  replicas: '1'
   start.sh: |
     #!/bin/bash
     # The broker's entrypoint. It does only what must happen before RabbitMQ starts. Users and queues
@@ -75,6 +182,8 @@ data:
     umask 077
 
     cookie=/run/secrets/rabbitmq/erlang-cookie
+    settings=$(dirname "$0")
+    source "$settings/join.sh"
 
     # RabbitMQ names its data directory after the node. Under a new name it would silently start empty.
     check_node_name() { # data-folder
@@ -125,4 +234,7 @@ data:
     rm -f "$HOME/.erlang.cookie"
     install -m 400 "$cookie" "$HOME/.erlang.cookie"
     reconciler_definitions >"$HOME/reconciler.json"
+    # As process 1 we would ignore SIGTERM while we wait.
+    trap 'exit 0' TERM
+    choose_seed_node
     exec rabbitmq-server

@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: orders-rollback-guard-0a218f88
+  name: orders-rollback-guard-6a8db62b
   annotations:
     example.com/owner: orders
     helm.sh/hook: pre-rollback
@@ -17,7 +17,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.2.0
     team: orders
 spec:
-  activeDeadlineSeconds: 300
+  activeDeadlineSeconds: 3600
   backoffLimit: 0
   template:
     metadata:
@@ -38,9 +38,11 @@ spec:
             - python3
             - -m
             - admin
-            - check-rollback
+            - prepare-rollback
             - --replicas
             - '5'
+            - --first-leaving-host
+            - orders-broker-5.orders-broker-nodes.default.svc.cluster.example.
             - --version
             - '4.3.6'
           env:
@@ -69,6 +71,8 @@ spec:
               mountPath: /code/admin
             - name: secrets
               mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
       dnsConfig:
         options:
           - name: ndots
@@ -77,6 +81,50 @@ spec:
       imagePullSecrets:
         - name: shared-registry
         - name: registry
+      initContainers:
+        - name: tools
+          command:
+            - bash
+            - /code/admin/tools.sh
+          env:
+            - name: ERL_MAX_PORTS
+              value: '1024'
+            - name: HOME
+              value: /run/tools
+            - name: POD_IPS
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIPs
+            - name: RABBITMQ_CONF_ENV_FILE
+              value: /etc/rabbitmq/conf.d/environment.sh
+            - name: RABBITMQ_NODENAME
+              value: rabbit@orders-broker-0.orders-broker-nodes.default.svc.cluster.example
+            - name: RABBITMQ_USE_LONGNAME
+              value: 'true'
+          image: registry.example.com/mirror/rabbitmq:4.3.6-management@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+          imagePullPolicy: Always
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          restartPolicy: Always
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+            - name: config
+              mountPath: /etc/rabbitmq/conf.d
       nodeSelector:
         disk: ssd
       priorityClassName: messaging
@@ -117,4 +165,12 @@ spec:
                     - key: password
                       path: users/administrator/password
                   optional: true
+        - name: tools
+          emptyDir:
+            medium: Memory
+            sizeLimit: 16Mi
+        - name: config
+          configMap:
+            name: orders-broker
+            optional: true
   ttlSecondsAfterFinished: 3600

@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-rollback-guard-d381ceab
+  name: release-name-rabbitmq-workers-rollback-guard-e1c9b26f
   annotations:
     helm.sh/hook: pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -15,7 +15,7 @@ metadata:
     app.kubernetes.io/version: '4.3.6'
     helm.sh/chart: rabbitmq-workers-0.2.0
 spec:
-  activeDeadlineSeconds: 300
+  activeDeadlineSeconds: 3600
   backoffLimit: 0
   template:
     metadata:
@@ -34,18 +34,18 @@ spec:
             - python3
             - -m
             - admin
-            - check-rollback
+            - prepare-rollback
             - --replicas
-            - '3'
+            - '1'
+            - --first-leaving-host
+            - release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
             - --version
             - '4.3.6'
           env:
             - name: ADMINISTRATOR
               value: admin
-            - name: MANAGEMENT_SERVER_NAME
-              value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL
-              value: https://release-name-rabbitmq-workers-broker:15671
+              value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH
               value: /code
           image: docker.io/library/python:3.13-slim
@@ -67,7 +67,53 @@ spec:
               mountPath: /code/admin
             - name: secrets
               mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
       enableServiceLinks: false
+      initContainers:
+        - name: tools
+          command:
+            - bash
+            - /code/admin/tools.sh
+          env:
+            - name: ERL_MAX_PORTS
+              value: '1024'
+            - name: HOME
+              value: /run/tools
+            - name: POD_IPS
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIPs
+            - name: RABBITMQ_CONF_ENV_FILE
+              value: /etc/rabbitmq/conf.d/environment.sh
+            - name: RABBITMQ_NODENAME
+              value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
+            - name: RABBITMQ_USE_LONGNAME
+              value: 'true'
+          image: docker.io/library/rabbitmq:4.3.6-management
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          restartPolicy: Always
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+            - name: config
+              mountPath: /etc/rabbitmq/conf.d
       restartPolicy: Never
       securityContext:
         fsGroup: 999
@@ -87,23 +133,25 @@ spec:
           projected:
             sources:
               - secret:
-                  name: release-name-rabbitmq-workers-broker
+                  name: broker-credentials
                   items:
                     - key: erlang-cookie
                       path: erlang-cookie
                   optional: true
               - secret:
-                  name: release-name-rabbitmq-workers-broker
+                  name: broker-credentials
                   items:
                     - key: username
                       path: users/administrator/username
                     - key: password
                       path: users/administrator/password
                   optional: true
-              - secret:
-                  name: release-name-rabbitmq-workers-broker-tls
-                  items:
-                    - key: ca.crt
-                      path: ca.crt
-                  optional: true
+        - name: tools
+          emptyDir:
+            medium: Memory
+            sizeLimit: 16Mi
+        - name: config
+          configMap:
+            name: release-name-rabbitmq-workers-broker
+            optional: true
   ttlSecondsAfterFinished: 3600

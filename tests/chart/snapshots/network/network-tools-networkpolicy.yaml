@@ -1,0 +1,41 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: release-name-rabbitmq-workers-network-tools
+  labels:
+    app.kubernetes.io/component: network
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+spec:
+  egress:
+    - ports:
+        - port: 4369
+          protocol: TCP
+        - port: 25672
+          protocol: TCP
+      to:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: In
+                values:
+                  - broker
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: rabbitmq-workers
+  podSelector:
+    matchExpressions:
+      - key: app.kubernetes.io/component
+        operator: In
+        values:
+          - reconciler
+          - upgrade-guard
+    matchLabels:
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: rabbitmq-workers
+  policyTypes:
+    - Egress
