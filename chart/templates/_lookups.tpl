@@ -40,6 +40,15 @@ caller must work with an empty result. Unless noted, a helper prints an object a
 {{- toJson $found -}}
 {{- end -}}
 
+{{/* Prints "true" while the Job of one of this release's guards runs. Usage: root */}}
+{{- define "rabbitmq-workers.lookup.hasRunningGuard" -}}
+{{- range (lookup "batch/v1" "Job" .Release.Namespace "").items -}}
+{{- $labels := .metadata.labels | default dict -}}
+{{- $isOurs := eq (get $labels "app.kubernetes.io/instance") $.Release.Name -}}
+{{- if and $isOurs (eq (get $labels "app.kubernetes.io/component") "upgrade-guard") (dig "status" "active" 0 .) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Prints "true" on a real cluster. Its lists have a resourceVersion, even in a missing namespace. Usage: root */}}
 {{- define "rabbitmq-workers.lookup.hasCluster" -}}
 {{- if dig "metadata" "resourceVersion" "" (lookup "apps/v1" "Deployment" .Release.Namespace "") }}true{{ end -}}

@@ -4,14 +4,21 @@ from __future__ import annotations
 
 import shutil
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
 from admin.cli import main
+from admin.errors import AdminError
+from admin.lease import Lease, is_held
+from admin.management import Management
+from admin.settings import Login, Settings
 from tests.apps.management import answers_of, serving
 from tests.support.broker import Broker
 from tests.support.certificates import Authority, be_strict_like_python_3_13
+from tests.support.waiting import wait_until
 
 KHEPRI = ("khepri_db", "enabled", "stable")
 Guard = Callable[..., tuple[int, str]]
@@ -109,15 +116,49 @@ def test_unreachable_broker_stops_an_upgrade_but_no_rollback(guard: Guard) -> No
 
 @pytest.mark.usefixtures("guard")
 @pytest.mark.parametrize("command", ["shrink", "prepare-rollback"])
-def test_unreachable_brokers_stop_a_scale_down_if_a_leaving_pod_exists(
-    command: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+def test_unreachable_brokers_stop_a_scale_down(
+    command: str,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+    tmp_path: Path,
 ) -> None:
     monkeypatch.setenv("MANAGEMENT_URL", "http://127.0.0.1:1")
-    monkeypatch.setattr("admin.shrink.EPMD_PORT", 1)
-    assert main([command, *size("localhost")]) == 1
-    assert (
-        "refused; the brokers are unchanged\n- the brokers don't answer" in capsys.readouterr().out
-    )
+    (tmp_path / "replicas").write_text("3")
+    assert main([command, *size("nothing.invalid.")]) == 1
+    assert "the brokers are unchanged\n- the brokers don't answer" in capsys.readouterr().out
+
+
+def test_rollback_that_keeps_the_size_passes_while_the_first_broker_is_down(guard: Guard) -> None:
+    nodes = {"rabbit@mq-0.invalid": False, "rabbit@mq-1.invalid": True, "rabbit@mq-2.invalid": True}
+    with serving(older("4.3.6", **nodes)) as url:
+        guard(url, "4.3.6")
+        assert main(["prepare-rollback", "--replicas=3", "--first-leaving-host=mq-3.invalid."]) == 0
+
+
+@pytest.mark.needs("broker")
+def test_next_hook_stops_a_scale_down_that_still_runs(broker: Broker, guard: Guard) -> None:
+    url = f"http://127.0.0.1:{broker.management_port}"
+    with closing(Management(Settings(Path(), url), Login("guest", "guest"))) as api:
+        holder = Lease(api)
+        holder.renew()
+        assert is_held(api)
+
+        def is_asked_to_stop() -> bool:
+            try:
+                holder.stop_if_asked()
+            except AdminError:
+                return True
+            return False
+
+        with ThreadPoolExecutor() as pool:
+            rollback = pool.submit(guard, url, "4.3.6", "prepare-rollback")
+            try:
+                wait_until(is_asked_to_stop)
+                assert not rollback.done()
+            finally:
+                holder.release()
+        assert rollback.result()[0] == 0
+        assert not is_asked_to_stop()
 
 
 def test_certificate_is_verified_against_the_ca_and_server_name(

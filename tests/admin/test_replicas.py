@@ -14,8 +14,9 @@ from admin import tools
 from admin.cluster import Node
 from admin.definitions import Key
 from admin.errors import ToolError
+from admin.pods import ordinal
 from admin.replicas import Placement, missing_replicas
-from admin.shrink import ordinal, refusals
+from admin.shrink import refusals
 from admin.tools import run_tool
 
 

@@ -104,7 +104,7 @@ class ChartBroker(Broker):
         files = self._release.get("ConfigMap", "broker").body["data"]
         cookie = mounted(self._release, self._others, "broker")["erlang-cookie"]
         (self._path / "settings/start.sh").write_text(files["start.sh"].replace(MOUNT, SETTINGS))
-        (self._path / "settings/join.sh").write_text(files["join.sh"])
+        (self._path / "settings/join.sh").write_text(f"POD_NAME=broker-0\n{files['join.sh']}")
         (self._path / "settings/replicas").write_text("1")  # It has no peers, whatever the values.
         (self._path / "settings/erlang-cookie").write_text(cookie)
 

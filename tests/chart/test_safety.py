@@ -6,6 +6,7 @@ import json
 import re
 from collections.abc import Callable
 from copy import deepcopy
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -172,6 +173,38 @@ def test_scale_down_hook_is_rendered_only_for_fewer_brokers(
 ) -> None:
     release = render({"broker": {"replicas": wanted}}, options=running(present))
     assert bool(scale_down(release)) is shrinks
+
+
+def with_object(options: RenderOptions, kind: str, name: str, **body: Any) -> RenderOptions:
+    metadata = {"name": name, "namespace": "default", **body.pop("metadata", {})}
+    version = "batch/v1" if kind == "Job" else "v1"
+    added = json.dumps({"apiVersion": version, "kind": kind, "metadata": metadata, **body})
+    return replace(options, objects=(*options.objects, added))
+
+
+def test_scale_down_hook_is_rendered_for_brokers_that_were_stopped_by_hand(
+    render: Render, running: Running, release: Release
+) -> None:
+    name = release.get("ConfigMap", "broker").name
+    options = with_object(running(0), "ConfigMap", name, data={"replicas": "3"})
+    assert scale_down(render({}, options=options))
+
+
+def test_scale_down_hook_is_rendered_to_stop_one_that_still_runs(
+    render: Render, running: Running, release: Release
+) -> None:
+    (job,) = (job for job in release.of_kind("Job") if "-scale-down-" in job.name)
+    metadata = job.body["metadata"]
+    options = with_object(running(3), "Job", job.name, metadata=metadata, status={"active": 1})
+    assert scale_down(render({"broker": {"replicas": 3}}, options=options))
+
+
+def test_upgrade_from_chart_0_2_cannot_also_scale(
+    render: Render, running: Running, release: Release
+) -> None:
+    options = with_object(running(1), "ConfigMap", release.get("ConfigMap", "broker").name, data={})
+    with pytest.raises(ValuesError, match=r"upgrade with broker\.replicas 1 first"):
+        render({"broker": {"replicas": 3}}, options=options)
 
 
 def test_scale_down_hook_is_always_rendered_without_a_cluster(release: Release) -> None:

@@ -33,6 +33,7 @@ def test_each_start_writes_a_cookie_for_its_owner_alone(script: Path, tmp_path: 
             env={
                 "HOME": str(tmp_path),
                 "RABBITMQ_NODENAME": "rabbit@a",
+                "POD_NAME": "a-0",
                 "PATH": f"{tmp_path}:{os.environ['PATH']}",
             },
             check=True,
@@ -47,11 +48,13 @@ def test_a_broker_does_not_begin_anew_beside_the_messages_of_another_node(
     old = "rabbit@demo-broker-0.demo-broker-nodes.shop.svc.cluster.local"
     (tmp_path / "mnesia" / old).mkdir(parents=True)
     run = partial(subprocess.run, ["bash", str(script)], capture_output=True, text=True)
-    refused = run(env={"HOME": str(tmp_path), "RABBITMQ_NODENAME": "rabbit@other"})
+    refused = run(
+        env={"HOME": str(tmp_path), "RABBITMQ_NODENAME": "rabbit@other", "POD_NAME": "a-0"}
+    )
     assert refused.returncode == 1
     assert f"set broker.env.RABBITMQ_NODENAME to {old}" in refused.stderr
     assert f"hostnames: [{old.removeprefix('rabbit@')}]" in refused.stderr
-    taken_up = run(env={"HOME": str(tmp_path), "RABBITMQ_NODENAME": old})
+    taken_up = run(env={"HOME": str(tmp_path), "RABBITMQ_NODENAME": old, "POD_NAME": "a-0"})
     assert "messages" not in taken_up.stderr
 
 
@@ -94,6 +97,7 @@ def seed_of(script: Path, ordinal: int, states: str, *, has_data: bool = False) 
         (0, "err", "rabbit@mq-1"),
         (0, "eer", "rabbit@mq-2"),
         (1, "eee", "waits for mq-0 to found the cluster"),
+        (1, "r", "waits for broker.replicas, which is 1, to include it"),
         (1, "ree", "rabbit@mq-0"),
         (1, "res", "waits for mq-2,"),
         (2, "srerr", "rabbit@mq-1"),
@@ -111,6 +115,14 @@ def test_broker_with_data_waits_for_nobody_and_is_never_its_own_seed(
     script: Path, ordinal: int, seed: str
 ) -> None:
     assert seed_of(script, ordinal, "sss", has_data=True) == seed
+
+
+def test_volume_of_a_removed_broker_starts_empty_in_a_new_pod(script: Path) -> None:
+    data = script.parents[1] / "mnesia/rabbit@mq-2.mq-nodes"
+    data.mkdir(parents=True)
+    (data / "removed").touch()
+    assert "this broker is empty" in seed_of(script, 2, "rse", has_data=True)
+    assert list(data.iterdir()) == []
 
 
 def test_removed_broker_does_not_rejoin_when_its_container_restarts(script: Path) -> None:

@@ -16,9 +16,11 @@ PAUSE_S = 0.2
 SILENCE_S = 30
 
 
-def connect() -> pika.BlockingConnection:
-    """Connect through the Service."""
-    return pika.BlockingConnection(pika.URLParameters(os.environ["URL"]))
+def connect(host: str = "") -> pika.BlockingConnection:
+    """Connect to one broker, or else through the Service."""
+    parameters = pika.URLParameters(os.environ["URL"])
+    parameters.host = host or parameters.host
+    return pika.BlockingConnection(parameters)
 
 
 def publish() -> None:
@@ -36,10 +38,10 @@ def publish() -> None:
         time.sleep(1)
 
 
-def print_missing(last: int) -> None:
-    """Print the numbers up to `last` that the stream lacks."""
+def print_missing(host: str, last: int) -> None:
+    """Print the numbers up to `last` that a broker's replica lacks."""
     missing = set(range(1, last + 1))
-    with connect() as connection:
+    with connect(host) as connection:
         channel = connection.channel()
         channel.basic_qos(prefetch_count=1000)
         from_first = {"x-stream-offset": "first"}
@@ -55,6 +57,6 @@ def print_missing(last: int) -> None:
 
 if __name__ == "__main__":
     if len(sys.argv) > 1:
-        print_missing(int(sys.argv[1]))
+        print_missing(sys.argv[1], int(sys.argv[2]))
     else:
         publish()

@@ -99,21 +99,27 @@ class Operator:
         online = {queue["name"]: queue["replicas_online"] for queue in report["queues"]}
         assert (online["test"], online["numbers"], online["plain"]) == (min(size, 3), size, 1)
 
+    def python(self, program: str, *arguments: str) -> str:
+        """Run a Python program beside the producer."""
+        command = ("python", "-Wignore", "-c", program, *arguments)
+        return self.kubectl("exec", "deploy/mq-producer", "-cnumbers", "--", *command)
+
     def last_number(self) -> int:
         """Return the last number that the stream has confirmed."""
         return int(self.kubectl("logs", "deploy/mq-producer", "-cnumbers", "--tail=1") or 0)
 
     @contextmanager
     def losing_nothing(self, step: str) -> Iterator[None]:
-        """Check the workers' quorum queue and the stream, and print the step's seconds."""
+        """Check the workers' queue, and the stream on each broker. Print the step's seconds."""
         with loses_nothing(self.target):
             started = time.monotonic()
             yield
             print(f"{step}: {time.monotonic() - started:.0f} s")
             last = self.last_number()
         wait_for(lambda: self.last_number() > last + 1)
-        read = ("python", "-Wignore", "-c", CLIENT, str(last))
-        assert self.kubectl("exec", "deploy/mq-producer", "-cnumbers", "--", *read) == "[]\n"
+        for pod in Watch(self.target).pods(BROKERS):
+            if "deletionTimestamp" not in pod["metadata"] and pod_status(pod).ready:
+                assert self.python(CLIENT, f"{name(pod)}.mq-broker-nodes", str(last)) == "[]\n"
 
 
 @pytest.fixture(scope="module")
@@ -142,6 +148,8 @@ def test_scaling_moves_replicas_and_restarts_no_broker_that_stays(operator: Oper
         wait_for(lambda size=size: len(operator.broker_pods()) == size)
         after = operator.broker_pods()
         assert all(after[pod] == before[pod] for pod in before.keys() & after.keys())
+        for pod in after.keys() - before.keys():
+            assert "this broker is empty, and joins" in operator.kubectl("logs", pod)
         operator.assert_whole(size)
 
 
@@ -157,7 +165,7 @@ def test_empty_first_broker_waits_alone_and_rejoins_with_its_replicas(operator: 
         assert sizes(watch)["broker"] == 0
         operator.kubectl("scale", "statefulset/mq-broker", "--replicas=3")
         wait_for(lambda: sizes(watch)["broker"] == 3)
-    operator.assert_whole(3)
+        operator.assert_whole(3)
 
 
 def test_classic_queue_on_a_leaving_broker_refuses_the_scale_down(operator: Operator) -> None:
@@ -176,16 +184,7 @@ def on_last_broker(operator: Operator, statement: str) -> None:
     program = (
         f"import pika; channel = pika.BlockingConnection(pika.URLParameters({url!r})).channel()"
     )
-    operator.kubectl(
-        "exec",
-        "deploy/mq-producer",
-        "-cnumbers",
-        "--",
-        "python",
-        "-Wignore",
-        "-c",
-        f"{program}; {statement}",
-    )
+    operator.python(f"{program}; {statement}")
 
 
 def test_rollback_to_one_broker_shrinks_the_cluster(operator: Operator) -> None:
@@ -215,8 +214,7 @@ print(confirmed)
 def test_broker_with_a_large_backlog_is_restored_from_a_cloned_claim_under_its_memory_limit(
     operator: Operator, tmp_path: Path
 ) -> None:
-    flood = ("python", "-Wignore", "-c", FLOOD)
-    confirmed = int(operator.kubectl("exec", "deploy/mq-producer", "-cnumbers", "--", *flood))
+    confirmed = int(operator.python(FLOOD))
     values = yaml.safe_load(
         operator.run(HELM4.path(), "get", "values", operator.target.release, "-oyaml").stdout
     )

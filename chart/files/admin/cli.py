@@ -73,7 +73,7 @@ def _prepare_rollback(settings: Settings, arguments: argparse.Namespace) -> bool
 
 
 def _shrink(settings: Settings, arguments: argparse.Namespace) -> bool:
-    # Helm deletes this Job when it is run again. Release the lease then.
+    # Helm deletes this Job before it runs the same one again. Release the lease then.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     return shrink(settings, arguments.replicas, arguments.first_leaving_host)
 

@@ -6,15 +6,29 @@ RabbitMQ can do that for quorum queues only, and it would undo the work of shrin
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from math import inf
 from pathlib import Path
+from time import monotonic
 
+from admin import lease
 from admin.cluster import Node
 from admin.definitions import Key
 from admin.errors import ApiError, ToolError
 from admin.findings import WAITING, Finding, show
 from admin.management import Management
 from admin.replicas import Placement, Replicas, missing_replicas, read_placements
-from admin.shrink import is_shrinking
+from admin.tools import run_tool
+
+COORDINATOR_PAUSE = 5.0
+"""Seconds between two looks at the streams' coordinator. Each takes a second of CPU."""
+# A broker serves streams only with a member of their coordinator. RabbitMQ adds one to a new broker
+# within a minute, but never to one that lost its volume: that counts as a member until forgotten.
+REPAIR_COORDINATOR = """
+    HasIt = fun(Node) -> is_pid(rpc:call(Node, erlang, whereis, [rabbit_stream_coordinator])) end,
+    {With, Without} = lists:partition(HasIt, rabbit_nodes:list_running()),
+    [rpc:call(hd(With), rabbit_stream_coordinator, forget_node, [N]) || With /= [], N <- Without],
+    length(Without).
+"""
 
 
 class Growth:
@@ -23,6 +37,9 @@ class Growth:
     def __init__(self, tools_folder: Path) -> None:
         self._tools_folder = tools_folder
         self._catching_up: set[Key] = set()
+        self._uptimes: dict[str, float] = {}
+        self._coordinator_problem = ""
+        self._next_look = 0.0
 
     def advance(self, api: Management, nodes: Sequence[Node]) -> list[Finding]:
         """Add the missing replicas, and return what is still under way. Raises AdminError."""
@@ -30,13 +47,37 @@ class Growth:
             return []
         placements = read_placements(api)
         # In this order: a shrink announces itself before it removes a replica.
-        if is_shrinking(api):
+        if lease.is_held(api):
             return []
         running = [node.name for node in nodes if node.running]
         replicas = Replicas(api, self._tools_folder, running[0])
         findings = list(self._add(replicas, placements, nodes))
         self._catching_up &= {queue.key for queue in placements}
-        return [*findings, *self._follow(replicas, placements)]
+        findings += self._follow(replicas, placements)
+        if any(queue.type == "stream" for queue in placements):
+            findings += self._complete_coordinator(nodes)
+        return findings
+
+    def _complete_coordinator(self, nodes: Sequence[Node]) -> Iterator[Finding]:
+        """After a broker has started, see to it that every broker can serve streams."""
+        uptimes = {node.name: node.uptime for node in nodes if node.running}
+        has_new_broker = any(up < self._uptimes.get(name, inf) for name, up in uptimes.items())
+        self._uptimes = uptimes
+        if has_new_broker or (self._coordinator_problem and monotonic() >= self._next_look):
+            self._coordinator_problem = self._repair_coordinator(min(uptimes))
+            self._next_look = monotonic() + COORDINATOR_PAUSE
+        if self._coordinator_problem:
+            yield Finding("error", WAITING, "streams", self._coordinator_problem)
+
+    def _repair_coordinator(self, node: str) -> str:
+        """Return what is still wrong with it, if anything."""
+        try:
+            without = run_tool(self._tools_folder, node, "rabbitmqctl", "eval", REPAIR_COORDINATOR)
+        except ToolError as error:
+            return f"their coordinator can't be checked: {error}"
+        if without.split()[-1:] == ["0"]:
+            return ""
+        return "a broker has not joined their coordinator yet, which takes up to a minute"
 
     def _add(
         self, replicas: Replicas, placements: Sequence[Placement], nodes: Sequence[Node]

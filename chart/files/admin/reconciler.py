@@ -19,8 +19,8 @@ from admin.growth import Growth
 from admin.management import Management, log_in, path
 from admin.notices import notices
 from admin.plan import Change, Plan, make_plan
+from admin.pods import ordinal
 from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
-from admin.shrink import ordinal
 
 HANDOVER_SECONDS = 60.0
 """How long a renamed user outlives its successor's creation while clients still use it."""

@@ -96,6 +96,10 @@ class Settings:
             why = "missing or invalid; run this in the reconciler's pod"
             raise InputError(f"{self.folder / 'release.json'}: {why}") from None
 
+    def live_size(self) -> int:
+        """Return broker.replicas before this upgrade or rollback, or 0 if it is unknown."""
+        return int(self.read("replicas") or 0)
+
     def own_login(self) -> Login | None:
         """Derive the reconciler's login from the Erlang cookie, as start.sh does.
 

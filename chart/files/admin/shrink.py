@@ -6,37 +6,35 @@ step starts from what the cluster has now, so a second run finishes an interrupt
 
 from __future__ import annotations
 
-import re
-import socket
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
 from functools import partial
-from http import HTTPStatus
-from time import monotonic, sleep, time
+from time import monotonic, sleep
 
-from admin.actual import PARAMETER_PREFIX
 from admin.cluster import Node, read_nodes
 from admin.errors import AdminError, ApiError, LoginError, ToolError, UnreachableError
 from admin.findings import show
-from admin.management import Management, log_in, path
-from admin.replicas import MOST_BROKERS, Placement, Replicas, missing_replicas, read_placements
+from admin.lease import Lease, stop_holder
+from admin.management import Management, log_in
+from admin.pods import existing_hosts, host_of, is_joining, ordinal
+from admin.replicas import Placement, Replicas, missing_replicas, read_placements
 from admin.settings import Settings
 from admin.tools import run_tool
 
-LEASE = path("global-parameters", f"{PARAMETER_PREFIX}shrinking-until")
-"""Until this Unix time the reconciler adds no replica. It expires, in case this Job is killed."""
-LEASE_SECONDS = 180
 STEP_TIMEOUT = 120.0
 """Seconds for which a step that fails is tried again."""
 PAUSE = 1.0
-EPMD_PORT = 4369
-ORDINAL = re.compile(r"(?<=-)\d+(?=\.)")
-"""The number in a broker's host name, such as demo-broker-2.demo-broker-nodes."""
 # forget_cluster_node updates the streams' coordinator after the node has stopped. With one of two
 # members stopped it has no quorum, and no command does this earlier.
 LEAVE_AND_STOP = "ok = rabbit_stream_coordinator:forget_node(node()), rabbit:stop()."
-# join.sh looks for this file.
-MARK_AS_REMOVED = 'ok = file:write_file(os:getenv("HOME") ++ "/removed", "").'
+# join.sh finds these files: it then clears the volume, and keeps this pod from joining again.
+MARK_AND_EXIT = """
+    false = rabbit:is_running() orelse rabbit:is_booting(),
+    Folders = [rabbit:data_dir(), os:getenv("HOME")],
+    [ok = file:write_file(filename:join(Folder, "removed"), "", [sync]) || Folder <- Folders],
+    timer:apply_after(500, erlang, halt, []).
+"""
+SEPARATELY = "If this command also changes TLS or a Secret, do that in a step of its own"
 
 
 def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
@@ -44,48 +42,62 @@ def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
 
     `first_leaving_host` is the DNS name of the broker with the ordinal `size`.
     """
+    leaving_hosts = existing_hosts(first_leaving_host)
     try:
-        _await_joining_brokers(first_leaving_host, size)
-        with closing(log_in(settings, settings.logins())) as api:
-            members = [node.name for node in read_nodes(api)]
+        members = _settled_members(settings, leaving_hosts)
     except (UnreachableError, ApiError, LoginError) as error:
-        if not _resolves(first_leaving_host):
-            show(
-                f"scale-down: there are no more than {size} pods, so nothing was checked ({error})"
-            )
-            return True
-        return _refuse(
-            f"the brokers don't answer ({error}). Start them first. If they have never formed a "
-            "cluster, for example because one is Pending, run this command with --no-hooks"
-        )
+        if leaving_hosts or settings.live_size() > size:
+            return _refuse(_why_unchecked(error))
+        show(f"scale-down: no broker leaves, so nothing was checked ({error})")
+        return True
     staying = [node for node in members if len(members) == 1 or ordinal(node) < size]
     if not staying:
         return _refuse(f"none of the first {size} brokers is a member. Let them join first")
+    _retire_former_members(settings, members, leaving_hosts)
+    if staying == members:
+        show("scale-down: no member leaves")
+        return True
     try:
-        with closing(log_in(settings, settings.logins(), _host(staying[0]))) as api:
-            return Shrink(settings, api, staying).run(size)
+        with closing(log_in(settings, settings.logins(), host_of(staying[0]))) as api:
+            return Shrink(settings, api, staying).run()
     except AdminError as error:
-        show(
-            f"scale-down: stopped: {error}", "No pod was deleted. Run this command again to finish."
-        )
+        show(f"scale-down: stopped: {error}")
+        show("No pod was deleted. Once all brokers run, repeat this command to finish.")
         return False
 
 
-def is_shrinking(api: Management) -> bool:
-    """Return whether a shrink is under way."""
-    try:
-        until = api.get(LEASE)["value"]
-    except ApiError as error:
-        if error.status == HTTPStatus.NOT_FOUND:
-            return False
-        raise
-    return isinstance(until, int | float) and until > time()
+def _settled_members(settings: Settings, leaving_hosts: Sequence[str]) -> list[str]:
+    """Return the members, once no leaving broker is joining and no other Job removes one."""
+    deadline = monotonic() + STEP_TIMEOUT
+    for host in leaving_hosts:
+        while is_joining(host):
+            if monotonic() > deadline:
+                raise UnreachableError(f"{host} is still joining")
+            sleep(PAUSE)
+    with closing(log_in(settings, settings.logins())) as api:
+        stop_holder(api)
+        return [node.name for node in read_nodes(api)]
 
 
-def ordinal(node: str) -> int:
-    """Return the number of a node's pod, or 0 for a name without one."""
-    found = ORDINAL.search(_host(node))
-    return int(found[0]) if found else 0
+def _why_unchecked(error: AdminError) -> str:
+    if not isinstance(error, UnreachableError):
+        return f"the brokers can't be checked ({error}). {SEPARATELY}"
+    return (
+        f"the brokers don't answer ({error}). Start them first. {SEPARATELY}. Only if they have "
+        "never formed a cluster, for example because one is Pending, add --no-hooks"
+    )
+
+
+def _retire_former_members(
+    settings: Settings, members: Sequence[str], leaving_hosts: Sequence[str]
+) -> None:
+    """An interrupted run may have forgotten a broker without marking it."""
+    prefix = members[0].partition("@")[0]
+    for host in leaving_hosts:
+        node = f"{prefix}@{host.removesuffix('.')}"
+        if node not in members:
+            with suppress(ToolError):  # It was marked, or never ran.
+                run_tool(settings.tools_folder, node, "rabbitmqctl", "eval", MARK_AND_EXIT)
 
 
 def refusals(
@@ -113,15 +125,15 @@ class Shrink:
         self._staying = staying
         self._tools_folder = settings.tools_folder
         self._replicas = Replicas(api, settings.tools_folder, staying[0])
-        self._lease_renewed = -float("inf")
+        self._lease = Lease(api)
 
-    def run(self, size: int) -> bool:
+    def run(self) -> bool:
         """Check, and then remove all other members. Returns False if refused. Raises AdminError."""
         leaving = [node for node in read_nodes(self._api) if node.name not in self._staying]
-        if not leaving:
-            show(f"scale-down: the cluster has no more than {size} members")
-            return True
-        self._rabbitmqctl(self._staying[0], "ping")  # Learn now if the tools can't work.
+        try:
+            self._rabbitmqctl(self._staying[0], "ping")
+        except ToolError as error:
+            return _refuse(f"RabbitMQ's tools can't reach the brokers ({error}). {SEPARATELY}")
         self._restart_stopped(leaving)
         names = sorted((node.name for node in leaving), key=ordinal, reverse=True)
         if reasons := list(refusals(read_nodes(self._api), read_placements(self._api), names)):
@@ -132,8 +144,8 @@ class Shrink:
                 self._remove(node)
         finally:
             with suppress(AdminError):
-                self._api.request("DELETE", LEASE)
-        show(f"scale-down: the cluster now has {len(self._staying)} members")
+                self._lease.release()
+        show(f"scale-down: done; the number of members is {len(self._staying)}")
         return True
 
     def _restart_stopped(self, leaving: Sequence[Node]) -> None:
@@ -154,12 +166,11 @@ class Shrink:
     def _remove(self, node: str) -> None:
         self._retry(partial(self._empty_and_stop, node))
         self._retry(partial(self._forget, node))
-        self._retry(partial(self._rabbitmqctl, node, "eval", MARK_AS_REMOVED))
-        # Its claim may be used again, and must then look empty.
-        self._retry(partial(self._rabbitmqctl, node, "reset"))
+        self._retry(partial(self._rabbitmqctl, node, "eval", MARK_AND_EXIT))
         show(f"removed {node}")
 
     def _empty_and_stop(self, node: str) -> None:
+        self._lease.stop_if_asked()
         for queue in self._queues_on(node):
             if not queue.is_replicated:
                 raise AdminError(f"the classic {queue.key} was just declared on {node}")
@@ -187,6 +198,7 @@ class Shrink:
         """Wait as long as it takes: the backlog may be large, and the Job has a deadline."""
         has_logged = False
         while not self._retry(partial(self._replicas.have_caught_up, queue)):
+            self._lease.stop_if_asked()
             if not has_logged:
                 show(f"waiting for the replicas of {queue.key} to catch up")
                 has_logged = True
@@ -197,56 +209,12 @@ class Shrink:
         deadline = monotonic() + STEP_TIMEOUT
         while True:
             try:
-                self._renew_lease()
+                self._lease.renew()
                 return step()
             except (ApiError, ToolError, UnreachableError):
                 if monotonic() > deadline:
                     raise
             sleep(PAUSE)
-
-    def _renew_lease(self) -> None:
-        if monotonic() - self._lease_renewed < LEASE_SECONDS / 3:
-            return
-        # With one of two brokers stopped, nothing can be written until that one is forgotten.
-        if all(node.running for node in read_nodes(self._api)):
-            self._api.request("PUT", LEASE, {"value": int(time()) + LEASE_SECONDS})
-            self._lease_renewed = monotonic()
-
-
-def _await_joining_brokers(first_host: str, size: int) -> None:
-    """Wait for leaving brokers that are about to become members. Raises UnreachableError."""
-    hosts = [ORDINAL.sub(str(number), first_host, 1) for number in range(size, MOST_BROKERS)]
-    deadline = monotonic() + STEP_TIMEOUT
-    for host in filter(_resolves, hosts):
-        while _is_joining(host):
-            if monotonic() > deadline:
-                raise UnreachableError(f"{host} is still joining")
-            sleep(PAUSE)
-
-
-def _is_joining(host: str) -> bool:
-    """Return whether RabbitMQ runs on a host while join.sh still calls it empty."""
-    try:
-        with socket.create_connection((host, EPMD_PORT), timeout=3) as connection:
-            connection.sendall(b"\0\1n")  # NAMES_REQ
-            with connection.makefile("rb") as answer:
-                names = re.findall(rb"name (\S+) at port", answer.read())
-    except OSError:
-        return False
-    return b"empty" in names and any(not re.match(b"empty$|rabbitmqcli", name) for name in names)
-
-
-def _resolves(host: str) -> bool:
-    """Return whether a broker's pod exists. Its name resolves before it is ready."""
-    try:
-        socket.getaddrinfo(host, None)
-    except OSError:
-        return False
-    return True
-
-
-def _host(node: str) -> str:
-    return node.partition("@")[2]
 
 
 def _refuse(*reasons: str) -> bool:

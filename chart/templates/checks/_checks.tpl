@@ -6,7 +6,7 @@ starting with a dash.
 {{- $about := list "removedValues" "names" "externalTls" "noBroker" "connection" "workers" "image" "monitoring" "network" -}}
 {{- if .Values.broker.enabled -}}
 {{- $about = list "removedValues" "names" "broker" "settings" "guest" "managementUsers" "existingSecret" "memory"
-      "keptVolumes" "restore" "tls" "externalTls" "placement" "ports" "exposedPorts" "volumes" "nodeNames" "otherBroker"
+      "keptVolumes" "restore" "tls" "externalTls" "placement" "ports" "exposedPorts" "volumes" "nodeNames" "otherBroker" "scaleFromOldChart"
       "topology" "connection" "workers" "image" "monitoring" "network" -}}
 {{- end -}}
 {{- $errors := "" -}}

@@ -5,7 +5,8 @@
 {{- $files := print
       (include "rabbitmq-workers.admin.cookieSource" .)
       (include "rabbitmq-workers.admin.loginSource" (dict "root" . "role" "administrator"))
-      (include "rabbitmq-workers.admin.caSource" .) -}}
+      (include "rabbitmq-workers.admin.caSource" .)
+      (include "rabbitmq-workers.guard.sizeSource" .) -}}
 {{- $guard := dict "root" . "component" "upgrade-guard" "isPreHook" true "files" $files "logs" "hook-failed" "deadline" 300 -}}
 {{- $version := list -}}
 {{- with .facts.version }}{{ $version = list "--version" . }}{{ end -}}
@@ -19,7 +20,7 @@
 {{- $liveManagement := include "rabbitmq-workers.guard.liveManagement" . | fromYaml -}}
 {{- $liveEnv := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" $liveManagement "host" $service) | fromYaml -}}
 # Refuses a rollback to an older RabbitMQ, and shrinks the cluster for one to fewer brokers. Helm runs the hook of the
-# revision that it goes back to, so every revision has one.
+# revision that it goes back to, so every revision since 0.3.0 has one.
 {{ include "rabbitmq-workers.admin.job" (merge (dict
       "name" "rollback-guard"
       "hook" "pre-rollback"
@@ -39,8 +40,7 @@
       "env" $liveEnv
     ) $guard) }}
 {{- end }}
-{{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */}}
-{{- if or (not .facts.liveStatefulSet) (gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) $replicas) }}
+{{- if include "rabbitmq-workers.guard.mayShrink" . }}
 ---
 # Moves the replicas off the brokers beyond broker.replicas, and removes those from the cluster.
 {{ include "rabbitmq-workers.admin.job" (merge (dict
@@ -49,11 +49,37 @@
       "weight" "1"
       "command" (prepend $size "shrink")
       "env" $liveEnv
-      "toolsImage" ($liveImage | default $image)
+      "toolsImage" $image
       "deadline" 3600
     ) $guard) }}
 {{- end }}
 {{- end }}
+
+{{/* Prints "true" if an upgrade needs the scale-down hook. Usage: root */}}
+{{- define "rabbitmq-workers.guard.mayShrink" -}}
+{{- $settings := include "rabbitmq-workers.lookup.configMap" (dict "root" . "name" .facts.broker) | fromJson -}}
+{{- /* Somebody may have scaled the StatefulSet by hand, in either direction. */ -}}
+{{- $liveSize := max (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
+{{- if not .facts.liveStatefulSet -}}
+{{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */ -}}
+true
+{{- else if gt $liveSize (int .Values.broker.replicas) -}}
+true
+{{- else if and (gt $liveSize 1) (include "rabbitmq-workers.lookup.hasRunningGuard" .) -}}
+{{- /* A scale-down that Helm gave up on goes on until the next hook stops it. */ -}}
+true
+{{- end -}}
+{{- end -}}
+
+{{/* The volume source of broker.replicas as the running brokers know it. Usage: root */}}
+{{- define "rabbitmq-workers.guard.sizeSource" }}
+- configMap:
+    name: {{ .facts.broker }}
+    optional: true
+    items:
+      - key: replicas
+        path: replicas
+{{- end -}}
 
 {{/* Prints the image of the running brokers, if there are any. Usage: root */}}
 {{- define "rabbitmq-workers.guard.liveImage" -}}
