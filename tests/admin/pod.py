@@ -70,6 +70,8 @@ def mounted(
     (volume,) = (each for each in pod_spec(release, name)["volumes"] if each["name"] == "secrets")
     files: dict[str, str] = {}
     for source in volume["projected"]["sources"] if "projected" in volume else [volume]:
+        if "secret" not in source:
+            continue
         secret = source["secret"]
         secret_name = secret.get("name") or secret["secretName"]
         content = secrets.get(secret_name, {}) if secret.get("optional") else secrets[secret_name]

@@ -75,13 +75,14 @@ def test_guards_need_no_object_that_the_upgrade_creates(release: Release) -> Non
         code, secrets, *_ = pod["volumes"]
         assert pod["serviceAccountName"] == "default"
         assert code["configMap"]["name"] in hooks
-        assert all(source["secret"]["optional"] for source in secrets["projected"]["sources"])
+        sources = secrets["projected"]["sources"]
+        assert all(each["optional"] for source in sources for each in source.values())
 
 
 def test_cookie_is_mounted_only_by_brokers_reconciler_and_guards(release: Release) -> None:
     holders = {name for name, pod in pod_specs(release) if "erlang-cookie" in str(pod)}
     kinds = {re.sub(r"^release-name-rabbitmq-workers-|-\w{8}$", "", name) for name in holders}
-    assert kinds == {"broker", "reconciler", "upgrade-guard", "rollback-guard"}
+    assert kinds == {"broker", "reconciler", "upgrade-guard", "rollback-guard", "scale-down"}
 
 
 def test_only_one_reconciler_runs_at_a_time(release: Release) -> None:

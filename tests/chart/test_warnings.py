@@ -46,7 +46,11 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
         (["broker.upgradeGuard.enabled=false"], "broker.upgradeGuard.enabled is false"),
         (["broker.image.tag=nightly"], "upgrades are not guarded"),
         (
-            ["broker.persistence.restoreFrom[0].kind=A,broker.persistence.restoreFrom[0].name=a"],
+            [
+                f"broker.persistence.restoreFrom[{n}].{key}=a{n}"
+                for n in range(3)
+                for key in ("kind", "name")
+            ],
             "restoreFrom is set",
         ),
         (

@@ -51,7 +51,7 @@ def print_missing(host: str, last: int) -> None:
             if method is None or body is None or int(body) > last:
                 break
             missing.discard(int(body))
-            channel.basic_ack(method.delivery_tag)
+            channel.basic_ack(multiple=True)
     print(sorted(missing))
 
 

@@ -73,7 +73,7 @@ def plan(pod: Pod, folder: Path) -> PodPlan:
         )
         return Task(str(body["name"]), container, _probe(body, pod))
 
-    init = []
+    init: list[Task] = []
     tasks = [task(body) for _, body in each(pod.spec, "containers")]
     for _, body in each(pod.spec, "initContainers"):
         is_sidecar = body.get("restartPolicy") == "Always"

@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 8f924ff70db7d3929098105575d59648426dcf5959ad83ed24e0d31f51487892
+        checksum/configmap: 18a74bff52ac33374c15cd3f47c7be52bc44ae32476a104514af922e5669d2f1
         example.com/backup: data
         example.com/owner: orders
       labels:

@@ -74,6 +74,8 @@ data:
     # https://www.erlang.org/doc/apps/erts/erl_dist_protocol.html#epmd-protocol
 
     epmd_port=${ERL_EPMD_PORT:-4369}
+    own_ordinal=${POD_NAME##*-}
+    data=${RABBITMQ_MNESIA_DIR:-${RABBITMQ_MNESIA_BASE:-$HOME/mnesia}/$RABBITMQ_NODENAME}
 
     # The file follows broker.replicas without a restart.
     cluster_size() {
@@ -86,8 +88,7 @@ data:
 
     # RabbitMQ creates a folder for each virtual host once it is a member, and before it takes messages.
     has_data() {
-      local base=${RABBITMQ_MNESIA_BASE:-$HOME/mnesia}
-      local vhosts=("${RABBITMQ_MNESIA_DIR:-$base/$RABBITMQ_NODENAME}"/msg_stores/vhosts/*/)
+      local vhosts=("$data"/msg_stores/vhosts/*/)
       ((${#vhosts[@]} > 0))
     }
 
@@ -120,21 +121,23 @@ data:
       while true; do
         size=$(cluster_size) running=() silent=()
         for ((ordinal = 0; ordinal < size; ordinal++)); do
-          ((ordinal == ${POD_NAME##*-})) && continue
+          ((ordinal == own_ordinal)) && continue
           case $(peer_state "$(node_name "$ordinal")") in
             running) running+=("$ordinal") ;;
             silent) silent+=("${POD_NAME%-*}-$ordinal") ;;
           esac
         done
+        if ((own_ordinal >= size)); then
+          waiting_for="broker.replicas, which is $size, to include it"
         # A silent peer may have the only other copy of a message. If we voted without it, the rest
         # could elect a leader that lacks that message. A majority with data has every message.
-        if ((${#silent[@]} > 0 && ${#running[@]} <= size / 2)); then
+        elif ((${#silent[@]} > 0 && ${#running[@]} <= size / 2)); then
           waiting_for="${silent[*]}, which may have the cluster's data. See why with: kubectl get pods"
         elif ((${#running[@]} > 0)); then
           SEED_NODE=$(node_name "${running[0]}")
           echo "start.sh: this broker is empty, and joins $SEED_NODE"
           return
-        elif [[ $POD_NAME == *-0 ]]; then
+        elif ((own_ordinal == 0)); then
           SEED_NODE=$RABBITMQ_NODENAME
           echo "start.sh: all brokers are empty, so this one founds the cluster"
           return
@@ -147,7 +150,14 @@ data:
       done
     }
 
-    # admin/shrink.py leaves this file. A restart of the container must not undo its work.
+    # admin/shrink.py leaves the files named "removed", once the cluster has forgotten this broker.
+    clear_data_if_removed() {
+      [[ -e $data/removed ]] || return 0
+      find "$data" -mindepth 1 -not -path "$data/removed" -delete
+      rm "$data/removed"
+    }
+
+    # A restart of the container must not undo a scale-down.
     stay_out_if_removed() {
       [[ -e $HOME/removed ]] || return 0
       echo "start.sh: this broker was removed from the cluster, for a lower broker.replicas." \
@@ -157,11 +167,12 @@ data:
 
     choose_seed_node() {
       export SEED_NODE=$RABBITMQ_NODENAME
+      clear_data_if_removed
       stay_out_if_removed
-      (($(cluster_size) > 1)) || return 0
+      ((own_ordinal > 0 || $(cluster_size) > 1)) || return 0
       if has_data; then
         # Unused, unless the metadata is gone: then it must not found a cluster either.
-        [[ $POD_NAME == *-0 ]] && SEED_NODE=$(node_name 1) || SEED_NODE=$(node_name 0)
+        SEED_NODE=$(node_name $((own_ordinal == 0 ? 1 : 0)))
         return
       fi
       announce_empty

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 2aca4287685f4ed93af210dec74e0cd9edd36b34e7901f4ceae4bcf4a1616ebc
+        checksum/configmap: 48128b58c41f0608c6b7f2875810ba2fe38688fe0b1ebb2be7bc1ab7014acb90
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 5f22dbd0558cd4012db2c944282685c5c10efe1d3462c58d46d6fa0269ed050a
+        checksum/configmap: 652827e7ec703a2d03de5272c65ae5aa19a14eeac55b3c57176ed7534225d5bb
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

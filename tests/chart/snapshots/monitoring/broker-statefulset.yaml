@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 4db558f99e29463fd743d581f7615554bcaf1e140d2efc272d509fc37487ff17
+        checksum/configmap: 9133267f974edb775e19b3a5209c43cf435aa3beb929bf9728ffa3b388c1f995
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 628e7af432f1d3c1697e9af96615ba608bf9db3f0b15fe7d1c95fe461b144cef
+        checksum/configmap: 94e1697dabf2a85c9bcdc1def9cb0cc8b3b010864a1023a9174cf120f5683886
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

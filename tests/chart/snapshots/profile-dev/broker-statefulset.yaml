@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: b1c9c0823a2b30b646743e75ca9afeff151a7fb0baa9e4dfd3c8f3d371d272d8
+        checksum/configmap: 4e6466136cd95ad0a754a5a12d90a250d39dfb324b30de010d423358be6b8ef0
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: b355de9972ce4fe9f3b9b0ad4649c964d92779224d833ff867c9d8750176c537
+        checksum/configmap: fd430087c1a793a90621b7006907a21ea091e8b5175ebe3b6ec753f0c05e88ae
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 9532e42878bcefaa5c87a74467739e3a02ea75e53dfb6420d2d387131f3624e1
+        checksum/configmap: 6772236008adba4bd95840779855262c20972f6fc4946f1cfb27ce926358cc98
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 77d04bfa558a9693573e5d49accacb59297de9e650611f795008bb742500518b
+        checksum/configmap: eff96609b128c91ffbd52284e5afdc9e08db39a84ea581eebc4b1cc92d0ae4b9
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 091eec23e5a19948813b721a3574fe726476bdb410a1c73e8070fc3baae0774c
+        checksum/configmap: 8f00e6ad5850b71a1c7637db30505de9480ceade23d51df210f3171f628db1b2
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
