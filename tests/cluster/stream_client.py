@@ -4,6 +4,7 @@ It uses confirms without `mandatory`, so a broker that lacks the stream would co
 """
 
 import os
+import signal
 import sys
 import time
 from contextlib import suppress
@@ -25,6 +26,7 @@ def connect(host: str = "") -> pika.BlockingConnection:
 
 def publish() -> None:
     """Publish 1, 2, 3 and so on, and print each number once it is confirmed."""
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))  # As process 1 it would ignore that.
     number = 1
     while True:
         with suppress(AMQPError, OSError), connect() as connection:

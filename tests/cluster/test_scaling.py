@@ -219,7 +219,7 @@ def test_broker_with_a_large_backlog_is_restored_from_a_cloned_claim_under_its_m
         operator.run(HELM4.path(), "get", "values", operator.target.release, "-oyaml").stdout
     )
     operator.helm("uninstall", "--cascade=foreground")
-    operator.kubectl("wait", "--for=delete", "statefulset/mq-broker", "--timeout=10m")
+    wait_for(lambda: not operator.kubectl("get", "statefulsets,deployments", "--output=name"))
     clone(operator, "data-mq-broker-0", "backup-0", tmp_path)
     operator.kubectl("delete", "pvc", "--selector=app.kubernetes.io/component=broker")
 
