@@ -1,5 +1,6 @@
 """A render is what `helm template` of Helm 4 prints, and its objects can be found by name."""
 
+import re
 import subprocess
 from dataclasses import replace
 from pathlib import Path
@@ -35,6 +36,12 @@ SHAPES = [
 ]
 
 
+def documents(stream: str) -> list[str]:
+    """Return the text of each document. Helm's patch releases differ in the space between them."""
+    texts = (text.strip("\n") for text in re.split(r"^---$", stream, flags=re.MULTILINE))
+    return [text for text in texts if text]
+
+
 def names(manifests: list[Manifest] | tuple[Manifest, ...]) -> list[str]:
     return [f"{manifest.kind}/{manifest.name}" for manifest in manifests]
 
@@ -44,7 +51,7 @@ def names(manifests: list[Manifest] | tuple[Manifest, ...]) -> list[str]:
 def test_every_shape_of_chart_renders_as_the_helm_cli_prints_it(name: str) -> None:
     command: Words = [HELM4.path(), "template", "--kube-version", "1.37.0", CHARTS / name]
     theirs = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    assert str(render(chart(name), options=NEWEST)) == theirs
+    assert documents(str(render(chart(name), options=NEWEST))) == documents(theirs)
 
 
 @pytest.mark.needs("helm4")

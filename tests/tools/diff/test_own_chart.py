@@ -10,6 +10,7 @@ from chartproof.diff.reference import Source, both
 REPOSITORY = Path(__file__).parents[3]
 (PREVIOUS,) = (REPOSITORY / "tests/cluster/previous").glob("*.tgz")
 RENAMED_OR_REMOVED = {
+    "broker.allowScaleDown",
     "broker.tls.betweenBrokers",
     "consumer.failurePauseSeconds",
     "consumer.maxHeld",

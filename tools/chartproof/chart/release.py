@@ -83,7 +83,7 @@ class Release:
         raise LookupError(f"no {kind}/{name}{hint} among {', '.join(known) or 'nothing at all'}")
 
     def __str__(self) -> str:
-        """Write the YAML stream that `helm template` prints, byte for byte."""
+        """Write the YAML stream that `helm template` prints."""
         installed = "".join(str(document) for document in self.documents if not document.is_hook)
         hooks = "".join(str(document) for document in self.documents if document.is_hook)
         return f"{installed.strip()}\n{hooks}"
