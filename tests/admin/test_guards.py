@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import select
 import shutil
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -159,6 +160,17 @@ def test_next_hook_stops_a_scale_down_that_still_runs(broker: Broker, guard: Gua
                 holder.release()
         assert rollback.result()[0] == 0
         assert not is_asked_to_stop()
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_request_succeeds_after_the_broker_has_closed_the_idle_connection(broker: Broker) -> None:
+    url = f"http://127.0.0.1:{broker.management_port}"
+    with closing(Management(Settings(Path(), url), Login("guest", "guest"))) as api:
+        api.get("whoami")
+        closed, _, _ = select.select([api._connection.sock], [], [], 60)
+        assert closed
+        assert api.get("whoami")["name"] == "guest"
 
 
 def test_certificate_is_verified_against_the_ca_and_server_name(

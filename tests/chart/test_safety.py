@@ -1,4 +1,4 @@
-"""What keeps a release from harm: the guard of upgrades, the refusal to shrink, the test."""
+"""What keeps a release from harm: the guard of upgrades, the scale-down, the test."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from chartproof.options import RenderOptions
 from chartproof.release import Release
 from chartproof.render import ValuesError
 from tests.admin.pod import mounted, pod_spec, variables
-from tests.chart.pods import container, pod_specs
+from tests.chart.pods import container, helm_test_pod, pod_specs
 
 Render = Callable[..., Release]
 Running = Callable[..., RenderOptions]
@@ -217,3 +217,27 @@ def test_scale_down_hook_is_always_rendered_without_a_cluster(release: Release) 
 def scale_down(release: Release) -> list[dict[str, Any]]:
     jobs = (job for job in release.of_kind("Job") if "-scale-down-" in job.name)
     return [job.body["spec"]["template"]["spec"] for job in jobs]
+
+
+def helm_test(release: Release) -> dict[str, Any]:
+    pod: dict[str, Any] = helm_test_pod(release).body["spec"]
+    return pod
+
+
+def test_no_probe_kills_a_busy_broker(release: Release) -> None:
+    pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
+    broker = container(pod, "broker")
+    assert "livenessProbe" not in broker
+    assert {"startupProbe", "readinessProbe"} <= broker.keys()
+
+
+def test_nobody_is_let_in_without_a_name_and_a_password(release: Release) -> None:
+    conf = "\n".join(release.get("ConfigMap", "broker").body["data"].values())
+    assert "anonymous_login_user = none" in conf
+    assert re.findall(r"^auth_mechanisms\.\d = (\w+)$", conf, re.MULTILINE) == ["PLAIN", "AMQPLAIN"]
+
+
+def test_helm_tests_pod_is_none_of_those_that_spread(render: Render) -> None:
+    spread = [{"topologyKey": "zone", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}]
+    release = render({"producer": {"topologySpreadConstraints": spread}})
+    assert "topologySpreadConstraints" not in helm_test(release)

@@ -10,6 +10,7 @@ from base64 import b64encode
 from collections.abc import Sequence
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
+from time import monotonic
 from typing import Any
 from urllib.parse import quote, urlsplit
 
@@ -19,6 +20,8 @@ from admin.settings import Login, Settings
 CONNECT_TIMEOUT = 3.0
 READ_TIMEOUT = 60.0
 """Seconds. An import of many definitions is slow."""
+LONGEST_IDLE = 2.0
+"""Seconds after which we don't trust a connection. The broker closes an idle one after 5."""
 LONGEST_REASON = 500
 
 
@@ -28,7 +31,7 @@ def path(*names: str) -> str:
 
 
 class Management:
-    """One connection, so that one broker answers all requests, even behind a Service.
+    """One connection, so that one broker answers a series of requests, even behind a Service.
 
     Requests raise ApiError or UnreachableError. `host` replaces that of the Service.
     """
@@ -40,6 +43,7 @@ class Management:
             raise InputError(f"MANAGEMENT_URL is {found!r}; expected an HTTP or HTTPS URL")
         self._settings = settings
         self._connection = HTTPConnection(host or self._url.hostname, self._url.port)
+        self._last_used = monotonic()
         self.login = login
         self.certificate_expiry: float | None = None
         """When the broker's certificate expires, as Unix time; known after the first request."""
@@ -59,12 +63,15 @@ class Management:
             "Content-Type": "application/json",
         }
         content = None if body is None else json.dumps(body)
+        if monotonic() - self._last_used > LONGEST_IDLE:
+            self.close()
         try:
             if self._connection.sock is None:
                 self._connection.sock = self._connect()
             self._connection.request(method, f"{self._url.path}/api/{path}", content, headers)
             response = self._connection.getresponse()
             answer = response.read()
+            self._last_used = monotonic()
         except (OSError, HTTPException) as error:
             self.close()
             if isinstance(error, socket.gaierror) and error.errno == socket.EAI_NONAME:

@@ -38,6 +38,7 @@ SHAPES = [
 
 def documents(stream: str) -> list[str]:
     """Return the text of each document. Helm's patch releases differ in the space between them."""
+    stream = re.sub(r"^(# Source: .*\n)---\n", r"\1", stream, flags=re.MULTILINE)
     texts = (text.strip("\n") for text in re.split(r"^---$", stream, flags=re.MULTILINE))
     return [text for text in texts if text]
 
