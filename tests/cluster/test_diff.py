@@ -43,7 +43,7 @@ def upgraded(
     tool: Program, cluster: NodeCluster, name: str, folder: Path
 ) -> Iterator[tuple[Done, Target]]:
     """Install the old chart of a planted upgrade and upgrade it; take the release away at last."""
-    target = namespace_of(cluster, f"diff-{name}-{tool.version[1]}")
+    target = namespace_of(cluster, f"diff-{name}-{tool.version[0]}")
     upgrade = planted(name)
     where: Words = ["--kubeconfig", cluster.kubeconfig]
     where += ["--namespace", target.namespace]

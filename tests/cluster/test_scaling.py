@@ -92,12 +92,18 @@ class Operator:
         return {name(pod): (pod["metadata"]["uid"], pod_status(pod).restarts) for pod in pods}
 
     def assert_whole(self, size: int) -> None:
-        """Assert that doctor passes, with `size` members and every replica online."""
+        """Wait until doctor passes, with `size` members and every replica online."""
         doctor = ("python3", "-m", "admin", "doctor", "--json", "--timeout=240")
-        report = json.loads(self.kubectl("exec", "deploy/mq-reconciler", "--", *doctor))
-        assert [len(broker["members"]) for broker in report["brokers"]] == [size] * size
-        online = {queue["name"]: queue["replicas_online"] for queue in report["queues"]}
-        assert (online["test"], online["numbers"], online["plain"]) == (min(size, 3), size, 1)
+        expected = {"test": min(size, 3), "numbers": size, "plain": 1}
+
+        def has_all_replicas() -> bool:
+            report = json.loads(self.kubectl("exec", "deploy/mq-reconciler", "--", *doctor))
+            assert [len(broker["members"]) for broker in report["brokers"]] == [size] * size
+            online = {queue["name"]: queue["replicas_online"] for queue in report["queues"]}
+            print(f"replicas online: {online}")
+            return online.items() >= expected.items()
+
+        wait_for(has_all_replicas)  # The broker's figures are seconds old.
 
     def python(self, program: str, *arguments: str) -> str:
         """Run a Python program beside the producer."""
