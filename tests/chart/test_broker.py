@@ -105,7 +105,12 @@ def test_write_ahead_log_is_an_eighth_of_the_memory_limit_up_to_the_default(
     conf = configuration(
         render({"broker": {"resources": resources, "persistence": {"size": "20Gi"}}})
     )
-    assert conf["raft.wal_max_size_bytes"] == str(mebibytes * 2**20)
+    assert conf["quorum_queue.wal_max_size_bytes"] == str(mebibytes * 2**20)
+
+
+def test_write_ahead_log_of_rabbitmq_4_2_is_limited_by_its_old_key(render: Render) -> None:
+    conf = configuration(render({"broker": {"image": {"tag": "4.2.10-management"}}}))
+    assert [key for key in conf if "wal_max" in key] == ["raft.wal_max_size_bytes"]
 
 
 def test_a_brokers_name_is_the_one_its_headless_service_gives_it(release: Release) -> None:

@@ -118,7 +118,9 @@ data:
     {{- end }}
     {{- with .facts.memory.limit }}
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
-    raft.wal_max_size_bytes = {{ div (int64 .) 8 | min 536870912 }}
+    {{- /* 4.3 accepts the old key, but ignores it. An unknown key would stop an older broker. */}}
+    {{- $isOld := include "rabbitmq-workers.broker.isBefore" (dict "root" $ "version" "4.3") }}
+    {{ if $isOld }}raft{{ else }}quorum_queue{{ end }}.wal_max_size_bytes = {{ div (int64 .) 8 | min 536870912 }}
     {{- end }}
   {{- with .Values.broker.extraConfig }}
   90-user.conf: |2

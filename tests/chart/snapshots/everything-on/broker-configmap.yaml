@@ -36,7 +36,7 @@ data:
     # Leave enough disk space to write out everything in memory.
     disk_free_limit.absolute = 1258291200
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
-    raft.wal_max_size_bytes = 335544320
+    quorum_queue.wal_max_size_bytes = 335544320
   90-user.conf: |
     log.console.level = warning
     heartbeat = 20

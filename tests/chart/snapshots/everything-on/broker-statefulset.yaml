@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 18a74bff52ac33374c15cd3f47c7be52bc44ae32476a104514af922e5669d2f1
+        checksum/configmap: 074327567964c666665a4d48c3caff65b9a041926e574e33c28df67f78f68836
         example.com/backup: data
         example.com/owner: orders
       labels:

@@ -33,7 +33,7 @@ data:
     # Leave enough disk space to write out everything in memory.
     disk_free_limit.absolute = 966367641
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
-    raft.wal_max_size_bytes = 201326592
+    quorum_queue.wal_max_size_bytes = 201326592
   enabled_plugins: |
     [rabbitmq_management, rabbitmq_peer_discovery_k8s, rabbitmq_prometheus].
   environment.sh: |

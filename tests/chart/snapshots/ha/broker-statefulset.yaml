@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 48128b58c41f0608c6b7f2875810ba2fe38688fe0b1ebb2be7bc1ab7014acb90
+        checksum/configmap: 438a6f3086eab98f09cb9cf52460cb9f00deddb629b028dffd2d220a8c00e4eb
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 652827e7ec703a2d03de5272c65ae5aa19a14eeac55b3c57176ed7534225d5bb
+        checksum/configmap: c13e0e89802050fbb5335eabcc4d02eb8e759a45c7adb3d76cb8b154bc6a5cb9
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

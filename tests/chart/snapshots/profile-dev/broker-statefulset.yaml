@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 4e6466136cd95ad0a754a5a12d90a250d39dfb324b30de010d423358be6b8ef0
+        checksum/configmap: 46a968d716c7d6cac220c965c119a8615ad6b56a1d06fbf44337e55a3a976f60
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -54,7 +54,7 @@ data:
     # Leave enough disk space to write out everything in memory.
     disk_free_limit.absolute = 1288490188
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
-    raft.wal_max_size_bytes = 268435456
+    quorum_queue.wal_max_size_bytes = 268435456
   enabled_plugins: |
     [rabbitmq_management, rabbitmq_peer_discovery_k8s, rabbitmq_prometheus].
   environment.sh: |

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: fd430087c1a793a90621b7006907a21ea091e8b5175ebe3b6ec753f0c05e88ae
+        checksum/configmap: e910689928013bb0d651f591aa8088498a7bfca4237664abf6ec2a3751ad2181
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 6772236008adba4bd95840779855262c20972f6fc4946f1cfb27ce926358cc98
+        checksum/configmap: 668781b4d095a8138989a9147403a2c4b539722f3ec480d2fdd4e15d6c9090cf
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 9133267f974edb775e19b3a5209c43cf435aa3beb929bf9728ffa3b388c1f995
+        checksum/configmap: 8bb3f5271eb39790631b7fc663b470ce3123ed7e00ce89c257ab3196dc697a55
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: eff96609b128c91ffbd52284e5afdc9e08db39a84ea581eebc4b1cc92d0ae4b9
+        checksum/configmap: 197ca1a5a26dfc600b150d6e85a0c2c3437147ff0089673bcbb0d2fa4e3d3972
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 8f00e6ad5850b71a1c7637db30505de9480ceade23d51df210f3171f628db1b2
+        checksum/configmap: 5ec968503dce0f542187934832d8cd7e5e91c37ddfb7dba6a716dd926114c155
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

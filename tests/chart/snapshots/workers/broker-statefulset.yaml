@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 94e1697dabf2a85c9bcdc1def9cb0cc8b3b010864a1023a9174cf120f5683886
+        checksum/configmap: 0822a88bb25906d7d1390e82098c14936da4b65a4b07748d914f3b9a82441fb7
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
