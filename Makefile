@@ -105,7 +105,7 @@ docs: .venv/ready ## regenerate the values tables and the rule reference
 	$(BIN)/chartproof docs chart
 	$(BIN)/python -m tests.pages.rules
 
-screenshot: down ## run make up, and draw its output for the README
+screenshot: down ## draw the output of make up for the README; run it with an empty HOME
 	output=$$($(MAKE) --silent up) && printf %s "$$output" | $(BIN)/python -m tests.pages.screenshot
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
