@@ -13,7 +13,7 @@ import pytest
 
 from admin.cli import main
 from admin.errors import AdminError
-from admin.lease import Lease, is_held
+from admin.lease import Lease, current_holder
 from admin.management import Management
 from admin.settings import Login, Settings
 from tests.apps.management import answers_of, serving
@@ -142,7 +142,7 @@ def test_next_hook_stops_a_scale_down_that_still_runs(broker: Broker, guard: Gua
     with closing(Management(Settings(Path(), url), Login("guest", "guest"))) as api:
         holder = Lease(api)
         holder.renew()
-        assert is_held(api)
+        assert current_holder(api)
 
         def is_asked_to_stop() -> bool:
             try:
@@ -159,7 +159,7 @@ def test_next_hook_stops_a_scale_down_that_still_runs(broker: Broker, guard: Gua
             finally:
                 holder.release()
         assert rollback.result()[0] == 0
-        assert not is_asked_to_stop()
+        assert current_holder(api) is None
 
 
 @pytest.mark.slow

@@ -47,7 +47,7 @@ class Growth:
             return []
         placements = read_placements(api)
         # In this order: a shrink announces itself before it removes a replica.
-        if lease.is_held(api):
+        if lease.current_holder(api):
             return []
         running = [node.name for node in nodes if node.running]
         replicas = Replicas(api, self._tools_folder, running[0])

@@ -6,8 +6,10 @@ the hook of the next upgrade or rollback asks the holder to stop.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from http import HTTPStatus
 from time import monotonic, sleep, time
+from uuid import uuid4
 
 from admin.actual import PARAMETER_PREFIX
 from admin.cluster import read_nodes
@@ -15,28 +17,31 @@ from admin.errors import AdminError, ApiError
 from admin.findings import show
 from admin.management import Management, path
 
-EXPIRY = path("global-parameters", f"{PARAMETER_PREFIX}shrinking-until")
-"""A Unix time. The lease expires, in case its holder is killed."""
-STOP = path("global-parameters", f"{PARAMETER_PREFIX}stop-shrinking")
+LEASE = path("global-parameters", f"{PARAMETER_PREFIX}scale-down")
+"""The holder's id, and the Unix time at which the lease expires, in case the holder is killed."""
+STOP = path("global-parameters", f"{PARAMETER_PREFIX}stop-scale-down")
+"""The id of a holder that is asked to stop. A request that arrives late can't hit the next one."""
 SECONDS = 180
 PAUSE = 1.0
 
 
-def is_held(api: Management) -> bool:
-    """Return whether a scale-down is under way."""
-    until = _value(api, EXPIRY)
-    return isinstance(until, int) and until > time()
+def current_holder(api: Management) -> str | None:
+    """Return the id of the scale-down that is under way, if any."""
+    match _value(api, LEASE):
+        case {"holder": str(holder), "until": int(until)} if until > time():
+            return holder
+    return None
 
 
 def stop_holder(api: Management) -> None:
     """Ask an earlier scale-down to stop, and wait until it has. Raises AdminError."""
-    if is_held(api):
-        show("waiting for an earlier scale-down to stop")
-        api.request("PUT", STOP, {"value": True})
-        while is_held(api):
-            sleep(PAUSE)
-    if _value(api, STOP):
-        api.request("DELETE", STOP)
+    if current_holder(api):
+        show(f"waiting for an earlier scale-down to stop, up to {SECONDS} s if it was killed")
+    while holder := current_holder(api):
+        if _value(api, STOP) != holder:
+            with suppress(ApiError):  # It may have left the cluster without a majority.
+                api.request("PUT", STOP, {"value": holder})
+        sleep(PAUSE)
 
 
 class Lease:
@@ -44,6 +49,7 @@ class Lease:
 
     def __init__(self, api: Management) -> None:
         self._api = api
+        self._id = uuid4().hex
         self._renew_at = monotonic()
 
     def renew(self) -> None:
@@ -52,17 +58,20 @@ class Lease:
             return
         # With one of two brokers stopped, nothing can be written until that one is forgotten.
         if all(node.running for node in read_nodes(self._api)):
-            self._api.request("PUT", EXPIRY, {"value": int(time()) + SECONDS})
+            lease = {"holder": self._id, "until": int(time()) + SECONDS}
+            self._api.request("PUT", LEASE, {"value": lease})
             self._renew_at = monotonic() + SECONDS / 3
 
     def stop_if_asked(self) -> None:
         """Raise if another hook has taken over. Call it only where it is safe to stop."""
-        if _value(self._api, STOP):
+        if _value(self._api, STOP) == self._id:
             raise AdminError("a later upgrade or rollback has taken over")
 
     def release(self) -> None:
         """Give the lease up."""
-        self._api.request("DELETE", EXPIRY)
+        self._api.request("DELETE", LEASE)
+        if _value(self._api, STOP):
+            self._api.request("DELETE", STOP)
 
 
 def _value(api: Management, parameter: str) -> object:
