@@ -46,9 +46,14 @@ def test_a_message_that_a_consumer_rejected_is_not_lost() -> None:
 @pytest.mark.parametrize(
     "line",
     [
-        *("Hello World 1!", '{"event": "started"}', '"event"', '["event"]', '{"event": '),
+        "Hello World 1!",
+        '{"event": "started"}',
+        '"event"',
+        '["event"]',
+        '{"event": ',
         # A handler's own log lines may look similar.
-        *('{"event": "handled", "order": 7}', '{"event": "confirmed", "by": "mail"}'),
+        '{"event": "handled", "order": 7}',
+        '{"event": "confirmed", "by": "mail"}',
     ],
 )
 def test_non_audit_lines_are_ignored(line: str) -> None:

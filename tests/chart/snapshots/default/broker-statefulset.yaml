@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 0822a88bb25906d7d1390e82098c14936da4b65a4b07748d914f3b9a82441fb7
+        checksum/configmap: 1126d6941351c9fe514b23376ea310933252b9e2797bc0ab25f3da7838e1d055
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 074327567964c666665a4d48c3caff65b9a041926e574e33c28df67f78f68836
+        checksum/configmap: c17dd392fd983021146a4b5efc76baf81e24aa2d51847feae818439b8c8244dd
         example.com/backup: data
         example.com/owner: orders
       labels:

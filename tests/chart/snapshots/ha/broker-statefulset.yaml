@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 438a6f3086eab98f09cb9cf52460cb9f00deddb629b028dffd2d220a8c00e4eb
+        checksum/configmap: fd5f29b7701ec3f7eebe76f2e0bb93887069df5530b714ffc8325e233761d519
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: c13e0e89802050fbb5335eabcc4d02eb8e759a45c7adb3d76cb8b154bc6a5cb9
+        checksum/configmap: acfee60dea93ce4d0631f779b4b0e6c2cb523e71850ff9fe768f091e11f81e64
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

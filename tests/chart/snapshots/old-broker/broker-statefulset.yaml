@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 94e1697dabf2a85c9bcdc1def9cb0cc8b3b010864a1023a9174cf120f5683886
+        checksum/configmap: a5c0399fe078a9636893ff7ce12f5add72a180d3d56c6d071e42fecc198f5873
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -105,7 +105,7 @@ data:
     # Prints "empty", "running" or "silent".
     peer_state() { # node
       local names
-      # NAMES_REQ. The answer begins with four bytes that aren't text.
+      # NAMES_REQ. The answer begins with four bytes that aren't text. Any failure means "silent".
       names=$(timeout 3 bash -c 'exec <>"/dev/tcp/$0/$1" && printf "\0\1n" >&0 && tail -c +5' \
         "${1#*@}" "$epmd_port" 2>/dev/null) || true
       case $names in

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 46a968d716c7d6cac220c965c119a8615ad6b56a1d06fbf44337e55a3a976f60
+        checksum/configmap: 7b7869cc8b14c664c2dd0831ff593ba81ed11c898907752097e095d99ac2dff9
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

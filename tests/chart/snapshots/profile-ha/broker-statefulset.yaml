@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: e910689928013bb0d651f591aa8088498a7bfca4237664abf6ec2a3751ad2181
+        checksum/configmap: 7709679ac38b0504f685ccab401ae560b1d4cab1608126498bbc52f30b395905
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 668781b4d095a8138989a9147403a2c4b539722f3ec480d2fdd4e15d6c9090cf
+        checksum/configmap: e1406c3b4f968a96a875d0200d45ff34b534e7be5c564b9c4fef3c162cf02776
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

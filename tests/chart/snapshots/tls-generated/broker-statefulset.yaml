@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 8bb3f5271eb39790631b7fc663b470ce3123ed7e00ce89c257ab3196dc697a55
+        checksum/configmap: eac2f6221da43c4f7f7d6f91b51967ffb0fd1d83fac9dd0bbcc272f18701b738
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 197ca1a5a26dfc600b150d6e85a0c2c3437147ff0089673bcbb0d2fa4e3d3972
+        checksum/configmap: b3a3d373c3c764b4da6735b91b2879d9c003b72c982d19886cd68753722cc5fd
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 5ec968503dce0f542187934832d8cd7e5e91c37ddfb7dba6a716dd926114c155
+        checksum/configmap: 1fd859478e43dcc156352af0245f87b8456c1447c9be89545fc4f35444c5f5c2
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
