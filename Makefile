@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up status logs down test test-all test-code test-cluster programs lint format coverage docs screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers chaos drills bench-sizing mutate-rules
+.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers chaos drills bench-sizing mutate-rules
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -46,6 +46,9 @@ logs: .venv/runtime ## follow their logs; select with ARGS=consumer
 
 down: .venv/runtime ## remove the release and the local cluster
 	@$(DEVCLUSTER) down $(ARGS)
+
+broker: .venv/runtime ## run one RabbitMQ on loopback, as workers dev does without Docker
+	@$(DEVCLUSTER) broker $(PORTS)
 
 # GOGC: at Go's default, Helm spends a third of each render collecting garbage.
 PYTEST := GOGC=400 $(BIN)/python -m pytest --durations=10 --failed-first
@@ -148,5 +151,5 @@ drills: .venv/ready ## follow the runbooks on a cluster (20 minutes); select wit
 bench-sizing: .venv/ready ## measure how throughput grows with consumers, queues and brokers; ends with JSON
 	$(BIN)/python -m tests.benchmarks.sizing
 
-bench-workers: .venv/ready ## compare with other libraries, Go and PerfTest; ends with JSON
+bench-workers: .venv/ready ## compare with Celery, Dramatiq, FastStream, Taskiq and pika; ends with JSON
 	$(BIN)/python -m tests.benchmarks.workers

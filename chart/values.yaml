@@ -456,9 +456,13 @@ worker:
 producer:
   # -- Run the producer
   enabled: true
-  # -- Deployment, or Job for a finite source. A Job runs once, and again after an upgrade that
-  # changes its pods
+  # -- Deployment, or Job or CronJob for a finite source. A Job runs once, and again after an
+  # upgrade that changes its pods
   kind: Deployment
+  # -- When a CronJob runs, such as "0 6 * * *". A run is skipped while the previous one is active
+  schedule: ""
+  # -- Time zone of the schedule
+  timeZone: Etc/UTC
   # -- Number of pods, unless autoscaling sets it
   replicas: 1
   # -- Messages per second per pod; 0 for as fast as the broker confirms
@@ -608,7 +612,7 @@ consumer:
   prefetch: 0
   # -- Where handlers run: threads, or processes for CPU-bound work
   pool: threads
-  # -- Function to call for each message, as module:function
+  # -- A workers.App as module:app, or a function to call for each message as module:function
   handler: workers.handlers:log_message
   # -- Python code of the handler's module, such as --set-file consumer.handlerCode=orders.py for
   # the handler orders:handle
@@ -631,6 +635,8 @@ consumer:
   deadLetterTraceback: true
   # -- Queue to consume from; empty for queue.name
   queue: ""
+  # -- Queues to consume from in one process, instead of `queue`. `workers values` prints an app's
+  queues: []
   # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
   vhost: ""
   # -- Key in `users` of this worker's own login, which gains the permissions that the worker needs;
@@ -656,7 +662,8 @@ consumer:
     behavior: {}
     hpa: *hpa
     # KEDA polls the management API, where queue length includes unacknowledged messages, so the
-    # last busy consumer isn't scaled down.
+    # last busy consumer isn't scaled down. It also includes messages that wait for a delayed retry.
+    # With several queues, the one that needs the most pods decides.
     keda:
       # -- Metric to scale on: QueueLength (messages), MessageRate or DeliverGetRate (messages per
       # second)

@@ -1,8 +1,13 @@
+"""Producers and consumers for RabbitMQ, with at-least-once delivery."""
+
+from workers.app import App
 from workers.dedup import Dedup
 from workers.errors import (
     BadMessageError,
     ConfigError,
     HandlerTimeout,
+    InvalidPayloadError,
+    LifespanError,
     PartialBatchFailure,
     PublishError,
     RefusedError,
@@ -11,22 +16,24 @@ from workers.errors import (
     UnroutableError,
     WorkersError,
 )
-from workers.handlers import BatchHandler, Handler
-from workers.message import Body, Message, Publishing
+from workers.message import Body, Message, Payload, Publishing
 from workers.produce.source import PositionedSource, Source
 from workers.publishing import Publisher, publish, publish_async, publish_many
+from workers.shutdown import is_shutting_down
 from workers.tracing import TraceContext
 
 __all__ = [
+    "App",
     "BadMessageError",
-    "BatchHandler",
     "Body",
     "ConfigError",
     "Dedup",
-    "Handler",
     "HandlerTimeout",
+    "InvalidPayloadError",
+    "LifespanError",
     "Message",
     "PartialBatchFailure",
+    "Payload",
     "PositionedSource",
     "PublishError",
     "Publisher",
@@ -38,6 +45,7 @@ __all__ = [
     "UnconfirmedError",
     "UnroutableError",
     "WorkersError",
+    "is_shutting_down",
     "publish",
     "publish_async",
     "publish_many",

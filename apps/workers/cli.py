@@ -9,27 +9,19 @@ import os
 import sys
 import textwrap
 import threading
-from collections.abc import Callable
-from contextlib import closing
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
 from typing import Any, NoReturn
 
-from workers import dedup, handlers, health, logs
-from workers.amqp.background import BackgroundPublisher
-from workers.amqp.properties import keeping_bytes
+from workers import health, logs
 from workers.amqp.session import Role, Session
-from workers.commands import check, dead, dump, load, move
-from workers.consume.consumer import Consumer
-from workers.consume.runners import create_runner
+from workers.commands import check, dead, dev, dump, load, move, publish, run, values
 from workers.errors import ConfigError
-from workers.metrics import ConsumerMetrics, Metrics, ProducerMetrics
+from workers.metrics import Metrics, ProcessMetrics, ProducerMetrics
 from workers.produce.producer import create_producer
-from workers.settings import (
-    NO_QUEUE,
-    Settings,
-    load_settings,
-    renewed,
-    variable_groups,
-)
+from workers.settings import Settings, load_settings, variable_groups
 from workers.shutdown import Drain, Exit, end_children
 from workers.worker import Worker
 
@@ -42,25 +34,15 @@ def produce(settings: Settings) -> Exit:
     """
     metrics = ProducerMetrics()
     with create_producer(settings, metrics) as producer:
-        return _work(settings, producer, metrics, lambda: bool(producer.failure))
-
-
-def consume(settings: Settings) -> Exit:
-    """Pass messages to MQ_HANDLER until stopped, or until MQ_COUNT are handled.
-
-    A message is acknowledged when its handler returns, and retried if it raises. On SIGTERM it
-    finishes the running handlers and requeues the other messages.
-    """
-    handler = handlers.load(settings.handler)
-    store = dedup.load(settings.dedup) if settings.dedup else None
-    metrics = ConsumerMetrics()
-    anywhere = settings.model_copy(update={"queue": NO_QUEUE})
-    with (
-        keeping_bytes(),
-        closing(BackgroundPublisher(lambda: renewed(anywhere))) as sender,
-        closing(create_runner(settings, handler, store)) as runner,
-    ):
-        return _work(settings, Consumer(settings, runner, metrics, sender), metrics)
+        process = ProcessMetrics({settings.queue: metrics})
+        health.serve(settings.health_port, process.status, process.registry)
+        drain = Drain(settings.shutdown_timeout)
+        drain.listen()
+        end = Worker(settings, producer, drain, metrics, settings.refusal_grace).run()
+        if end is Exit.DRAINED and producer.failure:
+            end = Exit.FAILED
+        logs.event("ended", exit=end.name.lower())
+        return end
 
 
 class Waiter(Role):
@@ -75,7 +57,7 @@ class Waiter(Role):
 
 
 def wait(settings: Settings) -> Exit:
-    """Wait until the broker accepts the login and the queue exists.
+    """Wait until the broker accepts the login, and MQ_QUEUE exists if it is set.
 
     Exits with 0 when they do, and with 1 after MQ_WAIT_TIMEOUT. Use it in an init container.
     """
@@ -89,25 +71,8 @@ def wait(settings: Settings) -> Exit:
     return Exit.DRAINED if waiter.found else Exit.FAILED
 
 
-def _work(
-    settings: Settings,
-    role: Role,
-    metrics: Metrics,
-    failed: Callable[[], bool] = lambda: False,
-) -> Exit:
-    """Run a role until it finishes or is signalled. Exit with 1 if `failed` returns True."""
-    health.serve(settings.health_port, metrics.status, metrics.registry)
-    drain = Drain(settings.shutdown_timeout)
-    drain.listen()
-    end = Worker(settings, role, drain, metrics, settings.refusal_grace).run()
-    if end is Exit.DRAINED and failed():
-        end = Exit.FAILED
-    logs.event("ended", exit=end.name.lower())
-    return end
-
-
-def _settings() -> Settings:
-    settings = load_settings()
+def _settings(needs_queue: bool) -> Settings:
+    settings = load_settings(needs_queue=needs_queue)
     logs.set_up(settings.log_level, settings.log_format)
     return settings
 
@@ -120,12 +85,21 @@ LEAVE_WITHIN = 3.0
 def main() -> None:
     """Run the command line and exit with one of Exit's codes."""
     arguments = _parser().parse_args()
+    run_command(partial(arguments.run, arguments))
+
+
+def run_command(command: Callable[[], Exit]) -> NoReturn:
+    """Run a command, report its error and exit."""
+    with suppress(OSError):  # The folder may be gone.
+        sys.path.append(str(Path.cwd()))  # Last, so that a user's file can't hide a library.
     try:
-        code = arguments.run(arguments)
+        code = command()
         sys.stdout.flush()
     except ConfigError as error:
-        sys.stderr.write(f"{error}\n")
+        sys.stderr.writelines(f"{logs.printable(line)}\n" for line in str(error).split("\n"))
         code = Exit.MISCONFIGURED
+    except KeyboardInterrupt:  # Before a worker has begun to drain on it.
+        code = Exit.FAILED
     except BrokenPipeError:  # The reader has gone, as after `| head`.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         code = Exit.FAILED
@@ -160,10 +134,17 @@ def _parser() -> argparse.ArgumentParser:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
-    for worker in (produce, consume, wait):
+    dev.add_arguments(_command(commands, dev.dev))
+    # The chart says `consume`, which worker images of version 0.2 understand too.
+    consumer = _command(commands, run.run, aliases=["consume"])
+    consumer.epilog = _variables("run")
+    run.add_arguments(consumer)
+    publish.add_arguments(_command(commands, publish.publish))
+    values.add_arguments(_command(commands, values.values))
+    for worker in (produce, wait):
         command = _command(commands, worker)
         command.epilog = _variables(worker.__name__)
-        command.set_defaults(run=lambda _arguments, worker=worker: worker(_settings()))
+        command.set_defaults(run=lambda _, worker=worker: worker(_settings(worker is produce)))
     check.add_arguments(_command(commands, check.check))
     dead.add_arguments(_command(commands, dead.dead))
     move.add_arguments(_command(commands, move.move))
@@ -184,14 +165,17 @@ def _variables(command: str | None = None) -> str:
     return "\n".join(lines)
 
 
-def _command(commands: Any, run: Callable[..., Exit]) -> argparse.ArgumentParser:
-    text = inspect.getdoc(run) or ""
+def _command(
+    commands: Any, function: Callable[..., Exit], aliases: Sequence[str] = ()
+) -> argparse.ArgumentParser:
+    text = inspect.getdoc(function) or ""
     summary = text.split("\n\n")[0].replace("\n", " ")
     command: argparse.ArgumentParser = commands.add_parser(
-        run.__name__,
+        function.__name__,
+        aliases=aliases,
         help=summary.rstrip("."),
         description=text,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    command.set_defaults(run=run)
+    command.set_defaults(run=function)
     return command

@@ -50,6 +50,22 @@ class Recent:
                 self._ids.popitem(last=False)
 
 
+class ForQueue:
+    """One queue's part of a store. An exchange may route the same id to several queues."""
+
+    def __init__(self, store: Dedup, queue: str) -> None:
+        self._store = store
+        self._queue = queue
+
+    def seen(self, message_id: str) -> bool:
+        """Return True if this queue's consumer handled it."""
+        return self._store.seen(f"{self._queue}:{message_id}")
+
+    def add(self, message_id: str) -> None:
+        """Record it for this queue."""
+        return self._store.add(f"{self._queue}:{message_id}")
+
+
 def unseen(dedup: Dedup, messages: list[Message]) -> list[Message]:
     """Leave out the redelivered and republished messages that the store has seen."""
     return [it for it in messages if not (it.id and it.repeated and _result(dedup.seen(it.id)))]

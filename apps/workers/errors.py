@@ -2,12 +2,14 @@
 
 WorkersError
     ConfigError
+    LifespanError
     BadMessageError
     PublishError
         UnroutableError
         RefusedError
         UnconfirmedError
     Reject                  raised by handlers
+        InvalidPayloadError
     PartialBatchFailure     raised by batch handlers
 HandlerTimeout              raised in handlers, so `except Exception` must not catch it
 """
@@ -27,6 +29,10 @@ class WorkersError(Exception):
 
 class ConfigError(WorkersError):
     """The settings are invalid. The message has one line per error."""
+
+
+class LifespanError(WorkersError):
+    """An app's lifespan raised an exception, which is the cause of this one."""
 
 
 class BadMessageError(WorkersError, ValueError):
@@ -51,6 +57,10 @@ class UnconfirmedError(PublishError, TimeoutError):
 
 class Reject(WorkersError):  # noqa: N818 (an instruction, not an error)
     """Raise this in a handler to dead-letter a message without retries."""
+
+
+class InvalidPayloadError(Reject):
+    """A body doesn't fit the handler's annotation. The message names the invalid fields."""
 
 
 class PartialBatchFailure(WorkersError):  # noqa: N818 (the name in AWS Lambda and Powertools)

@@ -1,43 +1,26 @@
-"""Handler types, and how a handler is loaded and validated."""
+"""What a handler may look like, and what its signature asks for."""
 
 from __future__ import annotations
 
 import inspect
 from collections.abc import Callable
+from dataclasses import dataclass
 from inspect import Parameter
-from typing import Any, Protocol, TypeAlias, get_args, get_origin
+from typing import Any, get_args, get_origin
 
-from workers import loader, logs
+from pydantic import PydanticUndefinedAnnotation, PydanticUserError
+
+from workers import contexts, loader, logs, payloads
+from workers.contexts import MessageContext
+from workers.errors import ConfigError
 from workers.message import Message
+from workers.payloads import Decoder, type_name
 
 VARIABLE = "MQ_HANDLER"
 LOGGED_BYTES = 1000
-ONE = "one parameter: message: Message, or messages: list[Message]"
-
-
-class Handler(Protocol):
-    """A function for MQ_HANDLER that takes one message.
-
-    Returning acknowledges it, Reject dead-letters it, and any other exception retries it.
-    `message.repeated` marks a possible duplicate. Up to MQ_CONCURRENCY run at a time: plain
-    handlers in threads, async handlers as tasks on one event loop.
-    """
-
-    def __call__(self, message: Message, /) -> object:
-        """Handle a message."""
-
-
-class BatchHandler(Protocol):
-    """A handler whose parameter is annotated `list[Message]`. It gets 1 to MQ_BATCH messages.
-
-    Returning acknowledges them all. PartialBatchFailure fails some, and other exceptions all.
-    """
-
-    def __call__(self, messages: list[Message], /) -> object:
-        """Handle messages."""
-
-
-AnyHandler: TypeAlias = Handler | BatchHandler
+SHAPE = "expected a payload, and optionally message: Message"
+TYPES = "expected a pydantic model, dataclass, dict, str, bytes or Message, or a list of them"
+POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 
 
 def log_message(message: Message) -> None:
@@ -46,17 +29,51 @@ def log_message(message: Message) -> None:
     logs.event("message", body=start, size=len(message.body), **logs.about(message))
 
 
-def load(spec: str) -> AnyHandler:
-    """Import and validate a handler given as `module:function`. Raises ConfigError."""
-    handler = loader.load(VARIABLE, spec)
-    check(handler, spec)
-    return handler
+@dataclass(frozen=True)
+class Signature:
+    """What a handler's parameters ask for."""
+
+    payload: Any = Message
+    """The type of one message's payload."""
+    decode: Decoder | None = None
+    """None if the payload is the Message itself."""
+    takes_batches: bool = False
+    takes_message: bool = False
+    """True if a second parameter gets the Message, or the list of them."""
+
+    @classmethod
+    def of(cls, handler: Callable[..., Any]) -> Signature:
+        """Read a handler's signature. Raises ConfigError, without a location, if it is invalid."""
+        _check_callable(handler)
+        parameters = [it for it in loader.parameters(handler) or [] if it.kind in POSITIONAL]
+        annotation = _annotation(handler, parameters[0]) if parameters else Message
+        is_batch = (get_origin(annotation) or annotation) is list
+        takes_message = len(parameters) > 1 and _is_for_message(handler, parameters[1], is_batch)
+        if takes := loader.misfit(handler, arguments=1 + takes_message):
+            raise ConfigError(f"it {takes}; {SHAPE}")
+        try:
+            [payload] = get_args(annotation) if is_batch else [annotation]
+            return cls(payload, payloads.create_decoder(payload), is_batch, takes_message)
+        except PydanticUndefinedAnnotation as error:
+            why = f"in which {error.name!r} is not defined; import it in that class's module"
+        except (PydanticUserError, TypeError, ValueError):
+            why = f"which can't be read from a body; {TYPES}"
+        name = parameters[0].name
+        raise ConfigError(f"its parameter {name!r} is annotated {type_name(annotation)}, {why}")
 
 
-def check(handler: Callable[..., Any], spec: str) -> None:
-    """Raise ConfigError if a callable can't be a handler."""
-    if why := _fault(handler):
-        raise loader.fault(VARIABLE, spec, f"{why}{loader.where(handler)}")
+def fault(handler: Callable[..., Any], context: MessageContext | None = None) -> str | None:
+    """Return why a callable can't be a handler within this context, with its location."""
+    try:
+        Signature.of(handler)
+    except ConfigError as error:
+        return f"{error}{loader.where(handler)}"
+    if context is not None and contexts.is_async_only(context) and not is_async(handler):
+        return (
+            f"it is not async, but the message context {loader.name(context)} is; make it async,"
+            f" or give it a message_context of its own{loader.where(handler)}"
+        )
+    return None
 
 
 def is_async(handler: Callable[..., Any]) -> bool:
@@ -65,50 +82,49 @@ def is_async(handler: Callable[..., Any]) -> bool:
 
 
 def takes_batches(handler: Callable[..., Any]) -> bool:
-    """Return True if the first parameter is annotated `list[Message]`."""
-    parameters = loader.parameters(handler)
-    if not parameters:
-        return False
-    annotation = _annotation(handler, parameters[0])
-    if isinstance(annotation, str):
-        return annotation.replace(" ", "").endswith("list[Message]")
-    return get_origin(annotation) is list and get_args(annotation) == (Message,)
+    """Return True if a valid handler's first parameter is annotated as a list."""
+    return Signature.of(handler).takes_batches
 
 
 def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
     """Return True if a parameter's annotation or name suggests messages."""
-    annotation = _annotation(function, parameter)
+    annotation = loader.hints(function).get(parameter.name, parameter.annotation)
     if annotation is parameter.empty or isinstance(annotation, str):
         return parameter.name in ("message", "messages")
     return Message in (annotation, *get_args(annotation))
 
 
-def _fault(handler: Callable[..., Any]) -> str | None:
-    """Return why it can't be a handler, or None."""
-    function = loader.routine(handler)
+def _check_callable(handler: Callable[..., Any]) -> None:
     if inspect.isclass(handler):
-        return f"it is a class, not a function; expected {ONE}"
+        raise ConfigError("it is a class; expected a function")
+    function = loader.routine(handler)
     # Their messages would be acknowledged without being handled.
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
-        return "it is a generator, so its body would never run"
-    if takes := loader.misfit(handler):
-        return f"it {takes}; expected {ONE}"
-    parameters = loader.parameters(handler)
-    return _annotation_fault(handler, parameters[0]) if parameters else None
+        raise ConfigError("it is a generator, so its body would never run")
 
 
-def _annotation_fault(handler: Callable[..., Any], first: Parameter) -> str | None:
-    """Return an error if the annotation can't be a message."""
-    annotation = _annotation(handler, first)
-    kind = get_origin(annotation) or annotation
-    # A user's class may be a protocol that Message satisfies.
-    is_other = isinstance(kind, type) and kind.__module__ in ("builtins", "collections.abc")
-    if not is_other or kind is object or takes_batches(handler):
-        return None
-    plain = annotation.__name__ if annotation is kind else str(annotation)
-    shown = plain.replace("workers.message.", "")
-    return f"its parameter {first.name!r} is annotated {shown}; expected {ONE}"
+def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bool) -> bool:
+    """Return True if the second parameter asks for the messages. Raises ConfigError."""
+    if not is_message(handler, second):
+        return False
+    annotation = _annotation(handler, second)
+    if second.annotation is not second.empty and (get_origin(annotation) is list) != is_batch:
+        expected = "list[Message], like the batch" if is_batch else "Message"
+        found = type_name(annotation)
+        raise ConfigError(
+            f"its parameter {second.name!r} is annotated {found}; expected {expected}"
+        )
+    return True
 
 
 def _annotation(handler: Callable[..., Any], parameter: Parameter) -> Any:
-    return loader.hints(handler).get(parameter.name, parameter.annotation)
+    """Return a parameter's type; Message if it has none. Raises ConfigError."""
+    if parameter.annotation is parameter.empty:
+        return Message
+    try:
+        return loader.resolve(handler, parameter.annotation, {"Message": Message})
+    except Exception as error:
+        raise ConfigError(
+            f"its parameter {parameter.name!r} is annotated {parameter.annotation}, but {error};"
+            " define or import it at the top of the module, outside of TYPE_CHECKING"
+        ) from None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import socket
+from collections.abc import Mapping
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread
@@ -27,13 +28,14 @@ ANSWER_WITHIN = 5.0
 
 
 class Status:
-    """The worker's state. Only the I/O thread writes it."""
+    """The state of one queue's worker. Only the I/O thread writes it."""
 
     def __init__(self) -> None:
         self.ticked_at = monotonic()
         self.connected = False
         self.blocked = False
         self.draining = False
+        self.has_ended = False
         self.wedged: str | None = None
         """A problem that only a restart can fix."""
         self.not_ready_reason: str | None = None
@@ -55,6 +57,33 @@ class Status:
         if not self.connected:
             return "not connected"
         return "blocked by the broker" if self.blocked else self.not_ready_reason
+
+
+class ProcessStatus:
+    """The state of all queues of a process. Each reason names its queue if there are several."""
+
+    def __init__(self, by_queue: Mapping[str, Status]) -> None:
+        self._by_queue = by_queue
+
+    @property
+    def stuck(self) -> str | None:
+        """Why the process needs a restart, or None."""
+        return self._join({queue: status.stuck for queue, status in self._running.items()})
+
+    @property
+    def unready(self) -> str | None:
+        """Why messages can't flow on every queue, or None."""
+        reasons = {queue: status.unready for queue, status in self._running.items()}
+        return self._join(reasons) if reasons else "draining"
+
+    @property
+    def _running(self) -> dict[str, Status]:
+        return {queue: status for queue, status in self._by_queue.items() if not status.has_ended}
+
+    def _join(self, reasons: Mapping[str, str | None]) -> str | None:
+        if len(self._by_queue) == 1:
+            return next(iter(reasons.values()), None)
+        return "; ".join(f"queue {queue!r}: {why}" for queue, why in reasons.items() if why) or None
 
 
 class Server(ThreadingHTTPServer):
@@ -82,7 +111,7 @@ class Server(ThreadingHTTPServer):
         """Ignore clients that disconnect."""
 
 
-def serve(port: int | None, status: Status, registry: CollectorRegistry) -> int:
+def serve(port: int | None, status: ProcessStatus, registry: CollectorRegistry) -> int:
     """Serve /livez, /readyz and /metrics in a thread, and return the port.
 
     Defaults to PORT, or a free one. Raises ConfigError if an explicit port is taken.

@@ -8,9 +8,10 @@ import importlib
 import inspect
 import pkgutil
 import traceback
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any, get_type_hints
 
 from workers.errors import ConfigError
@@ -20,7 +21,16 @@ OWN = (f"{Path(__file__).parent}/", f"{Path(importlib.__file__).parent}/", "<fro
 
 
 def load(variable: str, spec: str) -> Callable[..., Any]:
-    """Import `module:function`. Raises ConfigError with the cause and its file and line."""
+    """Like `find`, for something that must be callable."""
+    found = find(variable, spec)
+    if not callable(found):
+        why = f"{spec.partition(':')[2]!r} is of type {type(found).__name__}, not a function"
+        raise fault(variable, spec, why)
+    return found
+
+
+def find(variable: str, spec: str) -> object:
+    """Import `module:name`. Raises ConfigError with the cause and its file and line."""
     module_name, function = split(variable, spec)
     try:
         module = importlib.import_module(module_name)
@@ -37,17 +47,14 @@ def load(variable: str, spec: str) -> Callable[..., Any]:
     if found is None:
         why = missing_function(module_name, function, vars(module), getattr(module, "__file__", ""))
         raise fault(variable, spec, why)
-    if not callable(found):
-        why = f"{function!r} is of type {type(found).__name__}, not a function"
-        raise fault(variable, spec, why)
-    return found  # type: ignore[no-any-return]
+    return found
 
 
 def split(variable: str, spec: str) -> tuple[str, str]:
     """Return the two names in `module:function`. Raises ConfigError."""
     module_name, _, function = spec.partition(":")
     if not (module_name and function):
-        raise fault(variable, spec, "expected module:function")
+        raise fault(variable, spec, "expected module:name, such as shop:app")
     return module_name, function
 
 
@@ -90,10 +97,28 @@ def hints(function: Callable[..., Any]) -> dict[str, Any]:
         return {}
 
 
-def misfit(function: Callable[..., Any]) -> str | None:
-    """Describe a function's parameters, unless it can be called with one argument."""
+def resolve(function: Callable[..., Any], annotation: Any, fallbacks: Mapping[str, Any]) -> Any:
+    """Evaluate one of a function's annotations, in its module or else with `fallbacks`.
+
+    Its others may name what only type checkers import. Raises whatever the evaluation raises.
+    """
+    while isinstance(function, partial):
+        function = function.func
+    names = {**fallbacks, **getattr(inspect.unwrap(routine(function)), "__globals__", {})}
+    holder = SimpleNamespace(__annotations__={"it": annotation})
+    return get_type_hints(holder, names, include_extras=True)["it"]
+
+
+def name(function: Callable[..., Any]) -> str:
+    """Return the name of a function, or of an object's class."""
+    inner = function.func if isinstance(function, partial) else function
+    return getattr(inner, "__name__", type(inner).__name__)
+
+
+def misfit(function: Callable[..., Any], arguments: int = 1) -> str | None:
+    """Describe a function's parameters, unless it can be called with this many arguments."""
     try:
-        inspect.signature(function).bind(None)
+        inspect.signature(function).bind(*[None] * arguments)
     except TypeError:
         names = [each.name for each in parameters(function) or []]
         return f"takes ({', '.join(names)})"
@@ -127,18 +152,20 @@ def raised_at(error: BaseException) -> str:
 
 def import_fault(module_name: str, error: BaseException) -> str:
     """Explain why a module cannot be imported."""
+    if isinstance(error, ConfigError):
+        return f"{error}{raised_at(error)}"
     if not isinstance(error, ModuleNotFoundError):
         text = error.msg if isinstance(error, SyntaxError) else error
         return f"its module raised {type(error).__name__}: {text}{raised_at(error)}"
     if not (error.name and f"{module_name}.".startswith(f"{error.name}.")):
         return f"its module imports {error.name!r}, which is not installed{raised_at(error)}"
     importable = [each.name for each in pkgutil.iter_modules()]
-    if Path(f"{error.name}.py").is_file():
-        hint = f"{error.name}.py is in this folder, which has to be on PYTHONPATH"
-    elif nearest := difflib.get_close_matches(error.name, importable, n=1, cutoff=0.75):
+    if module_name.endswith(".py"):
+        return f"{module_name!r} is a file's name; leave out .py"
+    if nearest := difflib.get_close_matches(error.name, importable, n=1, cutoff=0.75):
         hint = f"did you mean {nearest[0]!r}?"
     else:
-        hint = "is it installed, or its folder on PYTHONPATH?"
+        hint = "is it installed, in this folder or on PYTHONPATH?"
     return f"there is no module {error.name!r}; {hint}"
 
 

@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 from io import TextIOWrapper
 from typing import Any, TextIO
 
+from workers.errors import LifespanError
 from workers.message import Message
 from workers.tracing import current_trace
 
@@ -76,6 +77,12 @@ def _reaches_console(logger: logging.Logger | None, record: logging.LogRecord) -
         if is_console and record.levelno >= handler.level and handler.filter(record):
             return True
     return logger.propagate and _reaches_console(logger.parent, record)
+
+
+def lifespan_failed(error: LifespanError) -> None:
+    """Log the reason in one line. The traceback, which would bury it, needs MQ_LOG_LEVEL=debug."""
+    event("lifespan_traceback", logging.DEBUG, error=error.__cause__)
+    event("lifespan_failed", logging.ERROR, detail=str(error))
 
 
 def about(message: Message) -> dict[str, Any]:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Mapping
 
-from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
+from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, Metric
+from prometheus_client.registry import Collector
 
 from workers.consume.results import Result
-from workers.health import Status
+from workers.health import ProcessStatus, Status
 
 NAMESPACE = "workers"
 LATENCIES = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60)
@@ -25,7 +26,6 @@ class Metrics:
         )
         self.gauge("connected", "1 while a session is open", lambda: status.connected)
         self.gauge("blocked", "1 while the broker blocks publishers", lambda: status.blocked)
-        self.gauge("ready", "1 while messages can flow", lambda: status.unready is None)
 
     def gauge(self, name: str, text: str, value: Callable[[], float]) -> None:
         """Register a gauge that calls `value` at each scrape."""
@@ -85,3 +85,26 @@ class ConsumerMetrics(Metrics):
         """Count a result and the handler's duration."""
         self._results[result].inc()
         self.handler_seconds.observe(seconds)
+
+
+class ProcessMetrics(Collector):
+    """The metrics of all queues of a process, with the label `queue`, and its readiness."""
+
+    def __init__(self, by_queue: Mapping[str, Metrics]) -> None:
+        self._by_queue = by_queue
+        self.status = ProcessStatus({queue: each.status for queue, each in by_queue.items()})
+        self.registry = CollectorRegistry()
+        self.registry.register(self)
+        text = "1 while messages can flow on every queue"
+        ready = Gauge("ready", text, namespace=NAMESPACE, registry=self.registry)
+        ready.set_function(lambda: self.status.unready is None)
+
+    def collect(self) -> Iterator[Metric]:
+        """Yield each metric once, with the samples of every queue."""
+        merged: dict[str, Metric] = {}
+        for queue, metrics in self._by_queue.items():
+            for own in metrics.registry.collect():
+                metric = merged.setdefault(own.name, Metric(own.name, own.documentation, own.type))
+                for sample in own.samples:
+                    metric.add_sample(sample.name, {**sample.labels, "queue": queue}, sample.value)
+        yield from merged.values()

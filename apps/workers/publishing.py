@@ -8,19 +8,25 @@ import threading
 import weakref
 from collections.abc import Iterable
 from concurrent.futures import Future
+from contextvars import ContextVar
 from functools import partial
 from time import monotonic
 from typing import Self, Unpack
 from uuid import uuid4
 
 from workers.amqp.background import BackgroundPublisher
-from workers.amqp.publisher import Publication
+from workers.amqp.publisher import Publication, Sender
 from workers.errors import BadMessageError, UnconfirmedError
-from workers.message import Body, Properties, Publishing, check_text, outgoing
+from workers.message import ONE_PAYLOAD, Body, Payload, Properties, Publishing, check_text, outgoing
 from workers.settings import publisher_app_id, publisher_settings
 
 TIMEOUT = 10.0
 """Seconds; less than a web server's usual 30."""
+
+replacements: list[Sender] = []
+"""For `workers.testing`: the last of these gets all messages of the process."""
+replacement: ContextVar[Sender | None] = ContextVar("replacement", default=None)
+"""For `workers.testing`: it gets the messages of a handler that outlives its test."""
 
 
 class Publisher:
@@ -42,7 +48,7 @@ class Publisher:
 
     def publish(
         self,
-        body: bytes | str,
+        body: Payload,
         routing_key: str,
         exchange: str = "",
         *,
@@ -52,6 +58,7 @@ class Publisher:
     ) -> None:
         """Publish a message, and return once the broker has confirmed it.
 
+        Models, dataclasses, dicts and lists are sent as JSON.
         Without an exchange, the routing key is a queue's name. See Publishing for the properties.
         After a lost connection the message is resent with the same id and the x-republished header.
         With `mandatory=False`, a message that reaches no queue is dropped without an error.
@@ -75,7 +82,7 @@ class Publisher:
 
         Raises like `publish` for the first failure. Other messages may have arrived.
         """
-        if isinstance(messages, str | bytes):
+        if isinstance(messages, ONE_PAYLOAD):
             raise TypeError("expected an iterable of messages; use publish() for a single one")
         deadline = monotonic() + timeout
         confirms = self._send(messages, routing_key, exchange, mandatory)
@@ -90,7 +97,7 @@ class Publisher:
 
     async def publish_async(
         self,
-        body: bytes | str,
+        body: Payload,
         routing_key: str,
         exchange: str = "",
         *,
@@ -109,6 +116,12 @@ class Publisher:
         """Close the connection. The next message reopens it. Also happens at exit."""
         for background in list(self._by_process.values()):
             background.close()
+
+    @property
+    def _sender(self) -> Sender:
+        if replacements:
+            return replacements[-1]
+        return replacement.get() or self._background
 
     @property
     def _background(self) -> BackgroundPublisher:
@@ -132,10 +145,10 @@ class Publisher:
             Publication(outgoing(each, uuid4().hex, app_id), routing_key, exchange, mandatory)
             for each in messages
         ]
-        return self._background.send(publications)
+        return self._sender.send(publications)
 
     def _unconfirmed(self, timeout: float) -> UnconfirmedError:
-        return UnconfirmedError(f"no confirm in {timeout:g} s: {self._background.trouble}")
+        return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.trouble}")
 
 
 _publisher = Publisher()

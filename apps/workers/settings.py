@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import difflib
+import json
 import os
 import socket
 from collections.abc import Iterable, Iterator, Mapping
@@ -13,6 +14,7 @@ from typing import Annotated, Any, Literal
 from pydantic import (
     AfterValidator,
     BaseModel,
+    BeforeValidator,
     ConfigDict,
     Field,
     SecretStr,
@@ -33,6 +35,13 @@ Seconds = Annotated[float, Field(gt=0, allow_inf_nan=False)]
 Delay = Annotated[float, Field(ge=0, allow_inf_nan=False)]
 File = Annotated[Path, AfterValidator(Path.absolute)]
 """Absolute, since a handler's module may change the working directory."""
+
+
+def _from_json(given: object) -> object:
+    try:
+        return json.loads(given) if isinstance(given, str) else given
+    except ValueError as error:
+        raise ValueError(f'it is not JSON ({error}); expected {{"orders": {{}}}}') from None
 
 
 class Settings(BaseModel):
@@ -62,7 +71,7 @@ class Settings(BaseModel):
         description="name to expect in the broker's certificate; default: the URL's host",
     )
     queue: str = Field(max_length=255, description="the queue's name")
-    count: int = Field(0, ge=0, description="exit after this many messages; 0: never")
+    count: int = Field(0, ge=0, description="exit after this many messages of each queue; 0: never")
     rate: float = Field(
         1.0, ge=0, allow_inf_nan=False, description="messages to publish per second; 0: no limit"
     )
@@ -91,7 +100,12 @@ class Settings(BaseModel):
         30.0, description="reconnect after this long without a confirm"
     )
     handler: str = Field(
-        "workers.handlers:log_message", description="the handler, as module:function"
+        "workers.handlers:log_message", description="what to run: module:app or module:function"
+    )
+    queues: Annotated[dict[str, dict[str, Any]], BeforeValidator(_from_json)] = Field(
+        {},
+        description="several queues instead of MQ_QUEUE, as JSON, with variables for each:"
+        ' {"orders": {"MQ_RETRIES": 5}, "mails": {}}',
     )
     concurrency: int | None = Field(
         None,
@@ -126,7 +140,8 @@ class Settings(BaseModel):
         description="interrupt a handler and fail its message after this long; default: no limit",
     )
     idle_exit: Seconds | None = Field(
-        None, description="exit after being idle this long; default: never"
+        None,
+        description="leave a queue that is idle this long, and exit after the last; default: never",
     )
     dedup: str | None = Field(
         None,
@@ -233,8 +248,8 @@ GROUPS = {
     "tls_ca": "TLS, for amqps:// URLs",
     "queue": "the queue",
     "rate": "workers produce",
-    "handler": "workers consume",
-    "retries": "workers consume, when a handler fails",
+    "handler": "workers run",
+    "retries": "workers run, when a handler fails",
     "shutdown_timeout": "every command",
 }
 """Headings in the help, by the first field of each group."""
@@ -248,13 +263,34 @@ RENAMED = {
     "MQ_WINDOW": "MQ_MAX_UNCONFIRMED",
 }
 """Variables of version 0.2, for the error that names their successors."""
+FOR_EACH_QUEUE = (
+    "concurrency",
+    "prefetch",
+    "single_active_consumer",
+    "pool",
+    "batch",
+    "batch_wait",
+    "handler_timeout",
+    "retries",
+    "retry_delay",
+    "retry_max_delay",
+    "delayed_retry",
+    "retry_queue",
+    "dead_letter_exchange",
+    "dead_letter_routing_key",
+    "dead_letter_traceback",
+    "throttle_rate",
+)
+"""The fields that MQ_QUEUES can set."""
 IN_FILES = ("url", "username", "password")
 REQUIRED = " (required)"
 NO_QUEUE = ""
 """The queue name of a publisher that is not tied to one queue."""
 
 
-def load_settings(environ: Mapping[str, str] = os.environ, queue: str | None = None) -> Settings:
+def load_settings(
+    environ: Mapping[str, str] = os.environ, queue: str | None = None, needs_queue: bool = True
+) -> Settings:
     """Read variables and secret files. `queue` overrides MQ_QUEUE. Raises ConfigError."""
     faults = list(_unknown_names(environ))
     if queue is not None:
@@ -262,7 +298,39 @@ def load_settings(environ: Mapping[str, str] = os.environ, queue: str | None = N
     name, alias = environ.get("MQ_QUEUE"), environ.get(QUEUE_ALIAS)
     if name and alias and name != alias:
         faults.append(f"{QUEUE_ALIAS}={alias}: it contradicts MQ_QUEUE={name}; set only MQ_QUEUE")
-    return checked(_read(environ), faults)
+    fallback = {} if needs_queue else {"queue": NO_QUEUE}
+    return checked(fallback | _read(environ), faults)
+
+
+def for_queue(settings: Settings, queue: str, options: Mapping[str, Any]) -> Settings:
+    """Return one queue's settings. Raises ConfigError.
+
+    Its entry in MQ_QUEUES overrides its consumer's `options`, which override the variables.
+    """
+    fields = {_name(field): field for field in FOR_EACH_QUEUE}
+    entry = settings.queues.get(queue, {})
+    if unknown := sorted(entry.keys() - fields.keys()):
+        raise ConfigError(
+            f"MQ_QUEUES: {unknown[0]} can't be set for the queue {queue!r}; choose from"
+            f" {', '.join(fields)}"
+        )
+    given = settings.model_dump(exclude_unset=True) | dict(options)
+    given |= {fields[name]: value for name, value in entry.items()}
+    try:
+        return checked(given | {"queue": queue})
+    except ConfigError as error:
+        lines = [f"queue {queue!r}: {line}" for line in str(error).splitlines()]
+        raise ConfigError("\n".join(lines)) from None
+
+
+def invalid_fields(given: Mapping[str, Any]) -> dict[str, str]:
+    """Return what is wrong with each of these settings, by field. Types must match exactly."""
+    try:
+        Settings.model_validate(given, strict=True)
+    except ValidationError as error:
+        invalid = [each for each in error.errors() if each["type"] != "missing"]
+        return {str(each["loc"][0]): _fault(each) for each in invalid}
+    return {}
 
 
 def publisher_settings(url: str | None) -> Settings:
@@ -394,8 +462,11 @@ def _line(details: ErrorDetails) -> str:
     if details["type"] == "missing":
         return f"{name} is not set; expected {variables()[name].removesuffix(REQUIRED)}"
     found = "" if name in SECRETS else f"={details['input']}"
-    fault = details["msg"].removeprefix("Value error, ").replace("Input should", "it should")
-    return f"{name}{found}: {fault}"
+    return f"{name}{found}: {_fault(details)}"
+
+
+def _fault(details: ErrorDetails) -> str:
+    return details["msg"].removeprefix("Value error, ").replace("Input should", "it should")
 
 
 def _unusable_together(settings: Settings) -> Iterator[str]:

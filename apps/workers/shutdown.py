@@ -19,7 +19,7 @@ class Exit(IntEnum):
     meaning: str
 
     DRAINED = 0, "success; no messages were left in flight"
-    FAILED = 1, "the command, its source or a check failed, or `wait` timed out"
+    FAILED = 1, "the command, its source, a lifespan or a check failed, or `wait` timed out"
     MISCONFIGURED = 2, "the command line, a variable or the handler is invalid"
     REFUSED = 3, "the broker refused the login or an operation, and a retry cannot help"
     UNDRAINED = 4, "the grace period or a second signal ended the worker with work in flight"
@@ -35,6 +35,23 @@ class Exit(IntEnum):
 SIGNALS = (signal.SIGTERM, signal.SIGINT)
 ECHO = 0.5
 """Seconds in which a second signal is ignored: `timeout` and supervisors send each one twice."""
+
+
+_has_begun = False
+
+
+def is_shutting_down() -> bool:
+    """Return True once the worker has begun to shut down, so that a long handler can stop early.
+
+    Raise an exception then, and the message is retried. Returning acknowledges it.
+    """
+    return _has_begun
+
+
+def begin_shutdown() -> None:
+    """Let handlers see the shutdown. A signal handler may call this."""
+    global _has_begun
+    _has_begun = True
 
 
 class Drain:
@@ -61,6 +78,19 @@ class Drain:
         """True once the grace period is over."""
         return self._asked_at is not None and monotonic() >= self._asked_at + self._grace
 
+    @property
+    def remaining(self) -> float:
+        """Seconds that are left of the grace period."""
+        if self._asked_at is None:
+            return self._grace
+        return max(0.0, self._asked_at + self._grace - monotonic())
+
+    def request(self) -> None:
+        """Start the grace period, unless it is running."""
+        begin_shutdown()
+        if not self.requested:
+            self._asked_at = monotonic()
+
     def _on_signal(self, _number: int, _frame: FrameType | None) -> None:
         # Only set flags: a signal can interrupt pika or a lock anywhere.
         if self._signalled_at is None:
@@ -68,8 +98,7 @@ class Drain:
         elif monotonic() >= self._signalled_at + ECHO:
             end_children()
             os._exit(Exit.UNDRAINED)
-        if not self.requested:
-            self._asked_at = monotonic()
+        self.request()
 
 
 def end_children() -> None:

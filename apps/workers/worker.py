@@ -15,6 +15,8 @@ from workers.metrics import Metrics
 from workers.settings import Settings, renewed
 from workers.shutdown import Drain, Exit
 
+NO_QUEUE_HINT = "; declare it in the chart's values, or with `workers dev`"
+
 
 class Worker:
     """Runs a role in one session after another. Retries refusals for `timeout` seconds."""
@@ -32,6 +34,12 @@ class Worker:
 
     def run(self) -> Exit:
         """Work and reconnect until the role finishes or the broker refuses for good."""
+        try:
+            return self._run()
+        finally:
+            self._status.has_ended = True
+
+    def _run(self) -> Exit:
         self._status.ticked_at = monotonic()
         settings, max_backoff = partial(renewed, self._settings), self._settings.reconnect_wait
         for fault, broker, lasted, delay in reconnect(
@@ -43,8 +51,9 @@ class Worker:
             self._metrics.disconnects.labels(fault.reason).inc()
             fields: dict[str, Any] = {
                 "reason": fault.reason,
-                "detail": fault.text,
+                "detail": fault.text + (NO_QUEUE_HINT if fault.reason == "no_queue" else ""),
                 "broker": broker,
+                "queue": self._settings.queue,
             }
             if self._is_final(fault, lasted or 0.0):
                 logs.event("refused", logging.ERROR, **fields)
@@ -100,6 +109,6 @@ class Worker:
 
     def _end(self) -> Exit:
         if left := self._role.in_flight:
-            logs.event("undrained", logging.ERROR, in_flight=left)
+            logs.event("undrained", logging.ERROR, in_flight=left, queue=self._settings.queue)
             return Exit.UNDRAINED
         return Exit.DRAINED

@@ -104,3 +104,19 @@ workers:
       def invoices() -> list[str]:
           return ["1", "2"]
     rate: 0
+  shop:
+    role: consumer
+    handler: shop:app
+    handlerConfigMap: shop
+    queues: [orders, receipts]
+    autoscaling:
+      type: keda
+  report:
+    role: producer
+    kind: CronJob
+    schedule: 0 6 * * 1-5
+    timeZone: Europe/Berlin
+    queue: mails
+    source: reports:daily
+    sourceConfigMap: shop
+    rate: 0

@@ -6,9 +6,9 @@ worker can't read a queue's policy, so both the policy and the worker's variable
 {{/* Sets `.facts.consumers`, the consumers of each queue by its name. */}}
 {{- define "rabbitmq-workers.facts.consumers" -}}
 {{- $consumers := dict -}}
-{{- range .facts.workers -}}
+{{- range $worker := .facts.workers -}}
 {{- if eq .role "consumer" -}}
-{{- $_ := set $consumers .queue (append (get $consumers .queue | default list) .) -}}
+{{- range .queues }}{{ $_ := set $consumers . (append (get $consumers . | default list) $worker) }}{{ end -}}
 {{- end -}}
 {{- end -}}
 {{- $_ := set .facts "consumers" $consumers -}}
@@ -126,20 +126,21 @@ last equally long. Without a number of retries, it takes the first 20. Usage: an
 {{- end -}}
 {{- end -}}
 
-{{/* Prints a consumer's variables for failed messages, as YAML. Usage: SCOPE */}}
+{{/* Prints a consumer's variables for one queue's failed messages, as YAML. Usage: dict "worker" SCOPE "name" NAME */}}
 {{- define "rabbitmq-workers.retries.variables" -}}
-{{- if .root.Values.broker.enabled }}
+{{- $root := .worker.root }}
+{{- if $root.Values.broker.enabled }}
 {{- /* Only NAME.dead has no description. Its messages have nowhere else to go. */}}
-{{- $queue := get .root.facts.queues .queue | default (dict "deliveryLimit" -1) }}
+{{- $queue := get $root.facts.queues .name | default (dict "deliveryLimit" -1) }}
 MQ_RETRIES: {{ max $queue.deliveryLimit -1 }}
 {{- if include "rabbitmq-workers.retries.isSingleActive" $queue }}
 MQ_SINGLE_ACTIVE_CONSUMER: true
 {{- end }}
-{{- include "rabbitmq-workers.retries.delayVariables" (dict "worker" . "queue" $queue) }}
-{{- include "rabbitmq-workers.retries.deadLetterVariables" (dict "root" .root "name" .queue "queue" $queue) }}
-{{- else if .values.retryQueue }}
-MQ_RETRIES: {{ int64 .root.Values.queue.deliveryLimit }}
-MQ_RETRY_QUEUE: {{ toJson .values.retryQueue }}
+{{- include "rabbitmq-workers.retries.delayVariables" (dict "worker" .worker "queue" $queue) }}
+{{- include "rabbitmq-workers.retries.deadLetterVariables" (dict "root" $root "name" .name "queue" $queue) }}
+{{- else if .worker.values.retryQueue }}
+MQ_RETRIES: {{ int64 $root.Values.queue.deliveryLimit }}
+MQ_RETRY_QUEUE: {{ toJson .worker.values.retryQueue }}
 {{- end }}
 {{- end -}}
 

@@ -12,7 +12,7 @@ from prometheus_client import CollectorRegistry
 from tests.apps.conftest import WorkerHarness
 from tests.apps.worker_process import ask
 from workers import health
-from workers.health import LIVE_WITHIN, Status
+from workers.health import LIVE_WITHIN, ProcessStatus, Status
 
 
 @pytest.fixture
@@ -51,7 +51,7 @@ def test_uninterruptible_handler_fails_liveness(status: Status) -> None:
 
 
 def test_health_endpoints_reflect_status(status: Status) -> None:
-    port = health.serve(0, status, CollectorRegistry())
+    port = health.serve(0, ProcessStatus({"orders": status}), CollectorRegistry())
     assert ask(port, "/livez") == (200, "ok\n")
     assert ask(port, "/readyz") == (200, "ok\n")
     status.blocked = True

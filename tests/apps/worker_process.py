@@ -45,7 +45,7 @@ class WorkerProcess:
     ) -> None:
         settings = {f"MQ_{name.upper()}": value for name, value in variables.items()}
         given = program.environment(**environment, **settings)
-        self._process, [self._output] = program.start([command], given, network=network)
+        self._process, [self._output] = program.start(command.split(), given, network=network)
         self.lines: list[Line] = []
         self.handled: Counter[str] = Counter()
         """How often a consumer handled each id."""
@@ -94,13 +94,19 @@ class WorkerProcess:
         with ThreadPoolExecutor(1, initializer=linux.join, initargs=(self._network,)) as inside:
             return inside.submit(ask, port, path).result()
 
-    def metric(self, name: str, *, of: str = "workers", **labels: str) -> float:
+    def metric(
+        self, name: str, *, of: str = "workers", queue: str | None = None, **labels: str
+    ) -> float:
         """Return the value of a metric; 0 for labels that were not counted yet."""
         families = text_string_to_metric_families(self.ask("/metrics")[1])
         samples = {
-            (sample.name, *sorted(sample.labels.items())): sample.value
+            (
+                sample.name,
+                *sorted(it for it in sample.labels.items() if it[0] != "queue"),
+            ): sample.value
             for family in families
             for sample in family.samples
+            if queue in (None, sample.labels.get("queue"))
         }
         found = samples.get((f"{of}_{name}", *sorted(labels.items())))
         assert found is not None or labels, f"there is no metric {name}"

@@ -15,6 +15,7 @@ from chartproof.cli.options import Files, Namespace, Release, SetFiles, Sets, Se
 from chartproof.errors import ChartproofError
 from chartproof.terminal import say
 from devcluster import DEFAULT_NAMESPACE, DEFAULT_RELEASE
+from devcluster.broker import run_broker
 from devcluster.down import remove_clusters, remove_release
 from devcluster.node.layout import MOST_NODES
 from devcluster.progress import Progress, console
@@ -120,6 +121,15 @@ def down(
             was_up = remove_clusters(engine, progress)
     if not was_up:
         say("nothing is up")
+
+
+@app.command()
+def broker(
+    amqp_port: Annotated[int, typer.Argument(min=1, max=65535)] = 5672,
+    management_port: Annotated[int, typer.Argument(min=1, max=65535)] = 15672,
+) -> None:
+    """Run one empty RabbitMQ on loopback, without root, until Ctrl-C or the end of input."""
+    raise typer.Exit(run_broker(amqp_port, management_port))
 
 
 @contextmanager

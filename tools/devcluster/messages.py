@@ -25,7 +25,7 @@ def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
         return "The release has no producer, so no messages were checked."
     if not workloads(release, "consume"):
         return "The release has no consumer, so no messages were checked."
-    is_finite = all(producer.kind == "Job" for producer in producers)
+    is_finite = all(producer.kind in ("Job", "CronJob") for producer in producers)
     with progress.step("watch the messages") as show:
         for second in range(1, FIRST_MESSAGE_S + 1):
             time.sleep(1)

@@ -8,7 +8,7 @@ from concurrent.futures import Future
 from dataclasses import dataclass
 from itertools import takewhile
 from time import monotonic
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
@@ -43,6 +43,20 @@ class Publication:
     def is_abandoned(self) -> bool:
         """True if nobody waits for the answer any longer."""
         return self.future is not None and self.future.done()
+
+
+class Sender(Protocol):
+    """Publishes for any thread, like BackgroundPublisher."""
+
+    trouble: str
+    """Why confirms may be late."""
+
+    @property
+    def blocked(self) -> bool:
+        """True during a resource alarm."""
+
+    def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
+        """Return a future for each confirm."""
 
 
 class ConfirmingPublisher:

@@ -6,20 +6,25 @@ import argparse
 import inspect
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from workers import dedup, handlers, loader, logs
+from workers.app import App, ConsumerSpec, check_app, load_app, select_consumers
 from workers.commands.check_static import check_static
-from workers.commands.terminal import positive
-from workers.errors import ConfigError
-from workers.handlers import AnyHandler, takes_batches
+from workers.commands.terminal import header, positive
+from workers.contexts import ManagerFactory
+from workers.errors import ConfigError, LifespanError
+from workers.handlers import Signature, takes_batches
 from workers.message import Message
+from workers.payloads import type_name
 from workers.produce import source
 from workers.produce.source import Origin
 from workers.settings import Settings
 from workers.shutdown import Exit
-from workers.testing import SourceFailedError, consume, produce
+from workers.testing import MemoryBroker, SourceFailedError, produce
+from workers.testing.capture import Capture
 
 VARIABLES = {
     "handler": handlers.VARIABLE,
@@ -49,22 +54,26 @@ def kind_of(found: Callable[..., Any]) -> str:
 SHOWN_BYTES = 40
 
 
-def _try_handler(handler: AnyHandler, messages: Sequence[Message], seconds: float) -> bool:
+def _try_consumer(
+    app: App, spec: ConsumerSpec, messages: Sequence[Message], seconds: float
+) -> bool:
     """Run a handler once per message, with a timeout. Returns True if all are acknowledged."""
-    many = len(messages)
+    options = {
+        "retries": 0,
+        "handler_timeout": seconds,
+        "batch": len(messages) if takes_batches(spec.handler) else None,
+        "prefetch": len(messages),
+        "concurrency": 1,
+    }
+    alone = App(
+        lifespan=None if app.lifespan is None else partial(ManagerFactory(app.lifespan), app)
+    )
+    alone.consumers[spec.queue] = ConsumerSpec(spec.queue, spec.handler, options, spec.context)
     try:
-        consumed = consume(
-            handler,
-            messages,
-            retries=0,
-            handler_timeout=seconds,
-            batch=many if takes_batches(handler) else None,
-            prefetch=many,
-            concurrency=1,
-            timeout=2 * seconds + 1,
-        )
-    except TimeoutError:
-        print(f"it is still running after {2 * seconds:g} s, and cannot be interrupted")
+        with MemoryBroker(alone, timeout=2 * seconds + 1) as broker:
+            consumed = broker.deliver(spec.queue, messages)
+    except (TimeoutError, LifespanError) as fault:
+        print(logs.printable(str(fault)))
         return False
     for number, history in enumerate(consumed.results, 1):
         [(_, result, error)] = history.attempts
@@ -72,7 +81,10 @@ def _try_handler(handler: AnyHandler, messages: Sequence[Message], seconds: floa
         end = "ack"
         if not history.acked:
             end = "retry" if result.failed else "dead letter"
-        print(f"message {number}  {len(history.message.body)} bytes  {end}{why}")
+        print(logs.printable(f"message {number}  {len(history.message.body)} bytes  {end}{why}"))
+    for message in broker.published():
+        target = " on ".join(filter(None, [message.routing_key, message.exchange]))
+        print(logs.printable(f"would publish to {target}  {'  '.join(_describe(message))}"))
     return all(history.acked for history in consumed.results)
 
 
@@ -116,13 +128,14 @@ LARGEST: int = Settings.model_fields["max_body"].default
 
 
 def check(arguments: argparse.Namespace) -> Exit:
-    """Check a handler, a source or a dedup store without a broker, and optionally run it.
+    """Check an app, handler, source or dedup store without a broker, and optionally run it.
 
-    Reports what kind it is, which variable takes it, and any problem. The module must be installed
-    or on PYTHONPATH. Try a handler with --body or --message, and a source with --count. Exits with
-    1 if that ends in a retry, a dead letter or an error.
+    Reports what kind it is, which variable takes it, and any problem. Try a handler with --body
+    or --message, and a source with --count. Exits with 1 if that ends in a retry, a dead letter or
+    an error. What the code publishes is shown, and never sent.
     """
     logs.set_up("warning", "human", sys.stderr)
+    Capture().__enter__()  # Until the process ends: a handler may outlive its timeout.
     spec: str = arguments.name
     messages = list(_messages(arguments))
     if arguments.static:
@@ -132,13 +145,15 @@ def check(arguments: argparse.Namespace) -> Exit:
         print(f"{spec}: no errors found without running it")
         return Exit.DRAINED
     is_named = spec == source.COUNTER or spec.startswith(source.LINES)
+    if not is_named and isinstance(named := loader.find("", spec), App):
+        return _check_app(named, arguments, messages)
     found: Any = None if is_named else loader.load("", spec)
     kind = "source" if is_named else arguments.kind or kind_of(found)
     _reject_unused_options(arguments, kind, messages)
     origin = None
     match kind:
         case "handler":
-            handlers.check(found, spec)
+            app = load_app(handlers.VARIABLE, spec, [arguments.queue or "queue"])
             what = "a handler: each call gets one message"
             if takes_batches(found):
                 what = "a batch handler: each call gets up to MQ_BATCH messages"
@@ -151,15 +166,34 @@ def check(arguments: argparse.Namespace) -> Exit:
     print(f"{VARIABLES[kind]}={spec} is {what}{'' if is_named else loader.where(found)}")
     good = True
     if messages:
-        good = _try_handler(found, messages, arguments.timeout)
+        [consumer] = app.consumers.values()
+        good = _try_consumer(app, consumer, messages, arguments.timeout)
     elif origin and arguments.count:
         good = _try_source(origin, arguments.count, arguments.timeout)
     return Exit.DRAINED if good else Exit.FAILED
 
 
+def _check_app(app: App, arguments: argparse.Namespace, messages: list[Message]) -> Exit:
+    check_app(app, "", arguments.name)
+    _reject_unused_options(arguments, "handler", messages)
+    specs = select_consumers(app, [arguments.queue] if arguments.queue else [])
+    if messages and len(specs) > 1:
+        raise ConfigError(f"{arguments.name} has several queues; add --queue {specs[0].queue}")
+    print(f"{handlers.VARIABLE}={arguments.name} is an app")
+    for spec in specs:
+        signature = Signature.of(spec.handler)
+        takes = f"{'batches of ' * signature.takes_batches}{type_name(signature.payload)}"
+        print(
+            logs.printable(f"{spec.queue}: {spec.name} takes {takes}{loader.where(spec.handler)}")
+        )
+    if messages and not _try_consumer(app, specs[0], messages, arguments.timeout):
+        return Exit.FAILED
+    return Exit.DRAINED
+
+
 def _messages(arguments: argparse.Namespace) -> Iterator[Message]:
     """Yield the messages from the command line."""
-    headers = dict(map(_header, arguments.header))
+    headers = dict(map(header, arguments.header))
     for number, body in enumerate(arguments.bodies, 1):
         own_id = arguments.id or f"check-{number}"
         yield Message(body, own_id, arguments.redelivered, headers=headers)
@@ -170,13 +204,6 @@ def _read(path: str) -> bytes:
         return Path(path).read_bytes()
     except OSError as error:
         raise argparse.ArgumentTypeError(f"{path}: {error.strerror}") from None
-
-
-def _header(text: str) -> tuple[str, str]:
-    name, equals, value = text.partition("=")
-    if not (name and equals):
-        raise ConfigError(f"--header {text}: expected NAME=VALUE")
-    return name, value
 
 
 def _reject_unused_options(
@@ -193,7 +220,7 @@ def _reject_unused_options(
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `check`."""
-    command.add_argument("name", metavar="module:function", help="what to check")
+    command.add_argument("name", metavar="module:name", help="what to check")
     command.add_argument(
         "--as",
         dest="kind",
@@ -227,6 +254,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         action="append",
         help="try it on the body in this file",
     )
+    handler.add_argument("--queue", help="the app's queue whose handler gets them")
     handler.add_argument("--id", help="the messages' id; default: check-1, check-2 ...")
     handler.add_argument(
         "--header", metavar="NAME=VALUE", action="append", default=[], help="add a header"

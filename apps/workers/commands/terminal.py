@@ -14,6 +14,7 @@ from threading import Thread
 from workers import logs
 from workers.amqp.faults import Fault, Retry
 from workers.amqp.link import Link
+from workers.errors import ConfigError
 from workers.message import LONGEST_SHORT_STRING
 from workers.settings import Settings
 from workers.shutdown import Exit
@@ -37,6 +38,14 @@ def name(text: str) -> str:
         expected = f"expected a name of 1 to {LONGEST_SHORT_STRING} bytes"
         raise argparse.ArgumentTypeError(f"{text!r}: {expected}")
     return text
+
+
+def header(text: str) -> tuple[str, str]:
+    """Parse `--header NAME=VALUE`. Raises ConfigError."""
+    key, equals, value = text.partition("=")
+    if not (key and equals):
+        raise ConfigError(f"--header {text}: expected NAME=VALUE")
+    return key, value
 
 
 def confirm(question: str, link: Link, is_stopped: Callable[[], bool]) -> bool:

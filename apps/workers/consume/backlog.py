@@ -19,11 +19,12 @@ class Throttle:
     delivers them first, so they would starve the fresh messages behind them.
     """
 
-    def __init__(self, rate: float) -> None:
+    def __init__(self, rate: float, queue: str) -> None:
         self.is_on = False
         self.next_at = 0.0
         """When the next first attempt may start."""
         self._rate = rate
+        self._queue = queue
         self._failures = 0
 
     def count(self, result: Result) -> None:
@@ -32,13 +33,19 @@ class Throttle:
             self._failures = 0
             if self.is_on:
                 self.is_on = False
-                logs.event("unthrottled")
+                logs.event("unthrottled", queue=self._queue)
         elif result.failed:
             self._failures += 1
             if self._failures == IN_A_ROW and self._rate:
                 self.is_on = True
                 detail = f"{IN_A_ROW} failures in a row: new messages are slowed until one succeeds"
-                logs.event("throttled", logging.WARNING, per_second=self._rate, detail=detail)
+                logs.event(
+                    "throttled",
+                    logging.WARNING,
+                    queue=self._queue,
+                    per_second=self._rate,
+                    detail=detail,
+                )
 
     def admits(self) -> bool:
         """Return True, and count it, if a first attempt may start now."""

@@ -6,10 +6,11 @@ from time import monotonic
 from typing import Any
 
 from workers.amqp.faults import Fault
+from workers.amqp.publisher import Sender
 from workers.amqp.session import Role, Session
 from workers.consume.acks import Acks
 from workers.consume.backlog import Backlog, Throttle
-from workers.consume.failures import FailurePath, Sender
+from workers.consume.failures import FailurePath
 from workers.consume.queue_check import inspect_queue
 from workers.consume.results import Delivery, Outcome, Result
 from workers.consume.runners.base import Runner
@@ -36,7 +37,7 @@ class Consumer(Role):
         self._metrics = metrics
         self._acks = Acks(limits.prefetch, settings.audit)
         self._failures = FailurePath(settings, self._acks, sender, metrics)
-        self._throttle = Throttle(settings.throttle_rate)
+        self._throttle = Throttle(settings.throttle_rate, settings.queue)
         self._backlog = Backlog(limits.batch, settings.batch_wait, self._throttle)
         self._subscription = Subscription(self._on_delivery)
         retries = self._failures.policy.retries
@@ -134,6 +135,7 @@ class Consumer(Role):
         if self._draining:
             return
         self._draining = True
+        self._runner.drain()
         waiting = self._take_back()
         if suspect := self._isolation.suspect:
             waiting.append(suspect)

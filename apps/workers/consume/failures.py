@@ -9,11 +9,11 @@ from concurrent.futures import Future
 from datetime import UTC, datetime
 from functools import partial
 from time import monotonic
-from typing import Any, NamedTuple, Protocol
+from typing import Any, NamedTuple
 
 from workers import headers, logs
 from workers.amqp.properties import ReceivedProperties, VerbatimProperties, restarted
-from workers.amqp.publisher import Publication
+from workers.amqp.publisher import Publication, Sender
 from workers.consume.acks import Acks, audit_dead_letter
 from workers.consume.reports import Reporter
 from workers.consume.results import Delivery, Failure, Result
@@ -39,19 +39,6 @@ OnCopied = Callable[[str | None], None]
 """Gets None once a copy is confirmed, or else why it wasn't."""
 
 
-class Sender(Protocol):
-    """Publishes on another connection, like BackgroundPublisher."""
-
-    trouble: str
-
-    @property
-    def blocked(self) -> bool:
-        """True during a resource alarm."""
-
-    def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
-        """Return a future for each confirm."""
-
-
 class _Copy(NamedTuple):
     deadline: float
     then: OnCopied
@@ -72,7 +59,7 @@ class FailurePath:
         self._acks = acks
         self._sender = sender
         self._metrics = metrics
-        self._reporter = Reporter(self.policy, in_batches=False)
+        self._reporter = Reporter(settings, in_batches=False)
         self._rejections: OrderedDict[Hashable, int] = OrderedDict()
         self._taken_back: dict[Hashable, Failure | None] = {}
         self._has_warned = False
@@ -162,7 +149,9 @@ class FailurePath:
                 "failed messages wait in this worker, so good ones may wait too; give the queue"
                 " x-delayed-retry-type=failed and set MQ_DELAYED_RETRY, or set MQ_RETRY_QUEUE"
             )
-            logs.event("no_delayed_retry", logging.WARNING, detail=detail)
+            logs.event(
+                "no_delayed_retry", logging.WARNING, queue=self._settings.queue, detail=detail
+            )
         self.delayed[delivery.tag] = (delivery, failure)
         delivery.session.call_later(delay, partial(self._requeue, delivery))
 
@@ -194,8 +183,12 @@ class FailurePath:
         self, delivery: Delivery, failure: Failure, trouble: str | None
     ) -> None:
         message = _as_received(delivery)
-        fields: dict[str, Any] = logs.about(message) | {"attempts": delivery.attempt}
-        fields |= {"detail": failure.detail, "annotated": trouble is None}
+        fields: dict[str, Any] = {"queue": self._settings.queue, **logs.about(message)}
+        fields |= {
+            "attempts": delivery.attempt,
+            "detail": failure.detail,
+            "annotated": trouble is None,
+        }
         if self._settings.audit:
             audit_dead_letter(message)
         if trouble is None:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import NamedTuple
 
 from workers.errors import ConfigError
-from workers.handlers import AnyHandler, is_async, takes_batches
+from workers.handlers import is_async, takes_batches
 from workers.settings import LARGEST_PREFETCH, Settings
 
 BATCH = 50
@@ -23,7 +24,7 @@ class Limits(NamedTuple):
     prefetch: int
 
     @classmethod
-    def of(cls, settings: Settings, handler: AnyHandler) -> Limits:
+    def of(cls, settings: Settings, handler: Callable[..., object]) -> Limits:
         """Fill in the defaults. Raises ConfigError if the settings don't fit the handler."""
         concurrency = settings.concurrency or _default_concurrency(settings, handler)
         if takes_batches(handler):
@@ -32,7 +33,7 @@ class Limits(NamedTuple):
         elif settings.batch:
             raise ConfigError(
                 f"MQ_BATCH={settings.batch}: unused, since {settings.handler} takes one message;"
-                " expected a handler whose first parameter is annotated list[Message]"
+                " expected a handler whose first parameter is annotated list[...]"
             )
         else:
             batch, calls_ahead = 1, MESSAGES_PER_HANDLER
@@ -42,7 +43,7 @@ class Limits(NamedTuple):
         return cls(concurrency, batch, prefetch)
 
 
-def _default_concurrency(settings: Settings, handler: AnyHandler) -> int:
+def _default_concurrency(settings: Settings, handler: Callable[..., object]) -> int:
     if settings.single_active_consumer or settings.pool == "processes" or takes_batches(handler):
         return 1
     return ASYNC_CONCURRENCY if is_async(handler) else 1

@@ -15,6 +15,7 @@ from workers.consume.results import Failure, Failures, Result
 from workers.consume.retries import RetryPolicy
 from workers.errors import HandlerTimeout, PartialBatchFailure, Reject
 from workers.message import Message
+from workers.settings import Settings
 
 LONGEST_MESSAGE = 1000
 """Characters of an exception's message to keep."""
@@ -29,10 +30,13 @@ class Reporter:
     unless their cause is new to this worker.
     """
 
-    def __init__(self, policy: RetryPolicy, in_batches: bool) -> None:
+    def __init__(self, settings: Settings, in_batches: bool) -> None:
         self.causes: set[tuple[str, str]] = set()
         """The type and location of each error that was logged with its traceback."""
-        self._policy = policy
+        self.is_muted = False
+        """True once the worker has given up on its handlers and cancels them."""
+        self._policy = RetryPolicy(settings)
+        self._queue = settings.queue
         self._in_batches = in_batches
 
     def report(self, messages: list[Message], error: BaseException) -> Failures:
@@ -64,9 +68,11 @@ class Reporter:
         return {message: _as_exception(own, error) for message, own in error.errors.items()}
 
     def _log(self, message: Message, failure: Failure, is_logged: bool) -> None:
+        if self.is_muted:
+            return
         if failure.result is Result.REJECTED:
             return  # Its dead letter gets the line.
-        fields: dict[str, Any] = {}
+        fields: dict[str, Any] = {"queue": self._queue}
         with suppress(BaseException):  # The handler may have modified the message.
             fields |= logs.about(message)
             fields |= {"attempt": message.attempt, "retry": self._policy.describe(message.attempt)}

@@ -81,7 +81,13 @@ class Isolation:
         self._subscription.cancel(delivery.session)
         self.suspect = delivery
         detail = "it may have crashed a worker, so it runs alone"
-        logs.event("isolating", logging.WARNING, **logs.about(delivery.message), detail=detail)
+        logs.event(
+            "isolating",
+            logging.WARNING,
+            queue=delivery.session.queue,
+            **logs.about(delivery.message),
+            detail=detail,
+        )
         return True
 
     def advance(self, session: Session) -> Delivery | None:

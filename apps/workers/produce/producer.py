@@ -18,7 +18,7 @@ from workers.amqp.session import Role, Session
 from workers.errors import BadMessageError, ConfigError, UnroutableError
 from workers.headers import AUDIT_ID
 from workers.health import Status
-from workers.message import Outgoing, outgoing
+from workers.message import TEXT, Outgoing, outgoing
 from workers.metrics import ProducerMetrics
 from workers.produce import checkpoint, source
 from workers.produce.checkpoint import Checkpoint, CheckpointWriter
@@ -333,7 +333,7 @@ def _message_factory(settings: Settings, progress: Checkpoint) -> Callable[[obje
 
     def make(given: object, sequence: int) -> Outgoing:
         own_id = f"{progress.instance}-{sequence}"
-        message = outgoing(given, own_id, settings.app_id, sequence)
+        message = outgoing(given, own_id, settings.app_id, sequence, bytes_type=TEXT)
         size, most = len(message.body), settings.max_body
         if size > most:
             text = f"the body has {size} bytes; expected at most {most} (MQ_MAX_BODY)"

@@ -18,7 +18,7 @@ from typing import Any, BinaryIO, Protocol
 
 from workers import loader, logs
 from workers.errors import BadMessageError
-from workers.message import Body, Outgoing
+from workers.message import ONE_PAYLOAD, Body, Outgoing
 
 VARIABLE = "MQ_SOURCE"
 COUNTER = "counter"
@@ -133,7 +133,7 @@ def of(function: Callable[..., Any], spec: str) -> Origin:
 
     def begin(start: int) -> Iterable[object]:
         given = loader.call(VARIABLE, spec, function, **({START: start} if has_position else {}))
-        if isinstance(given, str | bytes) or not isinstance(given, Iterable):
+        if isinstance(given, ONE_PAYLOAD) or not isinstance(given, Iterable):
             why = f"it returned {type(given).__name__}; expected a generator of messages"
             raise loader.fault(VARIABLE, spec, f"{why}{loader.where(function)}")
         return given

@@ -1,14 +1,17 @@
-"""Unit tests for handlers and sources, without a broker.
+"""Unit tests for apps, handlers and sources, without a broker.
 
-`consume` and `produce` run the real worker on an in-memory model of a RabbitMQ 4.3 quorum queue.
+They run the real worker on an in-memory model of a RabbitMQ 4.3 quorum queue. What user code
+publishes meanwhile is captured, even if MQ_URL is set.
 """
 
+from workers.testing.app import MemoryBroker
 from workers.testing.consume import Attempt, Consumed, MessageResult, consume
 from workers.testing.produce import Produced, SourceFailedError, produce
 
 __all__ = [
     "Attempt",
     "Consumed",
+    "MemoryBroker",
     "MessageResult",
     "Produced",
     "SourceFailedError",

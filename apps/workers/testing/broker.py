@@ -22,9 +22,9 @@ NAME = "queue"
 class FakeSession(Session):
     """A session without a connection."""
 
-    def __init__(self, channel: Any) -> None:
-        self.channel = channel
-        self.queue = NAME
+    def __init__(self, channel: FakeChannel) -> None:
+        self.channel = channel  # type: ignore[assignment]
+        self.queue = channel.name
         self.ready = self.blocked = False
         self.unblocked_at = 0.0
         self.finished = False
@@ -71,7 +71,9 @@ class FakeChannel:
 
     is_open = True
 
-    def __init__(self) -> None:
+    def __init__(self, name: str = NAME) -> None:
+        self.name = name
+        """The queue's name."""
         self.session = FakeSession(self)
         self.answers = 0
         """How many messages the broker or the worker has answered."""

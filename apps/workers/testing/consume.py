@@ -15,22 +15,30 @@ from typing import Any, NamedTuple
 
 from pika import BasicProperties, spec
 
-from workers import handlers
+from workers import handlers, loader
 from workers.amqp.properties import ReceivedProperties
 from workers.amqp.publisher import Publication
+from workers.app import ConsumerSpec
 from workers.consume.consumer import Consumer
 from workers.consume.results import Outcome, Result
+from workers.consume.retries import UNLIMITED
 from workers.consume.runners import create_runner
+from workers.consume.runners.event_loop import EventLoop
 from workers.dedup import Dedup
-from workers.handlers import AnyHandler
 from workers.headers import COUNTS
-from workers.message import Message, with_headers
+from workers.message import Body, Message, outgoing, with_headers
 from workers.metrics import ConsumerMetrics
 from workers.testing import broker
 from workers.testing.broker import NAME, FakeChannel
+from workers.testing.capture import Capture, as_received, confirmed
 
-DEAD = f"{NAME}.dead"
 TAG = "consumer"
+RETRIES = 20
+"""The chart's default."""
+MOST_ATTEMPTS = 1000
+"""Of a message whose retries have no limit."""
+BATCH_WAIT = 0.1
+"""Seconds, at most."""
 
 
 class Attempt(NamedTuple):
@@ -76,6 +84,8 @@ class Consumed:
     """The history of all messages, in input order."""
 
     results: tuple[MessageResult, ...]
+    published: tuple[Message, ...] = ()
+    """What the handler published, from `consume`. MemoryBroker has a method for this."""
 
     @property
     def acked(self) -> list[Message]:
@@ -107,7 +117,7 @@ class Stored:
         """The properties of its next delivery."""
         counts = zip(COUNTS, (self.failures, self.deliveries), strict=True)
         given = self.history.message.properties
-        return _as_received(with_headers(given, {name: count for name, count in counts if count}))
+        return as_received(with_headers(given, {name: count for name, count in counts if count}))
 
 
 class Queue(FakeChannel):
@@ -119,8 +129,8 @@ class Queue(FakeChannel):
     blocked = False
     trouble = ""
 
-    def __init__(self, messages: Iterable[Message], lose_after: int | None) -> None:
-        super().__init__()
+    def __init__(self, name: str, messages: Iterable[Message], lose_after: int | None) -> None:
+        super().__init__(name)
         self.results = [MessageResult(each) for each in messages]
         self._ready = deque(map(Stored, self.results))
         self._lose_after = lose_after
@@ -150,7 +160,7 @@ class Queue(FakeChannel):
             self._held[tag], self._histories[tag] = stored, stored.history
             given, properties = stored.history.message, stored.properties
             redelivered = given.redelivered or stored.deliveries > 0
-            key = given.routing_key or NAME
+            key = given.routing_key or ("" if given.exchange else self.name)
             method = spec.Basic.Deliver(TAG, tag, redelivered, given.exchange, key)
             stored.deliveries += 1
             self._on_message(self, method, properties, given.body)
@@ -172,9 +182,8 @@ class Queue(FakeChannel):
         confirms: list[Future[None]] = []
         for each in publications:
             body, properties, tag = each.message
-            self._dead_letter(self._histories[tag], _as_received(properties), body)
-            confirms.append(Future())
-            confirms[-1].set_result(None)
+            self._dead_letter(self._histories[tag], as_received(properties), body)
+            confirms.append(confirmed())
         return confirms
 
     def basic_qos(self, prefetch_count: int) -> None:
@@ -219,9 +228,10 @@ class Queue(FakeChannel):
         self.answers += 1
         return self._held.pop(tag)
 
-    @staticmethod
-    def _dead_letter(history: MessageResult, properties: BasicProperties, body: bytes) -> None:
-        method = spec.Basic.Deliver(TAG, 1, False, "", DEAD)
+    def _dead_letter(
+        self, history: MessageResult, properties: BasicProperties, body: bytes
+    ) -> None:
+        method = spec.Basic.Deliver(TAG, 1, False, "", f"{self.name}.dead")
         history.dead = Message.delivered(method, properties, body)
 
 
@@ -232,14 +242,56 @@ class WatchedConsumer(Consumer):
 
     def settle(self, outcome: Outcome) -> None:
         self.queue.note(outcome)
+        is_endless = (
+            self._settings.retries == UNLIMITED and outcome.delivery.attempt >= MOST_ATTEMPTS
+        )
+        if is_endless and outcome.failure:
+            why = f"a message has failed {MOST_ATTEMPTS} times: {outcome.failure.detail}"
+            raise RuntimeError(why) from outcome.failure.error
         super().settle(outcome)
 
 
+class MemoryConsumer:
+    """A consumer's runner, which handles one list of messages after another."""
+
+    def __init__(self, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop) -> None:
+        overrides = {
+            "queue": spec.queue,
+            "pool": "threads",
+            "retry_delay": 0,
+            "delayed_retry": True,
+            "throttle_rate": 0,
+            "batch_wait": min(spec.options.get("batch_wait", BATCH_WAIT), BATCH_WAIT),
+            "dead_letter_routing_key": f"{spec.queue}.dead",
+        }
+        self._settings = broker.settings(**{**spec.options, **overrides})
+        self._runner = create_runner(self._settings, spec, dedup, loop)
+
+    def consume(
+        self, messages: Iterable[Message], lose_after: int | None, timeout: float
+    ) -> list[MessageResult]:
+        """Run until each message is settled. Raises TimeoutError."""
+        queue = Queue(self._settings.queue, messages, lose_after)
+        consumer = WatchedConsumer(self._settings, self._runner, ConsumerMetrics(), queue)
+        consumer.queue = queue
+        try:
+            broker.serve(consumer, queue, timeout)
+        except TimeoutError:
+            text = f"no handler has returned for {timeout:g} s; set a timeout to interrupt it"
+            raise TimeoutError(text) from None
+        return queue.results
+
+    def close(self) -> None:
+        """Stop the runner."""
+        self._runner.close()
+        self._runner.join(2 * BATCH_WAIT)
+
+
 def consume(
-    handler: AnyHandler,
-    messages: Iterable[Message | bytes | str],
+    handler: Callable[..., object],
+    messages: Iterable[Body],
     *,
-    retries: int = 20,
+    retries: int = RETRIES,
     dedup: Dedup | None = None,
     handler_timeout: float | None = None,
     batch: int | None = None,
@@ -250,42 +302,37 @@ def consume(
 ) -> Consumed:
     """Run a handler until each message is acknowledged or dead-lettered, and return the history.
 
-    Plain bodies get the ids `test-1`, `test-2` and so on. `lose_connection_after` drops the
+    Payloads get the ids `test-1`, `test-2` and so on. `lose_connection_after` drops the
     connection once, after that many outcomes and before their acks. The other arguments match the
     MQ_ variables; the environment is ignored. Times are in seconds.
 
     Raises ConfigError for invalid input, and TimeoutError after `timeout` without progress.
     """
-    handlers.check(handler, f"{getattr(handler, '__name__', handler)}")
-    settings = broker.settings(
-        retries=retries,
-        retry_delay=0,
-        delayed_retry=True,
-        throttle_rate=0,
-        dead_letter_routing_key=DEAD,
-        handler_timeout=handler_timeout,
-        batch=batch,
-        prefetch=prefetch,
-        concurrency=concurrency,
-    )
-    given = [_message(each, number) for number, each in enumerate(messages, 1)]
-    queue = Queue(given, lose_connection_after)
-    with closing(create_runner(settings, handler, dedup)) as runner:
-        consumer = WatchedConsumer(settings, runner, ConsumerMetrics(), queue)
-        consumer.queue = queue
-        try:
-            broker.serve(consumer, queue, timeout)
-        except TimeoutError:
-            text = f"no handler has returned for {timeout:g} s; set handler_timeout to interrupt it"
-            raise TimeoutError(text) from None
-    return Consumed(tuple(queue.results))
+    if why := handlers.fault(handler):
+        raise loader.fault(handlers.VARIABLE, loader.name(handler), why)
+    options = {
+        "retries": retries,
+        "handler_timeout": handler_timeout,
+        "batch": batch,
+        "prefetch": prefetch,
+        "concurrency": concurrency,
+    }
+    given = [as_message(each, number) for number, each in enumerate(messages, 1)]
+    spec = ConsumerSpec(NAME, handler, options)
+    with (
+        Capture() as capture,
+        closing(EventLoop()) as loop,
+        closing(capture.run(MemoryConsumer, spec, dedup, loop)) as consumer,
+    ):
+        results = capture.run(consumer.consume, given, lose_connection_after, timeout)
+    return Consumed(tuple(results), tuple(capture.messages))
 
 
-def _as_received(properties: BasicProperties) -> ReceivedProperties:
-    return ReceivedProperties().decode(b"".join(properties.encode()))
-
-
-def _message(given: Message | bytes | str, number: int) -> Message:
+def as_message(given: Body, number: int) -> Message:
+    """Return a Message as it is, or else one with this payload and the id `test-NUMBER`."""
     if isinstance(given, Message):
         return given
-    return Message(given.encode() if isinstance(given, str) else given, f"test-{number}")
+    body, properties, _ = outgoing(given, f"test-{number}")
+    message = Message(body)
+    message.properties = properties
+    return message

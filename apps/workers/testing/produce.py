@@ -14,9 +14,10 @@ from workers.message import Message
 from workers.metrics import ProducerMetrics
 from workers.produce import source
 from workers.produce.producer import create_producer
-from workers.produce.source import PositionedSource, Source
+from workers.produce.source import Origin, PositionedSource, Source
 from workers.testing import broker
 from workers.testing.broker import NAME, FakeChannel
+from workers.testing.capture import Capture
 
 
 class SourceFailedError(WorkersError):
@@ -65,12 +66,11 @@ def produce(
     settings = broker.settings(
         rate=0, count=count, max_unconfirmed=max_unconfirmed, max_body=max_body
     )
-    if isinstance(given, str):
-        origin = source.load(given, settings.max_body)
-    else:
-        origin = source.of(given, f"{getattr(given, '__name__', given)}")
     exchange = Exchange(nack, unroutable, lose_connection_after)
-    with create_producer(settings, ProducerMetrics(), origin) as producer:
+    with (
+        Capture(),
+        create_producer(settings, ProducerMetrics(), _origin(given, settings.max_body)) as producer,
+    ):
         try:
             broker.serve(producer, exchange, timeout)
             failure = producer.failure
@@ -81,6 +81,12 @@ def produce(
     if failure:
         raise SourceFailedError(failure, produced)
     return produced
+
+
+def _origin(given: Source | PositionedSource | str, max_body: int) -> Origin:
+    if isinstance(given, str):
+        return source.load(given, max_body)
+    return source.of(given, f"{getattr(given, '__name__', given)}")
 
 
 class Exchange(FakeChannel):

@@ -32,12 +32,13 @@ an exchange that is named like a consumer's queue.
 {{- $write := list "amq.default" -}}
 {{- $checked := list -}}
 {{- range $worker := .workers -}}
-{{- $checked = append $checked .queue -}}
-{{- $read = append $read (printf "%s.dead" .queue) -}}
+{{- range $name := .queues -}}
+{{- $checked = append $checked $name -}}
+{{- $read = append $read (printf "%s.dead" $name) -}}
 
-{{- if eq .role "consumer" -}}
-{{- $read = append $read .queue -}}
-{{- $queue := dict "root" $root "name" .queue "queue" (get $root.facts.queues .queue | default dict) -}}
+{{- if eq $worker.role "consumer" -}}
+{{- $read = append $read $name -}}
+{{- $queue := dict "root" $root "name" $name "queue" (get $root.facts.queues $name | default dict) -}}
 {{- $target := include "rabbitmq-workers.retries.deadLetterVariables" $queue | fromYaml -}}
 {{- if $target.MQ_DEAD_LETTER_EXCHANGE -}}
 {{- $write = append $write (toString $target.MQ_DEAD_LETTER_EXCHANGE) -}}
@@ -46,6 +47,7 @@ an exchange that is named like a consumer's queue.
 {{- $read = append $read $dead -}}
 {{- /* `workers dead list NAME` looks for NAME.dead first. */ -}}
 {{- if not (hasSuffix ".dead" $dead) }}{{ $checked = append $checked (printf "%s.dead" $dead) }}{{ end -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 

@@ -32,8 +32,11 @@
 {{- with .values.retryQueue }}
 {{- $queue := get $.root.Values.queues . | default dict }}
 {{- $arguments := $queue.arguments | default dict }}
-{{- $back := dig "deadLetter" "queue" $.queue $queue }}
-{{- if eq . $.queue }}
+{{- $own := first $.queues }}
+{{- $back := dig "deadLetter" "queue" $own $queue }}
+{{- if gt (len $.queues) 1 }}
+- $worker.retryQueue is {{ . }}, which can return messages to one queue only, but $worker.queues has {{ len $.queues }}: remove it, or use a worker for each queue
+{{- else if eq . $own }}
 - $worker.retryQueue is {{ . }}, which the worker consumes from: use a separate queue that dead-letters to it
 {{- else if not $.root.Values.broker.enabled }}
 {{- else if not (and $queue (eq ($queue.vhost | default "/") $.vhost)) }}
@@ -41,9 +44,9 @@
 {{- else if not (or $queue.messageTtl (hasKey $arguments "x-message-ttl")) }}
 - $worker.retryQueue is {{ . }}, but queues.{{ . }}.messageTtl is not set: messages would stay there forever
 {{- else if not (or $queue.deadLetter (hasKey $arguments "x-dead-letter-exchange")) }}
-- $worker.retryQueue is {{ . }}, but queues.{{ . }}.deadLetter.queue is not set: expired messages would be dropped; set it to {{ $.queue }}
-{{- else if ne $back $.queue }}
-- $worker.retryQueue is {{ . }}, but queues.{{ . }}.deadLetter.queue is {{ $back }}: messages would not return to {{ $.queue }}
+- $worker.retryQueue is {{ . }}, but queues.{{ . }}.deadLetter.queue is not set: expired messages would be dropped; set it to {{ $own }}
+{{- else if ne $back $own }}
+- $worker.retryQueue is {{ . }}, but queues.{{ . }}.deadLetter.queue is {{ $back }}: messages would not return to {{ $own }}
 {{- end }}
 {{- end }}
 {{- end -}}

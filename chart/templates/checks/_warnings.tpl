@@ -86,11 +86,10 @@ NOTE: credentials were generated, and `helm upgrade` keeps them. Tools that only
 
 {{/* Warns when a failing message would be redelivered forever, or dropped. */}}
 {{- define "rabbitmq-workers.warnings.queues" -}}
-{{- range .facts.workers -}}
-{{- $queue := .queue -}}
-{{- if eq .role "consumer" -}}
+{{- range $worker := .facts.workers -}}
+{{- range $queue := eq .role "consumer" | ternary .queues list -}}
 {{- if eq (dig $queue "type" "" $.Values.queues) "classic" }}
-WARNING: {{ .path }} consumes from {{ $queue }}, and queues.{{ $queue }}.type is classic: a message that crashes the worker is redelivered forever. Use quorum.
+WARNING: {{ $worker.path }} consumes from {{ $queue }}, and queues.{{ $queue }}.type is classic: a message that crashes the worker is redelivered forever. Use quorum.
 {{- end }}
 {{- with dig $queue "deadLetter" dict $.Values.queues }}
 {{- if not (or (dig "enabled" true .) .exchange .queue) }}

@@ -17,7 +17,9 @@
 {{/* The checks below take one worker. The caller replaces $worker with its values path. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.worker" -}}
 {{- $name := include "rabbitmq-workers.componentName" . }}
-{{- if .isJob }}{{ $name = printf "%s-12345678" $name }}{{ end }}
+{{- if eq .kind "Job" }}{{ $name = printf "%s-12345678" $name }}{{ end }}
+{{- /* Kubernetes adds 11 characters to the name of a CronJob. */}}
+{{- $longest := eq .kind "CronJob" | ternary 52 63 }}
 {{- if ne .path .component }}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" .component) }}
 - $worker: use a name of lower-case letters, digits and dashes that begins with a letter and does not end with a dash
@@ -25,14 +27,16 @@
 - $worker: {{ quote $name }} is reserved for the chart's own objects: choose another name
 {{- end }}
 {{- end }}
-{{- if gt (len $name) 63 }}
-- $worker: {{ $name }} has {{ len $name }} characters, but the limit is 63: shorten the name or set fullnameOverride
+{{- if gt (len $name) $longest }}
+- $worker: {{ $name }} has {{ len $name }} characters, but the limit is {{ $longest }}: shorten the name or set fullnameOverride
 {{- end }}
 {{- with .values }}
-{{- if and .queue (hasPrefix "amq." .queue) }}
-- $worker.queue is {{ .queue }}: names that begin with amq. are reserved by RabbitMQ
+{{- range .queues | default (list .queue) }}
+{{- if hasPrefix "amq." . }}
+- $worker.{{ $.queuePath }} is {{ . }}: names that begin with amq. are reserved by RabbitMQ
 {{- end }}
-{{- include "rabbitmq-workers.checks.vhost" $ }}
+{{- end }}
+{{- range $.queues }}{{ include "rabbitmq-workers.checks.vhost" (dict "worker" $ "queue" .) }}{{ end }}
 {{- if or .extraVolumes .extraVolumeMounts }}
 {{- with (include "rabbitmq-workers.worker.template" $ | fromYaml).spec }}
 {{- include "rabbitmq-workers.checks.mounts" (dict "pod" . "claims" list) }}
@@ -77,21 +81,23 @@
 {{- end }}
 {{- end -}}
 
+{{/* A worker has one URL, so all its queues share a virtual host. Usage: dict "worker" SCOPE "queue" NAME */}}
 {{- define "rabbitmq-workers.checks.vhost" -}}
-{{- $vhost := .vhost }}
-{{- $root := .root.Values }}
+{{- $vhost := .worker.vhost }}
+{{- $root := .worker.root.Values }}
+{{- $own := .worker.values }}
 {{- if $root.broker.enabled }}
-{{- $other := get .root.facts.queueVhosts .queue }}
+{{- $other := get .worker.root.facts.queueVhosts .queue }}
 {{- $described := dig .queue "vhost" $other $root.queues }}
 {{- if not (has $vhost (prepend $root.vhosts "/")) }}
-{{- if .values.vhost }}
+{{- if $own.vhost }}
 - $worker.vhost is {{ $vhost }}, which is not in vhosts: add it there
 {{- end }}
 {{- else if or (ne $vhost $other) (ne $vhost $described) }}
 - $worker.vhost is {{ $vhost }}, but its queue {{ .queue }} is in the virtual host {{ ne $vhost $other | ternary $other $described }}, according to queues or another worker: use the same virtual host, or rename the queue
 {{- end }}
-{{- else if and .values.vhost (not (or $root.externalBroker.url .values.existingSecret)) }}
-- $worker.vhost is {{ .values.vhost }}, but the URL comes from externalBroker.existingSecret: put the virtual host in that URL, or set externalBroker.url
+{{- else if and $own.vhost (not (or $root.externalBroker.url $own.existingSecret)) }}
+- $worker.vhost is {{ $own.vhost }}, but the URL comes from externalBroker.existingSecret: put the virtual host in that URL, or set externalBroker.url
 {{- end }}
 {{- end -}}
 
@@ -109,16 +115,24 @@
 {{- $isScaled := ne .autoscaling.type "none" }}
 {{- if $.isJob }}
 {{- if eq .source "counter" }}
-- $worker.kind is Job, but $worker.source is counter, which never ends: use Deployment, or a finite source
+- $worker.kind is {{ $.kind }}, but $worker.source is counter, which never ends: use Deployment, or a finite source
 {{- end }}
 {{- if $isScaled }}
-- $worker.kind is Job, but $worker.autoscaling.type is {{ .autoscaling.type }}: a Job cannot autoscale; set $worker.replicas instead
+- $worker.kind is {{ $.kind }}, but $worker.autoscaling.type is {{ .autoscaling.type }}: a Job cannot autoscale; set $worker.replicas instead
 {{- end }}
 {{- if .podDisruptionBudget.enabled }}
-- $worker.kind is Job, but $worker.podDisruptionBudget.enabled is true: disable the budget, or use Deployment
+- $worker.kind is {{ $.kind }}, but $worker.podDisruptionBudget.enabled is true: disable the budget, or use Deployment
 {{- end }}
+{{- end }}
+{{- if and (eq $.kind "CronJob") (not .schedule) }}
+- $worker.kind is CronJob, but $worker.schedule is not set: set it, such as "0 6 * * *" for every day at 6:00
+{{- else if and .schedule (ne $.kind "CronJob") }}
+- $worker.schedule is {{ .schedule }}, but $worker.kind is {{ $.kind }}: set it to CronJob, or remove the schedule
 {{- end }}
 {{- if eq $.resume "volume" }}
+{{- if and (eq $.kind "CronJob") (not .resume.existingClaim) }}
+- $worker.kind is CronJob, and $worker.resume.type is volume: `helm --wait` would wait for the first run to bind a new claim; set $worker.resume.existingClaim
+{{- end }}
 {{- if $isScaled }}
 - $worker.resume.type is volume, but $worker.autoscaling.type is {{ .autoscaling.type }}: pods cannot share a checkpoint volume; use pod, or turn off autoscaling
 {{- else if gt (int .replicas) 1 }}
@@ -133,8 +147,13 @@
 
 {{- define "rabbitmq-workers.checks.consumer" -}}
 {{- with .values }}
-{{- if eq (dig $.queue "type" "" $.root.Values.queues) "stream" }}
-- $worker.queue is {{ $.queue }}, but queues.{{ $.queue }}.type is stream, which workers cannot consume: use quorum
+{{- if and .queue .queues }}
+- $worker.queue and $worker.queues are both set: remove one of them
+{{- end }}
+{{- range $queue := $.queues }}
+{{- if eq (dig $queue "type" "" $.root.Values.queues) "stream" }}
+- $worker.{{ $.queuePath }} is {{ $queue }}, but queues.{{ $queue }}.type is stream, which workers cannot consume: use quorum
+{{- end }}
 {{- end }}
 {{- if and .prefetch (lt (int .prefetch) (int .concurrency)) }}
 - $worker.prefetch is {{ .prefetch }}, less than $worker.concurrency, {{ .concurrency }}: some handlers would never get a message; raise prefetch, or set it to 0
@@ -172,8 +191,10 @@
 {{- if and $root.facts.tls.serverName (not .keda.managementUrl) }}
 - $worker.autoscaling.type is keda, and broker.tls.serverName is {{ $root.facts.tls.serverName }}, which KEDA has no setting for: set $worker.autoscaling.keda.managementUrl to a URL with that hostname
 {{- end }}
-{{- if contains " " $.queue }}
-- $worker.autoscaling.type is keda, but the queue {{ $.queue }} has a space in its name, which KEDA cannot query: rename the queue
+{{- range $.queues }}
+{{- if contains " " . }}
+- $worker.autoscaling.type is keda, but the queue {{ . }} has a space in its name, which KEDA cannot query: rename the queue
+{{- end }}
 {{- end }}
 {{- if and $root.Values.worker.requireKeda (not ($root.Capabilities.APIVersions.Has "keda.sh/v1alpha1")) }}
 - $worker.autoscaling.type is keda, but the cluster does not serve keda.sh/v1alpha1: install KEDA first, or set worker.requireKeda to false

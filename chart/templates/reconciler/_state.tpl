@@ -77,9 +77,9 @@ Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
 {{- $closedPorts := list -}}
 {{- if and $broker.tls.enabled (not $broker.tls.plainListeners) }}{{ $closedPorts = list 5672 15672 15692 }}{{ end -}}
 {{- $consumedQueues := list -}}
-{{- range .facts.workers -}}
+{{- range $worker := .facts.workers -}}
 {{- if and (eq .role "consumer") (include "rabbitmq-workers.worker.alwaysRuns" .) -}}
-{{- $consumedQueues = append $consumedQueues (list .vhost .queue) -}}
+{{- range .queues }}{{ $consumedQueues = append $consumedQueues (list $worker.vhost .) }}{{ end -}}
 {{- end -}}
 {{- end -}}
 {{- $warnings := list -}}

@@ -52,6 +52,7 @@ MQ_WAIT_TIMEOUT: 120
 MQ_REFUSAL_GRACE: 120
 # The worker's own Secret or env may set these.
 MQ_CH: ""
+MQ_QUEUES: ""
 MQ_SOURCE: ""
 MQ_CHECKPOINT_FILE: ""
 MQ_HANDLER: ""

@@ -55,6 +55,16 @@ spec:
     {{- end }}
 {{- end -}}
 
+{{/* The spec of a producer's Job. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.jobSpec" -}}
+{{- $template := include "rabbitmq-workers.worker.template" . | fromYaml -}}
+{{- $_ := set $template.spec "restartPolicy" "OnFailure" -}}
+completions: {{ int .values.replicas }}
+parallelism: {{ int .values.replicas }}
+template:
+  {{- toYaml $template | nindent 2 }}
+{{- end -}}
+
 {{/* The fields that all containers in a worker's pod share. Usage: SCOPE ["configMap" NAME] ["env" MAP] */}}
 {{- define "rabbitmq-workers.worker.environment" -}}
 {{- if or .configMap .values.existingSecret .values.envFrom }}

@@ -24,7 +24,6 @@ Usage: SCOPE
 {{- /* MQ_SHUTDOWN_TIMEOUT leaves 5 seconds for a clean exit. MQ_REFUSAL_GRACE outlasts a password rotation, which reaches
        brokers and workers at different times. */ -}}
 {{- $settings := dict
-      "MQ_QUEUE" $.queue
       "MQ_APP_ID" $.root.Release.Name
       "MQ_AUDIT" $.root.Values.audit
       "MQ_SHUTDOWN_TIMEOUT" (sub .terminationGracePeriodSeconds 5)
@@ -45,7 +44,6 @@ Usage: SCOPE
       "MQ_HANDLER" .handler
       "MQ_BATCH_WAIT" .batchWaitSeconds
       "MQ_DEAD_LETTER_TRACEBACK" .deadLetterTraceback -}}
-{{- range $name, $value := include "rabbitmq-workers.retries.variables" $ | fromYaml }}{{ $_ := set $own $name $value }}{{ end -}}
 {{- $unlessEmpty = dict
       "MQ_CONCURRENCY" .concurrency
       "MQ_PREFETCH" .prefetch
@@ -63,8 +61,25 @@ Usage: SCOPE
 {{- $unlessEmpty = dict "MQ_CHECKPOINT_FILE" (empty $.resume | ternary "" (printf "/var/lib/workers/%s.json" $.component)) -}}
 {{- end -}}
 {{- range $name, $value := $unlessEmpty }}{{ if $value }}{{ $_ := set $own $name $value }}{{ end }}{{ end -}}
+{{- range $name, $value := include "rabbitmq-workers.worker.queueVariables" $ | fromYaml }}{{ $_ := set $own $name $value }}{{ end -}}
 {{- range $name, $value := $own }}{{ $_ := set $settings $name $value }}{{ end -}}
 {{- range $name, $value := $settings }}{{ if not (kindIs "string" $value) }}{{ $_ := set $settings $name (toJson $value) }}{{ end }}{{ end -}}
 {{- $_ := set $ "settings" $settings -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Prints the variables that name a worker's queues and say how each retries, as YAML. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.queueVariables" -}}
+{{- if .values.queues -}}
+{{- $byQueue := dict -}}
+{{- range .queues -}}
+{{- $_ := set $byQueue . (include "rabbitmq-workers.retries.variables" (dict "worker" $ "name" .) | fromYaml) -}}
+{{- end -}}
+MQ_QUEUES: {{ toJson $byQueue | toJson }}
+{{- else -}}
+MQ_QUEUE: {{ first .queues | toJson }}
+{{- if eq .role "consumer" }}
+{{- include "rabbitmq-workers.retries.variables" (dict "worker" . "name" (first .queues)) }}
+{{- end }}
 {{- end -}}
 {{- end -}}

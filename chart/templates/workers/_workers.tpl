@@ -5,9 +5,11 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   path                its values path, for error messages
   role                producer or consumer
   values              its values, merged over `producer` or `consumer`
-  queue, vhost        its queue; vhost is empty if the external broker's URL sets it
+  queues, vhost       its queues; vhost is empty if the external broker's URL sets it
+  queuePath           `queue` or `queues`, whichever names them, for error messages
   user                its key in `.facts.users`
   image, pullPolicy   its container image
+  kind                Deployment, Job or CronJob
   isJob               whether it stops when its source ends
   resume              where a producer stores its checkpoint: pod, volume or empty
   code                {key, text, file, suffix, configMap}: the module with its handler or source
@@ -24,6 +26,9 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- include "rabbitmq-workers.dropNulls" $values -}}
 {{- $workers = append $workers (dict "component" $name "path" (printf "workers.%s" $name) "role" $own.role "values" $values) -}}
 {{- end -}}
+{{- range $workers -}}
+{{- $_ := set . "queues" (.values.queues | default (list (.values.queue | default $.Values.queue.name))) -}}
+{{- end -}}
 {{- $running := list -}}
 {{- $queues := dict -}}
 {{- $scaled := false -}}
@@ -33,7 +38,8 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- range $name, $_ := .Values.queues }}{{ $_ := set $dead (printf "%s.dead" $name) .vhost }}{{ end -}}
 {{- range $workers -}}
 {{- if and .values.enabled .values.vhost $.Values.broker.enabled -}}
-{{- $_ := set $dead (printf "%s.dead" (.values.queue | default $.Values.queue.name)) .values.vhost -}}
+{{- $vhost := .values.vhost -}}
+{{- range .queues }}{{ $_ := set $dead (printf "%s.dead" .) $vhost }}{{ end -}}
 {{- end -}}
 {{- end -}}
 {{- range $worker := $workers -}}
@@ -43,17 +49,19 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- if .image.repository }}{{ $image = .image }}{{ end -}}
 {{- /* A worker's own existingSecret may hold the shared login. */ -}}
 {{- $user := .user | default "worker" -}}
-{{- $queue := .queue | default $.Values.queue.name -}}
+{{- $queue := first $worker.queues -}}
 {{- $vhost := .vhost | default (get $.Values.queues $queue | default dict).vhost | default (get $dead $queue) | default $noVhost -}}
-{{- $_ := set $queues $queue (get $queues $queue | default $vhost) -}}
+{{- range $worker.queues }}{{ $_ := set $queues . (get $queues . | default $vhost) }}{{ end -}}
+{{- $kind := .kind | default "Deployment" -}}
 {{- $worker = merge (dict
       "root" $
-      "queue" $queue
+      "queuePath" (empty .queues | ternary "queue" "queues")
       "vhost" $vhost
       "user" $user
       "image" (include "rabbitmq-workers.image" (dict "root" $ "image" $image "tag" $.Chart.Version))
       "pullPolicy" $image.pullPolicy
-      "isJob" (eq (get . "kind") "Job")
+      "kind" $kind
+      "isJob" (ne $kind "Deployment")
       "resume" (dig "resume" "type" "" . | replace "none" "")) $worker -}}
 {{- include "rabbitmq-workers.worker.code" $worker -}}
 {{- $running = append $running $worker -}}
@@ -77,7 +85,9 @@ Usage: dict "values" (a copy of `producer` or `consumer`, changed in place) "own
 {{- $_ := set $values.serviceAccount "name" "" -}}
 {{- $_ := set $values "user" "" -}}
 {{- if .own.user }}{{ $_ := set $values "existingSecret" "" }}{{ end -}}
-{{- if .own.queue -}}
+{{- if or .own.queue .own.queues -}}
+{{- $_ := set $values "queue" "" -}}
+{{- $_ := unset $values "queues" -}}
 {{- $_ := set $values "vhost" "" -}}
 {{- if hasKey $values "retryQueue" }}{{ $_ := set $values "retryQueue" "" }}{{ end -}}
 {{- end -}}
@@ -102,7 +112,8 @@ Usage: dict "values" (a copy of `producer` or `consumer`, changed in place) "own
 {{- end -}}
 {{- end -}}
 {{- range $name, $_ := .own.env }}{{ $_ := unset $values.env $name }}{{ end -}}
-{{- if eq (.own.kind | default "") "Job" -}}
+{{- if has .own.kind (list "Deployment" "Job") }}{{ $_ := set $values "schedule" "" }}{{ end -}}
+{{- if has .own.kind (list "Job" "CronJob") -}}
 {{- $_ := set $values.autoscaling "type" "none" -}}
 {{- $_ := set $values.podDisruptionBudget "enabled" false -}}
 {{- end -}}

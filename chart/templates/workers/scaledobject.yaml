@@ -25,24 +25,27 @@ spec:
         {{- toYaml . | nindent 8 }}
   {{- end }}
   triggers:
+    {{- $keda := .keda }}
+    {{- range $queue := $worker.queues }}
     - type: rabbitmq
       metadata:
         # The amqp protocol ignores unacknowledged messages, so KEDA could scale down a busy consumer.
         protocol: http
-        {{- if .keda.managementUrl }}
-        host: {{ .keda.managementUrl | quote }}
+        {{- if $keda.managementUrl }}
+        host: {{ $keda.managementUrl | quote }}
         {{- else }}
         {{- /* KEDA is in another namespace. */}}
         {{- $host := printf "%s.%s.svc.%s" $.facts.broker $.Release.Namespace $.Values.clusterDomain }}
         host: {{ printf "%s://%s:%v%s/" $.facts.management.scheme $host $.facts.management.number $.facts.management.path | quote }}
         vhostName: {{ quote $worker.vhost }}
         {{- end }}
-        queueName: {{ $worker.queue | quote }}
-        mode: {{ .keda.mode }}
-        value: {{ include "rabbitmq-workers.text" .keda.value | quote }}
-        activationValue: {{ include "rabbitmq-workers.text" .keda.activationValue | quote }}
+        queueName: {{ $queue | quote }}
+        mode: {{ $keda.mode }}
+        value: {{ include "rabbitmq-workers.text" $keda.value | quote }}
+        activationValue: {{ include "rabbitmq-workers.text" $keda.activationValue | quote }}
       authenticationRef:
-        name: {{ .keda.authentication | default (include "rabbitmq-workers.componentName" (dict "root" $ "component" "scaler")) | quote }}
+        name: {{ $keda.authentication | default (include "rabbitmq-workers.componentName" (dict "root" $ "component" "scaler")) | quote }}
+    {{- end }}
     {{- with .keda.triggers }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -19,8 +19,10 @@ from workers.amqp.background import BackgroundPublisher
 from workers.amqp.faults import Backoff, Fault
 from workers.amqp.properties import keeping_bytes
 from workers.amqp.session import Role, Session
+from workers.app import ConsumerSpec
 from workers.consume.consumer import Consumer
 from workers.consume.runners import create_runner
+from workers.consume.runners.event_loop import EventLoop
 from workers.message import outgoing
 from workers.metrics import ConsumerMetrics, ProducerMetrics
 from workers.produce.producer import Producer
@@ -80,7 +82,8 @@ def nothing(_message: Message) -> None:
 
 
 def consumer(settings: Settings) -> tuple[Role, ConsumerMetrics]:
-    metrics, runner = ConsumerMetrics(), create_runner(settings, nothing, None)
+    metrics = ConsumerMetrics()
+    runner = create_runner(settings, ConsumerSpec(settings.queue, nothing), None, EventLoop())
     return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: settings)), metrics
 
 

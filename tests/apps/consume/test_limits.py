@@ -12,11 +12,13 @@ from pika import BasicProperties, spec
 from tests.support.waiting import wait_until
 from workers import Message
 from workers.amqp.session import Session
+from workers.app import ConsumerSpec
 from workers.consume.backlog import IN_A_ROW, Backlog, Throttle
 from workers.consume.limits import Limits
 from workers.consume.results import Delivery, Result
 from workers.consume.retries import RetryPolicy
 from workers.consume.runners import create_runner
+from workers.consume.runners.event_loop import EventLoop
 from workers.testing import broker, consume
 
 
@@ -66,7 +68,7 @@ def test_first_failure_says_how_long_retries_last(given: dict[str, Any], text: s
 def test_throttle_slows_first_attempts_but_not_retries(monkeypatch: pytest.MonkeyPatch) -> None:
     now = [100.0]
     monkeypatch.setattr("workers.consume.backlog.monotonic", lambda: now[0])
-    throttle = Throttle(rate=20)
+    throttle = Throttle(rate=20, queue="queue")
     backlog = Backlog(batch=1, batch_wait=0.1, throttle=throttle)
 
     def started() -> list[int]:
@@ -99,7 +101,9 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
         go_on.wait(60)
 
     first, *others = [delivery() for _ in range(4)]
-    with closing(create_runner(broker.settings(), handler, None)) as runner:
+    with closing(
+        create_runner(broker.settings(), ConsumerSpec("queue", handler), None, EventLoop())
+    ) as runner:
         runner.start(lambda: None)
         for each in (first, *others):
             runner.submit([each])
@@ -110,7 +114,9 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
 
 
 def test_runner_reports_a_thread_that_has_ended() -> None:
-    with closing(create_runner(broker.settings(), plain, None)) as runner:
+    with closing(
+        create_runner(broker.settings(), ConsumerSpec("queue", plain), None, EventLoop())
+    ) as runner:
         assert runner.enforce_deadlines() is None
         runner._waiting.put([])  # Ends the thread, as a bug of ours would.
         assert wait_until(runner.enforce_deadlines) == "a thread that runs handlers has ended"

@@ -12,8 +12,10 @@ import pytest
 from tests.support.waiting import wait_until
 from workers import Dedup, Message, PartialBatchFailure, Reject
 from workers.amqp.session import Session
+from workers.app import ConsumerSpec
 from workers.consume.results import Delivery, Outcome, Result
 from workers.consume.runners import create_runner
+from workers.consume.runners.event_loop import EventLoop
 from workers.dedup import Recent
 from workers.testing import broker
 
@@ -35,8 +37,11 @@ def outcomes(
 
     messages = given if isinstance(given, list) else [given]
     job = [Delivery(cast(Session, None), None, b"", b"", 1, each) for each in messages]
-    runner = create_runner(broker.settings(), in_batches if given is messages else handler, dedup)
-    with closing(runner):
+    spec = ConsumerSpec("queue", in_batches if given is messages else handler)
+    with (
+        closing(EventLoop()) as loop,
+        closing(create_runner(broker.settings(), spec, dedup, loop)) as runner,
+    ):
         runner.start(lambda: None)
         runner.submit(job)
         return wait_until(runner.collect, every_s=0.001)

@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
+from workers.app import ConsumerSpec
 from workers.consume.runners.asyncio import AsyncRunner
 from workers.consume.runners.base import Runner
+from workers.consume.runners.event_loop import EventLoop
 from workers.consume.runners.processes import ProcessRunner
 from workers.consume.runners.threads import ThreadRunner
 from workers.dedup import Dedup
-from workers.handlers import AnyHandler, is_async
+from workers.handlers import is_async
 from workers.settings import Settings
 
 
-def create_runner(settings: Settings, handler: AnyHandler, dedup: Dedup | None) -> Runner:
-    """Return the runner for a handler. Raises ConfigError if the settings don't fit it."""
+def create_runner(
+    settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
+) -> Runner:
+    """Return the runner for a consumer. Raises ConfigError if the settings don't fit it."""
     if settings.pool == "processes":
-        return ProcessRunner(settings, handler, dedup)
-    if is_async(handler):
-        return AsyncRunner(settings, handler, dedup)
-    return ThreadRunner(settings, handler, dedup)
+        return ProcessRunner(settings, spec, dedup, loop)
+    if is_async(spec.handler):
+        return AsyncRunner(settings, spec, dedup, loop)
+    return ThreadRunner(settings, spec, dedup, loop)

@@ -3,45 +3,65 @@
 from __future__ import annotations
 
 import asyncio
+from contextlib import suppress
 from functools import partial
 from queue import Empty
 from time import monotonic
 
 from workers import dedup as deduplication
-from workers.consume.results import Failures
+from workers.app import ConsumerSpec
 from workers.consume.runners.base import Job, Runner, stuck
 from workers.consume.runners.event_loop import EventLoop
 from workers.dedup import Dedup
-from workers.handlers import AnyHandler
-from workers.message import Message
 from workers.settings import Settings
-from workers.shutdown import end_fork
+
+CANCEL_WITHIN = 1.0
+"""Seconds that cancelled handlers get for their `finally` blocks."""
 
 
 class AsyncRunner(Runner):
     """A task for each running job. Waiting jobs have none, so a drain can take them back."""
 
-    def __init__(self, settings: Settings, handler: AnyHandler, dedup: Dedup | None) -> None:
-        super().__init__(settings, handler, dedup)
-        self._loop = EventLoop(settings.handler_timeout)
+    def __init__(
+        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
+    ) -> None:
+        super().__init__(settings, spec, dedup, loop)
         self._tasks: set[asyncio.Task[None]] = set()
         self._unstarted: set[object] = set()
+        self._is_woken = False
+        self._closed = False
 
     def submit(self, job: Job) -> None:
         """Queue a job, and start it if a slot is free."""
         super().submit(job)
-        self._loop.call_soon(self._start_tasks)
+        # Waking the loop costs a system call. If it is full, the next task to end starts the job.
+        if not self._is_woken and len(self._tasks) < self.limits.concurrency:
+            self._is_woken = True
+            self._loop.call_soon(self._start_tasks)
 
     def enforce_deadlines(self) -> str | None:
         """Return a reason if a handler ignores its cancellation or blocks the loop."""
-        return stuck(self._loop.stuck_for(monotonic()))
+        return stuck(self._awaiter.stuck_for(monotonic()))
 
     def close(self) -> None:
-        """Stop the loop."""
-        self._loop.close()
+        """Cancel the handlers that are still running. The broker redelivers their messages."""
+        self._closed = self._invocation.reporter.is_muted = True
+        if self._tasks:
+            self._loop.call_soon(self._cancel_tasks)
+
+    def join(self, seconds: float) -> None:
+        """Wait for the cancelled handlers, which may hold what the lifespan is about to close."""
+        if tasks := self._tasks.copy():
+            with suppress(TimeoutError):
+                self._loop.run(asyncio.wait(tasks), min(seconds / 2, CANCEL_WITHIN))
+
+    def _cancel_tasks(self) -> None:
+        for task in self._tasks:
+            task.cancel()
 
     def _start_tasks(self) -> None:
-        while len(self._tasks) < self.limits.concurrency:
+        self._is_woken = False
+        while len(self._tasks) < self.limits.concurrency and not self._closed:
             try:
                 job = self._waiting.get_nowait()
             except Empty:
@@ -65,22 +85,10 @@ class AsyncRunner(Runner):
         try:
             if self._dedup is not None:  # The store may block.
                 fresh = await asyncio.to_thread(deduplication.unseen, self._dedup, fresh)
-            failures = await self._call(fresh) if fresh else {}
+            failures = await self._invocation.run_async(fresh) if fresh else {}
             if self._dedup is not None:
                 handled = [each for each in fresh if each not in failures]
                 await asyncio.to_thread(deduplication.record, self._dedup, handled)
         except BaseException as error:
             failures = self._invocation.reporter.report(fresh, error)
         self._finish(job, fresh, failures, started)
-
-    async def _call(self, messages: list[Message]) -> Failures:
-        argument = self._invocation.argument(messages)
-        try:
-            with self._invocation.span(argument):
-                try:
-                    await self._loop.complete(self._invocation.handler(argument))
-                finally:
-                    end_fork()
-        except BaseException as error:  # SystemExit would stop the loop.
-            return self._invocation.reporter.report(messages, error)
-        return {}

@@ -5,52 +5,36 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Callable
-from contextlib import AbstractContextManager, nullcontext, suppress
+from contextlib import suppress
 from queue import Empty, SimpleQueue
 from time import monotonic
-from typing import Any
 
+from workers.app import ConsumerSpec
 from workers.consume.limits import Limits
-from workers.consume.reports import Reporter
 from workers.consume.results import Delivery, Failures, Outcome, Result
-from workers.consume.retries import RetryPolicy
+from workers.consume.runners.event_loop import Awaiter, EventLoop
+from workers.consume.runners.invocation import Invocation
 from workers.dedup import Dedup
-from workers.handlers import AnyHandler, takes_batches
 from workers.message import Message
 from workers.settings import Settings
-from workers.spans import Spans
 
 Job = list[Delivery]
 """The deliveries of one call."""
 
 
-class Invocation:
-    """A handler with what each call needs, in the process that runs it."""
-
-    def __init__(self, settings: Settings, handler: AnyHandler) -> None:
-        self.handler: Callable[[Any], object] = handler
-        self._in_batches = takes_batches(handler)
-        self.reporter = Reporter(RetryPolicy(settings), self._in_batches)
-        self._spans = Spans(settings.queue) if settings.trace else None
-
-    def argument(self, messages: list[Message]) -> Message | list[Message]:
-        """Return what the handler gets. A batch is a copy, which it may change."""
-        return list(messages) if self._in_batches else messages[0]
-
-    def span(self, argument: Message | list[Message]) -> AbstractContextManager[object]:
-        """Return the context for MQ_TRACE."""
-        return self._spans.processing(argument) if self._spans else nullcontext()
-
-
 class Runner(ABC):
     """Runs at most `limits.concurrency` jobs at a time. Call its methods from the I/O thread."""
 
-    def __init__(self, settings: Settings, handler: AnyHandler, dedup: Dedup | None) -> None:
-        self.limits = Limits.of(settings, handler)
+    def __init__(
+        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
+    ) -> None:
+        self.limits = Limits.of(settings, spec.handler)
         self.in_flight = 0
         """Deliveries whose outcome has not been collected."""
         self._settings = settings
-        self._invocation = Invocation(settings, handler)
+        self._loop = loop
+        self._awaiter = Awaiter(loop, settings.handler_timeout)
+        self._invocation = Invocation(settings, spec, self._awaiter)
         self._dedup = dedup
         self._jobs: dict[int, Job] = {}
         """All jobs in flight, by identity."""
@@ -102,9 +86,15 @@ class Runner(ABC):
     def enforce_deadlines(self) -> str | None:
         """Interrupt overdue handlers. Returns a reason if the worker needs a restart."""
 
+    def drain(self) -> None:  # noqa: B027 (only processes need it)
+        """Let handlers see that a shutdown has begun, if it has."""
+
     @abstractmethod
     def close(self) -> None:
-        """Release threads and processes."""
+        """Begin to end threads, tasks and processes."""
+
+    def join(self, seconds: float) -> None:  # noqa: B027 (threads can't be made to end)
+        """Wait for what `close` began. Raises like `RunningLifespan.stop`."""
 
     def _forget(self, job: Job) -> None:
         del self._jobs[id(job)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from contextlib import suppress
 from itertools import starmap
@@ -31,11 +31,15 @@ def _is_open(returned: object) -> bool:
     return inspect.isawaitable(returned) or isinstance(returned, Future | AsyncResult)
 
 
-async def _completed(returned: Any) -> Any:
+async def completed(returned: Any) -> Any:
     """Await everything in a handler's return value, recursively."""
-    while _is_open(returned):  # An `async def` may have left out an `await`.
+    if inspect.iscoroutine(returned):  # The usual case, without the checks below.
+        returned = await returned
+    while returned is not None and _is_open(
+        returned
+    ):  # An `async def` may have left out an `await`.
         if isinstance(returned, MANY):
-            returned = await asyncio.gather(*map(_completed, returned))
+            returned = await asyncio.gather(*map(completed, returned))
         elif isinstance(returned, AsyncResult):
             returned = await asyncio.to_thread(returned.get)
         else:
@@ -46,53 +50,30 @@ async def _completed(returned: Any) -> Any:
 
 
 class EventLoop:
-    """A loop in its own thread, started on demand. It cancels work after `timeout` seconds."""
+    """The loop of all async handlers of a process. It starts on demand, in its own thread."""
 
-    def __init__(self, timeout: float | None) -> None:
-        self._timeout = timeout
+    def __init__(self) -> None:
         self._lock = Lock()
         self._loop: asyncio.AbstractEventLoop | None = None
         self._closed = False
-        self._started_at: dict[object, float] = {}
 
     def call_soon(self, callback: Callable[[], None]) -> None:
         """Run a callback on the loop. Thread-safe."""
         self._running().call_soon_threadsafe(callback)
 
-    async def complete(self, returned: object) -> None:
-        """Await a handler's return value. Raises its error, or HandlerTimeout."""
-        limit = asyncio.timeout(self._timeout)
-        self._started_at[limit] = monotonic()
-        try:
-            async with limit:
-                await _completed(returned)
-        except BaseException as error:
-            if limit.expired():
-                raise too_late(self._timeout, error.__cause__ or error) from None
-            raise
-        finally:
-            del self._started_at[limit]
-
-    def wait_for(self, returned: object) -> None:
-        """Like `complete`, but block the calling thread."""
+    def run(self, work: Awaitable[object], seconds: float | None = None) -> None:
+        """Await something on the loop and block. Raises its error, or TimeoutError."""
 
         async def outcome() -> BaseException | None:
             try:
-                await self.complete(returned)
+                await work
             except BaseException as error:  # SystemExit would stop the loop.
                 return error
             return None
 
-        if not _is_open(returned):
-            return
-        error = asyncio.run_coroutine_threadsafe(outcome(), self._running()).result()
+        error = asyncio.run_coroutine_threadsafe(outcome(), self._running()).result(seconds)
         if error is not None:
             raise error
-
-    def stuck_for(self, now: float) -> float | None:
-        """Return the run time in seconds of work that ignored its cancellation, if any."""
-        seconds = now - min(self._started_at.copy().values(), default=now)
-        return seconds if self._timeout is not None and seconds >= 2 * self._timeout else None
 
     def close(self) -> None:
         """Stop the loop, if there is one."""
@@ -114,3 +95,39 @@ class EventLoop:
             with suppress(BaseException):
                 loop.run_forever()
         loop.close()
+
+
+class Awaiter:
+    """Awaits what one consumer's handler returns, and cancels it after `timeout` seconds."""
+
+    def __init__(self, loop: EventLoop, timeout: float | None) -> None:
+        self._loop = loop
+        self._timeout = timeout
+        self._started_at: dict[object, float] = {}
+
+    def complete(self, returned: object) -> Awaitable[object]:
+        """Await a handler's return value. Raises its error, or HandlerTimeout."""
+        return completed(returned) if self._timeout is None else self._complete_in_time(returned)
+
+    def wait_for(self, returned: object) -> None:
+        """Like `complete`, but block the calling thread."""
+        if returned is not None and _is_open(returned):
+            self._loop.run(self.complete(returned))
+
+    def stuck_for(self, now: float) -> float | None:
+        """Return the run time in seconds of work that ignored its cancellation, if any."""
+        seconds = now - min(self._started_at.copy().values(), default=now)
+        return seconds if self._timeout is not None and seconds >= 2 * self._timeout else None
+
+    async def _complete_in_time(self, returned: object) -> None:
+        limit = asyncio.timeout(self._timeout)
+        self._started_at[limit] = monotonic()
+        try:
+            async with limit:
+                await completed(returned)
+        except BaseException as error:
+            if limit.expired():
+                raise too_late(self._timeout, error.__cause__ or error) from None
+            raise
+        finally:
+            del self._started_at[limit]

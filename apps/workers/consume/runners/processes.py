@@ -11,25 +11,29 @@ import sys
 import time
 from contextlib import suppress
 from multiprocessing.connection import Connection
-from threading import Thread
+from threading import Lock, Thread
 from typing import Any
 
 from workers import handlers, logs
+from workers.app import load_app
 from workers.consume.reports import Reporter
 from workers.consume.results import Failure, Failures
-from workers.consume.runners.base import Invocation
 from workers.consume.runners.deadline import too_late
-from workers.consume.runners.event_loop import EventLoop
-from workers.consume.runners.threads import Call, ThreadRunner, call_handler
-from workers.errors import ConfigError, WorkersError
+from workers.consume.runners.event_loop import Awaiter, EventLoop
+from workers.consume.runners.invocation import Invocation
+from workers.consume.runners.lifespan import RunningLifespan
+from workers.consume.runners.threads import Handle, ThreadRunner
+from workers.errors import ConfigError, LifespanError, WorkersError
 from workers.message import Message
 from workers.settings import Settings
-from workers.shutdown import guard_forks, own
+from workers.shutdown import SIGNALS, begin_shutdown, guard_forks, is_shutting_down, own
 
 END_WITHIN = 5.0
 """Seconds to wait for a process to exit before killing it."""
 LEAVE_WITHIN = 0.5
 """Seconds that a process gets to exit cleanly once its worker is gone."""
+LIFESPAN_FAILED = 70
+"""A process's exit code."""
 
 
 class ProcessCrashError(WorkersError):
@@ -39,20 +43,42 @@ class ProcessCrashError(WorkersError):
 class ProcessRunner(ThreadRunner):
     """Each thread passes its jobs to a process of its own."""
 
-    def close(self) -> None:
-        """Stop the processes immediately."""
-        super().close()
-        for process in self._processes:  # Signal them all first, so they exit in parallel.
-            process.hang_up()
-        for process in self._processes:
-            process.close()
+    def drain(self) -> None:
+        """Pass a shutdown on to the processes."""
+        if is_shutting_down():
+            for process in self._processes:
+                process.announce_shutdown()
 
-    def _create_calls(self) -> list[Call]:
+    def close(self) -> None:
+        """Make each process close its lifespan and exit, even during a handler."""
+        super().close()
+        for process in self._processes:
+            process.hang_up()
+
+    def join(self, seconds: float) -> None:
+        """Wait for the processes, and kill those that are late."""
+        deadline = time.monotonic() + seconds
+        codes = [
+            each.wait(max(LEAVE_WITHIN, deadline - time.monotonic())) for each in self._processes
+        ]
+        if LIFESPAN_FAILED in codes:
+            raise LifespanError("the lifespan failed to stop in a handler's process")
+        if None in codes and not self.in_flight:
+            raise TimeoutError
+
+    def _create_calls(self) -> list[Handle]:
         reporter = self._invocation.reporter
         count = self.limits.concurrency
         self._processes = [Process(self._settings, reporter) for _ in range(count)]
-        for process in self._processes:
-            process.wait_until_ready()
+        try:
+            for process in self._processes:
+                process.wait_until_ready()
+        except WorkersError:
+            for process in self._processes:
+                process.hang_up()
+            for process in self._processes:
+                process.wait(END_WITHIN)
+            raise
         return [process.handle for process in self._processes]
 
 
@@ -65,18 +91,27 @@ class Process:
         self._start()
 
     def wait_until_ready(self) -> None:
-        """Wait until the handler is loaded. Raises ConfigError if that fails."""
+        """Wait for the handler and the lifespan. Raises ConfigError or LifespanError."""
         try:
-            fault: ConfigError | None = self._connection.recv()
+            fault: WorkersError | None = self._connection.recv()
         except (EOFError, OSError):
             raise ConfigError(f"MQ_HANDLER={self._settings.handler}: {self._end()}") from None
         if fault:
+            self._end()
             raise fault
+        self._is_ready = True
+        if is_shutting_down():
+            self.announce_shutdown()
+
+    def announce_shutdown(self) -> None:
+        """Signal the child, unless it is still starting and would die of it."""
+        if self._is_ready:
+            self._child.send_signal(signal.SIGTERM)
 
     def handle(self, messages: list[Message]) -> Failures:
         """Call the handler in the child, which logs its errors.
 
-        Raises HandlerTimeout, ProcessCrashError, or ConfigError if a new child can't load it.
+        Raises HandlerTimeout, ProcessCrashError, or what `wait_until_ready` does for a new child.
         """
         if self._child.poll() is not None:
             self._end()
@@ -101,14 +136,14 @@ class Process:
         with suppress(OSError):
             self._socket.shutdown(socket.SHUT_RDWR)
 
-    def close(self) -> None:
-        """Hang up, and wait until the child has ended."""
-        self.hang_up()
+    def wait(self, seconds: float) -> int | None:
+        """Return the child's exit code, or kill it after `seconds` and return None."""
         try:
-            self._child.wait(END_WITHIN)
+            return self._child.wait(seconds)
         except subprocess.TimeoutExpired:
             self._kill()
             self._child.wait()
+            return None
 
     def _kill(self) -> None:
         """Kill the child's process group."""
@@ -116,11 +151,12 @@ class Process:
             os.killpg(self._child.pid, signal.SIGKILL)
 
     def _start(self) -> None:
+        self._is_ready = False
         self._socket, theirs = socket.socketpair()
         for each in (self._socket, theirs):
             each.setblocking(True)  # even if a handler's module has set a default timeout
         with theirs:
-            # -P keeps the working directory off the path, as it is with threads.
+            # -P keeps the working directory from hiding our modules. It follows in sys.path.
             script = f"from {__name__} import serve; serve({theirs.fileno()})"
             self._child = subprocess.Popen(
                 [sys.executable, "-P", "-c", script],
@@ -128,12 +164,13 @@ class Process:
                 process_group=0,
             )
         self._connection: Connection[Any, Any] = Connection(os.dup(self._socket.fileno()))
-        self._connection.send(self._settings)
+        self._connection.send((self._settings, sys.path))
 
     def _end(self) -> str:
         """Clean up the child and describe its exit."""
         self._connection.close()
-        self.close()
+        self.hang_up()
+        self.wait(END_WITHIN)
         self._socket.close()
         code = self._child.wait()
         self._kill()
@@ -143,39 +180,69 @@ class Process:
 
 def serve(descriptor: int) -> None:
     """Handle messages from a connection until it closes. Runs in the child."""
-    for number in (signal.SIGTERM, signal.SIGINT):
-        # The parent gets it too and lets the handler finish. Not SIG_IGN, which programs that a
-        # handler starts would inherit.
-        signal.signal(number, lambda *_: None)
+    for number in SIGNALS:
+        # The parent lets the handler finish. Not SIG_IGN, which its programs would inherit.
+        signal.signal(number, lambda *_: begin_shutdown())
     # A grandchild that kept the connection would hide this process's exit.
     os.set_inheritable(descriptor, False)
     own(descriptor)
     guard_forks()
-    Thread(target=_end_with_worker, args=(descriptor,), daemon=True).start()
-    connection: Connection[Any, Any] = Connection(descriptor)
+    child = Child(Connection(descriptor))
+    Thread(target=child.end_with_worker, daemon=True).start()
     with suppress(EOFError, OSError):
-        settings: Settings = connection.recv()
+        child.run()
+    child.close_lifespan()
+
+
+class Child:
+    """The other end of a Process."""
+
+    def __init__(self, connection: Connection[Any, Any]) -> None:
+        self._connection = connection
+        self._lifespan: RunningLifespan | None = None
+        self._shutdown_timeout = 0.0
+        self._closing = Lock()
+
+    def run(self) -> None:
+        """Load the handler, open the lifespan and answer calls. Raises EOFError at the end."""
+        settings, sys.path[:] = self._connection.recv()
+        self._shutdown_timeout = settings.shutdown_timeout
         logs.set_up(settings.log_level, settings.log_format)
+        loop = EventLoop()
         try:
-            handler = handlers.load(settings.handler)
-        except ConfigError as error:
-            connection.send(error)
+            app = load_app(handlers.VARIABLE, settings.handler, [settings.queue])
+            self._lifespan = RunningLifespan(app, loop)
+            self._lifespan.wait_until_started()
+        except WorkersError as error:
+            self._connection.send(error)
             return
-        invocation, loop = Invocation(settings, handler), EventLoop(timeout=None)
-        connection.send(None)
+        invocation = Invocation(settings, app.consumers[settings.queue], Awaiter(loop, None))
+        self._connection.send(None)
         while True:
             # All children share what is known, or each would log a retry's traceback again.
-            messages, invocation.reporter.causes = connection.recv()
-            failures = call_handler(invocation, handler, loop, messages)
+            messages, invocation.reporter.causes = self._connection.recv()
+            if self._lifespan.has_ended:
+                return  # Its resources are closed. The retry gets a new process.
+            failures = invocation.run(invocation.invoke, messages)
             # The worker may not be able to unpickle an exception's class.
             by_index = {messages.index(it): failures[it]._replace(error=None) for it in failures}
-            connection.send(by_index)
+            self._connection.send(by_index)
 
+    def close_lifespan(self) -> None:
+        """Close the lifespan, and exit at once if that fails. Thread-safe."""
+        with self._closing, suppress(TimeoutError):  # The worker reports a timeout.
+            try:
+                if self._lifespan:
+                    self._lifespan.stop(self._shutdown_timeout)
+            except LifespanError as error:
+                logs.lifespan_failed(error)
+                os._exit(LIFESPAN_FAILED)
 
-def _end_with_worker(descriptor: int) -> None:
-    """Kill this process group once the worker is gone."""
-    watch = select.poll()
-    watch.register(descriptor, 0)  # only report a hangup
-    watch.poll()
-    time.sleep(LEAVE_WITHIN)
-    os.killpg(0, signal.SIGKILL)
+    def end_with_worker(self) -> None:
+        """Close the lifespan and kill this process group, once the worker hangs up or is gone."""
+        watch = select.poll()
+        watch.register(self._connection, 0)  # only report a hangup
+        watch.poll()
+        self.close_lifespan()
+        time.sleep(LEAVE_WITHIN)
+        os.killpg(0, signal.SIGKILL)

@@ -3,35 +3,41 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextvars import copy_context
 from functools import partial
 from threading import Thread
 from time import monotonic
-from typing import Any
 
 from workers import dedup as deduplication
+from workers.app import ConsumerSpec
 from workers.consume.results import Failures
-from workers.consume.runners.base import Invocation, Job, Runner, stuck
+from workers.consume.runners.base import Job, Runner, stuck
 from workers.consume.runners.deadline import Deadline
 from workers.consume.runners.event_loop import EventLoop
+from workers.consume.runners.invocation import Call
 from workers.dedup import Dedup
-from workers.handlers import AnyHandler
 from workers.message import Message
 from workers.settings import Settings
-from workers.shutdown import end_fork
 
-Call = Callable[[list[Message]], Failures]
+Handle = Callable[[list[Message]], Failures]
 
 
 class ThreadRunner(Runner):
     """A thread for each handler that may run at the same time."""
 
-    def __init__(self, settings: Settings, handler: AnyHandler, dedup: Dedup | None) -> None:
-        super().__init__(settings, handler, dedup)
-        self._loop = EventLoop(settings.handler_timeout)
+    def __init__(
+        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
+    ) -> None:
+        super().__init__(settings, spec, dedup, loop)
         self._deadlines: list[Deadline] = []
         self._closed = False
         self._threads = [
-            Thread(target=self._run, args=(call,), name=f"handler-{number}", daemon=True)
+            Thread(
+                target=copy_context().run,
+                args=(self._run, call),
+                name=f"handler-{number}",
+                daemon=True,
+            )
             for number, call in enumerate(self._create_calls())
         ]
         for thread in self._threads:
@@ -42,7 +48,7 @@ class ThreadRunner(Runner):
         if not self._closed and not all(each.is_alive() for each in self._threads):
             return "a thread that runs handlers has ended"
         now = monotonic()
-        overdue = [self._loop.stuck_for(now), *(each.enforce(now) for each in self._deadlines)]
+        overdue = [self._awaiter.stuck_for(now), *(each.enforce(now) for each in self._deadlines)]
         return stuck(max(filter(None, overdue), default=None))
 
     def close(self) -> None:
@@ -50,21 +56,21 @@ class ThreadRunner(Runner):
         self._closed = True
         for _ in self._threads:
             self._waiting.put([])
-        self._loop.close()
 
-    def _create_calls(self) -> list[Call]:
+    def _create_calls(self) -> list[Handle]:
         """Return each thread's way to call the handler."""
-        handlers = [self._invocation.handler] * self.limits.concurrency
+        invoke = self._invocation.invoke
+        ways: list[Callable[[Call], object]] = [invoke] * self.limits.concurrency
         if (timeout := self._settings.handler_timeout) is not None:
-            self._deadlines = [Deadline(timeout) for _ in handlers]
-            handlers = [each.limit(self._invocation.handler) for each in self._deadlines]
-        return [partial(call_handler, self._invocation, each, self._loop) for each in handlers]
+            self._deadlines = [Deadline(timeout) for _ in ways]
+            ways = [each.limit(invoke) for each in self._deadlines]
+        return [partial(self._invocation.run, each) for each in ways]
 
-    def _run(self, call: Call) -> None:
+    def _run(self, call: Handle) -> None:
         while job := self._waiting.get():
             self._run_job(call, job)
 
-    def _run_job(self, call: Call, job: Job) -> None:
+    def _run_job(self, call: Handle, job: Job) -> None:
         started = monotonic()
         fresh = [delivery.message for delivery in job]
         try:
@@ -76,25 +82,3 @@ class ThreadRunner(Runner):
         except BaseException as error:  # Even sys.exit() in the store must not end this thread.
             failures = self._invocation.reporter.report(fresh, error)
         self._finish(job, fresh, failures, started)
-
-
-def call_handler(
-    invocation: Invocation,
-    handler: Callable[[Any], object],
-    loop: EventLoop,
-    messages: list[Message],
-) -> Failures:
-    """Call a handler, and block until whatever it returns is awaited. Never raises."""
-    argument = invocation.argument(messages)
-    try:
-        # Outside the deadline, so that a timeout can't interrupt the end of a span.
-        with invocation.span(argument):
-            try:
-                returned = handler(argument)
-            finally:
-                end_fork()
-            if returned is not None:
-                loop.wait_for(returned)
-    except BaseException as error:  # sys.exit() too
-        return invocation.reporter.report(messages, error)
-    return {}

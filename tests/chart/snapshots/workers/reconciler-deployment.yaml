@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 966bc0d161d8ca638d65b98cdecf4e70c888fc81cad56cd1003853e42aee1cad
+              value: 63bd8cf573faad5d2f9f0db65ed2ef269544638fbab93274698abf78240ef7cc
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-896dc224
+  name: release-name-rabbitmq-workers-test-fc599918
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -42,6 +42,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -50,6 +52,10 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -100,6 +106,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -108,6 +116,10 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -156,6 +168,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -164,6 +178,10 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -205,17 +223,6 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
-          - secret:
-              name: broker-credentials
-              items:
-                - key: worker-username
-                  path: MQ_USERNAME
-              optional: true
-          - secret:
-              name: broker-credentials
-              items:
-                - key: worker-password
-                  path: MQ_PASSWORD
     - name: broker-tls
       projected:
         sources:
@@ -224,5 +231,12 @@ spec:
               items:
                 - key: ca.crt
                   path: ca.crt
+          - secret:
+              name: release-name-rabbitmq-workers-broker-client-tls
+              items:
+                - key: tls.crt
+                  path: tls.crt
+                - key: tls.key
+                  path: tls.key
     - name: temporary
       emptyDir: {}

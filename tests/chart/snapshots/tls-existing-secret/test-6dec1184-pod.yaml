@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-c50e922d
+  name: release-name-rabbitmq-workers-test-6dec1184
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -42,14 +42,16 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_SERVER_NAME
+          value: rabbitmq.example.com
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -69,8 +71,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -100,14 +100,16 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_SERVER_NAME
+          value: rabbitmq.example.com
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -127,8 +129,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -156,14 +156,16 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_SERVER_NAME
+          value: rabbitmq.example.com
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -183,8 +185,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -205,13 +205,16 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
-    - name: broker-tls
-      projected:
-        sources:
           - secret:
-              name: release-name-rabbitmq-workers-broker-tls
+              name: broker-credentials
               items:
-                - key: ca.crt
-                  path: ca.crt
+                - key: worker-username
+                  path: MQ_USERNAME
+              optional: true
+          - secret:
+              name: broker-credentials
+              items:
+                - key: worker-password
+                  path: MQ_PASSWORD
     - name: temporary
       emptyDir: {}

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-c50e922d
+  name: release-name-rabbitmq-workers-test-2183594e
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -42,16 +42,21 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
+        - name: PYTHONPATH
+          value: /code:/app
+      envFrom:
+        - secretRef:
+            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -69,8 +74,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
+        - name: code
+          mountPath: /code
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -100,16 +105,21 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
+        - name: PYTHONPATH
+          value: /code:/app
+      envFrom:
+        - secretRef:
+            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -127,8 +137,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
+        - name: code
+          mountPath: /code
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -156,16 +166,21 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
         - name: MQ_WAIT_TIMEOUT
           value: '120'
+        - name: PYTHONPATH
+          value: /code:/app
+      envFrom:
+        - secretRef:
+            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -183,8 +198,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
+        - name: code
+          mountPath: /code
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -201,17 +216,19 @@ spec:
       projected:
         sources:
           - secret:
-              name: release-name-rabbitmq-workers-producer
+              name: producer-environment
               items:
                 - key: MQ_URL
                   path: MQ_URL
-    - name: broker-tls
-      projected:
-        sources:
-          - secret:
-              name: release-name-rabbitmq-workers-broker-tls
-              items:
-                - key: ca.crt
-                  path: ca.crt
+                - key: MQ_USERNAME
+                  path: MQ_USERNAME
+                - key: MQ_PASSWORD
+                  path: MQ_PASSWORD
+              optional: true
+    - name: code
+      configMap:
+        name: sources
     - name: temporary
+      emptyDir: {}
+    - name: resume
       emptyDir: {}

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-4e1e9106
+  name: release-name-rabbitmq-workers-test-41f6429a
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -42,6 +42,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -96,6 +98,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -148,6 +152,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -193,16 +199,5 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
-          - secret:
-              name: broker-credentials
-              items:
-                - key: worker-username
-                  path: MQ_USERNAME
-              optional: true
-          - secret:
-              name: broker-credentials
-              items:
-                - key: worker-password
-                  path: MQ_PASSWORD
     - name: temporary
       emptyDir: {}

@@ -1,22 +1,18 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: orders-test-517030c0
+  name: release-name-rabbitmq-workers-test-41f6429a
   annotations:
-    example.com/owner: orders
-    example.com/scrape: 'true'
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
   labels:
     app.kubernetes.io/component: test
     app.kubernetes.io/instance: release-name
     app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: messaging
+    app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '4.3.6'
     helm.sh/chart: rabbitmq-workers-0.2.0
-    team: orders
-    tier: work
 spec:
   activeDeadlineSeconds: 270
   automountServiceAccountToken: false
@@ -31,7 +27,7 @@ spec:
         - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
-          value: '7.5'
+          value: '10'
         - name: MQ_COUNT
           value: '1'
         - name: MQ_DEDUP
@@ -39,13 +35,15 @@ spec:
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
-          value: '30'
+          value: '10'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: orders.new.helm-test
+          value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -54,25 +52,14 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: NODE_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: spec.nodeName
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - configMapRef:
-            name: orders-environment
-            optional: true
-      image: registry.example.com/example/producer:1.2.4@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
-      imagePullPolicy: Never
+      image: rabbitmq-workers:0.2.0
+      imagePullPolicy: IfNotPresent
       resources:
         limits:
-          cpu: '1'
-          memory: 512Mi
+          memory: 256Mi
         requests:
-          cpu: 100m
-          memory: 128Mi
+          cpu: 50m
+          memory: 64Mi
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -82,50 +69,10 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: temporary
           mountPath: /tmp
-        - name: scratch
-          mountPath: /scratch
   enableServiceLinks: false
-  imagePullSecrets:
-    - name: shared-registry
-    - name: registry
   initContainers:
-    - name: prepare
-      command:
-        - tail
-      image: ghcr.io/example/prepare:1
-      resources:
-        limits:
-          memory: 16Mi
-      securityContext:
-        allowPrivilegeEscalation: false
-        capabilities:
-          drop:
-            - ALL
-        readOnlyRootFilesystem: true
-        runAsNonRoot: true
-        seccompProfile:
-          type: RuntimeDefault
-    - name: tail
-      command:
-        - tail
-      image: ghcr.io/example/tail:1
-      resources:
-        limits:
-          memory: 16Mi
-      restartPolicy: Always
-      securityContext:
-        allowPrivilegeEscalation: false
-        capabilities:
-          drop:
-            - ALL
-        readOnlyRootFilesystem: true
-        runAsNonRoot: true
-        seccompProfile:
-          type: RuntimeDefault
     - name: wait-for-broker
       command:
         - workers
@@ -136,7 +83,7 @@ spec:
         - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
-          value: '7.5'
+          value: '10'
         - name: MQ_COUNT
           value: '1'
         - name: MQ_DEDUP
@@ -144,13 +91,15 @@ spec:
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
-          value: '30'
+          value: '10'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: orders.new.helm-test
+          value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -159,25 +108,14 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: NODE_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: spec.nodeName
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - configMapRef:
-            name: orders-environment
-            optional: true
-      image: registry.example.com/example/producer:1.2.4@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
-      imagePullPolicy: Never
+      image: rabbitmq-workers:0.2.0
+      imagePullPolicy: IfNotPresent
       resources:
         limits:
-          cpu: '1'
-          memory: 512Mi
+          memory: 256Mi
         requests:
-          cpu: 100m
-          memory: 128Mi
+          cpu: 50m
+          memory: 64Mi
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -187,12 +125,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: temporary
           mountPath: /tmp
-        - name: scratch
-          mountPath: /scratch
     - name: publish
       command:
         - workers
@@ -203,7 +137,7 @@ spec:
         - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
-          value: '7.5'
+          value: '10'
         - name: MQ_COUNT
           value: '1'
         - name: MQ_DEDUP
@@ -211,13 +145,15 @@ spec:
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
-          value: '30'
+          value: '10'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: orders.new.helm-test
+          value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -226,25 +162,14 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: NODE_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: spec.nodeName
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - configMapRef:
-            name: orders-environment
-            optional: true
-      image: registry.example.com/example/producer:1.2.4@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
-      imagePullPolicy: Never
+      image: rabbitmq-workers:0.2.0
+      imagePullPolicy: IfNotPresent
       resources:
         limits:
-          cpu: '1'
-          memory: 512Mi
+          memory: 256Mi
         requests:
-          cpu: 100m
-          memory: 128Mi
+          cpu: 50m
+          memory: 64Mi
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -254,42 +179,25 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: temporary
           mountPath: /tmp
-        - name: scratch
-          mountPath: /scratch
-  nodeSelector:
-    disk: any
-  priorityClassName: messaging
   restartPolicy: Never
   securityContext:
     runAsGroup: 10001
     runAsNonRoot: true
-    runAsUser: 20001
+    runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
-  serviceAccountName: workers
+  serviceAccountName: release-name-rabbitmq-workers-producer
   terminationGracePeriodSeconds: 10
-  tolerations:
-    - key: spot
-      operator: Exists
   volumes:
     - name: login
       projected:
         sources:
           - secret:
-              name: orders-producer
+              name: release-name-rabbitmq-workers-producer
               items:
                 - key: MQ_URL
                   path: MQ_URL
-    - name: code
-      configMap:
-        name: orders-producer-source-code
     - name: temporary
-      emptyDir: {}
-    - name: scratch
-      emptyDir: {}
-    - name: resume
       emptyDir: {}

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-9b154634
+  name: release-name-rabbitmq-workers-test-a0511d78
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -41,16 +41,26 @@ spec:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: test.helm-test
+          value: orders.new.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
+        - name: MQ_TLS_SERVER_NAME
+          value: broker.internal
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-      image: rabbitmq-workers:0.2.0
+      image: ghcr.io/example/orders:1.2.3
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -67,6 +77,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -95,16 +107,26 @@ spec:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: test.helm-test
+          value: orders.new.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
+        - name: MQ_TLS_SERVER_NAME
+          value: broker.internal
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-      image: rabbitmq-workers:0.2.0
+      image: ghcr.io/example/orders:1.2.3
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -121,6 +143,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -147,16 +171,26 @@ spec:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: test.helm-test
+          value: orders.new.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_TLS_CERT
+          value: /run/secrets/broker-tls/tls.crt
+        - name: MQ_TLS_KEY
+          value: /run/secrets/broker-tls/tls.key
+        - name: MQ_TLS_SERVER_NAME
+          value: broker.internal
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-      image: rabbitmq-workers:0.2.0
+      image: ghcr.io/example/orders:1.2.3
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -173,6 +207,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -193,5 +229,20 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
+    - name: broker-tls
+      projected:
+        sources:
+          - secret:
+              name: rabbitmq-authority
+              items:
+                - key: ca.crt
+                  path: ca.crt
+          - secret:
+              name: rabbitmq-authority
+              items:
+                - key: tls.crt
+                  path: tls.crt
+                - key: tls.key
+                  path: tls.key
     - name: temporary
       emptyDir: {}

@@ -1,18 +1,22 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-9b154634
+  name: orders-test-f196b883
   annotations:
+    example.com/owner: orders
+    example.com/scrape: 'true'
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
   labels:
     app.kubernetes.io/component: test
     app.kubernetes.io/instance: release-name
     app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/name: messaging
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '4.3.6'
     helm.sh/chart: rabbitmq-workers-0.2.0
+    team: orders
+    tier: work
 spec:
   activeDeadlineSeconds: 270
   automountServiceAccountToken: false
@@ -27,7 +31,7 @@ spec:
         - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
-          value: '10'
+          value: '7.5'
         - name: MQ_COUNT
           value: '1'
         - name: MQ_DEDUP
@@ -35,13 +39,15 @@ spec:
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
-          value: '10'
+          value: '30'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: test.helm-test
+          value: orders.new.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -50,14 +56,25 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-      image: rabbitmq-workers:0.2.0
-      imagePullPolicy: IfNotPresent
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: spec.nodeName
+        - name: PYTHONPATH
+          value: /code:/app
+      envFrom:
+        - configMapRef:
+            name: orders-environment
+            optional: true
+      image: registry.example.com/example/producer:1.2.4@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+      imagePullPolicy: Never
       resources:
         limits:
-          memory: 256Mi
+          cpu: '1'
+          memory: 512Mi
         requests:
-          cpu: 50m
-          memory: 64Mi
+          cpu: 100m
+          memory: 128Mi
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -67,10 +84,50 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: code
+          mountPath: /code
         - name: temporary
           mountPath: /tmp
+        - name: scratch
+          mountPath: /scratch
   enableServiceLinks: false
+  imagePullSecrets:
+    - name: shared-registry
+    - name: registry
   initContainers:
+    - name: prepare
+      command:
+        - tail
+      image: ghcr.io/example/prepare:1
+      resources:
+        limits:
+          memory: 16Mi
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop:
+            - ALL
+        readOnlyRootFilesystem: true
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+    - name: tail
+      command:
+        - tail
+      image: ghcr.io/example/tail:1
+      resources:
+        limits:
+          memory: 16Mi
+      restartPolicy: Always
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop:
+            - ALL
+        readOnlyRootFilesystem: true
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
     - name: wait-for-broker
       command:
         - workers
@@ -81,7 +138,7 @@ spec:
         - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
-          value: '10'
+          value: '7.5'
         - name: MQ_COUNT
           value: '1'
         - name: MQ_DEDUP
@@ -89,13 +146,15 @@ spec:
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
-          value: '10'
+          value: '30'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: test.helm-test
+          value: orders.new.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -104,14 +163,25 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-      image: rabbitmq-workers:0.2.0
-      imagePullPolicy: IfNotPresent
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: spec.nodeName
+        - name: PYTHONPATH
+          value: /code:/app
+      envFrom:
+        - configMapRef:
+            name: orders-environment
+            optional: true
+      image: registry.example.com/example/producer:1.2.4@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+      imagePullPolicy: Never
       resources:
         limits:
-          memory: 256Mi
+          cpu: '1'
+          memory: 512Mi
         requests:
-          cpu: 50m
-          memory: 64Mi
+          cpu: 100m
+          memory: 128Mi
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -121,8 +191,12 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: code
+          mountPath: /code
         - name: temporary
           mountPath: /tmp
+        - name: scratch
+          mountPath: /scratch
     - name: publish
       command:
         - workers
@@ -133,7 +207,7 @@ spec:
         - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
-          value: '10'
+          value: '7.5'
         - name: MQ_COUNT
           value: '1'
         - name: MQ_DEDUP
@@ -141,13 +215,15 @@ spec:
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
-          value: '10'
+          value: '30'
         - name: MQ_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: test.helm-test
+          value: orders.new.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -156,14 +232,25 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-      image: rabbitmq-workers:0.2.0
-      imagePullPolicy: IfNotPresent
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: spec.nodeName
+        - name: PYTHONPATH
+          value: /code:/app
+      envFrom:
+        - configMapRef:
+            name: orders-environment
+            optional: true
+      image: registry.example.com/example/producer:1.2.4@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+      imagePullPolicy: Never
       resources:
         limits:
-          memory: 256Mi
+          cpu: '1'
+          memory: 512Mi
         requests:
-          cpu: 50m
-          memory: 64Mi
+          cpu: 100m
+          memory: 128Mi
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -173,25 +260,42 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
+        - name: code
+          mountPath: /code
         - name: temporary
           mountPath: /tmp
+        - name: scratch
+          mountPath: /scratch
+  nodeSelector:
+    disk: any
+  priorityClassName: messaging
   restartPolicy: Never
   securityContext:
     runAsGroup: 10001
     runAsNonRoot: true
-    runAsUser: 10001
+    runAsUser: 20001
     seccompProfile:
       type: RuntimeDefault
-  serviceAccountName: release-name-rabbitmq-workers-producer
+  serviceAccountName: workers
   terminationGracePeriodSeconds: 10
+  tolerations:
+    - key: spot
+      operator: Exists
   volumes:
     - name: login
       projected:
         sources:
           - secret:
-              name: release-name-rabbitmq-workers-producer
+              name: orders-producer
               items:
                 - key: MQ_URL
                   path: MQ_URL
+    - name: code
+      configMap:
+        name: orders-producer-source-code
     - name: temporary
+      emptyDir: {}
+    - name: scratch
+      emptyDir: {}
+    - name: resume
       emptyDir: {}

@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-await-46232374
+  name: release-name-rabbitmq-workers-await-646078b8
   annotations:
     helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -39,7 +39,7 @@ spec:
             - '240'
           env:
             - name: CHECKSUM
-              value: 966bc0d161d8ca638d65b98cdecf4e70c888fc81cad56cd1003853e42aee1cad
+              value: 63bd8cf573faad5d2f9f0db65ed2ef269544638fbab93274698abf78240ef7cc
             - name: PYTHONPATH
               value: /code
             - name: RECONCILER_URL

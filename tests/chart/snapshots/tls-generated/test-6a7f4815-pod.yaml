@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-e1f76fd6
+  name: release-name-rabbitmq-workers-test-6a7f4815
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -42,6 +42,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -50,10 +52,6 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -104,6 +102,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -112,10 +112,6 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -164,6 +160,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -172,10 +170,6 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
         - name: MQ_WAIT_TIMEOUT
           value: '120'
       image: rabbitmq-workers:0.2.0
@@ -217,31 +211,13 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
-          - secret:
-              name: broker-credentials
-              items:
-                - key: worker-username
-                  path: MQ_USERNAME
-              optional: true
-          - secret:
-              name: broker-credentials
-              items:
-                - key: worker-password
-                  path: MQ_PASSWORD
     - name: broker-tls
       projected:
         sources:
           - secret:
-              name: brokers-certificate
+              name: release-name-rabbitmq-workers-broker-tls
               items:
-                - key: authority.pem
+                - key: ca.crt
                   path: ca.crt
-          - secret:
-              name: workers-certificate
-              items:
-                - key: cert.pem
-                  path: tls.crt
-                - key: key.pem
-                  path: tls.key
     - name: temporary
       emptyDir: {}

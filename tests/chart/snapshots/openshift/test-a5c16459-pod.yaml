@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-2440757c
+  name: release-name-rabbitmq-workers-test-a5c16459
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -42,6 +42,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -50,11 +52,6 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - secretRef:
-            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -72,8 +69,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -103,6 +98,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -111,11 +108,6 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - secretRef:
-            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -133,8 +125,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -162,6 +152,8 @@ spec:
               fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
@@ -170,11 +162,6 @@ spec:
           value: ''
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-        - name: PYTHONPATH
-          value: /code:/app
-      envFrom:
-        - secretRef:
-            name: producer-environment
       image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
@@ -192,15 +179,11 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
   securityContext:
-    runAsGroup: 10001
     runAsNonRoot: true
-    runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
   serviceAccountName: release-name-rabbitmq-workers-producer
@@ -210,19 +193,9 @@ spec:
       projected:
         sources:
           - secret:
-              name: producer-environment
+              name: release-name-rabbitmq-workers-producer
               items:
                 - key: MQ_URL
                   path: MQ_URL
-                - key: MQ_USERNAME
-                  path: MQ_USERNAME
-                - key: MQ_PASSWORD
-                  path: MQ_PASSWORD
-              optional: true
-    - name: code
-      configMap:
-        name: sources
     - name: temporary
-      emptyDir: {}
-    - name: resume
       emptyDir: {}

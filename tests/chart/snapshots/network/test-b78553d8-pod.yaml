@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-bc4f87b2
+  name: release-name-rabbitmq-workers-test-b78553d8
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -41,24 +41,18 @@ spec:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: orders.new.helm-test
+          value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
-        - name: MQ_TLS_SERVER_NAME
-          value: broker.internal
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-      image: ghcr.io/example/orders:1.2.3
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -75,8 +69,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
@@ -105,24 +97,18 @@ spec:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: orders.new.helm-test
+          value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
-        - name: MQ_TLS_SERVER_NAME
-          value: broker.internal
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-      image: ghcr.io/example/orders:1.2.3
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -139,8 +125,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -167,24 +151,18 @@ spec:
             fieldRef:
               fieldPath: metadata.name
         - name: MQ_QUEUE
-          value: orders.new.helm-test
+          value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
         - name: MQ_REFUSAL_GRACE
           value: '120'
         - name: MQ_SECRETS_DIR
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
-        - name: MQ_TLS_SERVER_NAME
-          value: broker.internal
         - name: MQ_WAIT_TIMEOUT
           value: '120'
-      image: ghcr.io/example/orders:1.2.3
+      image: rabbitmq-workers:0.2.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -201,8 +179,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -223,20 +199,16 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
-    - name: broker-tls
-      projected:
-        sources:
           - secret:
-              name: rabbitmq-authority
+              name: broker-credentials
               items:
-                - key: ca.crt
-                  path: ca.crt
+                - key: worker-username
+                  path: MQ_USERNAME
+              optional: true
           - secret:
-              name: rabbitmq-authority
+              name: broker-credentials
               items:
-                - key: tls.crt
-                  path: tls.crt
-                - key: tls.key
-                  path: tls.key
+                - key: worker-password
+                  path: MQ_PASSWORD
     - name: temporary
       emptyDir: {}

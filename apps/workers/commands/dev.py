@@ -1,0 +1,137 @@
+"""The `workers dev` command."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import ExitStack, suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from workers import loader, logs
+from workers.amqp.address import parse_address
+from workers.commands import dev_worker, terminal
+from workers.commands.dev_broker import DEFAULT_URL, BrokerError, dev_broker
+from workers.settings import NO_QUEUE, SECRETS_DIR, load_settings
+from workers.shutdown import Exit
+
+DEFAULTS = {
+    "MQ_LOG_FORMAT": "human",
+    "MQ_HEALTH_PORT": "0",
+    "MQ_SHUTDOWN_TIMEOUT": "5",
+    "MQ_RECONNECT_WAIT": "2",
+    # Python compares a file's size and second, so it would miss a quick second save.
+    "PYTHONDONTWRITEBYTECODE": "1",
+}
+LOOK_AGAIN_MS = 200
+
+
+def dev(arguments: argparse.Namespace) -> Exit:
+    """Run an app on your own machine, and reload it when you save a Python file.
+
+    Without MQ_URL, it starts an empty RabbitMQ and removes it at the end. It declares the app's
+    queues, and retries a failed message three times within a second. Stop it with Ctrl-C.
+    """
+    loader.split("", arguments.app)
+    logs.set_up("warning", "human")
+    for name in ("SIGTERM", "SIGHUP"):
+        if hasattr(signal, name):
+            signal.signal(getattr(signal, name), signal.default_int_handler)
+    environment = DEFAULTS | {name: text for name, text in os.environ.items() if text}
+    try:
+        with ExitStack() as stack:
+            environment |= _broker(stack, environment)
+            state = stack.enter_context(TemporaryDirectory(prefix="workers-dev-"))
+            command = dev_worker.command(arguments.app, arguments.queues, Path(state))
+            _reload_on_save(command, environment)
+    except BrokerError as error:
+        print("\n".join(map(logs.printable, str(error).splitlines())), file=sys.stderr)
+        return Exit.FAILED
+    except KeyboardInterrupt:
+        pass
+    return Exit.DRAINED
+
+
+def _broker(stack: ExitStack, environment: dict[str, str]) -> dict[str, str]:
+    """Start a broker unless there is one. Returns the variables that lead to it."""
+    if "MQ_URL" in environment or SECRETS_DIR in environment:
+        address = load_settings(environment, NO_QUEUE).broker
+        print(f"Using the broker in MQ_URL, {address.at(address.hosts[0])}.", flush=True)
+        return {}
+    load_settings(environment | {"MQ_URL": DEFAULT_URL}, NO_QUEUE)  # Fail before the long start.
+    broker = stack.enter_context(dev_broker())
+    login = parse_address(broker.url)
+    print(f"Management page: {broker.management_url} (user guest, password guest)")
+    print(f"For other programs: export MQ_URL={broker.url}")
+    if broker.url != DEFAULT_URL:
+        print("Its usual port is taken, so `workers publish` needs that variable too.")
+    sys.stdout.flush()
+    return {
+        "MQ_URL": broker.url,
+        "MQ_USERNAME": login.username or "",
+        "MQ_PASSWORD": login.password or "",
+    }
+
+
+def _reload_on_save(command: list[str], environment: dict[str, str]) -> None:
+    """Keep one worker running, until KeyboardInterrupt."""
+    worker: subprocess.Popen[bytes] | None = None
+    has_started = False
+    try:
+        for changed in _changes():
+            if changed or not has_started:  # The watch comes first, so that no save is missed.
+                if changed:
+                    print(logs.printable(f"Reloading: {', '.join(changed)} changed."), flush=True)
+                _stop(worker)
+                worker, has_started = subprocess.Popen(command, env=environment), True
+            elif worker and worker.poll() is not None:
+                worker = None
+                print("Waiting for the next save.", flush=True)
+    finally:
+        _ignore_signals()
+        _stop(worker)
+
+
+def _changes() -> Iterator[list[str]]:
+    """Yield the Python files below this folder that were saved; regularly none."""
+    import watchfiles  # Workers don't need it.
+
+    for changes in watchfiles.watch(
+        Path.cwd(),
+        watch_filter=watchfiles.PythonFilter(),
+        rust_timeout=LOOK_AGAIN_MS,
+        yield_on_timeout=True,
+        ignore_permission_denied=True,
+    ):
+        yield sorted({os.path.relpath(file) for _, file in changes})
+
+
+def _stop(worker: subprocess.Popen[bytes] | None) -> None:
+    """A worker ends by itself after MQ_SHUTDOWN_TIMEOUT."""
+    if worker:
+        with suppress(ProcessLookupError):
+            worker.terminate()
+        worker.wait()
+
+
+def _ignore_signals() -> None:
+    """Let the clean-up finish. A second Ctrl-C still reaches the worker, and ends it at once."""
+    for name in ("SIGINT", "SIGTERM", "SIGHUP"):
+        if hasattr(signal, name):
+            signal.signal(getattr(signal, name), signal.SIG_IGN)
+
+
+def add_arguments(command: argparse.ArgumentParser) -> None:
+    """Add the arguments of `dev`."""
+    command.add_argument("app", metavar="module:app", help="an App, or a function")
+    command.add_argument(
+        "queues",
+        nargs="*",
+        metavar="QUEUE",
+        type=terminal.name,
+        help="the queues to consume; default: all of the app's",
+    )

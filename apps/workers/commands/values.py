@@ -1,0 +1,240 @@
+"""The `workers values` command."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import re
+import sys
+from collections.abc import Iterator, Mapping
+from contextlib import redirect_stdout
+from pathlib import Path
+from typing import Any
+
+from workers import loader, logs
+from workers.app import BUILT_IN_EXCHANGES, App, ConsumerSpec, check_app
+from workers.commands.destinations import undeclared
+from workers.errors import ConfigError
+from workers.settings import Settings
+from workers.shutdown import Exit
+from workers.testing.capture import Capture
+
+Values = dict[str, Any]
+Key = tuple[str, ...]
+
+SINGLE_ACTIVE = "x-single-active-consumer"
+FROM_OPTIONS: tuple[Key, ...] = (
+    ("deliveryLimit",),
+    ("retry", "minDelay"),
+    ("retry", "maxDelay"),
+    ("arguments", SINGLE_ACTIVE),
+)
+"""The values of a consumed queue that only the app may set."""
+MAX_DELAY: float = Settings.model_fields["retry_max_delay"].default
+MIN_DELAY: float = Settings.model_fields["retry_delay"].default
+MISSING = object()
+
+
+def values(arguments: argparse.Namespace) -> Exit:
+    """Print the chart's values for an app: its queues, bindings, retries, workers and user.
+
+    It imports the app, but doesn't run it. With --check, it compares a file instead and exits with
+    1 if they have drifted apart. That file may hold other values too, such as replicas.
+    """
+    import yaml  # Workers don't need it.
+
+    with Capture(), redirect_stdout(sys.stderr):
+        app = load(arguments.app)
+    for warning in undeclared(app):
+        print(logs.printable(f"warning: {warning}"), file=sys.stderr)
+    expected = chart_values(app, arguments.app, per_queue=arguments.per_queue)
+    command = f"workers values {arguments.app}{' --per-queue' * arguments.per_queue}"
+    if arguments.check is None:
+        print(f"# From: {command}\n{yaml.safe_dump(expected, sort_keys=False)}", end="")
+        return Exit.DRAINED
+    differences = list(drift(app, expected, _read(arguments.check)))
+    for line in differences:
+        print(logs.printable(f"{arguments.check}: {line}"))
+    if differences:
+        print(f"edit these values, or replace the file with the output of `{command}`")
+        return Exit.FAILED
+    print(f"{arguments.check} matches {arguments.app}")
+    return Exit.DRAINED
+
+
+def load(name: str) -> App:
+    """Import `module:app`. Raises ConfigError, also for a plain function."""
+    app = loader.find("", name)
+    if not isinstance(app, App):
+        why = f"it is of type {type(app).__name__}; expected a workers.App, which names its queues"
+        raise loader.fault("", name, why)
+    check_app(app, "", name)
+    return app
+
+
+def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
+    """Return the values for the app at `module:app`, as one Deployment or one for each queue."""
+    user = _slug(f"{name.partition(':')[0].partition('.')[0]}-app")
+    consumer: Values = {"handler": name}
+    workers: Values = {}
+    if per_queue:
+        consumer["enabled"] = False
+        for queue, worker in _worker_names(app).items():
+            workers[worker] = {"role": "consumer", "queues": [queue], "user": user}
+    else:
+        consumer |= {"queues": list(app.consumers), "user": user}
+    sections = {
+        "queue": {"name": app.queues[0]},  # Otherwise the chart would add its default queue.
+        "queues": {queue: _queue_values(app.consumers.get(queue)) for queue in app.queues},
+        "exchanges": {
+            exchange: {"type": kind}
+            for exchange, kind in app.exchanges.items()
+            if exchange not in BUILT_IN_EXCHANGES
+        },
+        "bindings": [
+            {"source": each.exchange, "destination": each.queue, "routingKey": each.routing_key}
+            for each in app.bindings
+        ],
+        "users": {user: _user_values(app)},
+        "producer": {"enabled": False},
+        "consumer": consumer,
+        "workers": workers,
+    }
+    return {section: content for section, content in sections.items() if content}
+
+
+def drift(app: App, expected: Values, found: Values) -> Iterator[str]:
+    """Yield a line for each value of `found` that contradicts the app."""
+    wanted = dict(_leaves(expected))
+    for queue in app.consumers:
+        for key in FROM_OPTIONS:
+            wanted.setdefault(("queues", queue, *key), MISSING)
+    for optional in (("bindings",), ("queue", "name"), ("producer", "enabled")):
+        wanted.pop(optional, None)
+    for key, value in wanted.items():
+        own = _get(found, key)
+        if _comparable(own) != _comparable(value):
+            yield f"{'.'.join(key)} is {_show(own)}; the app has {_show(value, 'none')}"
+    yield from _binding_drift(app, expected.get("bindings", []), found.get("bindings"))
+    yield from _leftover_workers(expected, found)
+
+
+def _queue_values(spec: ConsumerSpec | None) -> Values:
+    queue: Values = {"type": "quorum"}
+    if spec is None:
+        return queue | {"deadLetter": {"enabled": True}}  # Consumed queues have this by default.
+    options = spec.options
+    if "retries" in options:
+        queue["deliveryLimit"] = options["retries"]
+    if options.keys() & {"retry_delay", "retry_max_delay"}:
+        queue["retry"] = _retry_values(options)
+    if options.get("single_active_consumer"):
+        queue["arguments"] = {SINGLE_ACTIVE: True}
+    return queue
+
+
+def _retry_values(options: Mapping[str, Any]) -> Values:
+    """Return both delays in milliseconds, of which the chart's least is 1."""
+    first = options.get("retry_delay", MIN_DELAY)
+    longest = options.get("retry_max_delay", max(first, MAX_DELAY) if first else 0)
+    delays = {"minDelay": min(first, longest), "maxDelay": longest}
+    return {key: max(1, round(seconds * 1000)) for key, seconds in delays.items()}
+
+
+def _user_values(app: App) -> Values:
+    """The chart adds what a worker needs for its queues, and for publishing to any queue."""
+    if not app.exchanges:
+        return {"tags": []}
+    names = "|".join(map(re.escape, app.exchanges))
+    return {"permissions": {"/": {"write": f"^(?:{names})$"}}}
+
+
+def _worker_names(app: App) -> dict[str, str]:
+    """Return a worker's name for each queue. The prefix avoids the chart's reserved names."""
+    names: dict[str, str] = {}
+    for queue in app.consumers:
+        name = _slug(f"on-{queue}")
+        if name in names.values():
+            raise ConfigError(
+                f"--per-queue: two queues would get the worker {name}; rename {queue!r}"
+            )
+        names[queue] = name
+    return names
+
+
+def _slug(text: str) -> str:
+    return re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-")
+
+
+def _binding_drift(app: App, expected: list[Values], found: object) -> Iterator[str]:
+    """Compare the bindings of the app's queues. Others belong to other services."""
+
+    def described(bindings: object) -> set[str]:
+        listed = bindings if isinstance(bindings, list) else []
+        return {
+            f"{each.get('source')} to {each['destination']} with key {each.get('routingKey', '')!r}"
+            for each in listed
+            if isinstance(each, dict) and each.get("destination") in list(app.consumers)
+        }
+
+    for binding in sorted(described(expected) - described(found)):
+        yield f"bindings lacks {binding}"
+    for binding in sorted(described(found) - described(expected)):
+        yield f"bindings has {binding}; the app doesn't"
+
+
+def _leftover_workers(expected: Values, found: Values) -> Iterator[str]:
+    """Find workers that run this app on a queue of which it no longer knows."""
+    handler, workers = expected["consumer"]["handler"], found.get("workers")
+    for name, worker in workers.items() if isinstance(workers, dict) else ():
+        is_ours = isinstance(worker, dict) and worker.get("handler", handler) == handler
+        if is_ours and worker.get("queues") and name not in expected.get("workers", {}):
+            yield f"workers.{name} runs {handler} on {_show(worker['queues'])}; the app has none"
+
+
+def _leaves(tree: Values, above: Key = ()) -> Iterator[tuple[Key, object]]:
+    for name, value in tree.items():
+        if isinstance(value, dict):
+            yield from _leaves(value, (*above, name))
+        else:
+            yield (*above, name), value
+
+
+def _get(tree: object, key: Key) -> object:
+    for name in key:
+        tree = tree.get(name, MISSING) if isinstance(tree, dict) else MISSING
+    return tree
+
+
+def _comparable(value: object) -> object:
+    return sorted(map(str, value)) if isinstance(value, list) else value
+
+
+def _show(value: object, missing: str = "not set") -> str:
+    return missing if value is MISSING else json.dumps(value, default=str)
+
+
+def _read(file: Path) -> Values:
+    import yaml
+
+    try:
+        found = yaml.safe_load(file.read_bytes())
+    except OSError as error:
+        raise ConfigError(f"--check {file}: {error.strerror}") from None
+    except yaml.YAMLError as error:
+        mark = getattr(error, "problem_mark", None)
+        raise ConfigError(f"{file}:{mark.line + 1 if mark else 1}: it is not valid YAML") from None
+    if not isinstance(found, dict):
+        raise ConfigError(f"--check {file}: it has no values; expected a map")
+    return found
+
+
+def add_arguments(command: argparse.ArgumentParser) -> None:
+    """Add the arguments of `values`."""
+    command.add_argument("app", metavar="module:app", help="the App")
+    command.add_argument(
+        "--per-queue",
+        action="store_true",
+        help="one Deployment for each queue, to scale them apart",
+    )
+    command.add_argument("--check", metavar="FILE", type=Path, help="compare with this file")

@@ -1,0 +1,154 @@
+"""One call of a handler: decode the payloads, enter the message context, call, and report."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import AbstractAsyncContextManager, AbstractContextManager, AsyncExitStack
+from typing import Any, NamedTuple
+
+from workers.app import ConsumerSpec
+from workers.consume.reports import Reporter
+from workers.consume.results import Failures
+from workers.consume.runners.event_loop import Awaiter, completed
+from workers.contexts import ManagerFactory
+from workers.errors import PartialBatchFailure
+from workers.handlers import Signature, is_async
+from workers.message import Message
+from workers.settings import Settings
+from workers.shutdown import end_fork
+from workers.spans import Spans
+
+
+class Call(NamedTuple):
+    """The messages that fit the handler, and their payloads."""
+
+    messages: list[Message]
+    payloads: list[Any]
+
+
+class Invocation:
+    """A handler with what each call needs, in the process that runs it."""
+
+    def __init__(self, settings: Settings, spec: ConsumerSpec, awaiter: Awaiter) -> None:
+        self._handler = spec.handler
+        self._signature = Signature.of(spec.handler)
+        self._is_async = is_async(spec.handler)
+        self._context = None if spec.context is None else ManagerFactory(spec.context)
+        self._awaiter = awaiter
+        self._spans = Spans(settings.queue) if settings.trace else None
+        self.reporter = Reporter(settings, self._signature.takes_batches)
+
+    def run(self, invoke: Callable[[Call], object], messages: list[Message]) -> Failures:
+        """Handle messages with `invoke`, and block until its result is awaited. Never raises."""
+        call, failures = self._decode(messages)
+        if not call.messages:
+            return failures
+        try:
+            if self._spans is None:
+                self._awaiter.wait_for(invoke(call))
+            else:
+                # Outside the deadline, so that a timeout can't interrupt the end of a span.
+                with self._spans.processing(self._one_or_all(call.messages)):
+                    self._awaiter.wait_for(invoke(call))
+        except BaseException as error:  # sys.exit() too
+            failures |= self.reporter.report(call.messages, error)
+        return failures
+
+    async def run_async(self, messages: list[Message]) -> Failures:
+        """Like `run`, on the event loop."""
+        call, failures = self._decode(messages)
+        if not call.messages:
+            return failures
+        try:
+            if self._spans is None:
+                await self._awaiter.complete(self.invoke(call))
+            else:
+                with self._spans.processing(self._one_or_all(call.messages)):
+                    await self._awaiter.complete(self.invoke(call))
+        except BaseException as error:  # SystemExit would stop the loop.
+            failures |= self.reporter.report(call.messages, error)
+        finally:
+            end_fork()
+        return failures
+
+    def invoke(self, call: Call) -> object:
+        """Call the handler in its message context. Returns what is left to await."""
+        if self._context is None:
+            return self._call_handler(call)
+        manager = self._context(self._one_or_all(call.messages))
+        if self._is_async:
+            return self._within_async(manager, call)
+        if not isinstance(manager, AbstractContextManager):
+            raise TypeError("the message context is async, but the handler is not")
+        return self._within(manager, call)
+
+    def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
+        """Fail the messages whose bodies don't fit, so that the rest of a batch goes on."""
+        decode = self._signature.decode
+        if decode is None:
+            return Call(messages, messages), {}
+        call = Call([], [])
+        failures: Failures = {}
+        for message in messages:
+            try:
+                call.payloads.append(decode(message))
+            except BaseException as error:  # A validator may raise anything.
+                failures |= self.reporter.report([message], error)
+            else:
+                call.messages.append(message)
+        return call, failures
+
+    def _one_or_all(self, items: list[Any]) -> Any:
+        """Return what user code gets. A batch is a copy, which it may change."""
+        return list(items) if self._signature.takes_batches else items[0]
+
+    def _call_handler(self, call: Call) -> object:
+        payload = self._one_or_all(call.payloads)
+        try:
+            if self._signature.takes_message:
+                return self._handler(payload, self._one_or_all(call.messages))
+            return self._handler(payload)
+        finally:
+            end_fork()
+
+    def _within(self, manager: AbstractContextManager[object], call: Call) -> object:
+        guard = _ErrorGuard(self._signature.takes_batches)
+        with manager, guard:
+            self._awaiter.wait_for(self._call_handler(call))
+        guard.raise_error()
+        return None
+
+    async def _within_async(self, manager: Any, call: Call) -> None:
+        guard = _ErrorGuard(self._signature.takes_batches)
+        async with AsyncExitStack() as stack:
+            if isinstance(manager, AbstractAsyncContextManager):
+                await stack.enter_async_context(manager)
+            else:
+                stack.enter_context(manager)
+            with guard:
+                await completed(self._call_handler(call))
+        guard.raise_error()
+
+
+class _ErrorGuard:
+    """Keeps a handler's exception for after the message context, which would lose messages twice.
+
+    A context that suppresses an exception would have a failed message acknowledged. One that sees
+    PartialBatchFailure would roll back the rest of the batch, which is then acknowledged.
+    """
+
+    def __init__(self, in_batches: bool) -> None:
+        self._in_batches = in_batches
+        self._error: BaseException | None = None
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, _kind: object, error: BaseException | None, _trace: object) -> bool:
+        self._error = error
+        return self._in_batches and isinstance(error, PartialBatchFailure)
+
+    def raise_error(self) -> None:
+        """Raise the handler's exception, if there was one."""
+        if self._error is not None:
+            raise self._error

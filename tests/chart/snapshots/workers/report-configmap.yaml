@@ -1,0 +1,31 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: release-name-rabbitmq-workers-report
+  labels:
+    app.kubernetes.io/component: report
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+data:
+  MQ_APP_ID: release-name
+  MQ_AUDIT: 'false'
+  MQ_CONFIRM_TIMEOUT: '30'
+  MQ_CONNECT_TIMEOUT: '10'
+  MQ_HEALTH_PORT: '8080'
+  MQ_HEARTBEAT: '10'
+  MQ_LOG_FORMAT: json
+  MQ_LOG_LEVEL: info
+  MQ_MAX_BODY: '16777216'
+  MQ_MAX_UNCONFIRMED: '500'
+  MQ_QUEUE: mails
+  MQ_RATE: '0'
+  MQ_RECONNECT_WAIT: '30'
+  MQ_REFUSAL_GRACE: '180'
+  MQ_SECRETS_DIR: /run/secrets/rabbitmq
+  MQ_SHUTDOWN_TIMEOUT: '25'
+  MQ_SOURCE: reports:daily
+  MQ_TRACE: 'false'

@@ -1,0 +1,15 @@
+apiVersion: v1
+kind: Secret
+metadata:
+  name: release-name-rabbitmq-workers-report
+  labels:
+    app.kubernetes.io/component: report
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+stringData:
+  MQ_URL: amqp://worker:worker-password@release-name-rabbitmq-workers-broker:5672/
+type: Opaque

@@ -1,0 +1,30 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: release-name-rabbitmq-workers-shop
+  labels:
+    app.kubernetes.io/component: shop
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+data:
+  MQ_APP_ID: release-name
+  MQ_AUDIT: 'false'
+  MQ_BATCH_WAIT: '0.1'
+  MQ_CONNECT_TIMEOUT: '10'
+  MQ_DEAD_LETTER_TRACEBACK: 'true'
+  MQ_HANDLER: shop:app
+  MQ_HEALTH_PORT: '8080'
+  MQ_HEARTBEAT: '10'
+  MQ_LOG_FORMAT: json
+  MQ_LOG_LEVEL: info
+  MQ_POOL: threads
+  MQ_QUEUES: '{"orders":{"MQ_DEAD_LETTER_ROUTING_KEY":"orders.dead","MQ_DELAYED_RETRY":true,"MQ_RETRIES":20,"MQ_RETRY_DELAY":10,"MQ_RETRY_MAX_DELAY":300},"receipts":{"MQ_DEAD_LETTER_ROUTING_KEY":"receipts.dead","MQ_DELAYED_RETRY":true,"MQ_RETRIES":20,"MQ_RETRY_DELAY":10,"MQ_RETRY_MAX_DELAY":300}}'
+  MQ_RECONNECT_WAIT: '30'
+  MQ_REFUSAL_GRACE: '180'
+  MQ_SECRETS_DIR: /run/secrets/rabbitmq
+  MQ_SHUTDOWN_TIMEOUT: '25'
+  MQ_TRACE: 'false'

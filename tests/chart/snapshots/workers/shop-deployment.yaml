@@ -1,0 +1,145 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: release-name-rabbitmq-workers-shop
+  labels:
+    app.kubernetes.io/component: shop
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '4.3.6'
+    helm.sh/chart: rabbitmq-workers-0.2.0
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: shop
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: rabbitmq-workers
+  template:
+    metadata:
+      annotations:
+        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
+        checksum/configmap: 57ee601a09dca4e5308fe7c3c5d98284d4e4bac504f6cf9d084fdd77e4ca6294
+      labels:
+        app.kubernetes.io/component: shop
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: shop
+          command:
+            - workers
+            - consume
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PYTHONPATH
+              value: /code:/app
+          envFrom:
+            - configMapRef:
+                name: release-name-rabbitmq-workers-shop
+          image: rabbitmq-workers:0.2.0
+          imagePullPolicy: IfNotPresent
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 10
+            timeoutSeconds: 5
+          ports:
+            - name: metrics
+              containerPort: 8080
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: metrics
+            periodSeconds: 5
+            timeoutSeconds: 2
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          startupProbe:
+            failureThreshold: 300
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 1
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code
+              mountPath: /code
+            - name: temporary
+              mountPath: /tmp
+      enableServiceLinks: false
+      initContainers:
+        - name: wait-for-broker
+          command:
+            - workers
+            - wait
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PYTHONPATH
+              value: /code:/app
+          envFrom:
+            - configMapRef:
+                name: release-name-rabbitmq-workers-shop
+          image: rabbitmq-workers:0.2.0
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code
+              mountPath: /code
+            - name: temporary
+              mountPath: /tmp
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: release-name-rabbitmq-workers-shop
+      terminationGracePeriodSeconds: 30
+      volumes:
+        - name: login
+          projected:
+            sources:
+              - secret:
+                  name: release-name-rabbitmq-workers-shop
+                  items:
+                    - key: MQ_URL
+                      path: MQ_URL
+        - name: code
+          configMap:
+            name: shop
+        - name: temporary
+          emptyDir: {}
