@@ -54,7 +54,7 @@ def split(variable: str, spec: str) -> tuple[str, str]:
     """Return the two names in `module:function`. Raises ConfigError."""
     module_name, _, function = spec.partition(":")
     if not (module_name and function):
-        raise fault(variable, spec, "expected module:name, such as shop:app")
+        raise fault(variable, spec, "expected module:function or module:app")
     return module_name, function
 
 

@@ -31,7 +31,8 @@ def test_help_groups_variables_by_purpose_with_defaults() -> None:
 
 
 @pytest.mark.parametrize(
-    "command", ["produce", "consume", "wait", "check", "dead", "move", "dump", "load"]
+    "command",
+    ["dev", "run", "publish", "values", "produce", "wait", "check", "dead", "move", "dump", "load"],
 )
 def test_command_help_has_description_and_relevant_variables(command: str) -> None:
     shown = program.run(command, "--help").stdout
@@ -40,12 +41,12 @@ def test_command_help_has_description_and_relevant_variables(command: str) -> No
     assert summary.endswith(".")
     assert sentences.count(". ") + sentences.count(".\n") + 1 >= 2
     assert max(map(len, description.splitlines())) <= 100
-    if command in ("produce", "consume", "wait"):
+    if command in ("produce", "run", "wait"):
         names = set(re.findall(r"^  (MQ_\w+)  ", shown, re.M))
         assert {"MQ_URL", "MQ_QUEUE"} <= names
         assert ("MQ_SOURCE" in names, "MQ_HANDLER" in names) == (
             command == "produce",
-            command == "consume",
+            command == "run",
         )
 
 

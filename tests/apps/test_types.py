@@ -18,17 +18,39 @@ from tests.support.words import Words
 APPS = Path(__file__).parents[2] / "apps"
 
 GOOD = {
-    "a handler, a batch handler, two sources and a store": """\
+    "an app with its lifespan and tests": """\
+        from collections.abc import AsyncIterator
+        from contextlib import asynccontextmanager, nullcontext
+        from dataclasses import dataclass
+
+        import workers
+        from workers.testing import MemoryBroker
+
+        @dataclass(frozen=True)
+        class Order:
+            id: int
+
+        @asynccontextmanager
+        async def lifespan() -> AsyncIterator[None]:
+            yield
+
+        app = workers.App(lifespan=lifespan, message_context=nullcontext)
+
+        @app.consumer("orders", timeout=3)
+        def book(order: Order, message: workers.Message) -> int:
+            workers.publish(order, "receipts")
+            workers.publish({"id": order.id}, "receipts", id=message.id)
+            return order.id
+
+        number: int = book(Order(1), workers.Message(b""))
+        with MemoryBroker(app) as broker:
+            orders: list[Order] = broker.published("receipts", Order)
+        """,
+    "two sources and a store": """\
         from collections.abc import Iterator
 
-        from workers import BatchHandler, Dedup, Handler, Message, PositionedSource, Source
+        from workers import Dedup, PositionedSource, Source
         from workers.dedup import Recent
-
-        def handle(message: Message) -> None:
-            print(message.id, message.headers.get("kind"), message.trace)
-
-        def store(messages: list[Message]) -> int:
-            return len(messages)
 
         def feed() -> Iterator[str]:
             yield "one"
@@ -36,23 +58,9 @@ GOOD = {
         def resumed(start: int) -> list[bytes]:
             return [b"one"][start - 1 :]
 
-        handler: Handler = handle
-        batch: BatchHandler = store
         source: Source = feed
         positioned: PositionedSource = resumed
         dedup: Dedup = Recent(10)
-        """,
-    "a handler that is an object, and one that asks for less": """\
-        from workers import Handler, Message
-
-        class Books:
-            def __call__(self, message: Message) -> str:
-                return message.body.decode()
-
-        def anything(given: object) -> None:
-            print(given)
-
-        handlers: list[Handler] = [Books(), anything, print]
         """,
     "tests of both": """\
         from workers import Message, Publishing
@@ -70,10 +78,15 @@ GOOD = {
         """,
 }
 BAD = {
-    "a handler that takes a body": """\
-        from workers import Handler
+    "a handler called with another type": """\
+        import workers
+        @workers.App().consumer("orders")
         def handle(body: bytes) -> None: ...
-        handler: Handler = handle
+        handle("one")
+        """,
+    "a number to publish": """\
+        import workers
+        workers.publish(7, "orders")
         """,
     "a source of numbers": """\
         from workers import Source
@@ -90,8 +103,7 @@ BAD = {
         """,
     "a test of what is no handler": """\
         from workers.testing import consume
-        def handle(number: int) -> None: ...
-        consume(handle, ["a"])
+        consume("orders:handle", ["a"])
         """,
     "an id taken for a number": """\
         from workers import Message
@@ -147,6 +159,8 @@ def test_built_package_includes_py_typed(built: Path) -> None:
     assert (built / "workers/testing/__init__.py").is_file()
 
 
-@pytest.mark.parametrize("name", sorted({*workers.__all__} - {"Body"}))  # an alias has no docstring
+@pytest.mark.parametrize(
+    "name", sorted({*workers.__all__} - {"Body", "Payload"})
+)  # an alias has no docstring
 def test_every_public_name_has_docstring(name: str) -> None:
     assert getattr(workers, name).__doc__

@@ -23,7 +23,7 @@ from tests.apps.conftest import WorkerHarness
 from tests.apps.worker_process import WORKERS, ask
 from workers import TraceContext, health, loader, logs
 from workers.errors import ConfigError
-from workers.health import CONNECTIONS, Status
+from workers.health import CONNECTIONS, ProcessStatus, Status
 from workers.produce import checkpoint
 from workers.settings import load_settings, renewed
 
@@ -86,7 +86,7 @@ from prometheus_client import CollectorRegistry
 from workers import health
 from workers.shutdown import Drain
 
-port = health.serve(0, health.Status(), CollectorRegistry())
+port = health.serve(0, health.ProcessStatus({"": health.Status()}), CollectorRegistry())
 Drain(1).listen()
 child = os.fork()
 if child == 0:
@@ -197,7 +197,7 @@ def test_monkey_patched_threading_raises_config_error(monkeypatch: pytest.Monkey
 
 
 def test_incomplete_requests_do_not_exhaust_threads_or_block_probes() -> None:
-    port = health.serve(0, Status(), CollectorRegistry())
+    port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry())
     before = threading.active_count()
     clients = [socket.create_connection(("127.0.0.1", port)) for _ in range(3 * CONNECTIONS)]
     for client in clients:
@@ -211,7 +211,9 @@ def test_incomplete_requests_do_not_exhaust_threads_or_block_probes() -> None:
 
 
 def test_several_workers_on_one_machine_have_a_port_each() -> None:
-    first, second = (health.serve(None, Status(), CollectorRegistry()) for _ in range(2))
+    first, second = (
+        health.serve(None, ProcessStatus({"": Status()}), CollectorRegistry()) for _ in range(2)
+    )
     assert first != second
     assert ask(second, "/livez") == (200, "ok\n")
 

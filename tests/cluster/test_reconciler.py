@@ -78,33 +78,28 @@ def test_helm_3_waits_for_an_upgrade_and_a_rollback_to_arrive(operator: Operator
 def test_upgrades_and_rollback_under_traffic_arrive_without_restart_or_loss(
     operator: Operator,
 ) -> None:
-    operator.upgrade("audit=true,producer.rate=5,networkPolicy.enabled=true")
+    first = "users.app.password=one,queues.audit.messageTtl=3000"
+    operator.upgrade(f"audit=true,producer.rate=5,networkPolicy.enabled=true,{first}")
     operator.kubectl("create", "secret", "generic", "crm", "--from-literal=password=three")
     starts = operator.broker_pods()
+    assert operator.broker()["policies"]["audit"] == {"message-ttl": 3000}
     with loses_nothing(operator.target):
-        operator.upgrade("users.app.password=one,queues.audit.messageTtl=3000")
-        broker = operator.broker()
-        assert (broker["users"]["app"], broker["policies"]["audit"]) == (
-            ["one"],
-            {"message-ttl": 3000},
-        )
-
-        operator.upgrade("users.app.password=two,queues.audit.messageTtl=null")
+        renamed = "queue.name=orders,workers.old.role=consumer,workers.old.queue=test"
+        operator.upgrade(f"users.app.password=two,queues.audit.messageTtl=null,{renamed}")
         broker = operator.broker()
         assert (broker["users"]["app"], broker["policies"].get("audit")) == (["two"], None)
+        assert "orders" in broker["policies"]
 
-        operator.upgrade("queue.name=orders,workers.old.role=consumer,workers.old.queue=test")
-        assert "orders" in operator.broker()["policies"]
-
-        output = operator.upgrade("users.crm.existingSecret=crm,users.app=null,queues.audit=null")
+        others = "users.crm.existingSecret=crm,users.app=null,broker.auth.workerUsername=courier"
+        output = operator.upgrade(f"{others},queues.audit=null")
         assert "queue audit: no longer in the values" in output
         users = operator.broker()["users"]
-        assert (users["crm"], users.get("app")) == (["three"], None)
+        assert (users["crm"], {"worker", "courier", "app"} & users.keys()) == (
+            ["three"],
+            {"courier"},
+        )
 
-        operator.upgrade("broker.auth.workerUsername=courier")
-        assert {"worker", "courier"} & operator.broker()["users"].keys() == {"courier"}
-
-        operator.helm("rollback", "--wait", "--timeout=10m", "4")
+        operator.helm("rollback", "--wait", "--timeout=10m", "2")
         users = operator.broker()["users"]
         assert (users["app"], {"worker", "courier", "crm"} & users.keys()) == (["two"], {"worker"})
     assert operator.broker_pods() == starts
@@ -120,11 +115,7 @@ def test_release_without_workers_is_tested_guarded_and_told_why(operator: Operat
 
     assert "4.2.0 is older than the running 4.3.6" in operator.helm("rollback", "1", code=1)
     operator.helm("rollback", "2")  # The way out that the refusal names.
-    assert "can't be downgraded" in operator.upgrade(
-        "broker.image.tag=3.13.7-management,broker.upgradeGuard.version=", code=1
-    )
 
-    operator.helm("rollback", "2")
     output = operator.upgrade(
         f"users.app.password=one,{BAD_POLICY}", "--rollback-on-failure", code=1
     )

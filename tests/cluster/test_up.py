@@ -147,11 +147,15 @@ def rates(target: Target) -> set[str]:
 
 
 @pytest.mark.slow
-def test_a_failed_rollout_is_explained_and_up_mends_it(
-    demo: Target, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+def test_up_restarts_a_killed_cluster_explains_a_failed_rollout_and_mends_it(
+    demo: Target, layout: ClusterLayout, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
+    for node in layout.nodes():  # As if the machine was switched off.
+        if process := init_pid(node):
+            os.kill(process, signal.SIGKILL)
     failed = devcluster("up", *GENTLE, "--set", "consumer.handler=no_such_module:handle")
     assert failed.returncode == 1
+    assert "on 1 node" in failed.stdout
     assert "no_such_module" in failed.stdout + failed.stderr
     assert "consumer" in failed.stdout + failed.stderr
     assert "✗ upgrade the release" in failed.stdout
@@ -165,17 +169,3 @@ def test_a_failed_rollout_is_explained_and_up_mends_it(
     image.write_text(yaml.safe_dump(image_values(built)))
     up = output(devcluster("up", "--context", context, "-f", image, *GENTLE))
     assert ", 0 lost" in up
-
-
-@pytest.mark.slow
-@pytest.mark.usefixtures("brought")
-def test_up_brings_back_what_was_there_when_the_machine_was_switched_off(
-    layout: ClusterLayout,
-) -> None:
-    for node in layout.nodes():
-        if process := init_pid(node):
-            os.kill(process, signal.SIGKILL)
-    again = output(devcluster("up", *GENTLE))
-    assert "on 1 node" in again
-    assert "upgrade the release" in again
-    assert ", 0 lost" in again

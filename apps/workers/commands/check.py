@@ -61,10 +61,11 @@ def _try_consumer(
     options = {
         "retries": 0,
         "handler_timeout": seconds,
-        "batch": len(messages) if takes_batches(spec.handler) else None,
         "prefetch": len(messages),
         "concurrency": 1,
     }
+    if takes_batches(spec.handler):
+        options["batch"] = len(messages)
     alone = App(
         lifespan=None if app.lifespan is None else partial(ManagerFactory(app.lifespan), app)
     )
@@ -72,7 +73,10 @@ def _try_consumer(
     try:
         with MemoryBroker(alone, timeout=2 * seconds + 1) as broker:
             consumed = broker.deliver(spec.queue, messages)
-    except (TimeoutError, LifespanError) as fault:
+    except TimeoutError:
+        print(f"it is still running after {2 * seconds:g} s, and cannot be interrupted")
+        return False
+    except LifespanError as fault:
         print(logs.printable(str(fault)))
         return False
     for number, history in enumerate(consumed.results, 1):

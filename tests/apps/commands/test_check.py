@@ -186,7 +186,7 @@ def test_long_body_is_truncated_in_output(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("name", "shown", "fault"),
     [
-        ("sources:gives_a_number", 2, "message 3: int is not a message; expected bytes, str or"),
+        ("sources:gives_a_number", 2, "message 3: int is not a message; expected a pydantic model"),
         ("sources:breaks_later", 1, "message 2: the source raised ValueError: row 2 is spoilt ("),
         ("sources:slow_and_tidy", 1, "message 2: the source timed out after 1.5 s"),
         ("sources:large", 1, "message 2: the body has 17000000 bytes; expected at most 16777216"),

@@ -18,7 +18,7 @@ import pytest
 from tests.apps.conftest import WorkerHarness
 from tests.support.waiting import wait_until
 from workers import HandlerTimeout, Message, PartialBatchFailure, Reject
-from workers.consume.runners.event_loop import EventLoop
+from workers.consume.runners.event_loop import Awaiter, EventLoop
 from workers.dedup import Recent
 from workers.testing import consume
 
@@ -157,17 +157,18 @@ def test_async_handler_is_cancelled_on_timeout() -> None:
 
 
 def test_blocked_event_loop_is_detected() -> None:
-    loop, release = EventLoop(0.05), threading.Event()
+    loop, release = EventLoop(), threading.Event()
+    awaiter = Awaiter(loop, 0.05)
 
     async def blocking(_message: Message) -> None:
         release.wait(30)
 
-    thread = threading.Thread(target=loop.wait_for, args=(blocking(Message(b"")),))
+    thread = threading.Thread(target=awaiter.wait_for, args=(blocking(Message(b"")),))
     thread.start()
-    wait_until(lambda: loop.stuck_for(time.monotonic()), 20)
+    wait_until(lambda: awaiter.stuck_for(time.monotonic()), 20)
     release.set()
     thread.join()
-    assert loop.stuck_for(time.monotonic()) is None
+    assert awaiter.stuck_for(time.monotonic()) is None
     loop.close()
 
 

@@ -43,7 +43,7 @@ def test_dedup_store_is_instantiated_from_spec() -> None:
 @pytest.mark.parametrize(
     ("spec", "fault"),
     [
-        ("workers.dedup", "expected module:function"),
+        ("workers.dedup", "expected module:function or module:app"),
         (
             "workers.dedup:Recnt",
             "module 'workers.dedup' has no 'Recnt'; did you mean 'Recent'? (dedup.py)",

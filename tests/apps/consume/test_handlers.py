@@ -11,27 +11,34 @@ import pytest
 
 from tests.apps.places import told
 from workers import Message, handlers, loader
+from workers.app import load_app
 from workers.errors import ConfigError
 
-INSTALLED = "is it installed, or its folder on PYTHONPATH?"
-SHAPE = "expected one parameter: message: Message, or messages: list[Message]"
+INSTALLED = "is it installed, in this folder or on PYTHONPATH?"
+SHAPE = "expected a payload, and optionally message: Message"
+
+
+def load(name: str) -> object:
+    """Return the handler that MQ_HANDLER would name."""
+    return load_app("MQ_HANDLER", name, ["queue"]).consumers["queue"].handler
 
 
 def test_a_function_is_found_by_module_and_name() -> None:
-    assert getattr(handlers.load("trial:nothing"), "__name__", None) == "nothing"
+    assert getattr(load("trial:nothing"), "__name__", None) == "nothing"
 
 
 @pytest.mark.parametrize(
     ("spec", "fault"),
     [
-        ("trial", "expected module:function"),
-        (":nothing", "expected module:function"),
+        ("trial", "expected module:function or module:app"),
+        (":nothing", "expected module:function or module:app"),
+        ("trial.py:nothing", "'trial.py' is a file's name; leave out .py"),
         ("trail:nothing", "there is no module 'trail'; did you mean 'trial'?"),
         ("zzzyzx:nothing", f"there is no module 'zzzyzx'; {INSTALLED}"),
         ("trial.deep:nothing", f"there is no module 'trial.deep'; {INSTALLED}"),
         ("trial:nothin", "module 'trial' has no 'nothin'; did you mean 'nothing'? (trial.py)"),
         ("trial:zzz", "module 'trial' has no 'zzz' (trial.py)"),
-        ("trial:NOT_A_FUNCTION", "'NOT_A_FUNCTION' is of type int, not a function"),
+        ("trial:NOT_A_FUNCTION", "it is of type int; expected an App or a function"),
         (
             "needs_more:f",
             "its module imports 'not_installed_anywhere', which is not installed"
@@ -49,7 +56,7 @@ def test_a_function_is_found_by_module_and_name() -> None:
         ),
         (
             "trial:Forgetful",
-            f"it is a class, not a function; {SHAPE} (trial.py: class Forgetful:)",
+            "it is a class; expected a function (trial.py: class Forgetful:)",
         ),
         ("trial:no_store", f"it takes (); {SHAPE} (trial.py: def no_store() -> None:)"),
         (
@@ -62,20 +69,16 @@ def test_a_function_is_found_by_module_and_name() -> None:
             f"it takes (message); {SHAPE} (trial.py: def named_only(*, message: Message) -> None:)",
         ),
         (
-            "trial:takes_bytes",
-            f"its parameter 'body' is annotated bytes; {SHAPE}"
-            " (trial.py: def takes_bytes(body: bytes) -> None:)",
-        ),
-        (
             "trial:takes_a_tuple",
-            "its parameter 'messages' is annotated tuple[Message, ...];"
-            f" {SHAPE} (trial.py: def takes_a_tuple(messages: tuple[Message, ...]) -> None:)",
+            "its parameter 'messages' is annotated tuple[Message, ...], which can't be read from a"
+            f" body; {handlers.TYPES}"
+            " (trial.py: def takes_a_tuple(messages: tuple[Message, ...]) -> None:)",
         ),
     ],
 )
 def test_invalid_handler_spec_error_gives_cause_and_location(spec: str, fault: str) -> None:
     with pytest.raises(ConfigError) as caught:
-        handlers.load(spec)
+        load(spec)
     assert told(caught.value) == f"MQ_HANDLER={spec}: {fault}"
 
 
@@ -85,7 +88,7 @@ def test_module_syntax_error_is_reported_with_location(
     (tmp_path / "unreadable.py").write_text("x = (\n")
     monkeypatch.syspath_prepend(tmp_path)
     with pytest.raises(ConfigError) as caught:
-        handlers.load("unreadable:f")
+        load("unreadable:f")
     assert told(caught.value).endswith("SyntaxError: '(' was never closed (unreadable.py: x = ()")
 
 
@@ -95,18 +98,7 @@ def test_system_exit_on_import_becomes_config_error(
     (tmp_path / "ends_at_once.py").write_text("raise SystemExit('no configuration')\n")
     monkeypatch.syspath_prepend(tmp_path)
     with pytest.raises(ConfigError, match="its module raised SystemExit: no configuration"):
-        handlers.load("ends_at_once:f")
-
-
-def test_module_in_working_directory_gets_pythonpath_hint(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    (tmp_path / "orders_here.py").touch()
-    monkeypatch.chdir(tmp_path)
-    with pytest.raises(ConfigError) as caught:
-        handlers.load("orders_here:handle")
-    hint = "orders_here.py is in this folder, which has to be on PYTHONPATH"
-    assert str(caught.value).endswith(f"there is no module 'orders_here'; {hint}")
+        load("ends_at_once:f")
 
 
 class HasBody(Protocol):
@@ -142,7 +134,7 @@ def takes_an_object(message: object) -> None:
     ],
 )
 def test_any_callable_taking_one_message_is_accepted(handler: Any) -> None:
-    handlers.check(handler, "trial:it")
+    assert handlers.fault(handler) is None
 
 
 def test_the_default_handler_logs_the_body(caplog: pytest.LogCaptureFixture) -> None:
@@ -177,11 +169,7 @@ def takes_for_checkers(messages: list[Message], other: NoSuchType = None) -> Non
 
 
 def takes_strings(messages: list[str]) -> None:
-    """Take a list of something else."""
-
-
-def takes_nothing() -> None:
-    """Take no parameter."""
+    """Take many, as text."""
 
 
 def takes_anything(message) -> None:  # type: ignore[no-untyped-def]
@@ -195,8 +183,7 @@ def takes_anything(message) -> None:  # type: ignore[no-untyped-def]
         (takes_quoted, True),
         (takes_as_of_old, True),
         (takes_for_checkers, True),
-        (takes_strings, False),
-        (takes_nothing, False),
+        (takes_strings, True),
         (takes_anything, False),
         (handlers.log_message, False),
         (print, False),

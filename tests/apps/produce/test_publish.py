@@ -120,7 +120,7 @@ def test_source_sees_all_confirms_before_producer_exits(
     [
         ("breaks_after_two_hundred", 200, "ValueError: row 201 is spoilt"),
         ("breaks_later", 1, "ValueError: row 2 is spoilt"),  # when all of it is confirmed
-        ("gives_a_number", 2, "int is not a message; expected bytes, str or workers.Publishing"),
+        ("gives_a_number", 2, "int is not a message; expected a pydantic model"),
     ],
 )
 def test_source_failure_exits_with_1_after_confirming_prior_messages(

@@ -103,8 +103,8 @@ def test_failed_publish_raises_immediately_without_affecting_others(
         publisher.publish("lost", "nowhere")
     with pytest.raises(workers.UnroutableError, match=r"exchange 'amq\.direct' has no queue for"):
         publisher.publish("lost", "nowhere", "amq.direct")
-    with pytest.raises(ValueError, match="dict is not a message"):
-        publisher.publish({"amount": 3}, harness.queue)  # type: ignore[arg-type]
+    with pytest.raises(ValueError, match="int is not a message"):
+        publisher.publish(3, harness.queue)  # type: ignore[arg-type]
     with ThreadPoolExecutor(8) as threads:
         good = [threads.submit(publisher.publish, f"{n}", harness.queue) for n in range(50)]
         with pytest.raises(workers.RefusedError, match="no exchange 'missing'"):

@@ -253,9 +253,9 @@ def test_source_exception_ends_reader_after_buffered_messages(
 @pytest.mark.parametrize(
     ("given", "detail"),
     [
-        (3, "int is not a message; expected bytes, str or workers.Publishing"),
-        (None, "NoneType is not a message; expected bytes, str or workers.Publishing"),
-        (Publishing(3), "int is not a message; expected bytes, str or workers.Publishing"),  # type: ignore[arg-type]
+        (3, "int is not a message; expected a pydantic model"),
+        (None, "NoneType is not a message; expected a pydantic model"),
+        (Publishing(3), "int is not a message; expected a pydantic model"),  # type: ignore[arg-type]
         (
             "\ud800",
             "the body is not valid text: 'utf-8' codec can't encode character '\\ud800' in ",

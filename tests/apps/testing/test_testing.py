@@ -300,7 +300,7 @@ def test_invalid_settings_handler_or_source_raise_config_error() -> None:
     with pytest.raises(ConfigError, match=r"^MQ_BATCH=5: unused"):
         consume(handle, ["good"], batch=5)
     with pytest.raises(ConfigError, match=r"MQ_HANDLER=breaks: it is a generator"):
-        consume(breaks, ["good"])  # type: ignore[arg-type]
+        consume(breaks, ["good"])
     with pytest.raises(ConfigError, match="MQ_SOURCE=handle: it takes"):
         produce(handle)  # type: ignore[arg-type]
 
@@ -361,7 +361,7 @@ def gives_a_number() -> Iterator[object]:
     ("source", "fault"),
     [
         (breaks, "message 2: the source raised OSError: gone ("),
-        (gives_a_number, "message 2: int is not a message; expected bytes, str or"),
+        (gives_a_number, "message 2: int is not a message; expected a pydantic model"),
     ],
 )
 def test_source_failure_raises_with_messages_produced_so_far(source: Any, fault: str) -> None:

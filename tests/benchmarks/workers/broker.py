@@ -2,46 +2,40 @@
 
 from __future__ import annotations
 
-import os
+import json
 
 import pika
 
-from tests.support.broker import LOGIN, Broker, free_ports
+from chartproof.errors import ChartproofError
+from tests.support.broker import LOGIN, Broker
 
 VHOST = "bench"
 QUEUE = "bench"
-LEFT_BY_DRAMATIQ = (f"{QUEUE}.DQ", f"{QUEUE}.XQ")
+LEFTOVERS = (f"{QUEUE}.DQ", f"{QUEUE}.XQ")
 
 
-class StreamBroker(Broker):
-    """A broker that also speaks the stream protocol, on the port in BENCH_STREAM_PORT."""
+def prepare(broker: Broker) -> None:
+    """Make a virtual host whose queues are quorum queues.
 
-    def _prepare(self) -> None:
-        [port] = free_ports(1)
-        os.environ["BENCH_STREAM_PORT"] = str(port)
-        settings = self._path / "settings"
-        (settings / "enabled_plugins").write_text("[rabbitmq_management, rabbitmq_stream].\n")
-        with (settings / "rabbitmq.conf").open("a") as file:
-            file.write(f"stream.listeners.tcp.1 = {self.address}:{port}\n")
-            file.write(f"stream.advertised_host = {self.address}\n")
-
-
-def prepare(broker: Broker) -> str:
-    """Make a virtual host whose queues are quorum queues, and return its address.
-
-    Dramatiq declares its queue without a type, and gets one of this type too.
+    Dramatiq declares its queue without a type, and gets one of this type too. Each run checks that.
     """
     broker.ctl("add_vhost", VHOST, "--default-queue-type", "quorum")
     broker.ctl("set_permissions", "-p", VHOST, LOGIN, ".*", ".*", ".*")
-    return broker.url(vhost=VHOST)
 
 
 def fresh_queue(url: str, queue_type: str | None = "quorum") -> None:
     """Delete the queue and declare it again. Without a type, the contestant declares it."""
     connection = pika.BlockingConnection(pika.URLParameters(url))
     channel = connection.channel()
-    for queue in (QUEUE, *LEFT_BY_DRAMATIQ):
+    for queue in (QUEUE, *LEFTOVERS):
         channel.queue_delete(queue)
     if queue_type:
         channel.queue_declare(QUEUE, durable=True, arguments={"x-queue-type": queue_type})
     connection.close()
+
+
+def check_quorum(broker: Broker, library: str) -> None:
+    """Raise ChartproofError unless the queue that a contestant has used is a quorum queue."""
+    status, answer = broker.ask(f"/api/queues/{VHOST}/{QUEUE}")
+    if status != 200 or json.loads(answer)["type"] != "quorum":
+        raise ChartproofError(f"{library} did not use a quorum queue: {answer[:200]}")

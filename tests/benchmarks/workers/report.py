@@ -9,7 +9,7 @@ from rich.table import Table
 from tests.benchmarks.workers.sample import Sample, clean, typical
 
 Runs = Mapping[str, Sequence[Sample]]
-HEADINGS = ("", "messages/s", "slowest - fastest", "CPU s / 10,000", "peak MB", "runs")
+HEADINGS = ("", "messages/s", "slowest - fastest", "messages / CPU s", "peak MB", "runs")
 
 
 def rows(runs: Runs) -> Iterator[tuple[str, ...]]:
@@ -22,7 +22,7 @@ def rows(runs: Runs) -> Iterator[tuple[str, ...]]:
             name,
             f"{median.rate:,.0f}",
             f"{min(rates):,.0f} - {max(rates):,.0f}",
-            f"{median.cpu_10k:.3f}",
+            f"{10_000 / median.cpu_10k:,.0f}",
             f"{median.rss_mb:.0f}",
             f"{len(runs[name])}" + (f", {disturbed} disturbed" if disturbed else ""),
         )
@@ -44,35 +44,19 @@ def markdown(runs: Runs) -> str:
     return "\n".join(f"| {' | '.join(line)} |" for line in lines) + "\n"
 
 
-def ratios(publish: Runs, consume: Runs) -> Iterator[tuple[str, float]]:
-    """Give the ratios for which both sides have run; those of rates are better the higher."""
-    rates = {name: typical(samples).rate for name, samples in {**publish, **consume}.items()}
-    cpu = {name: typical(samples).cpu_10k for name, samples in {**publish, **consume}.items()}
-
-    def best(*libraries: str, among: Runs) -> list[float]:
-        return [rates[name] for name in among if name.startswith(libraries)]
-
-    frameworks = ("Celery", "Dramatiq", "FastStream")
-    own = {
-        "publish": best("workers, 500", among=publish),
-        "consume": best("workers, 1 thread", among=consume),
+def ratios(runs: Runs) -> dict[str, float]:
+    """Compare us with the best framework of a workload, for each figure. Above 1, we are better."""
+    medians = {name: typical(samples) for name, samples in runs.items()}
+    own = [sample for name, sample in medians.items() if name.startswith("workers")]
+    rivals = [
+        sample for name, sample in medians.items() if not name.startswith(("workers", "pika"))
+    ]
+    if not (own and rivals):
+        return {}
+    # Our worst way against their best.
+    return {
+        "rate": round(min(it.rate for it in own) / max(it.rate for it in rivals), 2),
+        "per_cpu_second": round(
+            min(it.cpu_10k for it in rivals) / max(it.cpu_10k for it in own), 2
+        ),
     }
-    others = {
-        "publish_vs_blocking": best("pika, blocking", among=publish),
-        "publish_vs_pika_select": best("pika, 500", among=publish),
-        "publish_vs_best_framework": best(*frameworks, among=publish),
-        "publish_vs_rstream": best("rstream", among=publish),
-        "publish_vs_perftest": best("PerfTest", among=publish),
-        "consume_vs_pika_select": best("pika, ack 50", among=consume),
-        "consume_vs_best_framework": best(*frameworks, among=consume),
-        "consume_vs_kombu": best("kombu", among=consume),
-    }
-    for name, rivals in others.items():
-        if rivals and (mine := own[name.partition("_")[0]]):
-            yield name, max(mine) / max(rivals)
-    for name, mine_name, rival in (
-        ("publish_cpu_vs_pika_select", "workers, 500 in flight", "pika, 500 in flight"),
-        ("consume_cpu_vs_pika_select", "workers, 1 thread", "pika, ack 50"),
-    ):
-        if mine_name in cpu and rival in cpu:
-            yield name, cpu[mine_name] / cpu[rival]

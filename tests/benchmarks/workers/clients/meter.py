@@ -6,12 +6,13 @@ import json
 import os
 import resource
 from pathlib import Path
+from threading import Lock
 from time import monotonic
 
 URL = os.environ.get("BENCH_URL", "")
 QUEUE = os.environ.get("BENCH_QUEUE", "")
-STREAM_PORT = int(os.environ.get("BENCH_STREAM_PORT", "5552"))
-BODY = b"x" * int(os.environ.get("BENCH_BYTES", "256"))
+WAIT = 0.02
+"""Seconds that the async handler waits."""
 PREFETCH = int(os.environ.get("BENCH_PREFETCH", "300"))
 WARM_UP = float(os.environ.get("BENCH_WARM_UP", "1"))
 SECONDS = float(os.environ.get("BENCH_SECONDS", "5"))
@@ -33,12 +34,17 @@ class Meter:
     """
 
     def __init__(self) -> None:
+        self._lock = Lock()
         self._total = 0
         self._begun: float | None = None
         self._measured: tuple[float, float, int] | None = None
 
     def count(self, messages: int = 1) -> None:
         """Note that so many messages are confirmed, or acknowledged."""
+        with self._lock:
+            self._count(messages)
+
+    def _count(self, messages: int) -> None:
         self._total += messages
         now = monotonic()
         if self._measured is None:
@@ -68,7 +74,7 @@ def peak_mb() -> float:
 METER = Meter()
 
 
-def fail(*_: object) -> None:
+def fail(*causes: object) -> None:
     """End at once: a message was returned, refused or lost, and the figures would lie."""
-    os.write(2, b"a message was returned or refused, or the connection was lost\n")
+    os.write(2, f"a message was returned or refused, or the connection lost: {causes}\n".encode())
     os._exit(1)

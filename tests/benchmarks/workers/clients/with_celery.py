@@ -1,50 +1,58 @@
-"""Celery: a task that does nothing, acknowledged after it, on a quorum queue."""
+"""Celery: acknowledging after the task, on a quorum queue."""
 
 from __future__ import annotations
 
+from time import sleep
 from typing import Any
 
 import celery
-from clients.meter import METER, PREFETCH, QUEUE, URL
+from clients.callers import in_threads
+from clients.meter import METER, PREFETCH, QUEUE, URL, WAIT
+from clients.payload import ORDER, Order
 from kombu import Queue
 
-TASK = "bench.nothing"
-PADDING = "x" * 120
-"""With what Celery puts around it, the body comes to about 256 bytes."""
+TASK = "bench.handle"
+THREADS = 100
 
 
-def _app() -> Any:
+def _app(threads: int = 1) -> Any:
     app = celery.Celery("bench", broker=URL.replace("amqp:", "pyamqp:", 1))
     arguments = {"x-queue-type": "quorum"}
     app.conf.update(
         broker_connection_retry_on_startup=True,
+        broker_pool_limit=32,
         broker_transport_options={"confirm_publish": True},
         task_acks_late=True,
         task_default_queue=QUEUE,
         task_ignore_result=True,
         task_queues=[Queue(QUEUE, routing_key=QUEUE, exchange="", queue_arguments=arguments)],
         worker_enable_remote_control=False,
-        worker_prefetch_multiplier=PREFETCH,
+        worker_prefetch_multiplier=PREFETCH // threads,
         worker_redirect_stdouts=False,
     )
     return app
 
 
-def publish() -> None:
-    """Wait for the confirm of each task; Celery has no other way."""
+def publish(callers: int) -> None:
+    """Wait for each confirm, with a connection for each thread."""
     app = _app()
-    while True:
-        app.send_task(TASK, args=(PADDING,), queue=QUEUE, mandatory=True)
+    in_threads(
+        callers, lambda: app.send_task(TASK, (ORDER.model_dump(),), queue=QUEUE, mandatory=True)
+    )
+
+
+def consume(waits: int) -> None:
+    """Run one process. Celery has no async tasks, so threads do the waiting."""
+    threads = THREADS if waits else 1
+    app = _app(threads)
+
+    def handle(order: dict[str, Any]) -> None:
+        Order.model_validate(order)
+        if waits:
+            sleep(WAIT)
         METER.count()
 
-
-def consume() -> None:
-    """Run the worker without processes below it, and without what it can do besides."""
-    app = _app()
-
-    def nothing(_padding: str) -> None:
-        METER.count()
-
-    app.task(nothing, name=TASK, acks_late=True)
+    app.task(handle, name=TASK, acks_late=True)
+    pool = ["-P", "threads" if waits else "solo", "-c", str(threads)]
     without = ["--without-gossip", "--without-mingle", "--without-heartbeat"]
-    app.worker_main(["worker", "-P", "solo", "-c", "1", "-l", "ERROR", *without])
+    app.worker_main(["worker", *pool, "-l", "ERROR", *without])

@@ -6,13 +6,14 @@ import os
 from time import sleep
 from typing import Any
 
-from clients.meter import METER, PREFETCH, QUEUE, URL
+from clients.callers import in_threads
+from clients.meter import METER, PREFETCH, QUEUE, URL, WAIT
+from clients.payload import ORDER, Order
 
-PADDING = "x" * 70
-"""With what Dramatiq puts around it, the body comes to about 240 bytes."""
+THREADS = 100
 
 
-def _actor() -> tuple[Any, Any]:
+def _actor(waits: int) -> tuple[Any, Any]:
     os.environ["dramatiq_queue_prefetch"] = str(PREFETCH)  # noqa: SIM112 - its own spelling
     import dramatiq
     from dramatiq.brokers.rabbitmq import RabbitmqBroker
@@ -20,25 +21,27 @@ def _actor() -> tuple[Any, Any]:
     broker = RabbitmqBroker(url=URL, confirm_delivery=True)
     dramatiq.set_broker(broker)
 
-    def nothing(_padding: str) -> None:
+    def handle(order: dict[str, Any]) -> None:
+        Order.model_validate(order)
+        if waits:
+            sleep(WAIT)
         METER.count()
 
-    return broker, dramatiq.actor(nothing, queue_name=QUEUE, actor_name="nothing")
+    return broker, dramatiq.actor(handle, queue_name=QUEUE, actor_name="handle")
 
 
-def publish() -> None:
-    """Wait for the confirm of each message; Dramatiq has no other way."""
-    _, actor = _actor()
-    while True:
-        actor.send(PADDING)
-        METER.count()
+def publish(callers: int) -> None:
+    """Wait for each confirm, with a connection for each thread."""
+    broker, actor = _actor(0)
+    broker.declare_queue(QUEUE, ensure=True)
+    in_threads(callers, lambda: actor.send(ORDER.model_dump()))
 
 
-def consume(threads: int) -> None:
-    """Run what a child of its command line runs."""
+def consume(waits: int) -> None:
+    """Run what a child of its command line runs. Even an async actor would hold a thread."""
     import dramatiq
 
-    broker, _ = _actor()
-    dramatiq.Worker(broker, worker_threads=threads).start()
+    broker, _ = _actor(waits)
+    dramatiq.Worker(broker, worker_threads=THREADS if waits else 1).start()
     while True:
         sleep(60)

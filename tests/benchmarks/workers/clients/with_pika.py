@@ -1,24 +1,17 @@
-"""pika: the blocking connection, and the one with callbacks as bare as it can be."""
+"""pika as bare as it can be, with the same payload: the floor for anything built on it."""
 
 from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 import pika
-from clients.meter import BODY, METER, PREFETCH, QUEUE, URL, fail
+from clients.meter import METER, PREFETCH, QUEUE, URL, WAIT, fail
+from clients.payload import ORDER, Order
 
-PERSISTENT = pika.BasicProperties(delivery_mode=2)
-
-
-def publish_blocking() -> None:
-    """Wait for the confirm of each message, as pika's own documentation has it."""
-    channel = pika.BlockingConnection(pika.URLParameters(URL)).channel()
-    channel.confirm_delivery()
-    while True:
-        channel.basic_publish("", QUEUE, BODY, PERSISTENT, mandatory=True)
-        METER.count()
+PERSISTENT = pika.BasicProperties(delivery_mode=2, content_type="application/json")
 
 
 def publish(window: int) -> None:
@@ -31,7 +24,7 @@ def publish(window: int) -> None:
         def fill(_frame: object = None) -> None:
             nonlocal tag
             while len(unconfirmed) < window:
-                channel.basic_publish("", QUEUE, BODY, PERSISTENT, mandatory=True)
+                channel.basic_publish("", QUEUE, ORDER.model_dump_json(), PERSISTENT, True)
                 tag += 1
                 unconfirmed.append(tag)
 
@@ -54,19 +47,20 @@ def publish(window: int) -> None:
     _run(begin)
 
 
-def consume(ack_every: int) -> None:
-    """Acknowledge every `ack_every` messages at once."""
+def consume(waits: int) -> None:
+    """Validate and acknowledge each message, at once or from a timer. Nothing limits the timers."""
 
     def begin(channel: Any) -> None:
-        left = ack_every
-
-        def delivered(_channel: object, method: Any, _properties: object, _body: bytes) -> None:
-            nonlocal left
-            left -= 1
-            if not left:
-                channel.basic_ack(method.delivery_tag, multiple=ack_every > 1)
-                left = ack_every
+        def finish(tag: int) -> None:
+            channel.basic_ack(tag)
             METER.count()
+
+        def delivered(_channel: object, method: Any, _properties: object, body: bytes) -> None:
+            Order.model_validate_json(body)
+            if waits:
+                channel.connection.ioloop.call_later(WAIT, partial(finish, method.delivery_tag))
+            else:
+                finish(method.delivery_tag)
 
         def ready(_frame: object) -> None:
             channel.basic_consume(QUEUE, delivered)
@@ -76,13 +70,10 @@ def consume(ack_every: int) -> None:
     _run(begin)
 
 
-def fill(count: int, copy: int) -> None:
-    """Publish `count` plain messages or, with `copy`, copies of the first one in the queue."""
-    properties: Any = PERSISTENT
-    body: Any = BODY
-    if copy:
-        with pika.BlockingConnection(pika.URLParameters(URL)) as connection:
-            _, properties, body = connection.channel().basic_get(QUEUE, auto_ack=True)
+def fill(count: int) -> None:
+    """Publish `count` copies of the first message in the queue."""
+    with pika.BlockingConnection(pika.URLParameters(URL)) as connection:
+        _, properties, body = connection.channel().basic_get(QUEUE, auto_ack=True)
 
     def begin(channel: Any) -> None:
         sent = 0

@@ -1,0 +1,36 @@
+"""Callers that each wait for a confirm before they publish again, as a web app's requests do."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from threading import Thread
+
+from clients.meter import METER, fail
+
+
+def in_threads(count: int, publish: Callable[[], object]) -> None:
+    """Publish from so many threads."""
+
+    def caller() -> None:
+        try:
+            while True:
+                publish()
+                METER.count()
+        except Exception as error:
+            fail(error)
+
+    for _ in range(count - 1):
+        Thread(target=caller, daemon=True).start()
+    caller()
+
+
+async def in_tasks(count: int, publish: Callable[[], Awaitable[object]]) -> None:
+    """Publish from so many tasks."""
+
+    async def caller() -> None:
+        while True:
+            await publish()
+            METER.count()
+
+    await asyncio.gather(*(caller() for _ in range(count)))

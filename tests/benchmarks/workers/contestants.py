@@ -1,0 +1,88 @@
+"""The workloads, and each library's way to do them as a command that measures itself."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from chartproof.errors import ChartproofError
+from tests.benchmarks.workers import environment
+from tests.benchmarks.workers.broker import VHOST, check_quorum, fresh_queue
+from tests.benchmarks.workers.sample import Foreign, Sample
+from tests.benchmarks.workers.timing import Timing
+from tests.support.broker import Broker
+
+HERE = Path(__file__).parent
+TIME_LIMIT_S = 60
+LIBRARIES = ("workers", "pika", "Celery", "Dramatiq", "FastStream", "Taskiq")
+DECLARE_THEIR_QUEUE = ("Dramatiq", "Taskiq")
+FASTEST = {"workers": 14_000, "pika": 14_000}
+FASTEST_FRAMEWORK = 5000
+"""Messages a second to have in the queue. A faster consumer is measured for a shorter time."""
+
+
+@dataclass(frozen=True)
+class Contestant:
+    """A function of `clients/with_LIBRARY.py`, and its argument."""
+
+    library: str
+    function: str
+    argument: int
+
+    @property
+    def name(self) -> str:
+        """Its name in the tables."""
+        return f"{self.library}, async" if self.function.endswith("_async") else self.library
+
+    def run(self, broker: Broker, timing: Timing) -> Sample:
+        """Measure it once. Raises ChartproofError with its last words when it fails."""
+        url = broker.url(vhost=VHOST)
+        fresh_queue(url, None if self.library in DECLARE_THEIR_QUEUE else "quorum")
+        waiting = 0
+        if self.function == "consume":
+            waiting = timing.messages(FASTEST.get(self.library, FASTEST_FRAMEWORK))
+            self._fill(timing.variables(url), waiting)
+        foreign = Foreign.begin()
+        output = _run(self.library, self.function, self.argument, timing.variables(url, waiting))
+        sample = Sample(**json.loads(output.splitlines()[-1]))
+        sample = replace(sample, foreign_cores=foreign.cores())
+        check_quorum(broker, self.library)
+        return sample
+
+    def _fill(self, variables: dict[str, str], count: int) -> None:
+        """Fill the queue with copies of a message in the library's own format."""
+        _run(self.library, "publish", 1, variables | {"BENCH_WARM_UP": "0", "BENCH_SECONDS": "0"})
+        _run("pika", "fill", count, variables)
+
+
+def _publishers(callers: int) -> list[Contestant]:
+    everyone = [Contestant(library, "publish", callers) for library in LIBRARIES]
+    return [*everyone, Contestant("workers", "publish_async", callers)]
+
+
+WORKLOADS = {
+    "publish, 1 caller": _publishers(1),
+    "publish, 32 callers": _publishers(32),
+    "typed JSON handler": [Contestant(library, "consume", 0) for library in LIBRARIES],
+    "async handler that waits 20 ms": [Contestant(library, "consume", 1) for library in LIBRARIES],
+}
+
+
+def _run(library: str, function: str, argument: int, variables: dict[str, str]) -> str:
+    python = sys.executable if library == "workers" else environment.python()
+    words = [str(python), "-m", "clients.run", f"with_{library.lower()}", function, str(argument)]
+    done = subprocess.run(
+        words,
+        cwd=HERE,
+        env={**os.environ, **variables, "PYTHONPATH": str(HERE)},
+        capture_output=True,
+        text=True,
+        timeout=TIME_LIMIT_S,
+    )
+    if done.returncode:
+        raise ChartproofError(f"{' '.join(words)}: exit code {done.returncode}: {done.stderr}")
+    return done.stdout

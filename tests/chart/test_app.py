@@ -1,0 +1,170 @@
+"""`workers values` describes an app, and the chart runs what it describes."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from chartproof.chart import Chart
+from chartproof.errors import ChartproofError
+from chartproof.render import render
+from tests.apps import program
+from workers import App
+from workers.commands.values import chart_values, drift
+from workers.settings import for_queue, load_settings
+
+
+def shop(exchange: str | None = "shop", **options: Any) -> App:
+    """Return an app whose queue `orders` has these options."""
+    app = App()
+    app.consumer("orders", **options)(print)
+    app.consumer("Mail.out", exchange=exchange)(print)
+    app.declare_queue("receipts")
+    return app
+
+
+def variables(chart: Chart, values: dict[str, Any], worker: str = "consumer") -> dict[str, str]:
+    return dict(render(chart, values).get("ConfigMap", worker).body["data"])
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"retries": 0},
+        {"retries": -1},
+        {"retries": 7, "retry_delay": 0.5, "retry_max_delay": 2},
+        {"retry_delay": 600},
+        {"single_active_consumer": True},
+    ],
+)
+def test_decorator_options_survive_the_way_through_the_chart(
+    chart: Chart, options: dict[str, Any]
+) -> None:
+    given = variables(chart, chart_values(shop(**options), "shop:app"))
+    given |= {"MQ_URL": "amqp://u:p@h", "MQ_SECRETS_DIR": ""}
+    settings = load_settings(given, needs_queue=False)
+    orders, mails = (for_queue(settings, queue, {}) for queue in ("orders", "Mail.out"))
+    assert {name: getattr(orders, name) for name in options} == options
+    assert (mails.retries, mails.delayed_retry) == (20, True)
+    assert (mails.dead_letter_routing_key, settings.handler) == ("Mail.out.dead", "shop:app")
+
+
+@pytest.mark.parametrize(
+    ("per_queue", "expected"),
+    [
+        (False, {"consumer": ["orders", "Mail.out"]}),
+        (True, {"on-orders": ["orders"], "on-mail-out": ["Mail.out"]}),
+    ],
+)
+def test_keda_scales_each_deployment_by_its_queues(
+    chart: Chart, per_queue: bool, expected: dict[str, list[str]]
+) -> None:
+    values = chart_values(shop(), "shop:app", per_queue=per_queue)
+    values["consumer"] |= {"autoscaling": {"type": "keda"}, "handlerCode": "app = None"}
+    release = render(chart, values)
+    for worker, queues in expected.items():
+        triggers = release.get("ScaledObject", worker).body["spec"]["triggers"]
+        assert [each["metadata"]["queueName"] for each in triggers] == queues
+        assert set(json.loads(variables(chart, values, worker)["MQ_QUEUES"])) == set(queues)
+        assert "shop.py" in release.get("ConfigMap", f"{worker}-handler-code").body["data"]
+
+
+@pytest.mark.parametrize(
+    ("values", "error"),
+    [
+        (
+            {"consumer": {"queue": "a", "queues": ["b"]}},
+            "consumer.queue and consumer.queues are both",
+        ),
+        ({"consumer": {"queues": ["a", "amq.b"]}}, "consumer.queues is amq.b: names that begin"),
+        ({"consumer": {"queues": ["a", "b"], "retryQueue": "c"}}, "to one queue only"),
+        (
+            {"consumer": {"queues": ["a", "b"]}, "queues": {"b": {"type": "stream"}}},
+            "consumer.queues is b, but queues.b.type is stream",
+        ),
+        (
+            {"consumer": {"queues": ["a", "b"]}, "queues": {"b": {"vhost": "v"}}, "vhosts": ["v"]},
+            "its queue b is in the virtual host v",
+        ),
+        ({"producer": {"kind": "CronJob", "source": "a:b"}}, "producer.schedule is not set"),
+        ({"producer": {"schedule": "@daily"}}, "but producer.kind is Deployment"),
+        ({"producer": {"kind": "CronJob", "schedule": "@daily"}}, "counter, which never ends"),
+        ({"producer": {"kind": "CronJob", "schedule": "daily"}}, "producer.schedule"),
+        (
+            {
+                "fullnameOverride": "x" * 40,
+                "workers": {
+                    "daily-reports": {"role": "producer", "kind": "CronJob", "schedule": "@daily"}
+                },
+            },
+            "has 54 characters, but the limit is 52",
+        ),
+    ],
+)
+def test_invalid_queues_or_schedule_fail_the_render(
+    chart: Chart, values: dict[str, Any], error: str
+) -> None:
+    with pytest.raises(ChartproofError) as caught:
+        render(chart, values)
+    assert error in str(caught.value)
+
+
+def test_worker_with_its_own_queue_does_not_inherit_the_consumers(chart: Chart) -> None:
+    values = {
+        "consumer": {"queues": ["a", "b"]},
+        "workers": {"c": {"role": "consumer", "queue": "c"}},
+    }
+    own = variables(chart, values, "c")
+    assert (own["MQ_QUEUE"], "MQ_QUEUES" in own) == ("c", False)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "line"),
+    [
+        (shop(retries=3), shop(retries=4), "queues.orders.deliveryLimit is 3; the app has 4"),
+        (shop(), shop(retries=4), "queues.orders.deliveryLimit is not set; the app has 4"),
+        (shop(retries=3), shop(), "queues.orders.deliveryLimit is 3; the app has none"),
+        (
+            shop(),
+            shop(exchange=None),
+            "bindings has shop to Mail.out with key '#'; the app doesn't",
+        ),
+        (shop(exchange=None), shop(), "bindings lacks shop to Mail.out with key '#'"),
+    ],
+)
+def test_check_finds_added_changed_and_removed_options(before: App, after: App, line: str) -> None:
+    assert line in drift(after, chart_values(after, "shop:app"), chart_values(before, "shop:app"))
+
+
+@pytest.mark.parametrize("per_queue", [False, True])
+def test_check_finds_a_removed_consumer(per_queue: bool) -> None:
+    app = shop()
+    before = chart_values(app, "shop:app", per_queue=per_queue)
+    del app.consumers["orders"]
+    [line] = drift(app, chart_values(app, "shop:app", per_queue=per_queue), before)
+    assert "orders" in line
+
+
+def test_printed_values_pass_their_check_with_additions_until_the_app_changes(
+    tmp_path: Path,
+) -> None:
+    source = "import workers\nprint('noise')\napp = workers.App()\napp.consumer('a')(print)\n"
+    (tmp_path / "shop.py").write_text(source)
+    values = yaml.safe_load(program.run("values", "shop:app", PYTHONPATH=tmp_path).stdout)
+    values["consumer"]["replicas"] = 3
+    values["queues"]["a"]["maxLength"] = 10
+    file = tmp_path / "values.yaml"
+    file.write_text(yaml.safe_dump(values))
+
+    def check() -> int:
+        return program.run("values", "shop:app", "--check", file, PYTHONPATH=tmp_path).returncode
+
+    assert check() == 0
+    (tmp_path / "shop.py").write_text(source.replace("'a'", "'a', retries=1"))
+    assert check() == 1
+    file.write_text("a: [")
+    assert check() == 2
