@@ -15,6 +15,7 @@ Computes what the templates share, once per render, and stores it in the root co
   rabbitmq                the plugins and settings that RabbitMQ has; loaded on demand
   memory                  {limit, watermark}: bytes as strings; empty if unknown
   workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
+  hasApp                  whether a consumer lists its queues in `queues`
   consumers               the consumers of each queue, by queue name
   missingImage            what to set, if nodes cannot pull the worker image
   queueVhosts             the virtual host of each worker queue, by queue name

@@ -20,7 +20,18 @@ theme:
   palette:
     - { media: "(prefers-color-scheme: light)", scheme: default, primary: black }
     - { media: "(prefers-color-scheme: dark)", scheme: slate, primary: black }
-plugins: [search]
+plugins:
+  - search
+  - mkdocstrings:
+      handlers:
+        python:
+          paths: [../../apps]
+          options:
+            filters: ["!^_"]
+            merge_init_into_class: true
+            members_order: source
+            show_root_heading: true
+            show_source: false
 markdown_extensions:
   - toc:
       permalink: true

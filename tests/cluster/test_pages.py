@@ -23,6 +23,7 @@ from tests.support.servers import registry
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 INSTALL = "I run queue workers"
+SCHEDULE = "Publish on a schedule"
 REFUSED = "Mistakes"
 SIZES = {"broker": 1, "reconciler": 1, "producer": 1, "consumer": 1}
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"
@@ -196,19 +197,22 @@ def chart(key: str) -> str:
     return str(yamlio.load((REPOSITORY / "chart/Chart.yaml").read_text())[key])
 
 
-def test_the_page_of_the_workers_ends_with_a_release_of_ones_own_handler(
+def test_tutorial_ends_with_its_app_and_a_cron_job_at_work(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
-    one = reader(cluster, "workers-page", tmp_path)
-    whole = page("docs/workers.md")
+    (tmp_path / "rabbitmq-workers").symlink_to(REPOSITORY)
+    (tmp_path / "shop").mkdir()
+    one = reader(cluster, "tutorial", tmp_path / "shop")
+    whole = page("docs/tutorial.md")
     files: Mapping[str, str] = {it.name: it.text for it in steps(whole) if isinstance(it, File)}
-    (tmp_path / "orders.py").write_text(files["orders.py"])
-    image = worker_image(cluster).read_text()
-    (tmp_path / "release.yaml").write_text(files["release.yaml"] + image)
-    deploy = section(whole, "5. Deploy it")
-    (script,) = re.findall(r"^```sh\n(.*?)^```$", deploy, re.M | re.S)
-    typed = "".join(f"$ {line}\n" for line in script.splitlines())
-    install, test = one.types(f"```console\n{typed}```\n")
-    assert "install" in install.command.words
-    assert "Succeeded" in test.printed
+    (one.folder / "shop.py").write_text(files["shop.py"])
+    one.types(section(whole, "5. Get the chart's values"))
+    # The guide's CronJob comes along, since a release of its own would cost a minute.
+    (scheduled,) = re.findall(r"```yaml\n(.*?)```", section(page("docs/chart.md"), SCHEDULE), re.S)
+    own = worker_image(cluster).read_text() + re.sub(
+        r"schedule: .*", "schedule: '* * * * *'", scheduled
+    )
+    one.types(section(whole, "6. Deploy it").replace(files["image.yaml"], own))
+    for cents in (450, 1999):
+        wait_for(lambda cents=cents: f"for {cents} cents" in one.runs(f"kubectl logs {CONSUMER}"))
     end(one.target)

@@ -29,22 +29,28 @@ followed:
   docs/publishing.md#Publish to a registry: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
   docs/publishing.md#Find and verify: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
   docs/publishing.md#Install and upgrade: tests/cluster/test_published.py::test_the_pages_install_and_upgrade_work
-  docs/workers.md#1. Install: tests/pages/test_workers_page.py::test_its_first_step_installs_what_the_others_take
-  docs/workers.md#2. Write a handler, and check it: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
-  docs/workers.md#3. Test it: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
-  docs/workers.md#4. Run it: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
-  docs/workers.md#Batches: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
-  docs/workers.md#Duplicates: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
+  docs/tutorial.md#1. Install: tests/pages/test_tutorial.py::test_first_step_installs_what_the_others_take
+  docs/tutorial.md#2. Write the service: tests/pages/test_tutorial.py::test_page_leads_from_a_module_to_values
+  docs/tutorial.md#3. Run it: tests/pages/test_tutorial.py::test_page_leads_from_a_module_to_values
+  docs/tutorial.md#4. Test it: tests/pages/test_tutorial.py::test_page_leads_from_a_module_to_values
+  docs/tutorial.md#5. Get the chart's values: tests/pages/test_tutorial.py::test_page_leads_from_a_module_to_values
+  docs/tutorial.md#6. Deploy it: tests/cluster/test_pages.py::test_tutorial_ends_with_its_app_and_a_cron_job_at_work
+  docs/workers.md#A function as a worker: tests/pages/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
+  docs/workers.md#Test a function or a source: tests/pages/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
+  docs/workers.md#Run on your own broker: tests/pages/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
+  docs/workers.md#Batches: tests/pages/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
+  docs/workers.md#Duplicates: tests/pages/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
 
 # Commands that no test runs, and why.
 excused:
   kubectl exec POD -- workers dump orders - > orders.dump: needs a pod whose user has the management tag; test_dump.py runs it through a pipe
   kubectl exec -i POD -- workers load - orders < orders.dump: needs that dump; test_dump.py runs it through a pipe
   docker run --detach --rm --publish 127.0.0.1:5672:5672 rabbitmq:4.3: needs Docker and Docker Hub
-  docker build --push --tag registry.example.com/rabbitmq-workers:v1 apps: needs Docker and Docker Hub
+  docker build --push --tag registry.example.com/rabbitmq-workers:v1 ../rabbitmq-workers/apps: needs Docker and Docker Hub
 
 # Single commands. The test fills in placeholders such as NAME.
 run:
+  workers run shop:app: tests/apps/app/test_service.py::test_each_queue_has_its_own_handler_options_and_metrics
   chartproof lint --explain ID: tests/tools/cli/test_cli.py::test_lint_explains_a_rule_without_a_chart
   chartproof graph chart --case default --output svg > docs/images/graph.svg: tests/tools/docs/graph/test_command.py::test_the_pictures_of_the_documentation_show_what_the_command_draws
   chartproof graph tests/tools/charts/broken-wiring --output svg > docs/images/graph-broken.svg: tests/tools/docs/graph/test_command.py::test_the_pictures_of_the_documentation_show_what_the_command_draws

@@ -68,7 +68,11 @@ def test_what_pip_installs_with_it_is_all_that_it_imports(name: str, folder: str
     owners = metadata.packages_distributions()
     required = {normal(Requirement(it).name) for it in metadata.requires(name) or ()}
     # pydantic asks for the one version of its core that it is written for.
-    others = modules - sys.stdlib_module_names - {"chartproof", "workers", "pydantic_core"}
+    others = (
+        modules
+        - sys.stdlib_module_names
+        - {"chartproof", "workers", "pydantic_core", "rabbitmq_workers"}
+    )
     assert others
     assert [it for it in others if not required & set(map(normal, owners.get(it, ())))] == []
 

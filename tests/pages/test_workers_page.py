@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import re
 import sqlite3
-import sys
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -13,23 +12,17 @@ from typing import TYPE_CHECKING, Any
 
 import httpx
 import pytest
-import yaml
 
-from chartproof.chart import Chart
-from chartproof.render import render
-from tests.pages.commands import commands
 from tests.pages.guide import File, follow, steps
-from tests.support.tools import HELM4
-from workers.metrics import ConsumerMetrics, Metrics, ProducerMetrics
+from workers.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
 from workers.shutdown import Exit
-from workers.testing import consume, produce
+from workers.testing import produce
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker
 
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/workers.md").read_text("utf-8")
-INSTALL = "1. Install"
 QUEUES = ("orders", "orders.dead")
 GAUGES = {"workers_unconfirmed", "workers_in_flight", "workers_concurrency", "workers_throttled"}
 """Those that a producer and a consumer add themselves."""
@@ -42,31 +35,16 @@ def queues(broker: Broker) -> Iterator[Broker]:
         broker.delete(queue)
 
 
-@pytest.mark.slow
-def test_its_first_step_installs_what_the_others_take(own: Path, tmp_path: Path) -> None:
-    (tmp_path / "apps").symlink_to(ROOT / "apps")
-    lines = [it.text for it in commands([ROOT / "docs/workers.md"]) if it.section == INSTALL]
-    assert lines[0] == f"python3 -m venv {own.name}"
-    assert [line.split()[0] for line in lines[1:3]] == ["venv/bin/pip", "export"]
-    (tmp_path / "hello.py").write_text(written()["hello.py"])
-    # One shell, as what one line exports the next ones have.
-    page = "```console\n$ set -e; " + "; ".join([*lines[1:], "which workers"]) + "\n```\n"
-    (outcome,) = follow(page, tmp_path, "", own=Path(sys.prefix))
-    assert outcome.code == 0, outcome.printed
-    assert outcome.printed.splitlines()[-1] == str(own / "bin/workers")
-
-
-@pytest.mark.needs("broker", "helm4")
-def test_the_page_leads_from_a_handler_to_a_release(
+@pytest.mark.needs("broker")
+def test_the_page_leads_from_a_function_to_its_dead_letters(
     queues: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for name, text in exports():
         monkeypatch.setenv(name, text.replace("localhost:5672", f"127.0.0.1:{queues.amqp_port}"))
     monkeypatch.syspath_prepend(tmp_path)
     monkeypatch.setenv("MYPYPATH", str(ROOT / "apps"))
-    (tmp_path / "chart").symlink_to(ROOT / "chart")
     (tmp_path / "mypy.ini").write_text("[mypy]\nfollow_imports = silent\n")
-    for outcome in follow(PAGE, tmp_path, str(HELM4.path().parent)):
+    for outcome in follow(PAGE, tmp_path, ""):
         assert not outcome.missing, f"$ {outcome.command.words}\n{outcome.printed}"
 
 
@@ -92,24 +70,6 @@ def test_its_outbox_marks_what_is_confirmed(
         assert shop.execute("select count(*) from outbox where sent").fetchone() == (500,)
         assert produce(feed).confirmed[0].id == "order-501"
         assert shop.execute("select count(*) from outbox where sent").fetchone() == (700,)
-
-
-def test_its_handler_writes_into_a_database_from_many_threads(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.chdir(tmp_path)
-    with closing(sqlite3.connect("orders.db", isolation_level=None)) as database:
-        database.execute("create table orders (id text primary key, body blob)")
-        handle = run(written()["ledger.py"])["handle"]
-        assert consume(handle, [f"{n}" for n in range(50)], concurrency=4).acked
-        assert database.execute("select count(*) from orders").fetchone() == (50,)
-
-
-def test_its_values_select_the_image_that_it_builds(chart: Chart) -> None:
-    (built,) = re.findall(r"^docker build .*--tag (\S+) apps$", PAGE, re.M)
-    (values,) = re.findall(r"^```yaml\n(worker:.*?)^```", PAGE, re.M | re.S)
-    consumer = render(chart, yaml.safe_load(values)).get("Deployment", "consumer")
-    assert consumer.body["spec"]["template"]["spec"]["containers"][0]["image"] == built
 
 
 def written() -> dict[str, str]:
@@ -144,10 +104,9 @@ def exports() -> list[tuple[str, str]]:
 
 def test_every_metric_is_on_the_page_and_no_other() -> None:
     told = {name for line in rows("metric") for name in re.findall(r"`(workers_\w+)`", line)}
-    registries = [kind().registry for kind in (Metrics, ProducerMetrics, ConsumerMetrics)]
+    registry = ProcessMetrics({"out": ProducerMetrics(), "in": ConsumerMetrics()}).registry
     names = {
         f"{family.name}_total" if family.type == "counter" else family.name
-        for registry in registries
         for family in registry.collect()
         if family.name.startswith("workers_")
     }

@@ -84,7 +84,6 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
     else:
         consumer |= {"queues": list(app.consumers), "user": user}
     sections = {
-        "queue": {"name": app.queues[0]},  # Otherwise the chart would add its default queue.
         "queues": {queue: _queue_values(app.consumers.get(queue)) for queue in app.queues},
         "exchanges": {
             exchange: {"type": kind}
@@ -109,7 +108,7 @@ def drift(app: App, expected: Values, found: Values) -> Iterator[str]:
     for queue in app.consumers:
         for key in FROM_OPTIONS:
             wanted.setdefault(("queues", queue, *key), MISSING)
-    for optional in (("bindings",), ("queue", "name"), ("producer", "enabled")):
+    for optional in (("bindings",), ("producer", "enabled")):
         wanted.pop(optional, None)
     for key, value in wanted.items():
         own = _get(found, key)

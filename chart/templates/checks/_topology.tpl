@@ -30,7 +30,8 @@ broker: the reconciler reports what it refuses.
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.queues" -}}
-{{- $taken := dict .Values.queue.name "queue.name" -}}
+{{- $taken := dict -}}
+{{- if not .facts.hasApp }}{{ $_ := set $taken .Values.queue.name "queue.name" }}{{ end -}}
 {{- range $name, $queue := .facts.queues -}}
 {{- if hasKey $.Values.policies $name }}
 - policies.{{ $name }} conflicts with the chart's policy for the queue {{ $name }}: choose another name

@@ -69,7 +69,11 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- if not (hasKey $queues .Values.queue.name) }}{{ $_ := set $queues .Values.queue.name "/" }}{{ end -}}
+{{- /* An app names all its queues, so it gets no default one. */ -}}
+{{- $hasApp := false -}}
+{{- range $running }}{{ if .values.queues }}{{ $hasApp = true }}{{ end }}{{ end -}}
+{{- if not (or $hasApp (hasKey $queues .Values.queue.name)) }}{{ $_ := set $queues .Values.queue.name "/" }}{{ end -}}
+{{- $_ := set .facts "hasApp" $hasApp -}}
 {{- $_ := set .facts "workers" $running -}}
 {{- $_ := set .facts "queueVhosts" $queues -}}
 {{- $_ := set .facts "scaler" $scaled -}}
