@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import difflib
+import inspect
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, get_args
@@ -57,6 +58,8 @@ class App:
     `lifespan` returns a context manager, plain or async. It opens before the first message and
     closes after the last. An async one runs on the event loop of the async handlers. With
     `pool="processes"`, each process has its own. If it fails, the worker exits with code 1.
+    Handlers run in other threads or tasks, so share pools with them, not thread-bound connections
+    or context variables.
 
     `message_context` returns a context manager that wraps each handler call, such as a
     transaction. If it fails, so does the message. It can't suppress a handler's exception.
@@ -190,6 +193,14 @@ class App:
         return bindings
 
 
+class FunctionApp(App):
+    """A plain function as the handler of each of these queues."""
+
+    def __init__(self, handler: Callable[..., Any], queues: Sequence[str]) -> None:
+        super().__init__()
+        self.consumers = {queue: ConsumerSpec(queue, handler) for queue in queues}
+
+
 def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
     """Import `module:app`. A `module:function` becomes an app that consumes `queues` with it.
 
@@ -207,9 +218,7 @@ def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
     if not queues:
         why = "it is a function, so it needs a queue; name one, or set MQ_QUEUE"
         raise loader.fault(variable, name, why)
-    app = App()
-    app.consumers = {queue: ConsumerSpec(queue, found) for queue in queues}
-    return app
+    return FunctionApp(found, queues)
 
 
 def check_app(app: App, variable: str = "", name: str = "the app") -> None:
@@ -221,7 +230,10 @@ def check_app(app: App, variable: str = "", name: str = "the app") -> None:
         why = "it has no consumer; add one with @app.consumer, and import the module that does"
         raise loader.fault(variable, name, why)
     for spec in app.consumers.values():
-        if fault := handlers.fault(spec.handler, spec.context) or _batch_fault(spec):
+        fault = handlers.fault(spec.handler, spec.context) or _batch_fault(spec)
+        if not isinstance(app, FunctionApp):
+            fault = fault or _unannotated(spec.handler)
+        if fault:
             raise loader.fault(variable, name, f"{spec.name}: {fault}")
 
 
@@ -239,6 +251,18 @@ def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
 def with_options(spec: ConsumerSpec, **options: Any) -> ConsumerSpec:
     """Return a copy in which these settings replace the consumer's own."""
     return replace(spec, options={**spec.options, **options})
+
+
+def _unannotated(handler: Callable[..., Any]) -> str | None:
+    """Other frameworks pass the decoded body to such a parameter, and we would pass a Message."""
+    if not inspect.isfunction(handler):
+        return None
+    for first in (loader.parameters(handler) or [])[:1]:
+        is_plain = first.name.lstrip("_") in ("", "message") or first.kind is first.VAR_POSITIONAL
+        if first.annotation is first.empty and not is_plain:
+            place = loader.where(handler)
+            return f"its parameter {first.name!r} has no annotation; {handlers.TYPES}{place}"
+    return None
 
 
 def _batch_fault(spec: ConsumerSpec) -> str | None:

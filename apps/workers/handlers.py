@@ -70,8 +70,8 @@ def fault(handler: Callable[..., Any], context: MessageContext | None = None) ->
         return f"{error}{loader.where(handler)}"
     if context is not None and contexts.is_async_only(context) and not is_async(handler):
         return (
-            f"it is not async, but the message context {loader.name(context)} is; make it async,"
-            f" or give it a message_context of its own{loader.where(handler)}"
+            f"it is not async, but the message context {loader.name(context)} is; make it and"
+            f" its decorators async, or give it a message_context of its own{loader.where(handler)}"
         )
     return None
 

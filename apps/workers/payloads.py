@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import is_dataclass
 from types import UnionType
 from typing import Annotated, Any, TypeAlias, Union, get_args, get_origin, get_type_hints
 
-from pydantic import BaseModel, TypeAdapter, ValidationError
+from pydantic import BaseModel, Discriminator, TypeAdapter, ValidationError
 
 from workers.errors import InvalidPayloadError
 from workers.message import Message
@@ -16,6 +17,7 @@ from workers.message import Message
 Decoder: TypeAlias = Callable[[Message], object]
 """Returns a message's payload. Raises InvalidPayloadError if the body doesn't fit."""
 
+CLASS_NAME = re.compile(r"[A-Z]\w*[a-z]\w*")
 MOST_FIELDS = 5
 """Invalid fields to name in an error."""
 
@@ -31,8 +33,8 @@ def create_decoder(annotation: Any) -> Decoder | None:
         return lambda message: message.body
     if annotation is str:
         return _text
-    if _is_union(annotation):
-        return _UnionDecoder(annotation)
+    if members := _members(annotation):
+        return _UnionDecoder(annotation, members)
     return _Decoder(annotation)
 
 
@@ -79,8 +81,12 @@ class _Decoder:
 class _UnionDecoder:
     """Takes the member that the message's `type` names, and otherwise the one that fits best."""
 
-    def __init__(self, annotation: Any) -> None:
-        records = [each for each in get_args(annotation) if _is_record(each)]
+    def __init__(self, annotation: Any, members: tuple[Any, ...]) -> None:
+        if str in members or bytes in members:
+            raise TypeError("only the annotation says whether a body is JSON")
+        self._name = type_name(annotation)
+        records = [each for each in members if _is_record(each)]
+        self._is_closed = len(records) > 1 and len(records) == len(set(members) - {type(None)})
         names = [each.__name__ for each in records]
         self._any = _Decoder(annotation)
         self._by_name = {
@@ -89,8 +95,12 @@ class _UnionDecoder:
         self._twins = {each: _twins(each, records) for each in records}
 
     def __call__(self, message: Message) -> object:
-        if decoder := self._by_name.get(message.type or ""):
+        kind = message.type or ""
+        if decoder := self._by_name.get(kind):
             return decoder(message)
+        # Refunded(id, amount) would fit Placed(id).
+        if self._is_closed and self._by_name and CLASS_NAME.fullmatch(kind):
+            raise InvalidPayloadError(f"the message's type is {kind}; expected {self._name}")
         payload = self._any(message)
         if twins := self._twins.get(type(payload)):
             names = " and ".join(each.__name__ for each in (type(payload), *twins))
@@ -122,6 +132,16 @@ def _fields(error: ValidationError) -> str:
 
 def _is_union(annotation: Any) -> bool:
     return get_origin(annotation) in (Union, UnionType)
+
+
+def _members(annotation: Any) -> tuple[Any, ...]:
+    """Return the members of a union, unless it has a discriminator to choose by."""
+    if get_origin(annotation) is not Annotated:
+        return get_args(annotation) if _is_union(annotation) else ()
+    inner, *metadata = get_args(annotation)
+    if any(isinstance(it, Discriminator) or getattr(it, "discriminator", None) for it in metadata):
+        return ()
+    return _members(inner)
 
 
 def _is_record(annotation: Any) -> bool:

@@ -9,10 +9,10 @@ import weakref
 from collections.abc import Iterable
 from concurrent.futures import Future
 from contextvars import ContextVar
-from functools import partial
+from functools import cache, partial
+from random import Random
 from time import monotonic
 from typing import Self, Unpack
-from uuid import uuid4
 
 from workers.amqp.background import BackgroundPublisher
 from workers.amqp.publisher import Publication, Sender
@@ -108,7 +108,8 @@ class Publisher:
         """Like `publish`, without blocking the asyncio event loop."""
         [confirm] = self._send([Publishing(body, **properties)], routing_key, exchange, mandatory)
         try:
-            await asyncio.wait_for(asyncio.wrap_future(confirm), timeout)
+            async with asyncio.timeout(timeout):
+                await asyncio.wrap_future(confirm)
         except TimeoutError:
             raise self._unconfirmed(timeout) from None
 
@@ -142,13 +143,24 @@ class Publisher:
         check_text("exchange name", exchange, least=0)
         app_id = publisher_app_id()
         publications = [
-            Publication(outgoing(each, uuid4().hex, app_id), routing_key, exchange, mandatory)
+            Publication(outgoing(each, _new_id(), app_id), routing_key, exchange, mandatory)
             for each in messages
         ]
         return self._sender.send(publications)
 
     def _unconfirmed(self, timeout: float) -> UnconfirmedError:
         return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.trouble}")
+
+
+def _new_id() -> str:
+    """Return 128 random bits. uuid4() would release the GIL, which is slow among many callers."""
+    return f"{_generator(os.getpid()).getrandbits(128):032x}"
+
+
+@cache
+def _generator(_process_id: int) -> Random:
+    """Return a generator that the system has seeded, and that no fork shares."""
+    return Random()  # noqa: S311 (an id is no secret)
 
 
 _publisher = Publisher()

@@ -13,7 +13,7 @@ from workers import dedup, handlers, health, logs
 from workers.amqp.background import BackgroundPublisher
 from workers.amqp.properties import keeping_bytes
 from workers.amqp.session import TICK
-from workers.app import App, ConsumerSpec
+from workers.app import App, ConsumerSpec, FunctionApp
 from workers.consume.consumer import Consumer
 from workers.consume.runners import create_runner
 from workers.consume.runners.base import Runner
@@ -96,8 +96,14 @@ class Service:
         while running:
             ended, running = wait(running, TICK, FIRST_COMPLETED)
             has_failed = any(end.exception() or end.result() for end in ended)
-            if has_failed or (self._lifespan and self._lifespan.has_ended):
+            if has_failed or self._has_lost_lifespan:
                 self._drain.request()
+
+    @property
+    def _has_lost_lifespan(self) -> bool:
+        if self._lifespan and self._lifespan.has_crashed:
+            return True
+        return any(runner.has_lost_lifespan for runner in self._runners.values())
 
     def _close(self) -> Exit:
         """Stop the handlers, then the lifespans, in what is left of the shutdown timeout."""
@@ -174,6 +180,6 @@ def _dedup_stores(
     if not settings.dedup:
         return {}
     store = dedup.load(settings.dedup)
-    if len(app.consumers) == 1:
+    if isinstance(app, FunctionApp) and len(specs) == 1:
         return {specs[0].queue: store}
     return {spec.queue: dedup.ForQueue(store, spec.queue) for spec in specs}

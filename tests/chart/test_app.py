@@ -168,3 +168,26 @@ def test_printed_values_pass_their_check_with_additions_until_the_app_changes(
     assert check() == 1
     file.write_text("a: [")
     assert check() == 2
+
+
+@pytest.mark.parametrize("per_queue", [False, True])
+def test_chart_takes_awkward_queue_names_and_adds_no_default_queue(
+    chart: Chart, per_queue: bool
+) -> None:
+    app = App()
+    for queue in ("orders", "orders.dead", "broker", "notifications.customer.email.high-priority"):
+        app.consumer(queue)(print)
+    values = chart_values(app, "worker:app", per_queue=per_queue) | {"tests": {"enabled": False}}
+    assert "test.dead" not in str([each.body for each in render(chart, values).manifests])
+    app.consumer("test", retries=1)(print)
+    render(chart, chart_values(app, "worker:app", per_queue=per_queue))
+
+
+def test_check_finds_switches_that_stop_the_app_or_drop_its_messages() -> None:
+    found = chart_values(shop(), "shop:app")
+    found["consumer"]["enabled"] = False
+    found["queues"]["orders"]["deadLetter"] = {"enabled": False}
+    del found["producer"]
+    lines = drift(shop(), chart_values(shop(), "shop:app"), found)
+    paths = ["consumer.enabled", "queues.orders.deadLetter.enabled", "producer.enabled"]
+    assert [line.split()[0] for line in lines] == paths

@@ -101,8 +101,6 @@ run:
   workers load orders.dump orders: tests/apps/commands/test_dump.py::test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order
   PYTHONPATH=. MQ_HANDLER=orders:handle workers consume: tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   "workers check orders:handle --body '{}'": tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
-  helm template demo chart --values release.yaml --set-file consumer.handlerCode=orders.py: tests/pages/test_workers_page.py::test_the_page_leads_from_a_handler_to_a_release
-  helm install demo chart --values release.yaml --set-file consumer.handlerCode=orders.py --wait: tests/cluster/test_pages.py::test_the_page_of_the_workers_ends_with_a_release_of_ones_own_handler
   helm test demo: tests/cluster/test_pages.py::test_the_page_of_the_workers_ends_with_a_release_of_ones_own_handler
   helm install demo chart -f chart/profiles/ha.yaml -f my-values.yaml: tests/cluster/production/conftest.py::target
   helm test --logs: tests/cluster/production/test_profile.py::test_helm_3_tests_it_behind_policies_and_kubectl_has_the_lines

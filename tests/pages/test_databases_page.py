@@ -23,6 +23,10 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages")]
 
 PAGE = (REPOSITORY / "docs/databases.md").read_text("utf-8")
 APPS = {step.name: step.text for step in steps(PAGE) if isinstance(step, File)}
+CUT_CONNECTIONS = """
+select pg_terminate_backend(pid) from pg_stat_activity
+where pid <> pg_backend_pid() and backend_type = 'client backend'
+"""
 DJANGO_PROJECT = {
     "store/__init__.py": "",
     "store/models.py": """\
@@ -92,10 +96,7 @@ def test_app_books_every_order_once_across_cut_connections_and_a_restart(
         worker.wait_for("connected")
         publish(0)
         wait_for_rows(10)
-        others = "pid <> pg_backend_pid() and backend_type = 'client backend'"
-        assert postgres.execute(
-            f"select pg_terminate_backend(pid) from pg_stat_activity where {others}"
-        )  # noqa: S608
+        assert postgres.execute(CUT_CONNECTIONS)
         publish(10)
         wait_for_rows(20)
         postgres.stop()

@@ -46,6 +46,7 @@ class BackgroundPublisher(Role):
         self._lock = threading.Lock()
         self._session: Session | None = None
         self._thread: threading.Thread | None = None
+        self._is_woken = False
 
     @property
     def blocked(self) -> bool:
@@ -70,7 +71,8 @@ class BackgroundPublisher(Role):
             if self._thread is None:
                 self._thread = threading.Thread(target=self._run, name="publisher", daemon=True)
                 self._thread.start()
-            elif self._session is not None:
+            elif self._session is not None and not self._is_woken:
+                self._is_woken = True  # Each wake-up is a system call, and one serves all callers.
                 self._session.call_threadsafe(self.tick)
         return futures
 
@@ -95,6 +97,7 @@ class BackgroundPublisher(Role):
 
     def tick(self) -> None:
         """Publish queued messages."""
+        self._is_woken = False
         session = self._session
         if session is None or not session.open:
             return

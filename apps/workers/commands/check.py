@@ -11,8 +11,9 @@ from pathlib import Path
 from typing import Any
 
 from workers import dedup, handlers, loader, logs
-from workers.app import App, ConsumerSpec, check_app, load_app, select_consumers
+from workers.app import App, ConsumerSpec, FunctionApp, check_app, load_app, select_consumers
 from workers.commands.check_static import check_static
+from workers.commands.destinations import undeclared
 from workers.commands.terminal import header, positive
 from workers.contexts import ManagerFactory
 from workers.errors import ConfigError, LifespanError
@@ -66,9 +67,9 @@ def _try_consumer(
     }
     if takes_batches(spec.handler):
         options["batch"] = len(messages)
-    alone = App(
-        lifespan=None if app.lifespan is None else partial(ManagerFactory(app.lifespan), app)
-    )
+    alone = FunctionApp(spec.handler, [])
+    if app.lifespan is not None:
+        alone.lifespan = partial(ManagerFactory(app.lifespan), app)
     alone.consumers[spec.queue] = ConsumerSpec(spec.queue, spec.handler, options, spec.context)
     try:
         with MemoryBroker(alone, timeout=2 * seconds + 1) as broker:
@@ -190,6 +191,8 @@ def _check_app(app: App, arguments: argparse.Namespace, messages: list[Message])
         print(
             logs.printable(f"{spec.queue}: {spec.name} takes {takes}{loader.where(spec.handler)}")
         )
+    for warning in undeclared(app):
+        print(logs.printable(f"warning: {warning}"), file=sys.stderr)
     if messages and not _try_consumer(app, specs[0], messages, arguments.timeout):
         return Exit.FAILED
     return Exit.DRAINED

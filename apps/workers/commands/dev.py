@@ -92,7 +92,7 @@ def _reload_on_save(command: list[str], environment: dict[str, str]) -> None:
                 worker = None
                 print("Waiting for the next save.", flush=True)
     finally:
-        _ignore_signals()
+        terminal.ignore_signals()  # A second Ctrl-C still reaches the worker, and ends it at once.
         _stop(worker)
 
 
@@ -116,13 +116,6 @@ def _stop(worker: subprocess.Popen[bytes] | None) -> None:
         with suppress(ProcessLookupError):
             worker.terminate()
         worker.wait()
-
-
-def _ignore_signals() -> None:
-    """Let the clean-up finish. A second Ctrl-C still reaches the worker, and ends it at once."""
-    for name in ("SIGINT", "SIGTERM", "SIGHUP"):
-        if hasattr(signal, name):
-            signal.signal(getattr(signal, name), signal.SIG_IGN)
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:

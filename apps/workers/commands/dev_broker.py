@@ -21,6 +21,7 @@ from urllib.parse import urlsplit
 from urllib.request import url2pathname
 
 from workers.amqp.link import LinkError, open_link
+from workers.commands.terminal import ignore_signals
 from workers.errors import ConfigError, WorkersError
 from workers.settings import NO_QUEUE, checked
 
@@ -44,7 +45,7 @@ class Launch(NamedTuple):
 
     name: str
     command: list[str]
-    """Runs until it is removed, or until its standard input closes."""
+    """Runs until `remove`, or without one until its standard input closes."""
     remove: list[str] | None = None
 
 
@@ -71,6 +72,7 @@ def dev_broker() -> Iterator[DevBroker]:
             _wait_for(broker.url, process, log)
             yield broker
         finally:
+            ignore_signals()
             _stop(launch, process)
 
 

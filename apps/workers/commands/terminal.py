@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import logging
 import os
+import signal
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
@@ -62,6 +63,13 @@ def confirm(question: str, link: Link, is_stopped: Callable[[], bool]) -> bool:
     Thread(target=read, daemon=True).start()
     link.wait(lambda: answers or is_stopped(), inf)
     return bool(answers) and answers[0].strip().lower() in (b"y", b"yes")
+
+
+def ignore_signals() -> None:
+    """Let a clean-up finish, whatever is typed or sent."""
+    for each in ("SIGINT", "SIGTERM", "SIGHUP"):
+        if hasattr(signal, each):
+            signal.signal(getattr(signal, each), signal.SIG_IGN)
 
 
 def log_to_stderr(settings: Settings) -> None:

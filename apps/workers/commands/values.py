@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import redirect_stdout
 from pathlib import Path
 from typing import Any
+from zlib import crc32
 
 from workers import loader, logs
 from workers.app import BUILT_IN_EXCHANGES, App, ConsumerSpec, check_app
@@ -32,6 +33,8 @@ FROM_OPTIONS: tuple[Key, ...] = (
 """The values of a consumed queue that only the app may set."""
 MAX_DELAY: float = Settings.model_fields["retry_max_delay"].default
 MIN_DELAY: float = Settings.model_fields["retry_delay"].default
+LONGEST_WORKER = 20
+"""Characters; with the release's name in front, Kubernetes allows 63."""
 MISSING = object()
 
 
@@ -83,8 +86,10 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
             workers[worker] = {"role": "consumer", "queues": [queue], "user": user}
     else:
         consumer |= {"queues": list(app.consumers), "user": user}
+    dead_letter_queues = [f"{queue}.dead" for queue in app.queues]  # The chart declares these.
+    own_queues = [queue for queue in app.queues if queue not in dead_letter_queues]
     sections = {
-        "queues": {queue: _queue_values(app.consumers.get(queue)) for queue in app.queues},
+        "queues": {queue: _queue_values(app.consumers.get(queue)) for queue in own_queues},
         "exchanges": {
             exchange: {"type": kind}
             for exchange, kind in app.exchanges.items()
@@ -116,6 +121,7 @@ def drift(app: App, expected: Values, found: Values) -> Iterator[str]:
             yield f"{'.'.join(key)} is {_show(own)}; the app has {_show(value, 'none')}"
     yield from _binding_drift(app, expected.get("bindings", []), found.get("bindings"))
     yield from _leftover_workers(expected, found)
+    yield from _switches(app, expected, found)
 
 
 def _queue_values(spec: ConsumerSpec | None) -> Values:
@@ -153,6 +159,8 @@ def _worker_names(app: App) -> dict[str, str]:
     names: dict[str, str] = {}
     for queue in app.consumers:
         name = _slug(f"on-{queue}")
+        if len(name) > LONGEST_WORKER:
+            name = _slug(f"{name[: LONGEST_WORKER - 5]}-{crc32(queue.encode()) % 0x10000:04x}")
         if name in names.values():
             raise ConfigError(
                 f"--per-queue: two queues would get the worker {name}; rename {queue!r}"
@@ -189,6 +197,24 @@ def _leftover_workers(expected: Values, found: Values) -> Iterator[str]:
         is_ours = isinstance(worker, dict) and worker.get("handler", handler) == handler
         if is_ours and worker.get("queues") and name not in expected.get("workers", {}):
             yield f"workers.{name} runs {handler} on {_show(worker['queues'])}; the app has none"
+
+
+def _switches(app: App, expected: Values, found: Values) -> Iterator[str]:
+    """Find what would stop the app, drop its dead letters, or start the chart's own producer."""
+    workers: list[Key] = [("workers", name) for name in expected.get("workers", {})]
+    running = workers or [("consumer",)]
+    dead_letters = [
+        ("queue", "deadLetter"),
+        *(("queues", it, "deadLetter") for it in app.consumers),
+    ]
+    for key in (*running, *dead_letters):
+        if _get(found, (*key, "enabled")) is False:
+            yield f"{'.'.join(key)}.enabled is false; the app needs it"
+    if (
+        _get(found, ("producer", "enabled")) is not False
+        and _get(found, ("producer", "source")) is MISSING
+    ):
+        yield "producer.enabled is not false, and it has no source: it would publish Hello World"
 
 
 def _leaves(tree: Values, above: Key = ()) -> Iterator[tuple[Key, object]]:

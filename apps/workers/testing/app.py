@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from typing import Any, Self, TypeVar, Unpack, overload
 
 from workers import payloads
 from workers.app import App, Binding, check_app, with_options
 from workers.consume.runners.event_loop import EventLoop
 from workers.consume.runners.lifespan import RunningLifespan
-from workers.errors import UnroutableError
+from workers.errors import LifespanError, UnroutableError
 from workers.message import Body, Message, Payload, Properties
 from workers.publishing import Publisher
 from workers.testing.capture import Capture
@@ -54,7 +54,9 @@ class MemoryBroker:
             stack.callback(loop.close)
             lifespan = self._capture.run(RunningLifespan, self._app, loop)
             if not lifespan.wait_until_started(self._timeout):
-                raise TimeoutError(f"the lifespan did not start in {self._timeout:g} s")
+                with suppress(TimeoutError):
+                    lifespan.stop(0)  # It closes as soon as it opens.
+                raise LifespanError(f"the lifespan did not start in {self._timeout:g} s")
             stack.callback(lifespan.stop, self._timeout)
             for queue, spec in self._app.consumers.items():
                 own = with_options(spec, retries=spec.options.get("retries", RETRIES))

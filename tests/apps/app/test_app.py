@@ -13,6 +13,7 @@ import pytest
 
 from tests.apps import program
 from workers import App, ConfigError, Message, PartialBatchFailure, Reject
+from workers.handlers import TYPES
 from workers.testing import MemoryBroker
 
 
@@ -48,12 +49,18 @@ def test_invalid_option_is_named_as_written(options: dict[str, Any], error: str)
     ("source", "error"),
     [
         (
-            "@app.consumer('a')\ndef one(body: str): ...\n@app.consumer('a')\ndef two(body: str): ...",
-            "queue 'a' already has the consumer one (shop.py:3); give two its own queue (shop.py:5)",
+            "@app.consumer('a')\ndef one(x: str): ...\n@app.consumer('a')\ndef two(x: str): ...",
+            "queue 'a' already has the consumer one (shop.py:3); give two its own queue"
+            " (shop.py:5)",
         ),
         (
             "@app.consumer('a', batch=5)\ndef one(body: str): ...",
-            "one: batch is set, but it takes one message; annotate its parameter list[...] (shop.py:3)",
+            "one: batch is set, but it takes one message; annotate its parameter list[...]"
+            " (shop.py:3)",
+        ),
+        (
+            "@app.consumer('a')\ndef one(order): ...",
+            f"one: its parameter 'order' has no annotation; {TYPES} (shop.py:3)",
         ),
         ("", "it has no consumer; add one with @app.consumer, and import the module that does"),
     ],

@@ -142,10 +142,12 @@ def test_signal_during_start_closes_the_lifespan_without_consuming(shop: AppHarn
     assert events(worker, "opened", "started", "closed") == ["opened", "closed"]
 
 
-def test_crashed_task_group_stops_the_worker(shop: AppHarness) -> None:
+@POOLS
+def test_crashed_task_group_stops_the_worker(shop: AppHarness, pool: str) -> None:
     source = """
         async def refresh():
             await crash.wait()
+            await asyncio.sleep(0.05)
             raise OSError("token expired")
 
         async def lifespan():
@@ -162,7 +164,7 @@ def test_crashed_task_group_stops_the_worker(shop: AppHarness) -> None:
             crash.set()
     """
     shop.first.publish(b"one")
-    worker = shop.run(source)
+    worker = shop.run(source, pool=pool)
     assert worker.exit_code() == Exit.FAILED
     detail = worker.wait_for("lifespan_failed")["detail"]
     assert detail.startswith("the lifespan failed to keep running: OSError: token expired")
@@ -179,3 +181,15 @@ def test_replacement_of_a_crashed_process_opens_its_own_lifespan(shop: AppHarnes
         "finished",
         "closed",
     ]
+
+
+def test_replacement_that_cannot_open_its_lifespan_stops_the_worker(shop: AppHarness) -> None:
+    marker = str(shop.folder / "down")
+    shop.first.publish(b"crash")
+    source = app(
+        opening=f"assert not os.path.exists({marker!r}), 'postgresql://shop:s3cret@db'",
+        handling=f"open({marker!r}, 'w').close(); os._exit(9)",
+    )
+    worker = shop.run(source, pool="processes")
+    assert worker.exit_code() == Exit.FAILED
+    assert "postgresql://shop:***@db" in worker.find("failed")[1]["detail"]

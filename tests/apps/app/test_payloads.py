@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 import pytest
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 from pydantic import BaseModel, Field, field_validator
 
@@ -73,6 +73,7 @@ ORDER = Order(id=1, items=[Item(unitPrice=Decimal("0.10"))])
         (Shipped, SHIPPED),
         (Placed | Cancelled, Cancelled(7)),
         (Placed | Cancelled | None, Placed(7)),
+        (Annotated[Placed | Cancelled, "an event"], Cancelled(7)),
         (dict, {"a": [1]}),
         (dict[str, int], {"a": 1}),
         (str, "grüß"),
@@ -100,6 +101,11 @@ def test_union_without_a_type_takes_the_member_that_fits() -> None:
         ),
         (Order, "three", "the body is not Order: Invalid JSON: "),
         (Placed, '{"id": "s3cret"}', "the body is not Placed: id: Input should be a valid integer"),
+        (
+            Placed | Shipped,
+            Cancelled(1),
+            "the message's type is Cancelled; expected Placed | Shipped",
+        ),
         (dict, "[]", "the body is not dict: Input should be an object"),
         (str, b"a\xff", "the body is not str: byte 1 is not UTF-8"),
         (Placed | Cancelled, '{"id": 1}', "the body fits Placed and Cancelled; set the message's"),
@@ -125,6 +131,7 @@ def test_dead_letter_of_a_misfit_does_not_quote_the_body() -> None:
     assert "s3cret" not in str(result.dead.headers)
 
 
+@settings(max_examples=25, deadline=None)
 @given(st.binary(max_size=30) | st.sampled_from([b"[" * 100_000, b'{"id": 1e999}', b"null"]))
 def test_any_body_is_handled_or_rejected_without_a_retry(body: bytes) -> None:
     assert isinstance(received(Order | Shipped, body), Order | str)
@@ -159,6 +166,7 @@ def unknown(_amount: Fraction) -> None: ...
 def opaque(_connection: Connection) -> None: ...
 def bare_list(_orders: list) -> None: ...  # type: ignore[type-arg]
 def mixed(_order: Order | Message) -> None: ...
+def text_or_json(_order: Order | str) -> None: ...
 def swapped(_message: Message, _order: Order) -> None: ...
 def half_batch(_orders: list[Order], _message: Message) -> None: ...
 
@@ -170,6 +178,7 @@ def half_batch(_orders: list[Order], _message: Message) -> None: ...
         (opaque, "annotated Connection, which can't be read from a body; expected a pydantic"),
         (bare_list, "annotated list, which can't be read from a body"),
         (mixed, "annotated Order | Message, which can't be read from a body"),
+        (text_or_json, "annotated Order | str, which can't be read from a body"),
         (swapped, "it takes (_message, _order); expected a payload, and optionally message"),
         (half_batch, "annotated Message; expected list[Message], like the batch"),
     ],

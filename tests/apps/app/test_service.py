@@ -55,10 +55,10 @@ def test_blocked_queue_does_not_starve_the_other(shop: AppHarness) -> None:
 
 def test_missing_queue_is_unready_while_others_flow_and_recovers_twice(shop: AppHarness) -> None:
     worker = shop.run(TWO, reconnect_wait=0.2)
+    reason = f"queue {shop.second.queue!r}: not connected\n"
     for round_number in (1, 2):
         worker.until(lambda: worker.ask("/readyz")[0] == 200, "readiness")
         shop.first.broker.delete(shop.second.queue)
-        reason = f"queue {shop.second.queue!r}: not connected\n"
         worker.until(lambda: worker.ask("/readyz") == (503, reason), "the missing queue")
         line = worker.wait_for("disconnected", reason="no_queue", queue=shop.second.queue)
         assert "declare it in the chart's values" in line["detail"]

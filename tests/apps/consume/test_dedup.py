@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from tests.apps.places import told
 from workers import Message, dedup
-from workers.dedup import Recent
+from workers.dedup import ForQueue, Recent
 from workers.errors import ConfigError
 
 
@@ -88,3 +88,12 @@ def test_store_that_answers_later_is_refused(answer: Any) -> None:
     store.add = answer
     with pytest.raises(TypeError, match="expected a plain result"):
         dedup.record(store, [Message(b"", "a")])
+
+
+def test_each_queue_has_its_own_part_of_a_store() -> None:
+    store = Recent()
+    ForQueue(store, "orders").add("same")
+    assert (ForQueue(store, "orders").seen("same"), ForQueue(store, "mails").seen("same")) == (
+        True,
+        False,
+    )

@@ -280,3 +280,11 @@ def test_expiration_with_dead_letter_queue_delays_delivery(
         assert consumer.exit_code() == 0
     finally:
         harness.broker.delete(later)
+
+
+def test_fork_generates_other_ids_than_its_parent() -> None:
+    script = (
+        "import os; from workers.publishing import _new_id; _new_id();"
+        " child = os.fork(); os.write(1, _new_id().encode() + b' '); child and os.wait()"
+    )
+    assert len(set(subprocess.check_output([sys.executable, "-c", script]).split())) == 2

@@ -89,7 +89,7 @@ def test_what_json_has_no_word_for_is_a_text() -> None:
 
 
 def test_what_several_values_refer_to_says_it_once_if_they_agree() -> None:
-    schema = '{"properties": {"a": {"$ref": "#/$defs/x"}, "b": {"$ref": "#/$defs/x"}}, "$defs": {"x": {"type": "integer"}}}'
+    schema = '{"properties": {"a": {"$ref": "#/$defs/x"}, "b": {"$ref": "#/$defs/x"}}, "$defs": {"x": {"type": "integer"}}}'  # noqa: E501
     both = fill(schema, "# -- Seconds\na: 1\n# -- Seconds\nb: 1\n")
     assert '"x": {"description": "Seconds", "default": 1, "type"' in both[0]
     assert both[0].startswith(schema[:70])
@@ -113,7 +113,7 @@ def test_what_a_shared_part_cannot_say_for_all_is_reported() -> None:
 
 
 def test_defaults_may_differ_unless_one_of_them_is_reported() -> None:
-    template = '{"properties": {"a": {"$ref": "#/definitions/x"}, "b": {"$ref": "#/definitions/x"}}, "definitions": {"x": {"properties": {"tag": {%s}}}}}'
+    template = '{"properties": {"a": {"$ref": "#/definitions/x"}, "b": {"$ref": "#/definitions/x"}}, "definitions": {"x": {"properties": {"tag": {%s}}}}}'  # noqa: E501
     values = "a:\n  # -- Tag\n  tag: 1\nb:\n  # -- Tag\n  tag: 2\n"
     silent = fill(template % '"description": "Tag"', values)
     assert silent == (template % '"description": "Tag"', [])
@@ -122,7 +122,7 @@ def test_defaults_may_differ_unless_one_of_them_is_reported() -> None:
 
 
 def test_references_that_lead_nowhere_or_round_and_round_are_left_alone() -> None:
-    schema = '{"properties": {"a": {"$ref": "#/b"}, "c": {"$ref": "#/properties/c"}, "d": {"$ref": "x.json"}}}'
+    schema = '{"properties": {"a": {"$ref": "#/b"}, "c": {"$ref": "#/properties/c"}, "d": {"$ref": "x.json"}}}'  # noqa: E501
     made = json.loads(fill(schema, "# -- A\na: 1\n# -- C\nc: 1\n# -- D\nd: 1\n")[0])
     assert [made["properties"][key]["description"] for key in "acd"] == ["A", "C", "D"]
 

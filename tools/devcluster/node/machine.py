@@ -29,7 +29,6 @@ IPTABLES = ("iptables", "iptables-save", "iptables-restore")
 ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin",
     "HOME": "/root",
-    "GOGC": "300",  # Kubernetes spends less CPU on garbage, for some more memory.
     "GOGC": "300",  # At Go's default, these small heaps are collected constantly.
 }
 STOP_S = 15

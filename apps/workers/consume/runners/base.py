@@ -48,6 +48,11 @@ class Runner(ABC):
         return len(self._jobs) < self.limits.concurrency
 
     @property
+    def has_lost_lifespan(self) -> bool:
+        """True if the lifespan of one of its processes has failed."""
+        return False
+
+    @property
     def deliveries(self) -> list[Delivery]:
         """The deliveries in flight."""
         return [delivery for job in self._jobs.values() for delivery in job]

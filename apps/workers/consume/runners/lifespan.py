@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 from concurrent.futures import Future, InvalidStateError, wait
 from contextlib import AbstractAsyncContextManager, suppress
 from contextvars import copy_context
@@ -13,6 +14,9 @@ from workers.consume.reports import describe
 from workers.consume.runners.event_loop import EventLoop
 from workers.contexts import ManagerFactory
 from workers.errors import LifespanError
+
+URL_PASSWORD = re.compile(r"(://[^\s:/@]*:)\S*@")
+"""Errors at the start often quote a connection string."""
 
 
 class RunningLifespan:
@@ -32,9 +36,9 @@ class RunningLifespan:
         Thread(target=copy_context().run, args=[self._run], name="lifespan", daemon=True).start()
 
     @property
-    def has_ended(self) -> bool:
-        """True once it is closed. Before `stop` that is a failure, such as that of a task group."""
-        return self._ended.done()
+    def has_crashed(self) -> bool:
+        """True if it has failed after its start, as a task group does with one of its tasks."""
+        return self._ended.done() and self._ended.result() is not None
 
     def wait_until_started(self, seconds: float | None = None) -> bool:
         """Return True once it is open, or False after `seconds`. Raises LifespanError."""
@@ -83,10 +87,11 @@ class RunningLifespan:
             cause = cause.exceptions[0]
         failure = describe(cause)
         place = f" ({failure.location})" if failure.location else ""
+        detail = URL_PASSWORD.sub(r"\1***@", failure.detail)
         stage = "start"
         if self._started.done():
             stage = "stop" if self._stopping.done() else "keep running"
-        error = LifespanError(f"the lifespan failed to {stage}: {failure.detail}{place}")
+        error = LifespanError(f"the lifespan failed to {stage}: {detail}{place}")
         error.__cause__ = cause
         if stage == "start":
             self._ended.set_result(None)

@@ -32,6 +32,7 @@ END_WITHIN = 5.0
 """Seconds to wait for a process to exit before killing it."""
 LEAVE_WITHIN = 0.5
 """Seconds that a process gets to exit cleanly once its worker is gone."""
+LOOK_AGAIN_MS = 100
 LIFESPAN_FAILED = 70
 """A process's exit code."""
 
@@ -42,6 +43,11 @@ class ProcessCrashError(WorkersError):
 
 class ProcessRunner(ThreadRunner):
     """Each thread passes its jobs to a process of its own."""
+
+    @property
+    def has_lost_lifespan(self) -> bool:
+        """True if the lifespan of one of its processes has failed."""
+        return any(process.has_lost_lifespan for process in self._processes)
 
     def drain(self) -> None:
         """Pass a shutdown on to the processes."""
@@ -61,8 +67,8 @@ class ProcessRunner(ThreadRunner):
         codes = [
             each.wait(max(LEAVE_WITHIN, deadline - time.monotonic())) for each in self._processes
         ]
-        if LIFESPAN_FAILED in codes:
-            raise LifespanError("the lifespan failed to stop in a handler's process")
+        if self.has_lost_lifespan:
+            raise LifespanError("the lifespan failed in a handler's process")
         if None in codes and not self.in_flight:
             raise TimeoutError
 
@@ -88,7 +94,13 @@ class Process:
     def __init__(self, settings: Settings, reporter: Reporter) -> None:
         self._settings = settings
         self._reporter = reporter
+        self._could_not_open = False
         self._start()
+
+    @property
+    def has_lost_lifespan(self) -> bool:
+        """True if a child's lifespan has failed. A new child would only use up retries."""
+        return self._could_not_open or self._child.poll() == LIFESPAN_FAILED
 
     def wait_until_ready(self) -> None:
         """Wait for the handler and the lifespan. Raises ConfigError or LifespanError."""
@@ -97,6 +109,7 @@ class Process:
         except (EOFError, OSError):
             raise ConfigError(f"MQ_HANDLER={self._settings.handler}: {self._end()}") from None
         if fault:
+            self._could_not_open = isinstance(fault, LifespanError)
             self._end()
             raise fault
         self._is_ready = True
@@ -221,8 +234,6 @@ class Child:
         while True:
             # All children share what is known, or each would log a retry's traceback again.
             messages, invocation.reporter.causes = self._connection.recv()
-            if self._lifespan.has_ended:
-                return  # Its resources are closed. The retry gets a new process.
             failures = invocation.run(invocation.invoke, messages)
             # The worker may not be able to unpickle an exception's class.
             by_index = {messages.index(it): failures[it]._replace(error=None) for it in failures}
@@ -239,10 +250,12 @@ class Child:
                 os._exit(LIFESPAN_FAILED)
 
     def end_with_worker(self) -> None:
-        """Close the lifespan and kill this process group, once the worker hangs up or is gone."""
+        """Close the lifespan and kill this process group, once the worker or lifespan is gone."""
         watch = select.poll()
         watch.register(self._connection, 0)  # only report a hangup
-        watch.poll()
+        while not watch.poll(LOOK_AGAIN_MS):
+            if self._lifespan and self._lifespan.has_crashed:
+                break
         self.close_lifespan()
         time.sleep(LEAVE_WITHIN)
         os.killpg(0, signal.SIGKILL)
