@@ -31,7 +31,9 @@ class Postgres:
         self._folder = folder
         self._process: subprocess.Popen[bytes] | None = None
         (folder / "passwd").write_text(ACCOUNTS)
-        with self._run("initdb", "--no-sync", "--auth=trust", "--locale=C", "--encoding=UTF8") as process:
+        with self._run(
+            "initdb", "--no-sync", "--auth=trust", "--locale=C", "--encoding=UTF8"
+        ) as process:
             assert process.wait() == 0, (folder / "log").read_text()
 
     def start(self) -> None:
