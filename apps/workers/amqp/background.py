@@ -63,17 +63,20 @@ class BackgroundPublisher(Role):
         if threading.current_thread() is self._thread:
             raise PublishError("a logging handler can't publish the publisher's own log records")
         futures: list[Future[None]] = []
+        queued = list(publications)
+        for each in queued:
+            each.future = Future()
+            futures.append(each.future)
         with self._lock:
-            for each in publications:
-                each.future = Future()
-                futures.append(each.future)
-                self._publisher.waiting.append(each)
+            self._publisher.waiting.extend(queued)
             if self._thread is None:
                 self._thread = threading.Thread(target=self._run, name="publisher", daemon=True)
                 self._thread.start()
-            elif self._session is not None and not self._is_woken:
-                self._is_woken = True  # Each wake-up is a system call, and one serves all callers.
-                self._session.call_threadsafe(self.tick)
+        # A wake-up is a system call. One serves all callers, who must not queue up for the lock.
+        session = self._session
+        if session is not None and not self._is_woken:
+            self._is_woken = True
+            session.call_threadsafe(self.tick)
         return futures
 
     def close(self) -> None:
