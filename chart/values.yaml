@@ -459,7 +459,7 @@ producer:
   # -- Deployment, or Job or CronJob for a finite source. A Job runs once, and again after an
   # upgrade that changes its pods
   kind: Deployment
-  # -- When a CronJob runs, such as "0 6 * * *". A run is skipped while the previous one is active
+  # -- When a CronJob runs, such as "0 6 * * *". A run waits while the previous one is active
   schedule: ""
   # -- Time zone of the schedule
   timeZone: Etc/UTC

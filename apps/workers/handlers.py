@@ -122,7 +122,7 @@ def _annotation(handler: Callable[..., Any], parameter: Parameter) -> Any:
     if parameter.annotation is parameter.empty:
         return Message
     try:
-        return loader.resolve(handler, parameter.annotation, {"Message": Message})
+        return payloads.unalias(loader.resolve(handler, parameter.annotation, {"Message": Message}))
     except Exception as error:
         raise ConfigError(
             f"its parameter {parameter.name!r} is annotated {parameter.annotation}, but {error};"

@@ -27,15 +27,23 @@ def create_decoder(annotation: Any) -> Decoder | None:
 
     Raises pydantic's errors for a type that it can't validate.
     """
+    annotation = unalias(annotation)
     if is_message(annotation):
         return None
     if annotation is bytes:
         return lambda message: message.body
     if annotation is str:
         return _text
-    if members := _members(annotation):
+    if len(members := _members(annotation)) > 1:
         return _UnionDecoder(annotation, members)
     return _Decoder(annotation)
+
+
+def unalias(annotation: Any) -> Any:
+    """Return what a `type` statement stands for, or else the annotation itself."""
+    while type(annotation).__name__ == "TypeAliasType":  # of typing or typing_extensions
+        annotation = annotation.__value__
+    return annotation
 
 
 def is_message(annotation: Any) -> bool:
@@ -81,25 +89,24 @@ class _Decoder:
 class _UnionDecoder:
     """Takes the member that the message's `type` names, and otherwise the one that fits best."""
 
-    def __init__(self, annotation: Any, members: tuple[Any, ...]) -> None:
+    def __init__(self, annotation: Any, members: dict[Any, Any]) -> None:
         if str in members or bytes in members:
             raise TypeError("only the annotation says whether a body is JSON")
         self._name = type_name(annotation)
-        records = [each for each in members if _is_record(each)]
-        self._is_closed = len(records) > 1 and len(records) == len(set(members) - {type(None)})
-        names = [each.__name__ for each in records]
         self._any = _Decoder(annotation)
-        self._by_name = {
-            each.__name__: _Decoder(each) for each in records if names.count(each.__name__) == 1
-        }
+        records = list(filter(_is_record, members))
+        self._is_closed = len(records) > 1 and set(members) <= {*records, type(None)}
+        self._by_record = {each: _Decoder(members[each]) for each in records}
         self._twins = {each: _twins(each, records) for each in records}
 
     def __call__(self, message: Message) -> object:
         kind = message.type or ""
-        if decoder := self._by_name.get(kind):
-            return decoder(message)
+        named = [each for each in self._by_record if each.__name__ == kind]
+        named = named or [each for each in self._by_record if _has_subclass(each, kind)]
+        if len(named) == 1:
+            return self._by_record[named[0]](message)
         # Refunded(id, amount) would fit Placed(id).
-        if self._is_closed and self._by_name and CLASS_NAME.fullmatch(kind):
+        if not named and self._is_closed and CLASS_NAME.fullmatch(kind):
             raise InvalidPayloadError(f"the message's type is {kind}; expected {self._name}")
         payload = self._any(message)
         if twins := self._twins.get(type(payload)):
@@ -134,14 +141,26 @@ def _is_union(annotation: Any) -> bool:
     return get_origin(annotation) in (Union, UnionType)
 
 
-def _members(annotation: Any) -> tuple[Any, ...]:
-    """Return the members of a union, unless it has a discriminator to choose by."""
-    if get_origin(annotation) is not Annotated:
-        return get_args(annotation) if _is_union(annotation) else ()
-    inner, *metadata = get_args(annotation)
-    if any(isinstance(it, Discriminator) or getattr(it, "discriminator", None) for it in metadata):
-        return ()
-    return _members(inner)
+def _members(annotation: Any, metadata: tuple[Any, ...] = ()) -> dict[Any, Any]:
+    """Return each member of a union with its validators. One with a discriminator counts as one."""
+    annotation = unalias(annotation)
+    if _is_union(annotation):
+        members = [_members(each, metadata) for each in get_args(annotation)]
+        return {kind: annotated for each in members for kind, annotated in each.items()}
+    if get_origin(annotation) is Annotated:
+        inner, *own = get_args(annotation)
+        if not any(map(_is_discriminator, own)):
+            return _members(inner, (*own, *metadata))
+        return {None: annotation}
+    return {annotation: Annotated[(annotation, *metadata)] if metadata else annotation}
+
+
+def _is_discriminator(metadata: object) -> bool:
+    return isinstance(metadata, Discriminator) or bool(getattr(metadata, "discriminator", None))
+
+
+def _has_subclass(record: type, name: str) -> bool:
+    return any(it.__name__ == name or _has_subclass(it, name) for it in record.__subclasses__())
 
 
 def _is_record(annotation: Any) -> bool:

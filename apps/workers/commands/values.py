@@ -207,6 +207,10 @@ def _switches(app: App, expected: Values, found: Values) -> Iterator[str]:
         ("queue", "deadLetter"),
         *(("queues", it, "deadLetter") for it in app.consumers),
     ]
+    for key in workers:
+        handler = _get(found, (*key, "handler"))
+        if handler not in (MISSING, expected["consumer"]["handler"]):
+            yield f"{'.'.join(key)}.handler is {_show(handler)}; the app's workers inherit theirs"
     for key in (*running, *dead_letters):
         if _get(found, (*key, "enabled")) is False:
             yield f"{'.'.join(key)}.enabled is false; the app needs it"

@@ -8,7 +8,7 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .values.annotations) .) | nindent 2 }}
 spec:
   schedule: {{ quote .values.schedule }}
-  timeZone: {{ quote .values.timeZone }}
+  timeZone: {{ .values.timeZone | default "Etc/UTC" | quote }}
   {{- /* While the broker is down, runs would pile up and then all publish at once. */}}
   concurrencyPolicy: Forbid
   jobTemplate:

@@ -142,18 +142,26 @@ def test_message_context_commits_only_what_is_acknowledged(kind: str) -> None:
     assert [each.body for each in consumed.dead] == [b"bad", b"unique"]
 
 
-def test_partial_batch_failure_commits_the_messages_that_are_acknowledged() -> None:
+@pytest.mark.parametrize("is_async", [False, True])
+def test_partial_batch_failure_rolls_back_and_runs_the_rest_again(is_async: bool) -> None:
     database = Database()
     app = App(message_context=database.transaction)
 
-    @app.consumer("rows")
     def write(bodies: list[str], messages: list[Message]) -> None:
-        database.pending.append(bodies[0])
-        raise PartialBatchFailure({messages[1]: Reject("no")})
+        database.pending += bodies
+        if "bad" in bodies:
+            raise PartialBatchFailure({messages[bodies.index("bad")]: Reject("no")})
+        if "empty" in bodies:
+            raise PartialBatchFailure({})
 
+    async def write_async(bodies: list[str], messages: list[Message]) -> None:
+        write(bodies, messages)
+
+    app.consumer("rows", retries=0)(write_async if is_async else write)
     with MemoryBroker(app) as broker:
-        assert len(broker.deliver("rows", ["good", "bad"]).acked) == 1
-    assert database.rows == ["good"]
+        assert len(broker.deliver("rows", ["one", "bad", "two", "bad"]).acked) == 2
+        assert not broker.deliver("rows", ["empty"]).acked
+    assert database.rows == ["one", "two"]
 
 
 def test_message_context_cannot_suppress_a_failure() -> None:

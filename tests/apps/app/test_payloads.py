@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from pydantic import BaseModel, Field, field_validator
+from pydantic import AfterValidator, BaseModel, Field, field_validator
+from typing_extensions import TypeAliasType
 
 import workers
 from workers import BadMessageError, ConfigError, Message, PartialBatchFailure, Publishing, Reject
@@ -74,6 +75,9 @@ ORDER = Order(id=1, items=[Item(unitPrice=Decimal("0.10"))])
         (Placed | Cancelled, Cancelled(7)),
         (Placed | Cancelled | None, Placed(7)),
         (Annotated[Placed | Cancelled, "an event"], Cancelled(7)),
+        (TypeAliasType("Event", Placed | Cancelled), Cancelled(7)),
+        (Annotated[Placed, "new"] | Annotated[Cancelled, "gone"], Cancelled(7)),
+        (TypeAliasType("Raw", bytes), b"\xff"),
         (dict, {"a": [1]}),
         (dict[str, int], {"a": 1}),
         (str, "grüß"),
@@ -84,6 +88,14 @@ ORDER = Order(id=1, items=[Item(unitPrice=Decimal("0.10"))])
 )
 def test_published_payload_arrives_equal(annotation: Any, payload: Any) -> None:
     assert received(annotation, payload) == payload
+
+
+def test_union_runs_its_validators_and_takes_subclasses_of_members() -> None:
+    class Refunded(Cancelled):
+        pass
+
+    annotation = Annotated[Placed | Cancelled, AfterValidator(lambda event: [event])]
+    assert received(annotation, Refunded(7)) == [Cancelled(7)]
 
 
 def test_union_without_a_type_takes_the_member_that_fits() -> None:

@@ -30,7 +30,8 @@ compare them within a table.
 | --- | --- | --- |
 {summary}
 
-Where we have two ways, `publish` and `publish_async`, the ratio takes the worse one.
+Where we have two ways, `publish` and `publish_async`, the ratio takes the worse one. Our aim is 2
+per CPU second and at least 1 per second, on every row; a row below that misses it.
 
 - Everybody uses one quorum queue, persistent messages, publisher confirms and a prefetch of
   {PREFETCH}, and acknowledges after the handler. Each run checks the queue's type.

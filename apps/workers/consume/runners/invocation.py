@@ -3,7 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import AbstractAsyncContextManager, AbstractContextManager, AsyncExitStack
+from contextlib import (
+    AbstractAsyncContextManager,
+    AbstractContextManager,
+    AsyncExitStack,
+    nullcontext,
+)
 from typing import Any, NamedTuple
 
 from workers.app import ConsumerSpec
@@ -11,12 +16,13 @@ from workers.consume.reports import Reporter
 from workers.consume.results import Failures
 from workers.consume.runners.event_loop import Awaiter, completed
 from workers.contexts import ManagerFactory
-from workers.errors import PartialBatchFailure
 from workers.handlers import Signature, is_async
 from workers.message import Message
 from workers.settings import Settings
 from workers.shutdown import end_fork
 from workers.spans import Spans
+
+NO_SPAN = nullcontext()
 
 
 class Call(NamedTuple):
@@ -41,34 +47,28 @@ class Invocation:
     def run(self, invoke: Callable[[Call], object], messages: list[Message]) -> Failures:
         """Handle messages with `invoke`, and block until its result is awaited. Never raises."""
         call, failures = self._decode(messages)
-        if not call.messages:
-            return failures
-        try:
-            if self._spans is None:
-                self._awaiter.wait_for(invoke(call))
-            else:
-                # Outside the deadline, so that a timeout can't interrupt the end of a span.
-                with self._spans.processing(self._one_or_all(call.messages)):
+        while call.messages:
+            try:
+                with self._span(call):  # Outside the deadline, which must not interrupt its end.
                     self._awaiter.wait_for(invoke(call))
-        except BaseException as error:  # sys.exit() too
-            failures |= self.reporter.report(call.messages, error)
+                break
+            except BaseException as error:  # sys.exit() too
+                call = self._fail(call, error, failures)
         return failures
 
     async def run_async(self, messages: list[Message]) -> Failures:
         """Like `run`, on the event loop."""
         call, failures = self._decode(messages)
-        if not call.messages:
-            return failures
-        try:
-            if self._spans is None:
-                await self._awaiter.complete(self.invoke(call))
-            else:
-                with self._spans.processing(self._one_or_all(call.messages)):
-                    await self._awaiter.complete(self.invoke(call))
-        except BaseException as error:  # SystemExit would stop the loop.
-            failures |= self.reporter.report(call.messages, error)
-        finally:
-            end_fork()
+        while call.messages:
+            try:
+                with self._span(call):
+                    try:
+                        await self._awaiter.complete(self.invoke(call))
+                    finally:
+                        end_fork()
+                break
+            except BaseException as error:  # SystemExit would stop the loop.
+                call = self._fail(call, error, failures)
         return failures
 
     def invoke(self, call: Call) -> object:
@@ -111,15 +111,41 @@ class Invocation:
         finally:
             end_fork()
 
+    def _span(self, call: Call) -> AbstractContextManager[object]:
+        if self._spans is None:
+            return NO_SPAN
+        return self._spans.processing(self._one_or_all(call.messages))
+
+    def _fail(self, call: Call, error: BaseException, failures: Failures) -> Call:
+        """Add the messages that an exception fails to `failures`, and return those to run again.
+
+        A message context has rolled back the rest of a partly failed batch, so these can't be
+        acknowledged yet. Hiding the exception from it wouldn't help: PostgreSQL turns the commit of
+        a failed transaction into a silent rollback.
+        """
+        own = self.reporter.report(call.messages, error)
+        rest = Call([], [])
+        if self._context is not None and not own:
+            empty = ValueError(
+                "PartialBatchFailure names no message, but ended the message context"
+            )
+            own = self.reporter.report(call.messages, empty)
+        failures |= own
+        for message, payload in zip(*call, strict=True):
+            if self._context is not None and message not in own:
+                rest.messages.append(message)
+                rest.payloads.append(payload)
+        return rest
+
     def _within(self, manager: AbstractContextManager[object], call: Call) -> object:
-        guard = _ErrorGuard(self._signature.takes_batches)
+        guard = _ErrorGuard()
         with manager, guard:
             self._awaiter.wait_for(self._call_handler(call))
         guard.raise_error()
         return None
 
     async def _within_async(self, manager: Any, call: Call) -> None:
-        guard = _ErrorGuard(self._signature.takes_batches)
+        guard = _ErrorGuard()
         async with AsyncExitStack() as stack:
             if isinstance(manager, AbstractAsyncContextManager):
                 await stack.enter_async_context(manager)
@@ -131,22 +157,16 @@ class Invocation:
 
 
 class _ErrorGuard:
-    """Keeps a handler's exception for after the message context, which would lose messages twice.
+    """Keeps a handler's exception: a context that suppressed it would lose the message."""
 
-    A context that suppresses an exception would have a failed message acknowledged. One that sees
-    PartialBatchFailure would roll back the rest of the batch, which is then acknowledged.
-    """
-
-    def __init__(self, in_batches: bool) -> None:
-        self._in_batches = in_batches
+    def __init__(self) -> None:
         self._error: BaseException | None = None
 
     def __enter__(self) -> None:
         pass
 
-    def __exit__(self, _kind: object, error: BaseException | None, _trace: object) -> bool:
+    def __exit__(self, _kind: object, error: BaseException | None, _trace: object) -> None:
         self._error = error
-        return self._in_batches and isinstance(error, PartialBatchFailure)
 
     def raise_error(self) -> None:
         """Raise the handler's exception, if there was one."""
