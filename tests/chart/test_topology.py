@@ -500,7 +500,7 @@ def test_rabbitmqs_own_exchanges_are_there_in_every_virtual_host(render: Render)
         "queues.orders.typ=classic",
         "queues.orders.type=lazy",
         "queues.orders.maxAge=7",
-        "queues.orders.deliveryLimit=0",
+        "queues.orders.deliveryLimit=-2",
         "queues.orders.retry.type=sometimes",
         "queues.orders.retry.minDelay=0",
         "exchanges.events.type=topics",

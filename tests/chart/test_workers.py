@@ -18,7 +18,7 @@ from tests.chart.pods import container, helm_test_pod
 from tests.chart.refusals import faults
 from tests.chart.workers import pod, settings
 from tests.support.charts import rendering_cases
-from workers.settings import load_settings, variables
+from workers.settings import for_queue, load_settings, variables
 
 Render = Callable[..., Release]
 ROLES = ("producer", "consumer")
@@ -89,7 +89,9 @@ def test_every_worker_of_every_case_can_use_what_it_is_told(
         with monkeypatch.context() as patch:
             for name, text in environ.items():
                 patch.setenv(name, text)
-            load_settings(environ)
+            settings = load_settings(environ, needs_queue="MQ_QUEUES" not in environ)
+            for queue in settings.queues:
+                for_queue(settings, queue, {})
 
 
 @pytest.mark.parametrize(

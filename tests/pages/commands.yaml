@@ -67,7 +67,7 @@ run:
   make logs ARGS=consumer: tests/devcluster/test_processes.py::test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_nothing
   make up ARGS=--help: tests/pages/test_make.py::test_make_up_passes_args_to_devcluster
   make up ARGS="--set producer.rate=5": tests/cluster/test_up.py::brought
-  make up ARGS="--context NAME": tests/cluster/test_up.py::test_a_failed_rollout_is_explained_and_up_mends_it
+  make up ARGS="--context NAME": tests/cluster/test_up.py::test_up_restarts_a_killed_cluster_explains_a_failed_rollout_and_mends_it
   make up ARGS="--build FOLDER": tests/cluster/test_up.py::test_extended_image_runs_in_a_release_without_producer_and_down_removes_only_that
   make up KUBERNETES_VERSION=1.29.4: tests/devcluster/test_node_files.py::test_cluster_keeps_its_version_and_refuses_another
   make down: tests/cluster/test_up.py::layout
@@ -101,7 +101,6 @@ run:
   workers load orders.dump orders: tests/apps/commands/test_dump.py::test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order
   PYTHONPATH=. MQ_HANDLER=orders:handle workers consume: tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   "workers check orders:handle --body '{}'": tests/pages/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
-  helm test demo: tests/cluster/test_pages.py::test_the_page_of_the_workers_ends_with_a_release_of_ones_own_handler
   helm install demo chart -f chart/profiles/ha.yaml -f my-values.yaml: tests/cluster/production/conftest.py::target
   helm test --logs: tests/cluster/production/test_profile.py::test_helm_3_tests_it_behind_policies_and_kubectl_has_the_lines
   helm create: tests/pages/test_words_of_helm.py::test_a_chart_that_helm_begins_has_no_fault
