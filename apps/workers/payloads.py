@@ -160,7 +160,8 @@ def _is_discriminator(metadata: object) -> bool:
 
 
 def _has_subclass(record: type, name: str) -> bool:
-    return any(it.__name__ == name or _has_subclass(it, name) for it in record.__subclasses__())
+    subclasses: list[type] = record.__subclasses__()
+    return any(it.__name__ == name or _has_subclass(it, name) for it in subclasses)
 
 
 def _is_record(annotation: Any) -> bool:
