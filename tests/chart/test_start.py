@@ -59,7 +59,13 @@ def test_a_broker_does_not_begin_anew_beside_the_messages_of_another_node(
 
 
 def seed_of(
-    script: Path, ordinal: int, states: str, *, has_data: bool = False, members: int = 1
+    script: Path,
+    ordinal: int,
+    states: str,
+    *,
+    has_data: bool = False,
+    members: int = 1,
+    has_writers: bool = True,
 ) -> str:
     """Run join.sh's decision, and return the last line: the seed's pod, or what it waits for.
 
@@ -82,6 +88,7 @@ def seed_of(
           echo "${{words[${{states:${{1//[^0-9]/}}:1}}]}}"
         }}
         members_of() {{ (({members})) && printf 'rabbit@mq-%s.mq-nodes\\n' {{0..{members - 1}}}; }}
+        ask() {{ (({members})) && echo {str(has_writers).lower()}; }}
         choose_seed_node
         echo "${{SEED_NODE%%.*}}"
     """
@@ -127,6 +134,11 @@ def test_empty_member_stays_out_of_a_cluster_without_a_majority(
     script: Path, ordinal: int, states: str, members: int, outcome: str
 ) -> None:
     assert outcome in seed_of(script, ordinal, states, members=members)
+
+
+def test_empty_broker_waits_until_its_peers_have_started_and_chosen_writers(script: Path) -> None:
+    assert "waits for its peers to start" in seed_of(script, 0, "err", members=0)
+    assert "choose a writer" in seed_of(script, 0, "err", members=3, has_writers=False)
 
 
 def test_second_member_killed_while_joining_starts_again(script: Path) -> None:

@@ -130,6 +130,11 @@ def test_scaling_moves_replicas_and_restarts_no_broker_that_stays(operator: Oper
 def test_empty_first_broker_waits_alone_and_rejoins_with_its_replicas(operator: Operator) -> None:
     watch = Watch(operator.target)
     with operator.losing_nothing("all brokers stop, and the first loses its volume"):
+        # Broker 2 falls behind, so broker 1 will have the only copy of the last messages.
+        operator.kubectl("scale", "statefulset/mq-broker", "--replicas=2")
+        operator.kubectl("delete", "pod", "mq-broker-2", "--grace-period=1", "--ignore-not-found")
+        behind = operator.last_number()
+        wait_for(lambda: operator.last_number() > behind + 1)
         operator.kubectl("scale", "statefulset/mq-broker", "--replicas=0")
         operator.kubectl("delete", "pods", "--selector", BROKERS, "--grace-period=1")
         operator.kubectl("delete", "pvc", "data-mq-broker-0")

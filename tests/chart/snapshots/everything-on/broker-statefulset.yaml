@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 1f46a7d6f1878c2620052124a17e975b8450c064409608cc77f579c4c128a079
+        checksum/configmap: 542074c730792e407ed794db069547311a3ece2d99903d4b5b298dcedb344e52
         example.com/backup: data
         example.com/owner: orders
       labels:

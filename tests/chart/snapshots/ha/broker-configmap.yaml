@@ -115,10 +115,13 @@ data:
       esac
     }
 
+    ask() { # node, command
+      rabbitmqctl --timeout 10 --node "$@" 2>/dev/null
+    }
+
     # Prints the members of a peer's cluster, one on each line. Fails until the peer has started.
     members_of() { # node
-      rabbitmqctl --node "$1" --timeout 10 await_startup &>/dev/null &&
-        rabbitmqctl --node "$1" --timeout 10 cluster_status --formatter json 2>/dev/null |
+      ask "$1" await_startup >/dev/null && ask "$1" cluster_status --formatter json |
         grep -o '"disk_nodes":[^]]*' | grep -o '[^"]*@[^"]*'
     }
 
@@ -133,6 +136,21 @@ data:
       # The second member was killed while it joined. It has its metadata, and the first needs its vote.
       ((count == 2)) && [[ -d $data/coordination ]] && return 0
       (($# > count / 2))
+    }
+
+    # A stream's next writer is the longest of the first majority of replicas that answers, and the
+    # others are cut to its length. So the peers with data must choose it without an empty replica.
+    streams_have_writers() { # ordinals of the peers with data
+      local ordinal started=() check='lists:all(
+        fun(Q) -> (catch rabbit_process:is_process_alive(amqqueue:get_pid(Q))) == true end,
+        rabbit_amqqueue:list_by_type(rabbit_stream_queue)).'
+      for ordinal; do
+        ask "$(node_name "$ordinal")" await_startup >/dev/null && started+=("$ordinal")
+      done
+      ((${#started[@]} > $(cluster_size) / 2)) || return 1
+      # A stream with fewer replicas may need this one for a majority.
+      : "${election_deadline:=$((SECONDS + 120))}"
+      ((SECONDS > election_deadline)) || [[ $(ask "$(node_name "${started[0]}")" eval "$check") == true ]]
     }
 
     # Sets SEED_NODE once it is safe to start without data.
@@ -155,7 +173,9 @@ data:
           waiting_for="${silent[*]}, which may have the cluster's data. See why with: kubectl get pods"
         elif ((${#running[@]} > 0)) && ! can_be_taken_in "${running[@]}"; then
           waiting_for="a majority to start. If most volumes are lost, see docs/runbooks.md#lost-majority"
-        # After that check, which can take seconds.
+        elif ((${#running[@]} > size / 2)) && ! streams_have_writers "${running[@]}"; then
+          waiting_for="its peers to start, and to choose a writer for each stream"
+        # After those checks, which can take seconds.
         elif [[ -e $HOME/hold ]]; then
           waiting_for="you to remove $HOME/hold"
         elif ((${#running[@]} > 0)); then

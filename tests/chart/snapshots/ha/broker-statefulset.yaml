@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: e08fa325ef249e37a2d6c86b766ec156dd88a3aad61af596a72aacbfb6f34d30
+        checksum/configmap: 67ced4a19d410fa5add1cb4896286084e3f24e9855df93372d5c35d9bd58d127
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

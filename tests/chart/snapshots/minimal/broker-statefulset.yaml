@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 040f719b6faa48292d60ea847587929cccde768cffda7784209d42967760f1f4
+        checksum/configmap: a1401dcfec159d78a00e7b6baf439bf2c0185a6010b0f92f05ef3c6caebcb261
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: a4ba5d35830943f8381de325953970edca5979ec455d10100e2b8613d29cd413
+        checksum/configmap: 06a319201684ab7bb4ebc865600fa933a5cd784995953f96ea03c03ec0128cba
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

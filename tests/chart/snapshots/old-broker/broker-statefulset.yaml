@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 23ac24e895bbee0ea14f18db64a837d4e56ef2620a106836e6c372552e886480
+        checksum/configmap: a5ea85628c4a9662a6041f73bb6945a2351e19a3fa695a349cdfb924ca7e9118
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 82ff861dc6de7e38ca82555f2e688f8deffa60be57d6088d9cb40213561227fe
+        checksum/configmap: 50cb12e46561438ac090f40111a6ecf6552c5579322f2490715ee79c3db3c008
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

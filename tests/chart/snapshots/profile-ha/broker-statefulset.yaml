@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 9e8c1853dc289f4f24c20bdefcc0b553d28d66cad7dfa98b2bda2c685139b2b5
+        checksum/configmap: fc6a5f113b64d68ce719f39c8576226dfd5acd0ed52e7393f8f0ee774d92a15c
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 44f93a0d3b8e94bd0df0d3a324d2d7da789ef9d4d6ced771f361a51d733523f4
+        checksum/configmap: cebc43216e479d1f00853b5bc69215d78d182c0ff5b3a2cfccfecbaad5d50025
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

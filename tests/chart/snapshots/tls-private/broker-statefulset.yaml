@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: bf86244468926ac42afdfd0c30f5a134fc5008347a6f3ba3c0dafc09195e0175
+        checksum/configmap: d950f56c2a4e0b725f47f3558cd1987d939e5f7bb1802d2ac2659eeedd8d1469
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 54e5196e2e652ab9ab3ee69905569c64b31239f61b73c85bf33ea7c95e71d62f
+        checksum/configmap: ebd294001cb7163a1079edc5f46227c638782c205c6b5c800a0404ddde02022d
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

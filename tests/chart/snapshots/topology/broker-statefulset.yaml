@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: ce521bfbfc7827f0e9437aedb3b8f35527f0533f24fda06386ba26e1788e14b0
+        checksum/configmap: 6c7c7dd349c160bc484159b3bf2c2599f6511860d968c465815149a08333a032
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
