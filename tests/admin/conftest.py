@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from tests.admin.deployment import Deployment
 
 

@@ -10,9 +10,7 @@ from admin.findings import Finding
 from admin.management import path
 from admin.settings import RECONCILER_USER
 from admin.status import Status
-from chartproof.chart import Chart
-from chartproof.release import Release
-from chartproof.render import render
+from chartproof import Chart, Release, render
 from tests.admin.pod import Secrets
 from tests.chart.running import ChartBroker
 

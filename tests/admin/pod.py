@@ -15,7 +15,7 @@ from admin.findings import Finding
 from admin.reconciler import Reconciler
 from admin.settings import Settings
 from admin.status import Status, fetch_status
-from chartproof.release import Release
+from chartproof import Release
 from devcluster.processes import container
 from devcluster.processes.container import Container, Mount
 from devcluster.processes.images import local_image

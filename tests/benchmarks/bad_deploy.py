@@ -13,8 +13,7 @@ from pathlib import Path
 from time import sleep, time
 from typing import Any
 
-from chartproof.chart import Chart
-from chartproof.render import render
+from chartproof import Chart, render
 from tests.apps.worker_process import WorkerProcess
 from tests.chart.running import ChartBroker
 from tests.chart.workers import settings

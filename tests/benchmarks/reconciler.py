@@ -13,7 +13,7 @@ from time import monotonic, sleep
 from typing import Any
 
 from admin.management import log_in
-from chartproof.chart import Chart
+from chartproof import Chart
 from tests.admin.deployment import Deployment
 
 CHART = Path(__file__).parents[2] / "chart"

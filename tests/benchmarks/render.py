@@ -21,7 +21,7 @@ from typing import Any
 from rich.console import Console
 from rich.table import Table
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.render import render_files
 from chartproof.chart.values import load_values

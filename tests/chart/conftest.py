@@ -7,10 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import Chart
-from chartproof.release import Release
-from chartproof.render import render as render_chart
-from chartproof.values import load_values
+from chartproof import Chart, Release, load_values
+from chartproof import render as render_chart
 from tests.chart.running import ChartBroker
 
 TOPOLOGY = Path(__file__).parents[2] / "chart/ci/topology-values.yaml"

@@ -14,7 +14,7 @@ from admin import server
 from admin.loop import Loop
 from admin.reconciler import Reconciler
 from admin.settings import Settings
-from chartproof.release import Release
+from chartproof import Release
 from tests.apps.worker_process import WorkerProcess, ask
 from tests.support import promql
 from tests.support.broker import Broker, free_ports

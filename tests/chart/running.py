@@ -14,7 +14,7 @@ from pika.exceptions import AMQPConnectionError
 
 from admin.findings import Finding
 from admin.status import Status
-from chartproof.release import Release
+from chartproof import Release
 from tests.admin.pod import MOUNT, ReconcilerPod, Secrets, desired, mounted
 from tests.support.broker import SETTINGS, Broker
 

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
-from chartproof.release import Release
+from chartproof import Release
 from tests.chart import metrics
 from tests.support.tools import PROMTOOL
 from tests.support.words import Words

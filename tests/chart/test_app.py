@@ -9,9 +9,8 @@ from typing import Any
 import pytest
 import yaml
 
-from chartproof.chart import Chart
+from chartproof import Chart, render
 from chartproof.errors import ChartproofError
-from chartproof.render import render
 from tests.apps import program
 from workers import App
 from workers.commands.values import chart_values, drift

@@ -9,9 +9,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import ValuesError
+from chartproof import Release, RenderOptions, ValuesError
 from tests.admin.pod import mounted
 from tests.chart.test_credentials import secret
 

@@ -13,7 +13,7 @@ import pytest
 from hypothesis import HealthCheck, assume, given, settings
 from hypothesis import strategies as st
 
-from chartproof.release import Release
+from chartproof import Release
 
 Render = Callable[..., Release]
 

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.release import Release
+from chartproof import Release
 from tests.chart.pods import container
 from tests.chart.running import erlang
 

@@ -11,8 +11,7 @@ import pytest
 import yaml
 from pika.exceptions import AMQPError
 
-from chartproof.chart import Chart
-from chartproof.release import Release
+from chartproof import Chart, Release
 from devcluster.processes.images import broker_image
 from tests.chart.refusals import faults
 from tests.support.broker import Broker

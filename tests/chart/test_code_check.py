@@ -9,9 +9,8 @@ from typing import Any
 
 import pytest
 
+from chartproof import Release, RenderOptions
 from chartproof.chart.manifest import Manifest
-from chartproof.options import RenderOptions
-from chartproof.release import Release
 from tests.apps import program
 from tests.chart.pods import violations
 from tests.chart.workers import pod

@@ -10,9 +10,8 @@ from urllib.parse import unquote, urlsplit
 
 import pytest
 
+from chartproof import Release, RenderOptions
 from chartproof.chart.manifest import Manifest
-from chartproof.options import RenderOptions
-from chartproof.release import Release
 from tests.admin.pod import mounted
 from tests.chart.pods import containers, pod_specs
 from tests.chart.refusals import faults

@@ -6,9 +6,7 @@ from collections.abc import Callable
 
 import pytest
 
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import ValuesError
+from chartproof import Release, RenderOptions, ValuesError
 from tests.chart.refusals import faults
 
 EXTERNAL = "broker.enabled=false"

@@ -7,8 +7,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.options import RenderOptions
-from chartproof.release import Release
+from chartproof import Release, RenderOptions
 from tests.chart.pods import container, containers, helm_test_pod
 
 Render = Callable[..., Release]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from chartproof.release import Release
+from chartproof import Release
 from tests.chart.refusals import faults
 
 Render = Callable[..., Release]

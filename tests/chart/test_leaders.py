@@ -9,10 +9,8 @@ from collections.abc import Callable, Iterator
 import pytest
 from rich.console import Console
 
-from chartproof.chart import Chart
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import render as render_chart
+from chartproof import Chart, Release, RenderOptions
+from chartproof import render as render_chart
 from devcluster.processes.engine import ProcessesEngine
 from devcluster.progress import Progress
 from tests.admin.pod import described

@@ -6,9 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import Chart
-from chartproof.release import Release
-from chartproof.render import render
+from chartproof import Chart, Release, render
 from tests.chart import metrics
 from tests.support.promql import query
 

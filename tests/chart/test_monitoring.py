@@ -7,10 +7,8 @@ from typing import Any
 
 import pytest
 
+from chartproof import Release, RenderOptions, ValuesError
 from chartproof.kubernetes.selectors import matches
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import ValuesError
 from tests.chart import metrics
 
 Render = Callable[..., Release]

@@ -8,9 +8,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.release import Release
-from chartproof.render import ValuesError
-from chartproof.values import load_values
+from chartproof import Release, ValuesError, load_values
 from tests.chart.pods import container, helm_test_pod
 from tests.chart.workers import pod, settings
 

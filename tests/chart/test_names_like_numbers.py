@@ -7,8 +7,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.options import RenderOptions
-from chartproof.release import Release
+from chartproof import Release, RenderOptions
 
 # What Kubernetes reads as a number and as a truth value, each a name that it allows.
 NUMBER, TRUTH = "1e3", "true"

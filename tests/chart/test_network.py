@@ -7,9 +7,8 @@ from typing import Any
 
 import pytest
 
+from chartproof import Release, ValuesError
 from chartproof.kubernetes.selectors import matches
-from chartproof.release import Release
-from chartproof.render import ValuesError
 from tests.admin.pod import pod_spec, variables
 
 Render = Callable[..., Release]

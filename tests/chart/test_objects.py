@@ -7,9 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from chartproof import Release, RenderOptions
 from chartproof.kubernetes.schemas import parse_version, schemas_for
-from chartproof.options import RenderOptions
-from chartproof.release import Release
 from tests.chart.pods import containers, pod_specs, violations
 from tests.support import custom_resources
 from tests.support.charts import rendering_cases

@@ -9,11 +9,8 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart import Chart
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import ValuesError
-from chartproof.render import render as render_chart
+from chartproof import Chart, Release, RenderOptions, ValuesError
+from chartproof import render as render_chart
 from tests.chart.refusals import faults
 from tests.chart.test_parent import with_aliases
 

@@ -13,10 +13,8 @@ from typing import Any
 import pytest
 import yaml
 
-from chartproof.chart import Chart
+from chartproof import Chart, merge, render
 from chartproof.paths import dig
-from chartproof.render import render
-from chartproof.values import merge
 from devcluster.programs import Program
 from tests.support.charts import rendering_cases
 from tests.support.tools import HELM3, HELM4, KUBE_SCORE

@@ -10,8 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from chartproof.chart import Chart
-from chartproof.release import Release
+from chartproof import Chart, Release
 from devcluster.programs import Program
 from tests.admin.pod import pod_spec
 from tests.support.tools import HELM3, HELM4

@@ -12,10 +12,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from chartproof.chart import Chart
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import render as render_chart
+from chartproof import Chart, Release, RenderOptions
+from chartproof import render as render_chart
 from tests.chart.pods import containers, pod_specs
 
 Render = Callable[..., Release]

@@ -9,9 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from chartproof.chart import Chart
-from chartproof.render import render
-from chartproof.values import load_values
+from chartproof import Chart, load_values, render
 from devcluster.programs import Program
 from tests.support import custom_resources
 from tests.support.charts import rendering_cases

@@ -9,8 +9,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.options import RenderOptions
-from chartproof.release import Release
+from chartproof import Release, RenderOptions
 from tests.chart.pods import container
 from tests.chart.refusals import faults
 

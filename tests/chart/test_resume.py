@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.release import Release
+from chartproof import Release
 from tests.chart.pods import container, helm_test_pod
 from tests.chart.workers import pod, settings
 

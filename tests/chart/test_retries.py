@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.release import Release
+from chartproof import Release
 from tests.chart.refusals import faults
 from tests.chart.workers import settings
 

@@ -11,9 +11,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import ValuesError
+from chartproof import Release, RenderOptions, ValuesError
 from tests.admin.pod import mounted, pod_spec, variables
 from tests.chart.pods import container, helm_test_pod, pod_specs
 

@@ -9,10 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
-from chartproof.chart import Chart
-from chartproof.release import Release
-from chartproof.render import ValuesError
-from chartproof.values import load_values
+from chartproof import Chart, Release, ValuesError, load_values
 from tests.chart.refusals import faults
 
 ROOT = Path(__file__).parents[2]

@@ -8,9 +8,8 @@ from typing import Any
 
 import pytest
 
+from chartproof import Release, RenderOptions
 from chartproof.chart.manifest import Manifest
-from chartproof.options import RenderOptions
-from chartproof.release import Release
 from tests.chart.refusals import faults
 
 Render = Callable[..., Release]

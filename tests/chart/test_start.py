@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.release import Release
+from chartproof import Release
 
 
 @pytest.fixture

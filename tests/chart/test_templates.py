@@ -10,11 +10,9 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart import Chart
-from chartproof.release import Release
-from chartproof.render import render as render_chart
-from chartproof.testing.masks import masked
-from chartproof.values import load_values
+from chartproof import Chart, Release, load_values
+from chartproof import render as render_chart
+from chartproof.chart.masks import masked
 from tests.support.charts import rendering_cases
 
 Render = Callable[..., Release]

@@ -13,10 +13,7 @@ from typing import Any
 import pytest
 from cryptography import x509
 
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import ValuesError
-from chartproof.values import merge
+from chartproof import Release, RenderOptions, ValuesError, merge
 from tests.admin.pod import pod_spec
 from tests.chart.pods import container, helm_test_pod, pod_specs
 from tests.chart.refusals import faults

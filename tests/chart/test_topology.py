@@ -10,10 +10,7 @@ from urllib.parse import unquote, urlsplit
 
 import pytest
 
-from chartproof.chart import Chart
-from chartproof.release import Release
-from chartproof.render import ValuesError, render
-from chartproof.values import load_values
+from chartproof import Chart, Release, ValuesError, load_values, render
 from tests.admin.pod import desired
 from tests.chart.refusals import faults
 from tests.chart.running import ChartBroker

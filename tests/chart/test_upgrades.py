@@ -10,11 +10,8 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart import Chart
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import render as render_chart
-from chartproof.values import merge
+from chartproof import Chart, Release, RenderOptions, merge
+from chartproof import render as render_chart
 from tests.chart.pods import container
 from tests.chart.refusals import faults
 

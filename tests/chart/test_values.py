@@ -12,12 +12,8 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart import Chart
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.render import ValuesError
-from chartproof.render import render as render_chart
-from chartproof.values import load_values
+from chartproof import Chart, Release, RenderOptions, ValuesError, load_values
+from chartproof import render as render_chart
 from tests.chart.pods import containers, pod_specs
 from tests.chart.refusals import faults
 from tests.chart.test_parent import with_aliases

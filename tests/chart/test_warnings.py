@@ -7,9 +7,7 @@ from collections.abc import Callable
 
 import pytest
 
-from chartproof.chart import Chart
-from chartproof.release import Release
-from chartproof.values import load_values
+from chartproof import Chart, Release, load_values
 
 IMAGE = "worker.image.registry=registry.example.com"
 SAFE = ("broker.replicas=3", "broker.auth.existingSecret=mine", IMAGE)

@@ -7,10 +7,8 @@ from collections.abc import Callable
 
 import pytest
 
+from chartproof import Release, RenderOptions, load_values
 from chartproof.chart import fake_api
-from chartproof.options import RenderOptions
-from chartproof.release import Release
-from chartproof.values import load_values
 from tests.chart.pods import containers, pod_specs
 from tests.chart.refusals import faults
 

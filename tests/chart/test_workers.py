@@ -10,9 +10,8 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart import Chart
-from chartproof.release import Release
-from chartproof.render import render as render_chart
+from chartproof import Chart, Release
+from chartproof import render as render_chart
 from tests.admin.pod import desired
 from tests.chart.pods import container, helm_test_pod
 from tests.chart.refusals import faults

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from chartproof.release import Release
+from chartproof import Release
 
 
 def pod(release: Release, worker: str) -> dict[str, Any]:

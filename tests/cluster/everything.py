@@ -18,7 +18,7 @@ from kr8s.objects import (
     new_class,
 )
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.shell import run
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster

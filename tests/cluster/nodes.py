@@ -8,7 +8,7 @@ from contextlib import contextmanager
 import pytest
 import yaml
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.render import render
 from devcluster import CHART
 from devcluster.images import build_worker_image, image_references, image_values

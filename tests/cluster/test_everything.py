@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.values import load_values, merge
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster

@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 from kr8s.objects import Pod
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.render import render
 from devcluster.images import image_references
 from devcluster.node.cluster import NodeCluster

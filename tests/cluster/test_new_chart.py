@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from kr8s.objects import Pod
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.render import render
 from chartproof.cli.scaffold import Kind, create
 from devcluster import oci

@@ -15,7 +15,7 @@ import pika
 import pytest
 import yaml
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError, InputError

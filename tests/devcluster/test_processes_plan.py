@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.release import Release
 from chartproof.chart.render import render

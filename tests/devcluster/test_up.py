@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from rich.console import Console
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError, InputError
 from devcluster import CHART, choose, messages

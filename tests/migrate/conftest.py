@@ -8,8 +8,7 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from chartproof import yamlio
-from chartproof.chart import Chart
+from chartproof import Chart, yamlio
 from rabbitmq_migrate.cli import main
 
 

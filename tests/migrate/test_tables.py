@@ -9,11 +9,9 @@ from typing import Any
 
 import pytest
 
-from chartproof import yamlio
-from chartproof.chart import Chart
+from chartproof import Chart, load_values, yamlio
 from chartproof.chart.values import merge
 from chartproof.paths import dig
-from chartproof.values import load_values
 from rabbitmq_migrate.table import load
 from rabbitmq_migrate.values import CHARTS, convert, translate
 

@@ -26,7 +26,7 @@ TESTS = {
     "chartproof.lint.value_origin": _LINT,
     "chartproof.kubernetes": (*_LINT, "tests/tools/kubernetes/test_schemas.py"),
     "chartproof.testing.snapshots": _SNAPSHOTS,
-    "chartproof.testing.nondeterminism": _SNAPSHOTS,
+    "chartproof.chart.nondeterminism": _SNAPSHOTS,
     "chartproof.lint.probe": _LINT,
     "chartproof.testing.coverage": ("tests/tools/testing/coverage",),
     "chartproof.chart.template": ("tests/tools/testing/coverage",),

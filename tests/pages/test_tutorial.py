@@ -12,8 +12,7 @@ from typing import TYPE_CHECKING
 import pytest
 import yaml
 
-from chartproof.chart import Chart
-from chartproof.render import render
+from chartproof import Chart, render
 from tests.apps.commands.test_dev import dev, url  # noqa: F401 - a fixture
 from tests.pages.commands import ROOT, commands
 from tests.pages.guide import File, follow, section, steps

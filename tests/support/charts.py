@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.cases import Case
 from chartproof.chart.config.file import cases_of
 

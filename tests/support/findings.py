@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from chartproof.chart.cases import Case
+from chartproof.chart.findings import Finding
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.render import render
-from chartproof.lint.findings import Finding
+from chartproof.lint.context import LintContext
 from chartproof.lint.rules import RULES
-from chartproof.lint.study import Study
 from tests.support.charts import chart
 
 
@@ -20,7 +20,7 @@ def found(
     """Return a rule's findings in a fixture chart, sorted by line."""
     tried = chart(f"rules/{name}")
     found = list(RULES[rule].findings(render(tried, values, options)))
-    found += RULES[rule].findings_of_chart(Study(tried, [Case("defaults"), *tried.cases()]))
+    found += RULES[rule].findings_of_chart(LintContext(tried, [Case("defaults"), *tried.cases()]))
     return sorted(found, key=lambda finding: finding.line or 0)
 
 

@@ -8,7 +8,7 @@ from xml.etree import ElementTree as Xml
 
 import yaml
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.render import render
 from chartproof.docs.graph.build import graph_of
 from chartproof.docs.graph.model import Edge, Graph, Key, Node

@@ -7,13 +7,13 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.cases import Case
+from chartproof.chart.findings import Finding
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.render import render
-from chartproof.lint.findings import Finding
+from chartproof.lint.context import LintContext
 from chartproof.lint.rules import RULES
-from chartproof.lint.study import Study
 
 CHART_YAML = "apiVersion: v2\nname: shop\nversion: 1.0.0\n"
 
@@ -39,7 +39,7 @@ def found_in(
 def found_with(rule: str, chart: Chart, *cases: dict[str, Any]) -> list[Finding]:
     """Return a rule's findings for a whole chart, with the defaults or with these values."""
     tried = [Case(f"case-{number}", inline=values) for number, values in enumerate(cases)]
-    return list(RULES[rule].findings_of_chart(Study(chart, tried or [Case("defaults")])))
+    return list(RULES[rule].findings_of_chart(LintContext(chart, tried or [Case("defaults")])))
 
 
 def messages(findings: Sequence[Finding]) -> list[str]:

@@ -1,1 +1,57 @@
-"""Lint, test, compare, publish and run Helm charts."""
+"""Lint, test, compare and publish Helm charts.
+
+These names are the public API. Each is imported on first use, because every pytest run and
+`chartproof --help` load this package.
+"""
+
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from chartproof.chart.cases import Case
+    from chartproof.chart.chart import Chart
+    from chartproof.chart.manifest import Manifest, ManifestError
+    from chartproof.chart.options import RenderOptions
+    from chartproof.chart.release import Release
+    from chartproof.chart.render import TemplateError, ValuesError, render
+    from chartproof.chart.values import load_values, merge
+    from chartproof.errors import ChartproofError, InputError
+
+__all__ = [
+    "Case",
+    "Chart",
+    "ChartproofError",
+    "InputError",
+    "Manifest",
+    "ManifestError",
+    "Release",
+    "RenderOptions",
+    "TemplateError",
+    "ValuesError",
+    "load_values",
+    "merge",
+    "render",
+]
+
+_MODULES = {
+    "Case": "chart.cases",
+    "Chart": "chart.chart",
+    "ChartproofError": "errors",
+    "InputError": "errors",
+    "Manifest": "chart.manifest",
+    "ManifestError": "chart.manifest",
+    "Release": "chart.release",
+    "RenderOptions": "chart.options",
+    "TemplateError": "chart.render",
+    "ValuesError": "chart.render",
+    "load_values": "chart.values",
+    "merge": "chart.values",
+    "render": "chart.render",
+}
+
+if not TYPE_CHECKING:  # or mypy would accept any name
+
+    def __getattr__(name: str) -> Any:
+        if name not in _MODULES:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module(f"{__name__}.{_MODULES[name]}"), name)

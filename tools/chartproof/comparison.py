@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from chartproof.paths import FieldPath, Item, name_of, written
+from chartproof.paths import FieldPath, Item, format_path, name_of
 
 Sides = tuple[Mapping[Any, Any], Mapping[Any, Any]]
 """The children of the old and the new node, by key."""
@@ -31,7 +31,7 @@ class FieldChange:
     @property
     def name(self) -> str:
         """The path for display: `spec.containers[web].image`."""
-        return written(self.path)
+        return format_path(self.path)
 
 
 def changes(

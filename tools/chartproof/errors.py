@@ -33,7 +33,7 @@ def nearest(name: str, known: Iterable[str]) -> str | None:
     return matches[0] if matches else None
 
 
-def meant(name: str, known: Iterable[str]) -> str:
+def did_you_mean(name: str, known: Iterable[str]) -> str:
     """Return " (did you mean ...?)", or "" if no known name is similar."""
     near = nearest(name, known)
     return f" (did you mean {near}?)" if near else ""

@@ -94,7 +94,7 @@ def pointer_of(path: Sequence[str | int]) -> str:
     return "".join(f"/{step}" for step in steps)
 
 
-def written(path: FieldPath) -> str:
+def format_path(path: FieldPath) -> str:
     """Format a path for messages and reports: `spec.containers[web].image`, `data[app.conf]`."""
     return "".join(map(_step, path)).removeprefix(".")
 

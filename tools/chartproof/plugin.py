@@ -17,7 +17,7 @@ from chartproof.chart.config import FILE
 from chartproof.testing.snapshots import settings
 
 if TYPE_CHECKING:
-    from chartproof.chart import Chart
+    from chartproof.chart.chart import Chart
     from chartproof.chart.release import Release
     from chartproof.testing.snapshots.collect import CaseFile
 
@@ -79,7 +79,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 @pytest.fixture(scope="session")
 def chart(pytestconfig: pytest.Config) -> Chart:
     """The chart configured in `chartproof_charts`."""
-    from chartproof.chart import Chart
+    from chartproof.chart.chart import Chart
 
     charts = settings.charts(pytestconfig)
     if len(charts) != 1:
@@ -94,13 +94,13 @@ def chart(pytestconfig: pytest.Config) -> Chart:
 @pytest.fixture
 def render(chart: Chart) -> Callable[..., Release]:
     """A function that renders the chart: `render(values=None, options=None)`."""
-    from chartproof.chart import Chart
+    from chartproof.chart.chart import Chart
     from chartproof.chart.render import render
 
     if not isinstance(chart, Chart):
         found = type(chart).__name__
         pytest.fail(
-            f"the fixture `chart` must return a chartproof.chart.Chart, found {found}",
+            f"the fixture `chart` must return a chartproof.Chart, found {found}",
             pytrace=False,
         )
     return partial(render, chart)

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping, Sequence
 
-from chartproof.errors import InputError, meant
+from chartproof.errors import InputError, did_you_mean
 from devcluster.context import ContextEngine
 from devcluster.docker import K3dEngine, KindEngine
 from devcluster.node.engine import NodeEngine
@@ -26,7 +26,7 @@ def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[
     if context:
         return [ContextEngine(context)]
     if engine and engine not in ENGINES:
-        hint = meant(engine, ENGINES)
+        hint = did_you_mean(engine, ENGINES)
         raise InputError(
             f"--engine {engine}: no such engine{hint}; choose from {', '.join(ENGINES)}"
         )

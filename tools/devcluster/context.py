@@ -6,7 +6,7 @@ from pathlib import Path
 import yaml
 
 from chartproof import yamlio
-from chartproof.errors import ChartproofError, InputError, meant
+from chartproof.errors import ChartproofError, InputError, did_you_mean
 from devcluster.engine import Cluster, Problem
 from devcluster.progress import Progress
 from devcluster.watch import connect
@@ -61,4 +61,4 @@ def find(context: str) -> Path:
             return file
         known += names
     there = ", ".join(known) or "none"
-    raise InputError(f"no context {context}{meant(context, known)} among: {there}")
+    raise InputError(f"no context {context}{did_you_mean(context, known)} among: {there}")

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.release import Release
 from chartproof.chart.render import render

@@ -8,7 +8,7 @@ from typing import Annotated
 
 from typer import Argument, Exit, Option, Typer
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.errors import ChartproofError, InputError
 from chartproof.paths import fields
 from chartproof.terminal import say

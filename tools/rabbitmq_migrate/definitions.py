@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import Any
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from rabbitmq_migrate import policies
 from rabbitmq_migrate.export import Entry, label, normalized
 from rabbitmq_migrate.refusals import refusals

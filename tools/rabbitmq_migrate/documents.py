@@ -9,7 +9,7 @@ from typing import Any
 import yaml
 
 from chartproof import yamlio
-from chartproof.errors import InputError, meant
+from chartproof.errors import InputError, did_you_mean
 from chartproof.paths import dig, fields
 
 
@@ -51,7 +51,9 @@ def section(document: dict[str, Any], key: str | None) -> dict[str, Any]:
     key = key or "rabbitmq"
     found = dig(document, *key.split("."))
     if not isinstance(found, dict):
-        raise InputError(f"no values under {key}{meant(key, map(str, document))}: check --key")
+        raise InputError(
+            f"no values under {key}{did_you_mean(key, map(str, document))}: check --key"
+        )
     return found | {"global": fields(found, "global") | fields(document, "global")}
 
 

@@ -8,8 +8,7 @@ from base64 import b64decode
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof import yamlio
-from chartproof.chart import Chart
+from chartproof import Chart, yamlio
 from chartproof.chart.values import merge
 from rabbitmq_migrate import accepted, policies
 from rabbitmq_migrate.export import Entry, label

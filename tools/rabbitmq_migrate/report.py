@@ -6,9 +6,8 @@ import re
 from dataclasses import dataclass, field
 from typing import Any
 
-from chartproof.chart import Chart
+from chartproof import Chart, render
 from chartproof.errors import ChartproofError
-from chartproof.render import render
 
 
 @dataclass

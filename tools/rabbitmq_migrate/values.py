@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart import Chart
-from chartproof.errors import InputError, meant
+from chartproof import Chart
+from chartproof.errors import InputError, did_you_mean
 from chartproof.paths import dig
 from rabbitmq_migrate import forms
 from rabbitmq_migrate.adjustments import adjust
@@ -55,7 +55,7 @@ def translate(old: dict[str, Any], table: Table, chart: Chart) -> Draft:
         origin = [name] if keys in given else []
         draft.given += origin
         if not _apply(draft, table, values, keys, origin):
-            hint = meant(name, table.renames)
+            hint = did_you_mean(name, table.renames)
             draft.left_out[name] = f"unknown value{hint}; check whether the old chart read it"
     _translate_config(draft, table.config, str(config))
     adjust(draft, chart.values["broker"])

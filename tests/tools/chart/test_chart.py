@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.render import render
 from chartproof.errors import InputError
 from chartproof.yamlio import text_of

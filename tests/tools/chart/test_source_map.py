@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.render import render
+from chartproof import render
 from tests.support.inline import write_chart
 
 VOLUMES = """{{- define "%s" -}}

@@ -5,8 +5,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from chartproof import yamlio
-from chartproof.chart import Chart
+from chartproof import Chart, yamlio
 from chartproof.chart.render import render
 
 ROOT = Path(__file__).parents[3]

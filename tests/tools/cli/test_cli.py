@@ -188,7 +188,7 @@ def test_a_fault_of_the_machine_is_one_message_too(
     def denied(*_: object) -> None:
         raise PermissionError(13, "Permission denied", "chart/values.yaml")
 
-    monkeypatch.setattr("chartproof.chart.Chart.load", denied)
+    monkeypatch.setattr("chartproof.Chart.load", denied)
     assert run("render", NOTES) == (1, "", "chart/values.yaml: Permission denied\n")
 
 
@@ -196,7 +196,7 @@ def test_ctrl_c_ends_with_130(run: Run, monkeypatch: pytest.MonkeyPatch) -> None
     def interrupted(*_: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("chartproof.chart.Chart.load", interrupted)
+    monkeypatch.setattr("chartproof.Chart.load", interrupted)
     ended = run("render", NOTES)
     assert ended.code == 130
     assert "Traceback" not in ended.err

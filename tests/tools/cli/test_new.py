@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.cases import Case
 from chartproof.chart.render import ValuesError, render
 from chartproof.cli.main import app
@@ -18,7 +18,7 @@ from chartproof.docs.tables import document
 from chartproof.errors import InputError
 from chartproof.kubernetes.pod_security import obstacles
 from chartproof.kubernetes.pods import pods
-from chartproof.lint.run import judge
+from chartproof.lint.run import lint_with_waivers
 from chartproof.publish.package import package
 from devcluster.programs import Program
 from tests.support.charts import rendering_cases
@@ -41,7 +41,7 @@ def run(*words: str | Path, cwd: Path | None = None) -> subprocess.CompletedProc
 
 def test_it_passes_every_check_in_every_case(project: Path) -> None:
     chart = Chart.load(project / "chart")
-    found, waived = judge(chart, [Case("defaults"), *chart.cases()])
+    found, waived = lint_with_waivers(chart, [Case("defaults"), *chart.cases()])
     assert found == []
     assert len(waived) >= 3
     assert len(chart.cases()) == 4
@@ -134,7 +134,7 @@ def test_the_longest_name_fits_everywhere(tmp_path: Path) -> None:
     folder = tmp_path / ("a" * 53)
     create(folder, Kind.WORKERS)
     chart = Chart.load(folder / "chart")
-    assert judge(chart, chart.cases())[0] == []
+    assert lint_with_waivers(chart, chart.cases())[0] == []
 
 
 @pytest.mark.parametrize(

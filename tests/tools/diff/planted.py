@@ -8,7 +8,7 @@ from pathlib import Path
 import yaml
 from rich.console import Console
 
-from chartproof.diff import Verdict, judge
+from chartproof.diff import Verdict, compare_charts
 from chartproof.diff.reports import print_verdict
 from tests.support.inline import write_chart
 
@@ -36,7 +36,7 @@ class Planted:
     def judged(self, folder: Path) -> Verdict:
         """Write both charts into a folder, and judge."""
         old, new = folder / "old", folder / "new"
-        return judge(write_chart(old, self.old), write_chart(new, self.new))
+        return compare_charts(write_chart(old, self.old), write_chart(new, self.new))
 
 
 def planted(name: str) -> Planted:

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.diff import Level, Verdict, judge
+from chartproof.diff import Level, Verdict, compare_charts
 from chartproof.diff.reference import Source, both
 
 REPOSITORY = Path(__file__).parents[3]
@@ -30,7 +30,7 @@ STRICTER = {
 def verdict() -> Verdict:
     """Judge the upgrade from the chart before this one."""
     with both(str(PREVIOUS), str(REPOSITORY / "chart"), Source()) as charts:
-        return judge(*charts)
+        return compare_charts(*charts)
 
 
 def test_no_upgrade_fails_and_only_known_values_need_a_change(verdict: Verdict) -> None:

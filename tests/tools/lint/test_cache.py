@@ -11,7 +11,7 @@ import pytest
 
 from chartproof.chart import helm_sdk
 from chartproof.lint import cache
-from chartproof.lint.run import judge
+from chartproof.lint.run import lint_with_waivers
 from tests.support.command_line import Run, runner
 
 FORMATS = ("text", "json", "sarif", "junit", "github")
@@ -50,7 +50,7 @@ def write(name: str, text: str) -> None:
 @pytest.fixture
 def linted(monkeypatch: pytest.MonkeyPatch) -> Mock:
     """Count the cache misses."""
-    spy = Mock(wraps=judge)
+    spy = Mock(wraps=lint_with_waivers)
     monkeypatch.setattr(cache, "judge", spy)
     return spy
 

@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 from rich.console import Console
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.cases import Case
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.options import RenderOptions
 from chartproof.errors import InputError
-from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.report_text import print_report
 from chartproof.lint.run import lint
 from chartproof.lint.waivers import Waived

@@ -8,11 +8,11 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.cases import Case
+from chartproof.chart.findings import Finding, Severity
 from chartproof.errors import InputError
-from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.run import judge
+from chartproof.lint.run import lint_with_waivers
 from chartproof.lint.waivers import Judged, Waived, Waiver, apply, check_rules, stale, waivers_of
 from tests.support.charts import CHARTS
 
@@ -185,7 +185,7 @@ def waiving(tmp_path: Path) -> Callable[[str], Chart]:
 
 def test_lint_sets_aside_what_the_chart_waives(waiving: Callable[[str], Chart]) -> None:
     chart = waiving(f"- {{rule: {KEY}, object: Pod/*, reason: made by hand}}\n")
-    judged = judge(chart, [Case("defaults")])
+    judged = lint_with_waivers(chart, [Case("defaults")])
     waived = {finding.object for finding, _ in judged.waived}
     assert {reason for _, reason in judged.waived} == {"made by hand"}
     assert waived == {"Pod/release-name-environment", "Pod/release-name-volumes"}
@@ -201,7 +201,7 @@ def test_lint_tells_a_waiver_without_use_where_every_case_is_tried(
         f"- {{rule: {KEY}, reason: all}}\n- {{rule: yaml-key-is-unique, reason: old}}\n"
     )
     for is_whole in (True, False):
-        judged = judge(chart, [Case("defaults")], is_whole=is_whole)
+        judged = lint_with_waivers(chart, [Case("defaults")], is_whole=is_whole)
         found = [finding for finding in judged.kept if finding.rule == "waiver-is-used"]
         assert [finding.line for finding in found] == [3] * is_whole
 
@@ -210,7 +210,7 @@ def test_findings_with_waivers_are_in_the_order_of_all_findings(
     waiving: Callable[[str], Chart],
 ) -> None:
     chart = waiving("- {rule: yaml-key-is-unique, reason: old}\n")
-    judged = judge(chart, [Case("defaults")])
+    judged = lint_with_waivers(chart, [Case("defaults")])
     weights = [list(Severity).index(finding.severity) for finding in judged.kept]
     assert weights == sorted(weights)
     assert set(weights) == {0, 1, 2}
@@ -219,12 +219,12 @@ def test_findings_with_waivers_are_in_the_order_of_all_findings(
 def test_lint_refuses_a_waiver_of_an_unknown_rule(waiving: Callable[[str], Chart]) -> None:
     chart = waiving("- {rule: helm-lnt, reason: no icon}\n")
     with pytest.raises(InputError, match=r"chartproof\.yaml:2: .*did you mean helm-lint\?$"):
-        judge(chart, [Case("defaults")])
+        lint_with_waivers(chart, [Case("defaults")])
 
 
 def test_what_helm_says_can_be_waived(waiving: Callable[[str], Chart]) -> None:
     chart = waiving("- {rule: helm-lint, reason: no icon}\n")
-    judged = judge(chart, [Case("defaults")])
+    judged = lint_with_waivers(chart, [Case("defaults")])
     assert {finding.rule for finding, _ in judged.waived} == {"helm-lint"}
     assert "helm-lint" not in {finding.rule for finding in judged.kept}
 
@@ -235,7 +235,7 @@ def test_the_command_passes_where_every_error_is_waived(
     from chartproof.cli.main import app
 
     chart = waiving(f"- {{rule: {KEY}, reason: made by hand}}\n")
-    found = judge(chart, [Case("defaults")])
+    found = lint_with_waivers(chart, [Case("defaults")])
     others = {finding.rule for finding in found.kept if finding.severity is Severity.ERROR}
     more = "".join(f"- {{rule: {rule}, reason: not today}}\n" for rule in sorted(others))
     chart = waiving(f"- {{rule: {KEY}, reason: made by hand}}\n{more}")

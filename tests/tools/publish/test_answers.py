@@ -8,8 +8,8 @@ import httpx
 import pytest
 
 from chartproof.errors import ChartproofError
-from chartproof.publish.login import Login
 from chartproof.publish.repository.registry import Registry
+from chartproof.registry_login import Login
 
 Answer = Callable[[httpx.Request], httpx.Response]
 DEEP = "[" * 100_000

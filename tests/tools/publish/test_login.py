@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from chartproof.errors import InputError
-from chartproof.publish.login import Login, find_login
+from chartproof.registry_login import Login, find_login
 
 HOST = "registry.example.com"
 

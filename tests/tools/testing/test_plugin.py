@@ -375,7 +375,7 @@ def test_it(release):
     )
     result = pytester.runpytest("tests/test_own.py")
     result.assert_outcomes(errors=1)
-    line = "the fixture `chart` must return a chartproof.chart.Chart, found str"
+    line = "the fixture `chart` must return a chartproof.Chart, found str"
     result.stdout.fnmatch_lines(["*ERROR at setup of test_it*", line], consecutive=True)
 
 

@@ -6,7 +6,7 @@ from textwrap import dedent
 
 import pytest
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.options import RenderOptions
 from chartproof.testing.snapshots.files import Texts
 from chartproof.testing.snapshots.texts import texts

@@ -15,7 +15,7 @@ from chartproof import yamlio
 from chartproof.chart import source_map
 from chartproof.chart.chart import Chart
 from chartproof.errors import ChartproofError
-from chartproof.paths import FieldPath, Item, dig, fields, written
+from chartproof.paths import FieldPath, Item, dig, fields, format_path
 
 HOOK = "helm.sh/hook"
 _PLAIN_KIND = re.compile(r"^kind:[ \t]*([A-Za-z]+)[ \t]*$", re.MULTILINE)
@@ -157,7 +157,7 @@ class Manifest:
         for depth, step in enumerate(path):
             if isinstance(step, int):
                 named[depth] = Item(dig(self.body, *path[: depth + 1], "name") or step)
-        return written(tuple(named))
+        return format_path(tuple(named))
 
     def __str__(self) -> str:
         return f"---\n# Source: {self.source}\n{self.text}\n"

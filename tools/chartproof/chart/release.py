@@ -11,7 +11,7 @@ from chartproof.chart import helm_sdk
 from chartproof.chart.chart import Chart
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.options import RenderOptions
-from chartproof.errors import meant
+from chartproof.errors import did_you_mean
 
 Item = TypeVar("Item")
 
@@ -79,7 +79,7 @@ class Release:
             if name in (manifest.name, manifest.short_name):
                 return manifest
         known = [f"{manifest.kind}/{manifest.short_name}" for manifest in self.manifests]
-        hint = meant(f"{kind}/{name}", known)
+        hint = did_you_mean(f"{kind}/{name}", known)
         raise LookupError(f"no {kind}/{name}{hint} among {', '.join(known) or 'nothing at all'}")
 
     def __str__(self) -> str:

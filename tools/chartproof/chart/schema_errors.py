@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from chartproof.chart.chart import Chart
 from chartproof.chart.values_schema import known_keys
 from chartproof.errors import nearest
-from chartproof.paths import Item, written
+from chartproof.paths import Item, format_path
 
 _CHART = re.compile(r"^(?P<chart>[\w.-]+):$")
 _FAULT = re.compile(r"^(?P<indent> *)- at '(?P<pointer>[^']*)': (?P<problem>.*)$")
@@ -80,7 +80,7 @@ def _place(fault: _Fault, chart: Chart, *keys: str) -> str:
     prefix = () if fault.chart in ("", chart.name) else (fault.chart,)
     steps = (it.replace("~1", "/").replace("~0", "~") for it in (*prefix, *fault.pointer, *keys))
     path = tuple(Item(step) if step.isdigit() else step for step in steps)
-    return f"values at {written(path)}" if path else "values"
+    return f"values at {format_path(path)}" if path else "values"
 
 
 def _hint(key: str, known: list[str]) -> str:

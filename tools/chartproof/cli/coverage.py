@@ -31,8 +31,8 @@ def coverage(
     fail_under: FailUnder = 0,
 ) -> None:
     """Show the template branches that neither the defaults nor any case covers."""
-    from chartproof.chart import Chart as Loaded
     from chartproof.chart.cases import Case
+    from chartproof.chart.chart import Chart as Loaded
     from chartproof.testing.coverage import measure
     from chartproof.testing.coverage.report import FORMATS
 

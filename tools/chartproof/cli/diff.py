@@ -50,13 +50,13 @@ def diff(
     OLD and NEW are a folder, an archive, REVISION:PATH, git:REVISION, oci://..., a URL, or
     NAME@VERSION with --repo.
     """
-    from chartproof.diff import Wanted, judge
+    from chartproof.diff import Wanted, compare_charts
     from chartproof.diff.reference import Source, both
     from chartproof.diff.reports import json_of, markdown_of, print_verdict
 
     source = Source(repo, version, plain_http, username, password)
     with both(old, new, source) as (before, after):
-        verdict = judge(before, after, Wanted(cases or (), files or (), sets or ()))
+        verdict = compare_charts(before, after, Wanted(cases or (), files or (), sets or ()))
         if output is Report.TEXT:
             print_verdict(verdict)
         else:

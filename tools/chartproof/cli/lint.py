@@ -63,14 +63,14 @@ def lint(
     explain: Explain = None,  # noqa: ARG001 - handled by its callback
 ) -> None:
     """Lint a chart with the given values, or with its defaults and every case."""
-    from chartproof.lint.cache import cached_judge
-    from chartproof.lint.findings import Severity
+    from chartproof.chart.findings import Severity
+    from chartproof.lint.cache import cached_lint
     from chartproof.lint.report_formats import FORMATS
     from chartproof.lint.report_text import print_report
-    from chartproof.lint.run import judge
+    from chartproof.lint.run import lint_with_waivers
 
     cases = asked.cases()
-    check = judge if no_cache else cached_judge
+    check = lint_with_waivers if no_cache else cached_lint
     findings, waived = check(asked.chart, cases, deep=deep, is_whole=not asked.has_values)
     failing = {Severity.ERROR, Severity.WARNING} if strict else {Severity.ERROR}
     if output is OutputFormat.TEXT:

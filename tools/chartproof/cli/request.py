@@ -15,8 +15,8 @@ from chartproof.chart.options import RenderOptions
 from chartproof.cli import options
 
 if TYPE_CHECKING:
-    from chartproof.chart import Chart
     from chartproof.chart.cases import Case
+    from chartproof.chart.chart import Chart
 
 CaseName = Annotated[
     str | None,
@@ -63,7 +63,7 @@ class Request:
     @cached_property
     def chart(self) -> Chart:
         """The chart, loaded on first use. Raises InputError."""
-        from chartproof.chart import Chart
+        from chartproof.chart.chart import Chart
 
         return Chart.load(self.path)
 

@@ -2,6 +2,6 @@
 
 from chartproof.diff.cases import Wanted
 from chartproof.diff.change import Level
-from chartproof.diff.judge import Verdict, judge
+from chartproof.diff.verdict import Verdict, compare_charts
 
-__all__ = ["Level", "Verdict", "Wanted", "judge"]
+__all__ = ["Level", "Verdict", "Wanted", "compare_charts"]

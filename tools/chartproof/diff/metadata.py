@@ -4,7 +4,8 @@ from collections.abc import Iterator, Mapping
 from itertools import groupby
 
 from chartproof import yamlio
-from chartproof.chart import Chart, kube_version
+from chartproof.chart import kube_version
+from chartproof.chart.chart import Chart
 from chartproof.diff.change import CHART_YAML, Change, Level, step
 
 _OLDEST, _NEWEST = 16, 60

@@ -16,10 +16,10 @@ from typing import Any, NamedTuple
 from chartproof import yamlio
 from chartproof.chart.cases import Mask
 from chartproof.chart.manifest import Manifest
+from chartproof.chart.masks import covers, masked
 from chartproof.comparison import FieldChange, field_changes
 from chartproof.kubernetes.defaults import is_filled_in
 from chartproof.kubernetes.scope import api_group, place_of
-from chartproof.testing.masks import covers, masked
 
 ALIKE = 0.75
 """The similarity, from 0 to 1, at which two objects count as a rename."""

@@ -9,13 +9,14 @@ from functools import partial
 from pathlib import Path, PurePosixPath
 from tempfile import TemporaryDirectory
 
-from chartproof.chart import Chart, helm_sdk
-from chartproof.diff.download import ARCHIVE_MIB, INDEX_MIB, download
+from chartproof.chart import helm_sdk
+from chartproof.chart.chart import Chart
+from chartproof.chart.download import ARCHIVE_MIB, INDEX_MIB, download
 from chartproof.errors import InputError
 from chartproof.files import check_inside
 from chartproof.git import Git
-from chartproof.publish.login import registry_config
 from chartproof.publish.package import LOCAL, add_subcharts
+from chartproof.registry_login import registry_config
 
 OCI, GIT = "oci://", "git:"
 _URL = re.compile(r"https?://\S+")

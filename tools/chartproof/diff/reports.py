@@ -10,13 +10,13 @@ from typing import Any
 from rich.console import Console
 from rich.text import Text
 
-from chartproof.chart import Chart
+from chartproof.chart.chart import Chart
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level, is_digest
-from chartproof.diff.judge import Verdict
 from chartproof.diff.schema_comparison import cut
+from chartproof.diff.verdict import Verdict
 from chartproof.terminal import counted, legible
-from chartproof.testing.snapshots.difference import NEW, OLD, PATH, Line, difference
+from chartproof.text_diff import NEW, OLD, PATH, Line, difference
 
 _STYLES = {Level.MAJOR: "bold red", Level.MINOR: "yellow", Level.PATCH: "cyan", Level.NONE: ""}
 _LISTED = 12

@@ -7,12 +7,12 @@ from jsonschema import Draft202012Validator
 from jsonschema.exceptions import SchemaError
 from jsonschema.validators import validator_for
 
-from chartproof.chart import Chart
+from chartproof.chart.chart import Chart
 from chartproof.diff.change import VALUES, Change, Level
 from chartproof.diff.schema_comparison import REFUSED, REQUIRED, narrowings
 from chartproof.diff.upgrade import Upgrade
 from chartproof.errors import InputError
-from chartproof.paths import Item, each, fields, written
+from chartproof.paths import Item, each, fields, format_path
 
 _DEFINITION = "CustomResourceDefinition"
 _BY_HAND = "Helm never upgrades crds/, so apply it yourself"
@@ -28,11 +28,11 @@ def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
             continue
         if before is None:
             message = "the new schema may reject existing values"
-            yield Change("schema-added", Level.MAJOR, VALUES, message, written(above))
+            yield Change("schema-added", Level.MAJOR, VALUES, message, format_path(above))
             continue
         if after is None:
             message = "the schema is removed, so any value is accepted"
-            yield Change("schema-removed", Level.MINOR, VALUES, message, written(above))
+            yield Change("schema-removed", Level.MINOR, VALUES, message, format_path(above))
             continue
         given = fields(old.values, *above), fields(new.values, *above)
         for found in narrowings(before, after, given):
@@ -40,12 +40,12 @@ def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
             if not found.is_sure:
                 rule, level = "schema-changes", Level.MINOR
             default = ", and has no default" if found.keyword == REQUIRED else ""
-            path = written((*above, *found.path))
+            path = format_path((*above, *found.path))
             yield Change(rule, level, VALUES, f"{found.refusal()}{default}", path)
         for found in narrowings(after, before, given[::-1]):
             # New keys are already reported as added values.
             if found.keyword != REFUSED and found.is_sure:
-                path = written((*above, *found.path))
+                path = format_path((*above, *found.path))
                 yield Change("value-widened", Level.MINOR, VALUES, found.permission(), path)
 
 
@@ -92,7 +92,7 @@ def _narrowed(label: str, old: Any, new: Any) -> Iterator[Change]:
             continue
         wide, narrow = (fields(it, "schema", "openAPIV3Schema") for it in (version, after[name]))
         for found in narrowings(wide, narrow):
-            path = written(("versions", Item(name), *found.path))
+            path = format_path(("versions", Item(name), *found.path))
             level = Level.MAJOR if found.is_sure else Level.MINOR
             yield Change("definition-narrowed", level, label, found.refusal(), path)
 

@@ -7,15 +7,15 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
-from chartproof.chart import Chart
 from chartproof.chart.cases import Case, Mask
+from chartproof.chart.chart import Chart
 from chartproof.chart.manifest import Manifest
+from chartproof.chart.masks import masked
+from chartproof.chart.nondeterminism import random_values, rendered_earlier
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.diff.pairing import Pairing, Resource, pair, with_string_data_merged
 from chartproof.errors import ChartproofError
-from chartproof.testing.masks import masked
-from chartproof.testing.nondeterminism import random_values, rendered_earlier
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,7 @@ from difflib import SequenceMatcher
 from functools import partial
 from typing import Any
 
-from chartproof.chart import Chart
+from chartproof.chart.chart import Chart
 from chartproof.chart.values import paths
 from chartproof.chart.values_schema import is_known
 from chartproof.comparison import MISSING, FieldChange, changes, maps
@@ -14,7 +14,7 @@ from chartproof.diff.change import VALUES, Change, Level
 from chartproof.diff.restarts import image_step
 from chartproof.diff.trial import Outcome, outcome, refuses
 from chartproof.diff.upgrade import Upgrade
-from chartproof.paths import FieldPath, dig, written
+from chartproof.paths import FieldPath, dig, format_path
 
 Given = tuple[FieldPath, Any]
 """A path and its value."""
@@ -97,8 +97,8 @@ def _gone(
     else:
         message = "is now rejected" if found is Outcome.REFUSED else "is now ignored"
         if near := new_name((path, default), offers):
-            rule, message = "value-renamed", f"{message}, probably renamed to {written(near)}"
-    yield Change(rule, level, VALUES, message, written(path), (change,))
+            rule, message = "value-renamed", f"{message}, probably renamed to {format_path(near)}"
+    yield Change(rule, level, VALUES, message, format_path(path), (change,))
 
 
 def new_name(gone: Given, offers: Sequence[Given]) -> FieldPath | None:
@@ -134,7 +134,7 @@ def _changed(change: FieldChange, upgrades: Sequence[Upgrade]) -> Change:
     is_retyped = "a map" in kinds and None not in sides
     if is_retyped and (not upgrades or any(refuses(it, path, change.old) for it in upgrades)):
         message = f"is {kinds[1]} instead of {kinds[0]}"
-        return Change("value-retyped", Level.MAJOR, VALUES, message, written(path), (change,))
+        return Change("value-retyped", Level.MAJOR, VALUES, message, format_path(path), (change,))
     # Effects on objects are reported separately.
     level, key = Level.MINOR, str(path[-1])
     if key.lower().startswith("digest"):  # A digest just follows its tag.
@@ -143,7 +143,7 @@ def _changed(change: FieldChange, upgrades: Sequence[Upgrade]) -> Change:
         old, new = (f":{side}" if key == "tag" else str(side) for side in sides)
         level = min(level, image_step(old, new)[0])
     message = "has a new default"
-    return Change("default-changes", level, VALUES, message, written(path), (change,))
+    return Change("default-changes", level, VALUES, message, format_path(path), (change,))
 
 
 def ignored_values(upgrade: Upgrade) -> Iterator[Change]:
@@ -158,4 +158,4 @@ def ignored_values(upgrade: Upgrade) -> Iterator[Change]:
         if outcome(upgrade, path, value) is Outcome.IGNORED:
             fields = (FieldChange(path, value, MISSING),)
             message = "is now ignored"
-            yield Change("value-removed", Level.MAJOR, VALUES, message, written(path), fields)
+            yield Change("value-removed", Level.MAJOR, VALUES, message, format_path(path), fields)

@@ -8,7 +8,7 @@ from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import leaves
 
 
-def written(port: dict[str, Any]) -> str:
+def format_port(port: dict[str, Any]) -> str:
     """Format a container port: `http 8080`."""
     return " ".join(str(port[key]) for key in ("name", "containerPort") if key in port)
 

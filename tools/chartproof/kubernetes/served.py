@@ -27,8 +27,8 @@ def schemas_of(release: Release) -> tuple[Schemas, str | None]:
     if taken == asked:
         return schemas_for(taken), None
     reservation = (
-        f"there are no schemas for Kubernetes {written(asked)}: "
-        f"validated objects against {written(taken)}"
+        f"there are no schemas for Kubernetes {format_version(asked)}: "
+        f"validated objects against {format_version(taken)}"
     )
     return schemas_for(taken), reservation
 
@@ -46,6 +46,6 @@ def duplicates_of(manifest: Manifest, version: Version) -> list[Duplicate]:
     return list(found)
 
 
-def written(version: tuple[int, int]) -> str:
+def format_version(version: tuple[int, int]) -> str:
     """Write a version as `1.36`."""
     return "{}.{}".format(*version)

@@ -12,11 +12,11 @@ from typing import Any
 
 import chartproof
 from chartproof.cache import cache_dir
-from chartproof.chart import Chart
 from chartproof.chart.cases import Case
+from chartproof.chart.chart import Chart
 from chartproof.chart.config import FILE
-from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.run import Report, judge
+from chartproof.chart.findings import Finding, Severity
+from chartproof.lint.run import Report, lint_with_waivers
 from chartproof.lint.waivers import Waived
 
 _LIBRARIES = ("helm-python-sdk", "pyyaml", "kubernetes-validate", "jsonschema-rs")
@@ -29,18 +29,18 @@ def results() -> Path | None:
     return None
 
 
-def cached_judge(chart: Chart, cases: Sequence[Case], **options: bool) -> Report:
+def cached_lint(chart: Chart, cases: Sequence[Case], **options: bool) -> Report:
     """Return the cached result, or call `judge` and cache that. Raises InputError."""
     folder = results()
     if folder is None:
-        return judge(chart, cases, **options)
+        return lint_with_waivers(chart, cases, **options)
     file, inputs = folder / _digest(chart.path.absolute()), _inputs(chart, cases)
     key = _digest(inputs, options, _program())
     with suppress(OSError, ValueError):  # a missing or partly written file is a miss
         cached_key, kept, waived = json.loads(file.read_bytes())
         if cached_key == key:
             return Report([*map(_finding, kept)], [Waived(_finding(it), why) for it, why in waived])
-    report = judge(chart, cases, **options)
+    report = lint_with_waivers(chart, cases, **options)
     if inputs == _inputs(chart, cases):  # no file was edited in the meantime
         with suppress(OSError):
             folder.mkdir(exist_ok=True)

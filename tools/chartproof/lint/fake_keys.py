@@ -7,7 +7,7 @@ import json
 import re
 from functools import lru_cache
 
-from chartproof.chart import Chart
+from chartproof.chart.chart import Chart
 from chartproof.chart.template import STRING
 
 # A throwaway pair from `genSelfSignedCertWithKey`, valid until 2126. It protects nothing.

@@ -4,12 +4,12 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from chartproof.chart.findings import Severity
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.rbac import may_make_pods
-from chartproof.lint.findings import Severity
 from chartproof.paths import fields
 
 

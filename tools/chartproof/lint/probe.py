@@ -7,13 +7,14 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from chartproof.chart import Chart, helm_sdk, template_errors
+from chartproof.chart import helm_sdk, template_errors
+from chartproof.chart.chart import Chart
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.values import merge, paths, with_value
 from chartproof.chart.values_schema import refuses
-from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.study import Study
-from chartproof.paths import FieldPath, dig, written
+from chartproof.lint.context import LintContext
+from chartproof.paths import FieldPath, dig, format_path
 
 BUDGET = 5_000_000
 """The characters that each rule may have Helm read, which takes about a second.
@@ -25,10 +26,10 @@ A limit in seconds would give different findings on different machines.
 class Budget:
     """Limits how many changes a rule tries on a large chart, unless `--deep` is given."""
 
-    def __init__(self, study: Study) -> None:
-        templates = sum(map(len, study.chart.templates.values()))
-        values = sum(len(written(path)) for path, _ in paths(study.chart.own_values))
-        self._limit = math.inf if study.is_deep else BUDGET // max(templates + values, 1)
+    def __init__(self, context: LintContext) -> None:
+        templates = sum(map(len, context.chart.templates.values()))
+        values = sum(len(format_path(path)) for path, _ in paths(context.chart.own_values))
+        self._limit = math.inf if context.is_deep else BUDGET // max(templates + values, 1)
         self._asked = 0
 
     def spend(self) -> bool:
@@ -117,17 +118,17 @@ def other_value(value: Any) -> Any:
 
 
 def crashes(
-    study: Study, replace: Callable[[Any], tuple[str, Any]], severity: Severity
+    context: LintContext, replace: Callable[[Any], tuple[str, Any]], severity: Severity
 ) -> Iterator[Finding]:
     """Replace each value in turn, and report the first case in which that breaks a template.
 
     `replace` takes the default and returns a description and the replacement.
     """
-    chart, budget = study.chart, Budget(study)
+    chart, budget = context.chart, Budget(context)
     # Maps and strings cause most crashes, so try them before the budget runs out.
     rank: dict[type, int] = {dict: 0, str: 1}
     pending = dict(sorted(paths(chart.own_values), key=lambda it: rank.get(type(it[1]), 2)))
-    for case in study.cases:
+    for case in context.cases:
         probe = Probe(chart, case.values, case.options)
         for path, default in [*pending.items()]:
             description, value = replace(default)
@@ -140,9 +141,9 @@ def crashes(
                 template, line = template_errors.place(error, chart)
                 problem = template_errors.message(error)
                 yield Finding(
-                    f"{description} for {written(path)} breaks the template: {problem}",
+                    f"{description} for {format_path(path)} breaks the template: {problem}",
                     severity,
-                    field=written(path),
+                    field=format_path(path),
                     template=template,
                     line=line,
                     cases=(case.name,),

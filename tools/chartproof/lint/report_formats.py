@@ -9,8 +9,8 @@ from typing import Any
 from urllib.parse import quote
 from xml.etree import ElementTree as Xml
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.explanations import EXPLAINED
-from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.waivers import Waived
 
 NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 from rich.console import Console
 from rich.text import Text
 
-from chartproof.lint.findings import Finding, Severity
+from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.waivers import Waived
 from chartproof.terminal import counted, legible
 

@@ -5,12 +5,15 @@ from dataclasses import replace
 from itertools import chain
 from typing import NamedTuple
 
-from chartproof.chart import Chart, helm_sdk
+from chartproof.chart import helm_sdk
 from chartproof.chart.cases import Case
+from chartproof.chart.chart import Chart
 from chartproof.chart.config import FILE
+from chartproof.chart.findings import Finding, Severity, across_cases, sort_key
 from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.release import Release
 from chartproof.chart.render import TemplateError, ValuesError, render
+from chartproof.lint.context import LintContext
 from chartproof.lint.explanations import (
     CASE_FAILS_AS_EXPECTED,
     EXPLAINED,
@@ -19,9 +22,7 @@ from chartproof.lint.explanations import (
     VALUES_ARE_ACCEPTED,
 )
 from chartproof.lint.fake_keys import with_fake_keys
-from chartproof.lint.findings import Finding, Severity, across_cases, sort_key
 from chartproof.lint.rules import RULES
-from chartproof.lint.study import Study
 from chartproof.lint.waivers import Waived, apply, check_rules, stale, waivers_of
 from chartproof.threads import parallel_map
 
@@ -37,7 +38,7 @@ class Report(NamedTuple):
     waived: list[Waived]
 
 
-def judge(
+def lint_with_waivers(
     chart: Chart, cases: Sequence[Case], *, deep: bool = False, is_whole: bool = True
 ) -> Report:
     """Lint a chart and apply its waivers. Raises InputError.
@@ -67,10 +68,10 @@ def lint(chart: Chart, cases: Sequence[Case], *, deep: bool = False) -> list[Fin
     regular = [it for it in outcomes if it.case.expected_failure is None]
     by_helm = parallel_map(lambda it: [*_helm_lint(chart, it)], _covering(regular))
     sizes = {it.case.name: len(str(it.result)) for it in regular if isinstance(it.result, Release)}
-    study = Study(with_fake_keys(chart), [it.case for it in regular], deep, sizes)
-    by_rules = parallel_map(lambda rule: [*rule.findings_of_chart(study)], [*RULES.values()])
+    context = LintContext(with_fake_keys(chart), [it.case for it in regular], deep, sizes)
+    by_rules = parallel_map(lambda rule: [*rule.findings_of_chart(context)], [*RULES.values()])
     chart_wide = dict.fromkeys(chain(*by_helm, *by_rules))
-    everywhere = tuple(case.name for case in study.cases)
+    everywhere = tuple(case.name for case in context.cases)
     findings += [replace(it, cases=it.cases or everywhere) for it in chart_wide]
     return sorted(findings, key=sort_key)
 

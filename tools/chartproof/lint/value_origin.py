@@ -16,7 +16,7 @@ from chartproof.chart.render import render
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.texts import text_at
-from chartproof.paths import FieldPath, dig, leaves, written
+from chartproof.paths import FieldPath, dig, format_path, leaves
 
 Mention = tuple[Manifest, FieldPath, str]
 """An object, one of its fields, and a name in that field."""
@@ -39,7 +39,7 @@ def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
         if at not in own:
             at = _trace(release, mention, own) if own else None
         if at and not (dig(release.values, *at) is None and release.options.release in mention[2]):
-            origins[mention] = written(at)
+            origins[mention] = format_path(at)
     return origins
 
 

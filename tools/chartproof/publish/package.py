@@ -13,7 +13,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from chartproof.chart import Chart, helm_sdk
+from chartproof.chart import helm_sdk
+from chartproof.chart.chart import Chart
 from chartproof.errors import InputError
 from chartproof.files import check_inside, clone_of, write
 from chartproof.git import Git

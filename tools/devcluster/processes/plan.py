@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from chartproof.errors import ChartproofError, meant
+from chartproof.errors import ChartproofError, did_you_mean
 from chartproof.paths import each, fields
 from devcluster.processes.container import Container, Mount, inside
 from devcluster.processes.images import LOOKUP, StandIn, stand_in
@@ -138,7 +138,7 @@ def _field(pod: Pod, path: str) -> str:
         **{f"metadata.labels['{name}']": text for name, text in pod.described.labels.items()},
     }
     if path not in known:
-        raise ChartproofError(f"{pod.name}: unsupported field {path}{meant(path, known)}")
+        raise ChartproofError(f"{pod.name}: unsupported field {path}{did_you_mean(path, known)}")
     return known[path]
 
 
@@ -193,7 +193,7 @@ def _entries(pod: Pod, kind: str, source: Mapping[str, Any]) -> Mapping[str, byt
         if source.get("optional"):
             return {}
         raise ChartproofError(
-            f"{kind}/{name} is not in the release{meant(name, there)}; "
+            f"{kind}/{name} is not in the release{did_you_mean(name, there)}; "
             "this engine has no other objects"
         )
     plain, encoded = ("stringData", "data") if kind == "Secret" else ("data", "binaryData")
@@ -210,7 +210,7 @@ def _entry(pod: Pod, kind: str, source: Mapping[str, Any], key: str) -> bytes | 
     entries = _entries(pod, kind, source)
     if key not in entries and not source.get("optional"):
         name = source.get("secretName") or source["name"]
-        raise ChartproofError(f"{kind}/{name} has no key {key}{meant(key, entries)}")
+        raise ChartproofError(f"{kind}/{name} has no key {key}{did_you_mean(key, entries)}")
     return entries.get(key)
 
 

@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import Chart
+from chartproof import Chart
+from chartproof.chart.findings import Severity
 from chartproof.chart.render import render
 from chartproof.docs.graph.build import graph_of
 from chartproof.docs.graph.model import Edge, Node
-from chartproof.lint.findings import Severity
 from tests.support.graphs import config_map, deployment, drawn, edge, graph, node, service
 
 BROKEN = "broken-wiring"

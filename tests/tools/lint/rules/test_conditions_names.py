@@ -2,7 +2,7 @@
 
 import pytest
 
-from chartproof.lint.findings import Finding, Severity
+from chartproof.chart.findings import Finding, Severity
 from tests.support.inline import found_in, messages
 
 RULE = "reference-names-an-object"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from chartproof.lint.findings import Severity
+from chartproof.chart.findings import Severity
 from tests.support.inline import found_in, messages
 
 NAMED = "reference-names-an-object"

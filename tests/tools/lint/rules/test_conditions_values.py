@@ -5,8 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import Chart, helm_sdk
-from chartproof.lint.findings import Severity
+from chartproof import Chart
+from chartproof.chart import helm_sdk
+from chartproof.chart.findings import Severity
 from tests.support.charts import CHARTS
 from tests.support.inline import CHART_YAML, found_in, found_with, messages, write_chart
 

@@ -2,9 +2,9 @@
 
 import pytest
 
+from chartproof.chart.findings import Severity
 from chartproof.chart.options import RenderOptions
 from chartproof.kubernetes.schemas import versions
-from chartproof.lint.findings import Severity
 from tests.support.findings import found, told
 
 SCHEMA, API = "object-fits-its-schema", "api-is-served"

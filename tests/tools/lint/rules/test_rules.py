@@ -10,9 +10,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from chartproof import yamlio
+from chartproof.chart.findings import Severity
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
-from chartproof.lint.findings import Severity
 from chartproof.lint.rules import RULES
 from chartproof.paths import FieldPath, dig
 from tests.support.charts import CHARTS, chart

@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.render import render
 from chartproof.lint.explanations import examples
-from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
 from tests.pages.rules import PAGE, page
 from tests.support.inline import found_with, write_chart

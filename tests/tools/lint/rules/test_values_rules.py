@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.cases import Case
-from chartproof.lint.findings import Finding, Severity
+from chartproof.chart.findings import Finding, Severity
+from chartproof.lint.context import LintContext
 from chartproof.lint.rules import RULES
-from chartproof.lint.study import Study
 from tests.support.charts import CHARTS
 from tests.support.findings import found, told
 
@@ -20,8 +20,8 @@ NULL, TYPE = "null-is-handled", "wrong-type-is-refused"
 
 def of_chart(rule: str, folder: Path, *, deep: bool = False) -> list[Finding]:
     """Return what a rule finds in the chart in `folder`, with its defaults alone."""
-    study = Study(Chart.load(folder), [Case("defaults")], deep)
-    return list(RULES[rule].findings_of_chart(study))
+    context = LintContext(Chart.load(folder), [Case("defaults")], deep)
+    return list(RULES[rule].findings_of_chart(context))
 
 
 def test_what_go_prints_for_a_missing_value_is_found_in_fields_keys_and_notes() -> None:

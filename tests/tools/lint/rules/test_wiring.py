@@ -1,6 +1,6 @@
 """What the rules of the wiring find in their bad charts, and how they tell it."""
 
-from chartproof.lint.findings import Severity
+from chartproof.chart.findings import Severity
 from tests.support.findings import found, told
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.errors import InputError, nearest
-from chartproof.paths import FieldPath, written
+from chartproof.paths import FieldPath, format_path
 
 
 @dataclass(frozen=True)
@@ -29,7 +29,7 @@ class Node:
             raise InputError(fault.told(file, text))
         node = cls(file, text, yamlio.load(text) or {})
         for again in yamlio.repeated_keys(text):
-            name = written(again.path)
+            name = format_path(again.path)
             raise InputError(
                 f"{file}:{again.line}: {name}: is already defined on line {again.first}"
             )
@@ -42,7 +42,9 @@ class Node:
 
     def fault(self, problem: str) -> InputError:
         """Create an error that points at this node."""
-        return InputError(f"{self.file}:{self.line}: {written(self.path) or 'the file'}: {problem}")
+        return InputError(
+            f"{self.file}:{self.line}: {format_path(self.path) or 'the file'}: {problem}"
+        )
 
     def fields(self, known: Collection[str]) -> dict[str, Node]:
         """Return a mapping's entries, allowing only the `known` keys."""

@@ -6,7 +6,7 @@ from enum import StrEnum
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from chartproof.chart import Chart
+from chartproof.chart.chart import Chart
 from chartproof.cli.scaffold.requirement import requirement
 from chartproof.docs.tables import document
 from chartproof.errors import InputError

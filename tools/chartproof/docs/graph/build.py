@@ -4,13 +4,13 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from chartproof.chart.findings import Finding, Severity, sort_key
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.docs.graph.components import components
 from chartproof.docs.graph.model import Edge, Graph, Key, Node, key_of
 from chartproof.docs.graph.wires import CLAIM, Wire, wires
 from chartproof.kubernetes.selectors import POLICIES, is_empty
-from chartproof.lint.findings import Finding, Severity, sort_key
 from chartproof.lint.rules import RULES
 from chartproof.paths import dig, fields
 from chartproof.terminal import counted

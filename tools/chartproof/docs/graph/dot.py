@@ -5,9 +5,9 @@ from collections import Counter
 from collections.abc import Iterator
 from xml.sax.saxutils import escape
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.docs.graph.model import Edge, Graph, Key, Node
 from chartproof.errors import ChartproofError
-from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.report_formats import NOT_XML
 from chartproof.shell import run
 from chartproof.terminal import counted

@@ -3,8 +3,8 @@
 import re
 from collections.abc import Iterator
 
+from chartproof.chart.findings import Severity
 from chartproof.docs.graph.model import Graph
-from chartproof.lint.findings import Severity
 
 _COLOURS = {Severity.ERROR: "#d1242f", Severity.WARNING: "#bf8700"}
 """Readable in both light and dark themes."""

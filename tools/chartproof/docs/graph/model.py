@@ -3,9 +3,9 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.manifest import Manifest
 from chartproof.kubernetes.scope import place_of
-from chartproof.lint.findings import Finding, Severity
 
 Key = tuple[str, str, str]
 """Kind, namespace ("" if cluster-scoped) and name."""

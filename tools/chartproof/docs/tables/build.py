@@ -9,7 +9,7 @@ from pathlib import Path
 import yaml
 
 from chartproof import yamlio
-from chartproof.chart import Chart
+from chartproof.chart.chart import Chart
 from chartproof.docs.tables import page, schema
 from chartproof.docs.tables.read import Read, read
 from chartproof.docs.tables.value import Value

@@ -1,7 +1,7 @@
 """The lint rules. Every module in this package is a rule.
 
 The module's name is the rule's id, and its docstring is the documentation. It defines
-`check(release)`, which runs for each case, `check_chart(study)`, which runs once, or both.
+`check(release)`, which runs for each case, `check_chart(context)`, which runs once, or both.
 `SEVERITIES` lists the severities it reports, worst first, and defaults to errors only.
 """
 
@@ -13,9 +13,9 @@ from importlib import import_module
 from pkgutil import iter_modules
 from types import ModuleType
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
-from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.study import Study
+from chartproof.lint.context import LintContext
 
 
 @dataclass(frozen=True)
@@ -32,7 +32,7 @@ class Rule(Documented):
     """A check of rendered objects, or of a chart."""
 
     check: Callable[[Release], Iterator[Finding]]
-    check_chart: Callable[[Study], Iterator[Finding]]
+    check_chart: Callable[[LintContext], Iterator[Finding]]
 
     @classmethod
     def of(cls, module: ModuleType) -> Rule:
@@ -47,9 +47,9 @@ class Rule(Documented):
         for finding in self.check(release):
             yield replace(finding, rule=self.id)
 
-    def findings_of_chart(self, study: Study) -> Iterator[Finding]:
+    def findings_of_chart(self, context: LintContext) -> Iterator[Finding]:
         """Check a whole chart. A finding without cases applies to all of them."""
-        for finding in self.check_chart(study):
+        for finding in self.check_chart(context):
             yield replace(finding, rule=self.id)
 
 

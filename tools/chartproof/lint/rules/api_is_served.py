@@ -11,14 +11,14 @@ only groups and versions.
 from collections.abc import Iterator
 from dataclasses import replace
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError, nearest
 from chartproof.kubernetes.schemas import Schemas, group_of, schemas_for, versions
-from chartproof.kubernetes.served import schemas_of, written
-from chartproof.lint.findings import Finding, Severity
+from chartproof.kubernetes.served import format_version, schemas_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
@@ -61,7 +61,7 @@ def _check(release: Release) -> Iterator[Finding]:
             yield Finding.at(
                 manifest,
                 ("apiVersion",),
-                f"Kubernetes {written(gone.version)} no longer has {api[0]} {api[1]}, "
+                f"Kubernetes {format_version(gone.version)} no longer has {api[0]} {api[1]}, "
                 f"{_alternative(manifest.kind, gone)}",
                 severity=Severity.WARNING,
             )
@@ -86,7 +86,7 @@ def _missing(manifest: Manifest, now: Schemas) -> Finding:
     return Finding.at(
         manifest,
         ("apiVersion",),
-        f"Kubernetes {written(now.version)} has no {manifest.api_version} {manifest.kind}, "
+        f"Kubernetes {format_version(now.version)} has no {manifest.api_version} {manifest.kind}, "
         f"{_alternative(manifest.kind, now)}",
         hint=nearest(manifest.kind, kinds),
     )

@@ -10,11 +10,11 @@ passphrase, secret, token or ...key, and for URLs with a password. It ignores re
 
 from collections.abc import Iterator
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.kubernetes.exposed_secrets import exposed
 from chartproof.kubernetes.references import references
 from chartproof.kubernetes.texts import name_of, text_at, texts
-from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.WARNING,)
 

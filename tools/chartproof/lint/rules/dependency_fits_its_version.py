@@ -11,20 +11,20 @@ from pathlib import PurePosixPath
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart import Chart
+from chartproof.chart.chart import Chart
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.kube_version import allows
 from chartproof.errors import InputError
-from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.study import Study
+from chartproof.lint.context import LintContext
 from chartproof.paths import each
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
 
-def check_chart(study: Study) -> Iterator[Finding]:
+def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find subcharts with the wrong version, including nested ones."""
-    yield from _check_lock(study.chart)
-    files = study.chart.files
+    yield from _check_lock(context.chart)
+    files = context.chart.files
     for file, text in files.items():
         if PurePosixPath(file).name != "Chart.yaml":
             continue
@@ -37,7 +37,7 @@ def check_chart(study: Study) -> Iterator[Finding]:
                     _message(asked, there),
                     Severity.ERROR if asked.get("alias") else Severity.WARNING,
                     field=f"dependencies.{asked.get('name')}.version",
-                    template=str(study.chart.locate(file)),
+                    template=str(context.chart.locate(file)),
                     line=yamlio.line_of(text, path),
                 )
 

@@ -11,12 +11,12 @@ later hooks.
 
 from collections.abc import Iterator
 
+from chartproof.chart.findings import Finding
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.kubernetes.hooks import absence, events
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.references import Reference, find, references
-from chartproof.lint.findings import Finding
 
 
 def check(release: Release) -> Iterator[Finding]:

@@ -15,8 +15,10 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
 
-from chartproof.chart import Chart, helm_sdk
+from chartproof.chart import helm_sdk
 from chartproof.chart.archive import rewritten
+from chartproof.chart.chart import Chart
+from chartproof.chart.findings import Finding
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
@@ -24,7 +26,6 @@ from chartproof.comparison import field_changes
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.immutable import KINDS, deletes_itself, is_immutable
 from chartproof.kubernetes.scope import place_of
-from chartproof.lint.findings import Finding
 from chartproof.paths import indexed
 
 _OWN = re.compile(rb"^(version|appVersion):.*$", re.MULTILINE)

@@ -7,11 +7,11 @@ the ConfigMap or Secret, but the program then finds an empty folder instead of i
 from collections.abc import Iterator
 from typing import Any
 
+from chartproof.chart.findings import Finding
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.volumes import files, has_path, mounts, volumes
-from chartproof.lint.findings import Finding
 from chartproof.paths import FieldPath
 
 

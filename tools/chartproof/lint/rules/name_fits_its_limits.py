@@ -12,14 +12,14 @@ from collections.abc import Iterator, MutableMapping
 from dataclasses import replace
 
 from chartproof.chart.cases import Case
+from chartproof.chart.findings import Finding, Severity, across_cases
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.names import faults, faults_of_pod
 from chartproof.kubernetes.pods import pods
-from chartproof.lint.findings import Finding, Severity, across_cases
-from chartproof.lint.study import Study
+from chartproof.lint.context import LintContext
 from chartproof.threads import parallel_map
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
@@ -38,26 +38,26 @@ def check(release: Release) -> Iterator[Finding]:
             yield Finding.at(pod.owner, path, fault)
 
 
-def check_chart(study: Study) -> Iterator[Finding]:
+def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find what a long release name breaks."""
     documents: dict[Manifest, Manifest] = {}
-    found = parallel_map(lambda case: _with_long_name(study, case, documents), study.cases)
-    for finding in across_cases(zip(study.cases, found, strict=True)):
+    found = parallel_map(lambda case: _with_long_name(context, case, documents), context.cases)
+    for finding in across_cases(zip(context.cases, found, strict=True)):
         yield replace(finding, severity=Severity.WARNING)
 
 
 def _with_long_name(
-    study: Study, case: Case, documents: MutableMapping[Manifest, Manifest]
+    context: LintContext, case: Case, documents: MutableMapping[Manifest, Manifest]
 ) -> list[Finding]:
     """Return the findings that only a long release name causes, or [] if the render fails."""
     try:
         options = replace(case.options, release=_LONG)
-        release = render(study.chart.without_schema, case.values, options)
+        release = render(context.chart.without_schema, case.values, options)
         suspects = _suspects(release.sharing(documents))
         if not suspects:
             return []
         known = set(
-            map(_place, _suspects(render(study.chart.without_schema, case.values, case.options)))
+            map(_place, _suspects(render(context.chart.without_schema, case.values, case.options)))
         )
     except ChartproofError:
         return []

@@ -9,13 +9,13 @@ The rule sets each value, including maps, to null and renders the cases again.
 
 from collections.abc import Iterator
 
-from chartproof.lint.findings import Finding, Severity
+from chartproof.chart.findings import Finding, Severity
+from chartproof.lint.context import LintContext
 from chartproof.lint.probe import crashes
-from chartproof.lint.study import Study
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
 
-def check_chart(study: Study) -> Iterator[Finding]:
+def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find values whose absence makes a template fail."""
-    return crashes(study, lambda _: ("null", None), Severity.WARNING)
+    return crashes(context, lambda _: ("null", None), Severity.WARNING)

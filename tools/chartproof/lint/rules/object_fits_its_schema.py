@@ -7,9 +7,9 @@ custom resources, and works offline.
 
 from collections.abc import Iterator
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.kubernetes.served import faults_of, schemas_of
-from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)
 

@@ -7,10 +7,10 @@ Otherwise, a pod below `restricted` gets a note with its level and what blocks t
 
 from collections.abc import Iterator
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.kubernetes.pod_security import LEVELS, Obstacle, level_of, obstacles
 from chartproof.kubernetes.pods import Pod, pods
-from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import dig
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)

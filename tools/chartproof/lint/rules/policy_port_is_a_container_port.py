@@ -11,13 +11,13 @@ file. `egress` ports are checked if the destination pods are in the release.
 from collections.abc import Iterator
 from typing import Any
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods
-from chartproof.kubernetes.ports import is_configured, written
+from chartproof.kubernetes.ports import format_port, is_configured
 from chartproof.kubernetes.selectors import governed, selects
-from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, each, fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
@@ -55,7 +55,7 @@ def _check_rule(
                 policy,
                 (*at, "port"),
                 f"no container of the selected pods declares port {port!r}, "
-                f"they declare {', '.join(map(written, declared))}",
+                f"they declare {', '.join(map(format_port, declared))}",
                 hint=nearest(str(port), names),
                 severity=Severity.ERROR if is_closed else Severity.WARNING,
             )

@@ -30,6 +30,7 @@ These don't have to be rendered:
 
 from collections.abc import Iterator
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.kinds import SHARED
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
@@ -37,7 +38,6 @@ from chartproof.kubernetes.generated import made
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.references import Reference, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, is_everywhere, place_of
-from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)

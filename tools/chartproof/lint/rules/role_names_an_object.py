@@ -11,13 +11,13 @@ that operators or controllers create.
 from collections.abc import Iterator
 from typing import Any
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.generated import made
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.rbac import kinds_of, may_make
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, is_everywhere, place_of
-from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.value_origin import origins_of
 from chartproof.paths import dig, each
 

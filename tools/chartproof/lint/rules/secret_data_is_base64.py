@@ -11,8 +11,8 @@ import base64
 import binascii
 from collections.abc import Iterator
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
-from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

@@ -7,10 +7,10 @@ warning, because not every StatefulSet needs them.
 
 from collections.abc import Iterator
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.services import is_headless
-from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import dig, fields
 
 SEVERITIES = (Severity.WARNING,)

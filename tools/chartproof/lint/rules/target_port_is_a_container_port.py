@@ -8,11 +8,11 @@ value called targetPort.
 from collections.abc import Iterator
 from typing import Any
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import selected
-from chartproof.kubernetes.ports import is_configured, written
-from chartproof.lint.findings import Finding, Severity
+from chartproof.kubernetes.ports import format_port, is_configured
 from chartproof.paths import each
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
@@ -37,7 +37,7 @@ def check(release: Release) -> Iterator[Finding]:
                 service,
                 (*at, field),
                 f"no container of the selected pods declares port {target!r}, "
-                f"they declare {', '.join(map(written, declared))}",
+                f"they declare {', '.join(map(format_port, declared))}",
                 hint=nearest(str(target), names),
                 severity=Severity.ERROR if isinstance(target, str) else Severity.WARNING,
             )

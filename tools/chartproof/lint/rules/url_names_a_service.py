@@ -14,6 +14,7 @@ resource whose operator may create the Service.
 
 from collections.abc import Iterator
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
@@ -21,7 +22,6 @@ from chartproof.kubernetes.addresses import Address, addresses, is_own, service_
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.scope import is_everywhere
 from chartproof.kubernetes.services import described, is_alias, reachable
-from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)

@@ -12,11 +12,11 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache, lru_cache, partial
 
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.values import paths, with_value
-from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.context import LintContext
 from chartproof.lint.probe import Budget, Probe
-from chartproof.lint.study import Study
-from chartproof.paths import FieldPath, dig, written
+from chartproof.paths import FieldPath, dig, format_path
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
@@ -27,11 +27,11 @@ _WITH_VALUES = re.compile(r"\bwith\s+[$\w.]*\.Values\s*-?\}\}")
 _INDEX = re.compile(r'\b(?:index|get)\s+[$\w.]*(\.Values[\w.]*(?:\s+"[^"]+")+)')
 
 
-def check_chart(study: Study) -> Iterator[Finding]:
+def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find values without an effect."""
-    chart, budget = study.chart, Budget(study)
+    chart, budget = context.chart, Budget(context)
     # The case with the most output is the most likely to use a value.
-    cases = sorted(study.cases, key=lambda case: -study.sizes.get(case.name, 0))
+    cases = sorted(context.cases, key=lambda case: -context.sizes.get(case.name, 0))
     probes = [Probe(chart, case.values, case.options) for case in cases]
     leaves = [at for at, it in paths(chart.own_values) if not (it and isinstance(it, dict))]
     words = set(re.findall(r"\w+", " ".join(chart.templates.values())))
@@ -45,36 +45,39 @@ def check_chart(study: Study) -> Iterator[Finding]:
                 break
         else:
             unread.append(path)
-    in_order = (probes[cases.index(case)] for case in study.cases)
+    in_order = (probes[cases.index(case)] for case in context.cases)
     if first := next((probe for probe in in_order if probe.lines is not None), None):
         with_flags = cache(partial(_with_flags, first))  # neighboring values share their flags
-        yield from (_judged(study, with_flags, path, read) for path in leaves if path in unread)
+        yield from (_judged(context, with_flags, path, read) for path in leaves if path in unread)
     yield from budget.report()
 
 
 def _judged(
-    study: Study, with_flags: Callable[[Flags], Probe], path: FieldPath, read: set[FieldPath]
+    context: LintContext,
+    with_flags: Callable[[Flags], Probe],
+    path: FieldPath,
+    read: set[FieldPath],
 ) -> Finding:
     """Report a value as dead, or as merely unused by the cases."""
-    name = written(path)
-    nearby = tuple(_flags_off(study, path))
+    name = format_path(path)
+    nearby = tuple(_flags_off(context, path))
     # Try the usual names first, to avoid suggesting an unrelated flag such as hostNetwork.
     switches = tuple(flag for flag in nearby if flag[-1] in _SWITCHES)
     for flags in filter(None, dict.fromkeys([switches, nearby])):
         if with_flags(flags).has_effect(path):
-            sets = ",".join(f"{written(flag)}=true" for flag in flags)
+            sets = ",".join(f"{format_path(flag)}=true" for flag in flags)
             message = f"no case uses {name}: add one with {sets}"
-            return study.finding(path, message, Severity.NOTE)
-    if _is_mentioned(study, path, read):
-        return study.finding(path, f"{name} has no effect in any case", Severity.NOTE)
+            return context.finding(path, message, Severity.NOTE)
+    if _is_mentioned(context, path, read):
+        return context.finding(path, f"{name} has no effect in any case", Severity.NOTE)
     dead = f"no template reads {name}: changing it changes no output"
-    return study.finding(path, dead, Severity.WARNING)
+    return context.finding(path, dead, Severity.WARNING)
 
 
-def _flags_off(study: Study, path: FieldPath) -> Iterator[FieldPath]:
+def _flags_off(context: LintContext, path: FieldPath) -> Iterator[FieldPath]:
     """Yield the disabled flags next to a value or any of its ancestors."""
     for depth in range(len(path)):
-        for key, value in dig(study.chart.own_values, *path[:depth]).items():
+        for key, value in dig(context.chart.own_values, *path[:depth]).items():
             if value is False:
                 yield (*path[:depth], key)
 
@@ -87,19 +90,19 @@ def _with_flags(probe: Probe, flags: Flags) -> Probe:
     return replace(probe, values=values)
 
 
-def _is_mentioned(study: Study, path: FieldPath, read: set[FieldPath]) -> bool:
+def _is_mentioned(context: LintContext, path: FieldPath, read: set[FieldPath]) -> bool:
     """Return whether a template, including a subchart's, appears to use the value.
 
     Using a parent map counts too. But if a sibling has an effect, the map is evidently rendered, so
     the template must also use this value's key.
     """
     is_beside_one_read = any(other[:-1] == path[:-1] for other in read)
-    sources = {name: _spelled_out(text) for name, text in study.chart.templates.items()}
+    sources = {name: _spelled_out(text) for name, text in context.chart.templates.items()}
     places = [(path, [*sources.values()])]
-    if path[0] in study.chart.subcharts:
-        folder = f"{study.chart.name}/charts/{study.chart.subcharts[str(path[0])]}/"
+    if path[0] in context.chart.subcharts:
+        folder = f"{context.chart.name}/charts/{context.chart.subcharts[str(path[0])]}/"
         places.append((path[1:], [sources[it] for it in sources if it.startswith(folder)]))
-    is_empty = dig(study.chart.own_values, *path) in ({}, [])
+    is_empty = dig(context.chart.own_values, *path) in ({}, [])
     for own, templates in places:
         around = [depth for depth in range(1, len(own)) if _is_named(own[:depth], templates)]
         if _is_named(own, templates) or (is_empty and _is_named(own, templates, r"\.\w")):

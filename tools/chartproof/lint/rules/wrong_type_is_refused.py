@@ -10,16 +10,16 @@ The rule replaces each value with another type and renders the cases again.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.lint.findings import Finding, Severity
+from chartproof.chart.findings import Finding, Severity
+from chartproof.lint.context import LintContext
 from chartproof.lint.probe import crashes
-from chartproof.lint.study import Study
 
 SEVERITIES = (Severity.NOTE,)
 
 
-def check_chart(study: Study) -> Iterator[Finding]:
+def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find values that break a template when they have the wrong type."""
-    return crashes(study, _of_another_type, Severity.NOTE)
+    return crashes(context, _of_another_type, Severity.NOTE)
 
 
 def _of_another_type(value: Any) -> tuple[str, Any]:

@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
 
+from chartproof.chart.findings import Finding
 from chartproof.chart.release import Release
-from chartproof.lint.findings import Finding
-from chartproof.lint.study import Study
-from chartproof.paths import written
+from chartproof.lint.context import LintContext
+from chartproof.paths import format_path
 from chartproof.yamlio import Repeated, repeated_keys, text_of
 
 _FILES = ("/values.yaml", "/Chart.yaml")
@@ -24,12 +24,12 @@ def check(release: Release) -> Iterator[Finding]:
             yield Finding.at(manifest, repeated.path, _message(repeated.path[-1]))
 
 
-def check_chart(study: Study) -> Iterator[Finding]:
+def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find duplicate keys in Chart.yaml and values files."""
-    chart = study.chart
+    chart = context.chart
     # Read from disk: Helm rewrites Chart.yaml in the archive, dropping duplicates.
     own = [chart.locate(name) for name in chart.files if name.endswith(_FILES)]
-    given = [file for case in study.cases for file in case.files]
+    given = [file for case in context.cases for file in case.files]
     for file in dict.fromkeys([*own, *given]):
         if file.is_file():
             for repeated in repeated_keys(text_of(file)):
@@ -45,7 +45,7 @@ def _in_output(text: str) -> list[Repeated]:
 def _in_file(file: Path, repeated: Repeated) -> Finding:
     return Finding(
         f"{_message(repeated.path[-1])} on line {repeated.first}",
-        field=written(repeated.path),
+        field=format_path(repeated.path),
         template=str(file),
         line=repeated.line,
     )

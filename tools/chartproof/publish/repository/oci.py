@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING
 from chartproof.cache import cache_dir, locked
 from chartproof.chart import helm_sdk
 from chartproof.errors import ChartproofError, InputError
-from chartproof.publish.login import find_login, registry_config
 from chartproof.publish.repository.archives import Archive
 from chartproof.publish.repository.plan import ARTIFACT_HUB, Plan, Settings, Step, written
+from chartproof.registry_login import find_login, registry_config
 
 if TYPE_CHECKING:
     from chartproof.publish.repository.registry import Manifest, Registry

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 import httpx
 
 from chartproof.errors import ChartproofError
-from chartproof.publish.login import DOCKER_HUB, Login
+from chartproof.registry_login import DOCKER_HUB, Login
 
 MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 _READ = (

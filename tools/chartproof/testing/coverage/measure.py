@@ -7,8 +7,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from threading import Lock
 
-from chartproof.chart import Chart
 from chartproof.chart.cases import Case
+from chartproof.chart.chart import Chart
 from chartproof.chart.render import ValuesError, render_files
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.coverage import probes

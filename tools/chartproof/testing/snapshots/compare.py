@@ -14,8 +14,8 @@ from syrupy.terminal import bold, context_style, received_style, snapshot_style
 from syrupy.types import SerializedData, SnapshotIndex
 
 from chartproof.terminal import legible
-from chartproof.testing.snapshots.difference import CONTEXT, NEW, OLD, PATH, difference
 from chartproof.testing.snapshots.files import Text
+from chartproof.text_diff import CONTEXT, NEW, OLD, PATH, difference
 
 _STYLES = {PATH: bold, OLD: snapshot_style, NEW: received_style, CONTEXT: context_style}
 

@@ -7,15 +7,15 @@ from functools import cached_property
 from os.path import relpath
 from pathlib import Path
 
-from chartproof.chart import Chart
 from chartproof.chart.cases import Case, Mask
+from chartproof.chart.chart import Chart
+from chartproof.chart.identity import by_file_name
 from chartproof.chart.manifest import Manifest
+from chartproof.chart.nondeterminism import random_values, rendered_earlier
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
-from chartproof.paths import FieldPath, indexed, written
-from chartproof.testing.nondeterminism import random_values, rendered_earlier
-from chartproof.testing.snapshots.difference import new_paths
-from chartproof.testing.snapshots.names import by_file_name
+from chartproof.paths import FieldPath, format_path, indexed
+from chartproof.text_diff import new_paths
 
 _LISTED = 5
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
@@ -39,7 +39,7 @@ class Explanation:
         if len(manifests) == 1:
             for path in new_paths(old, new)[:_LISTED]:
                 if told := cause(manifests[0], path, start):
-                    yield f"{written(path)} is from {told}"
+                    yield f"{format_path(path)} is from {told}"
 
     @cached_property
     def _manifests(self) -> Mapping[str, Sequence[Manifest]]:

@@ -56,7 +56,7 @@ class SnapshotTest(pytest.Item):
 
     def _judge(self, texts: Texts, there: dict[str, bytes]) -> None:
         # Deferred, because these imports take as long as checking fifty cases.
-        from chartproof.testing.nondeterminism import proposal
+        from chartproof.chart.nondeterminism import proposal
         from chartproof.testing.snapshots.compare import compare
 
         root = self.config.rootpath

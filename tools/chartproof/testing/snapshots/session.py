@@ -19,7 +19,7 @@ from chartproof.testing.snapshots.files import Texts
 from chartproof.threads import THREADS
 
 if TYPE_CHECKING:
-    from chartproof.chart import Chart
+    from chartproof.chart.chart import Chart
 
 APPROVED = "snapshots unchanged"
 DELETED, KEPT = "deleted unused snapshot", "unused snapshot"
@@ -41,7 +41,7 @@ class ChartSession:
     @cached_property
     def loaded(self) -> Chart:
         """The chart."""
-        from chartproof.chart import Chart
+        from chartproof.chart.chart import Chart
 
         return Chart.load(self.folder)
 

@@ -5,15 +5,15 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from chartproof.chart import Chart
 from chartproof.chart.cases import Case, Mask
+from chartproof.chart.chart import Chart
+from chartproof.chart.identity import Identity, file_names
 from chartproof.chart.manifest import Manifest
+from chartproof.chart.masks import masked
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError
-from chartproof.testing.masks import masked
 from chartproof.testing.snapshots.files import NOTES, Text, Texts
-from chartproof.testing.snapshots.names import Identity, file_names
 from chartproof.testing.snapshots.writer import to_yaml
 
 

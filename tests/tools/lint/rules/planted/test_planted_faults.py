@@ -6,11 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from chartproof import yamlio
-from chartproof.chart import Chart
+from chartproof import Chart, yamlio
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.render import render
-from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
 
 HERE = Path(__file__).parent

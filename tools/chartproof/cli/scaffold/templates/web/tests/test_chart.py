@@ -7,8 +7,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.release import Release
-from chartproof.render import ValuesError
+from chartproof import Release, ValuesError
 
 Render = Callable[..., Release]
 

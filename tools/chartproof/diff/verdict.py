@@ -5,8 +5,8 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 
-from chartproof.chart import Chart
 from chartproof.chart.cases import Case
+from chartproof.chart.chart import Chart
 from chartproof.chart.manifest import ManifestError
 from chartproof.chart.render import TemplateError, ValuesError
 from chartproof.diff.addresses import addresses
@@ -77,7 +77,7 @@ class Verdict:
         return any(change.is_refused for change in self.changes)
 
 
-def judge(old: Chart, new: Chart, wanted: Wanted | None = None) -> Verdict:
+def compare_charts(old: Chart, new: Chart, wanted: Wanted | None = None) -> Verdict:
     """Rate an upgrade. Raises InputError for an unknown case or missing subcharts."""
     for chart in (old, new):
         if missing := chart.missing_dependencies:

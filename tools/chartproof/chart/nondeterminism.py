@@ -7,16 +7,16 @@ from functools import lru_cache, partial
 from os.path import commonprefix
 from typing import Any
 
-from chartproof.chart import Chart
 from chartproof.chart.cases import Mask
+from chartproof.chart.chart import Chart
+from chartproof.chart.identity import by_file_name
 from chartproof.chart.manifest import Manifest
+from chartproof.chart.masks import NAME, masked
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.chart.template import STRING
 from chartproof.comparison import Sides, changes
 from chartproof.paths import FieldPath, pointer_of
-from chartproof.testing.masks import NAME, masked
-from chartproof.testing.snapshots.names import by_file_name
 
 _NOW = re.compile(rf"(/\*.*?\*/|{STRING})|(?<![\w.$])now\b", re.DOTALL)
 # 400 days and a bit change every part of a date. Going back lets no certificate expire.

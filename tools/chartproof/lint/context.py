@@ -4,14 +4,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from chartproof import yamlio
-from chartproof.chart import Chart
 from chartproof.chart.cases import Case
-from chartproof.lint.findings import Finding, Severity
-from chartproof.paths import FieldPath, written
+from chartproof.chart.chart import Chart
+from chartproof.chart.findings import Finding, Severity
+from chartproof.paths import FieldPath, format_path
 
 
 @dataclass(frozen=True)
-class Study:
+class LintContext:
     """A chart and its cases. `is_deep` removes the limit on probing values.
 
     `sizes` gives the length of each case's output in characters, if known.
@@ -34,7 +34,7 @@ class Study:
         return Finding(
             message,
             severity,
-            field=written(path),
+            field=format_path(path),
             template=str(self.chart.path / "values.yaml"),
             line=yamlio.line_of(self.values_text, path),
             hint=hint,

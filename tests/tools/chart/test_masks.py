@@ -8,8 +8,8 @@ import pytest
 from chartproof import yamlio
 from chartproof.chart.cases import Mask
 from chartproof.chart.manifest import Manifest
+from chartproof.chart.masks import MASKED, masked
 from chartproof.paths import pointer_of, tokens_of
-from chartproof.testing.masks import MASKED, masked
 from tests.support.charts import chart
 
 BODY = {

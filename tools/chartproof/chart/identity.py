@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from chartproof.chart.cases import Mask
 from chartproof.chart.manifest import Manifest
-from chartproof.testing.masks import NAME, covers
+from chartproof.chart.masks import NAME, covers
 
 _UNSAFE_IN_A_FILE_NAME = re.compile(r"[^a-z0-9._-]+")
 

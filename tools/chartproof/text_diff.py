@@ -7,7 +7,7 @@ from os.path import commonprefix
 
 import yaml
 
-from chartproof.paths import FieldPath, Item, written
+from chartproof.paths import FieldPath, Item, format_path
 
 CONTEXT_LINES = 3
 PATH, OLD, NEW, CONTEXT = "@", "-", "+", " "
@@ -35,7 +35,7 @@ def difference(old: str, new: str) -> Iterator[Line]:
             common_path(old_paths[old_start:old_end] + new_paths[new_start:new_end])
             for _, old_start, old_end, new_start, new_end in changes
         ]
-        yield Line(PATH, ", ".join(filter(None, map(written, paths))))
+        yield Line(PATH, ", ".join(filter(None, map(format_path, paths))))
         for tag, old_start, old_end, new_start, new_end in hunk:
             if tag == "equal":
                 yield from (Line(CONTEXT, text) for text in old_lines[old_start:old_end])

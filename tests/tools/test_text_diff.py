@@ -5,12 +5,12 @@ from textwrap import dedent
 
 import pytest
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.cases import Case
 from chartproof.chart.render import render
 from chartproof.paths import FieldPath, Item, indexed
-from chartproof.testing.snapshots.difference import difference, new_paths
 from chartproof.testing.snapshots.explain import Explanation, cause
+from chartproof.text_diff import difference, new_paths
 from tests.support.charts import chart
 from tests.support.inline import write_chart
 

@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import Chart
+from chartproof import Chart
 from chartproof.chart.cases import Case, Mask
+from chartproof.chart.nondeterminism import differing, proposal, random_values
 from chartproof.chart.render import render
 from chartproof.diff.upgrade import upgrade
-from chartproof.testing.nondeterminism import differing, proposal, random_values
 from chartproof.testing.snapshots.explain import Explanation
 from chartproof.testing.snapshots.texts import texts
 from tests.support.inline import write_chart

@@ -1,5 +1,0 @@
-"""Public API: the result of a render."""
-
-from chartproof.chart.release import Release
-
-__all__ = ["Release"]
