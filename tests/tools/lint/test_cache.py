@@ -51,7 +51,7 @@ def write(name: str, text: str) -> None:
 def linted(monkeypatch: pytest.MonkeyPatch) -> Mock:
     """Count the cache misses."""
     spy = Mock(wraps=lint_with_waivers)
-    monkeypatch.setattr(cache, "judge", spy)
+    monkeypatch.setattr(cache, "lint_with_waivers", spy)
     return spy
 
 
