@@ -33,6 +33,9 @@ class Case:
 
     `sets` override `inline`, which overrides `files`. `home` is the file that defines the case.
     With an `expected_failure`, the render must fail with a message that contains it.
+
+    A case from a helm-unittest suite `is_partial`: its values only have to suit the `templates`
+    that the suite selects (all, if empty) less the `excluded_templates`, and may be placeholders.
     """
 
     name: str
@@ -43,6 +46,9 @@ class Case:
     masks: tuple[Mask, ...] = ()
     expected_failure: str | None = None
     home: Path | None = None
+    is_partial: bool = False
+    templates: tuple[str, ...] = ()
+    excluded_templates: tuple[str, ...] = ()
 
     @cached_property
     def values(self) -> dict[str, Any]:

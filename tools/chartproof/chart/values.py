@@ -151,7 +151,7 @@ def set_values(values: Mapping[str, Any], given: Given) -> dict[str, Any]:
 def _set_path(values: Mapping[str, Any], path: str, value: Any) -> dict[str, Any]:
     """Set the value at `path`. Like Helm, ignore an empty path."""
     steps = _steps(path)
-    return dict(_assigned(values, steps, value) if steps else values)
+    return dict(assign(values, steps, value) if steps else values)
 
 
 def _steps(path: str) -> list[str | int]:
@@ -162,7 +162,7 @@ def _steps(path: str) -> list[str | int]:
     ]
 
 
-def _assigned(below: Any, steps: Sequence[str | int], value: Any) -> Any:
+def assign(below: Any, steps: Sequence[str | int], value: Any) -> Any:
     """Return a copy of `below` with `value` at `steps`. Raises TypeError on a type conflict."""
     if not steps:
         return value
@@ -172,10 +172,10 @@ def _assigned(below: Any, steps: Sequence[str | int], value: Any) -> Any:
             raise TypeError(f"[{step}] needs a list, found {below!r}")
         items = list(below or [])
         items += [None] * (step + 1 - len(items))
-        items[step] = _assigned(items[step], rest, value)
+        items[step] = assign(items[step], rest, value)
         return items
     if not isinstance(below, Mapping | None):
         raise TypeError(f"{step!r} needs a map, found {below!r}")
     fields = dict(below or {})
-    fields[step] = _assigned(fields.get(step), rest, value)
+    fields[step] = assign(fields.get(step), rest, value)
     return fields

@@ -33,12 +33,13 @@ def coverage(
     """Show the template branches that neither the defaults nor any case covers."""
     from chartproof.chart.cases import Case
     from chartproof.chart.chart import Chart as Loaded
+    from chartproof.chart.unittest_suites import find_case, suite_cases
     from chartproof.testing.coverage import measure
     from chartproof.testing.coverage.report import FORMATS
 
     loaded = Loaded.load(chart)
-    asked = [loaded.case(name) for name in cases or ()] or [Case("defaults"), *loaded.cases()]
-    measured = measure(loaded, asked)
+    named = [find_case(chart, name) for name in cases or ()]
+    measured = measure(loaded, named or [Case("defaults"), *loaded.cases(), *suite_cases(chart)])
     say(FORMATS[output](measured), nl=False)
     if measured.percent < fail_under:
         say(f"coverage is below --fail-under {fail_under:g}", err=True)

@@ -70,10 +70,12 @@ class Request:
     def cases(self) -> list[Case]:
         """Return the case, plus the chart's cases if no values were given. Raises InputError."""
         from chartproof.chart.config.file import cases_of
+        from chartproof.chart.unittest_suites import suite_cases
 
         if self.has_values:
             return [self.case]
-        return [self.case, *(with_options(case, self.given) for case in cases_of(self.path))]
+        cases = [*cases_of(self.path), *suite_cases(self.path)]
+        return [self.case, *(with_options(case, self.given) for case in cases)]
 
 
 def with_options(case: Case, given: Mapping[str, Any]) -> Case:
@@ -96,13 +98,13 @@ def request(
     """Build a request from the command-line options."""
     from chartproof.chart.cases import Case
     from chartproof.chart.chart import check
-    from chartproof.chart.config.file import case_of
+    from chartproof.chart.unittest_suites import find_case
     from chartproof.chart.values import assignments
 
     check(chart)
     assigned = assignments(sets, set_strings, set_files)
     has_values = bool(case or files or assigned)
-    base = case_of(chart, case) if case else Case("given values" if has_values else "defaults")
+    base = find_case(chart, case) if case else Case("given values" if has_values else "defaults")
     apis = tuple(api for given in api_versions or () for api in given.split(","))
     given = {
         "release": release,

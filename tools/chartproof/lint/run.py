@@ -22,6 +22,7 @@ from chartproof.lint.explanations import (
     VALUES_ARE_ACCEPTED,
 )
 from chartproof.lint.fake_keys import with_fake_keys
+from chartproof.lint.partial_cases import with_partial_cases
 from chartproof.lint.rules import RULES
 from chartproof.lint.waivers import Waived, apply, check_rules, stale, waivers_of
 from chartproof.threads import parallel_map
@@ -60,10 +61,12 @@ def lint(chart: Chart, cases: Sequence[Case], *, deep: bool = False) -> list[Fin
 
     `deep` removes the limit on probing values. Raises InputError for invalid options or files.
     """
+    partial = [case for case in cases if case.is_partial]
+    cases = [case for case in cases if not case.is_partial]
     documents: dict[Manifest, Manifest] = {}
     outcomes = parallel_map(lambda case: _render(chart, case, documents), cases)
     found = zip(cases, parallel_map(_check, outcomes), strict=True)
-    findings = [_soften_defaults(finding, cases) for finding in across_cases(found)]
+    findings = [_soften_defaults(it, [*cases, *partial]) for it in across_cases(found)]
 
     regular = [it for it in outcomes if it.case.expected_failure is None]
     by_helm = parallel_map(lambda it: [*_helm_lint(chart, it)], _covering(regular))
@@ -73,7 +76,7 @@ def lint(chart: Chart, cases: Sequence[Case], *, deep: bool = False) -> list[Fin
     chart_wide = dict.fromkeys(chain(*by_helm, *by_rules))
     everywhere = tuple(case.name for case in context.cases)
     findings += [replace(it, cases=it.cases or everywhere) for it in chart_wide]
-    return sorted(findings, key=sort_key)
+    return sorted(with_partial_cases(chart, partial, findings), key=sort_key)
 
 
 class _Outcome(NamedTuple):

@@ -10,6 +10,7 @@ from threading import Lock
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
 from chartproof.chart.render import ValuesError, render_files
+from chartproof.chart.template_selection import with_selected_templates
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.coverage import probes
 from chartproof.testing.coverage.branches import Branch, branches
@@ -53,10 +54,15 @@ def measure(chart: Chart, cases: Sequence[Case]) -> Coverage:
     """
     search = _Search(chart)
     if len(cases) > 1:
-        cases = [it for it in cases if it.values or it.expected_failure or search.accepts(it)]
+        cases = [it for it in cases if _is_deliberate(it) or search.accepts(it)]
     parallel_map(search.by_marks, cases)
     parallel_map(search.by_failures, cases)
     return Coverage(chart, search.branches, search.taken)
+
+
+def _is_deliberate(case: Case) -> bool:
+    """Return whether a case is more than the defaults."""
+    return bool(case.values or case.expected_failure or case.is_partial)
 
 
 class _Search:
@@ -72,6 +78,7 @@ class _Search:
         ]
         self.taken: dict[Branch, str] = {}
         self._lock = Lock()
+        self._narrowed: set[str] = set()
         self._marked = replace(
             self._chart,
             archive=probes.with_marks(self._chart.archive, dict(enumerate(self.branches))),
@@ -88,9 +95,16 @@ class _Search:
     def by_marks(self, case: Case) -> None:
         """Record the branches that marks can detect for a case."""
         if case.expected_failure is not None:
+            self._narrow(case)
             return
-        marked = self._texts(self._marked, case)
-        plain = self._texts(self._chart, case)
+        try:
+            plain = self._texts(self._chart, case)
+            marked = self._texts(self._marked, case)
+        except InputError:
+            if not case.is_partial or self._chart.missing_dependencies:
+                raise
+            self._narrow(case)
+            return
         without = {name: probes.without_marks(text) for name, text in marked.items()}
         # Marks can change the output of a template that inspects the root context. Trust them if
         # the output is unchanged, or is random anyway.
@@ -105,14 +119,21 @@ class _Search:
                 return
             self._take([number], case)
 
+    def _narrow(self, case: Case) -> None:
+        """Render only the selected templates from now on, so that no other one fails first."""
+        if case.is_partial:
+            self._narrowed.add(case.name)
+
     def _next(self, case: Case) -> int | None:
         """Return the first uncovered branch that a render reaches, or None.
 
-        Any other failure is expected by the case, or `by_marks` would have raised it.
+        Any other failure is expected or belongs to a partial case, or `by_marks` had raised it.
         """
         with self._lock:
             left = {at: it for at, it in enumerate(self.branches) if it not in self.taken}
         probed = replace(self._chart, archive=probes.with_failures(self._chart.archive, left))
+        if case.name in self._narrowed:
+            probed = with_selected_templates(probed, case)
         try:
             render_files(probed, case.values, case.options)
         except ChartproofError as error:

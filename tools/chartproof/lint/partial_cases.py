@@ -1,0 +1,190 @@
+"""Linting the cases of helm-unittest suites.
+
+A test's values only have to suit the templates of its suite. They may switch off what other objects
+need, or be placeholders. So an error stays one only if a template of the suite is to blame.
+Everything else is a note.
+"""
+
+from collections.abc import Iterator, Mapping, MutableMapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from chartproof.chart.cases import Case
+from chartproof.chart.chart import Chart
+from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.manifest import Manifest, ManifestError
+from chartproof.chart.release import Release
+from chartproof.chart.render import TemplateError, ValuesError, render
+from chartproof.chart.template_selection import is_selected, with_selected_templates
+from chartproof.chart.values import paths
+from chartproof.errors import ChartproofError
+from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
+from chartproof.lint.fake_keys import with_fake_keys
+from chartproof.lint.rules import RULES
+from chartproof.paths import FieldPath, dig, format_path
+from chartproof.threads import parallel_map
+
+RULES_OF_WHOLE_RELEASES = frozenset(
+    {
+        "api-is-served",  # suites pin old versions on purpose, and list only some APIs
+        "hook-finds-what-it-needs",
+        "monitor-finds-its-targets",
+        "policy-peer-selects-pods",
+        "policy-selects-pods",
+        "reference-names-an-object",
+        "role-names-an-object",
+        "route-finds-its-listener",
+        "service-selects-pods",
+        "url-names-a-service",
+    }
+)
+"""Rules that report something as absent, which a test is free to leave out."""
+_SHORTEST_PLACEHOLDER = 3
+"""A shorter string is part of another by chance."""
+
+Documents = MutableMapping[Manifest, Manifest]
+
+
+def with_partial_cases(
+    chart: Chart, cases: Sequence[Case], findings: Sequence[Finding]
+) -> list[Finding]:
+    """Add what the partial `cases` show to the `findings` of the other cases.
+
+    A problem is reported once for its place in a template, whatever the release is called.
+    """
+    checked = [case for case in cases if case.expected_failure is None]
+    if not checked:
+        return list(findings)
+    fast_chart, documents = with_fake_keys(chart), dict[Manifest, Manifest]()
+    results = parallel_map(lambda case: list(_check(fast_chart, case, documents)), checked)
+    known = set(map(_place, findings))
+    added: dict[object, Finding] = {}
+    for case, result in zip(checked, results, strict=True):
+        for finding in result:
+            if _place(finding) in known:
+                continue
+            key = _place(finding), finding.severity
+            first = added.setdefault(key, finding)
+            if case.name not in first.cases:
+                added[key] = replace(first, cases=(*first.cases, case.name))
+    set_fields = {format_path(path) for case in checked for path, _ in paths(case.values)}
+    kept = [finding for finding in findings if not _asks_for_case(finding, set_fields)]
+    return [*kept, *added.values()]
+
+
+def _place(finding: Finding) -> tuple[object, ...]:
+    return finding.rule, finding.template, finding.line, finding.field or finding.message
+
+
+def _asks_for_case(finding: Finding, set_fields: set[str]) -> bool:
+    """Return whether a note says that no case uses a value which a suite sets."""
+    is_unused = finding.rule == "value-is-read" and finding.severity is Severity.NOTE
+    return is_unused and finding.field in set_fields
+
+
+def _check(chart: Chart, case: Case, documents: Documents) -> Iterator[Finding]:
+    try:
+        release = _render(chart, case, documents)
+    except ChartproofError as error:
+        if chart.missing_dependencies:
+            raise
+        yield from _check_selected(chart, case, documents, error)
+        return
+    for rule in RULES.values():
+        yield from (_graded(finding, release, case) for finding in rule.findings(release))
+
+
+def _check_selected(
+    chart: Chart, case: Case, documents: Documents, whole_error: ChartproofError
+) -> Iterator[Finding]:
+    """Check only the suite's templates, because the whole chart failed with `whole_error`."""
+    try:
+        release = _render(with_selected_templates(chart, case), case, documents)
+    except (TemplateError, ManifestError) as error:
+        is_certain = str(error) == str(whole_error)
+        yield _failure(case, error, Severity.ERROR if is_certain else Severity.NOTE)
+        return
+    except ChartproofError as error:
+        yield _failure(case, error, Severity.NOTE)
+        return
+    if not isinstance(whole_error, ValuesError):
+        yield _failure(case, whole_error, Severity.NOTE)
+    for rule in RULES.values():
+        if rule.id not in RULES_OF_WHOLE_RELEASES:
+            yield from (_graded(finding, release, case) for finding in rule.findings(release))
+
+
+def _render(chart: Chart, case: Case, documents: Documents) -> Release:
+    release = render(chart, case.values, case.options).sharing(documents)
+    release.parse()
+    return release
+
+
+def _failure(case: Case, error: ChartproofError, severity: Severity) -> Finding:
+    rule = VALUES_ARE_ACCEPTED if isinstance(error, ValuesError) else TEMPLATES_RENDER
+    return Finding(str(error), severity, rule.id, template=str(case.home or ""))
+
+
+def _graded(finding: Finding, release: Release, case: Case) -> Finding:
+    if finding.severity is Severity.ERROR and _is_template_to_blame(finding, release, case):
+        return finding
+    return replace(finding, severity=Severity.NOTE)
+
+
+def _is_template_to_blame(finding: Finding, release: Release, case: Case) -> bool:
+    if finding.rule in RULES_OF_WHOLE_RELEASES:
+        return False
+    for manifest in release.manifests:
+        is_named = finding.object == f"{manifest.kind}/{manifest.name}"
+        if is_named and is_selected(release.chart, case, manifest.source):
+            path = _path_of(manifest, finding.field)
+            if finding.message.startswith("unknown field") and _is_key_in_template(manifest, path):
+                return True
+            return not _is_copied(manifest, path, case.values)
+    return False
+
+
+def _is_key_in_template(manifest: Manifest, path: FieldPath) -> bool:
+    """Return whether the template spells out the last key of `path`."""
+    source = manifest.chart.files.get(manifest.chart.stored(manifest.source), "")
+    file, line = manifest.origin(path)
+    if not (path and line and file == manifest.chart.locate(manifest.source)):
+        return False
+    return source.split("\n")[line - 1].lstrip(" -").startswith(f"{path[-1]}:")
+
+
+def _path_of(manifest: Manifest, field: str) -> FieldPath:
+    """Return the path of a finding's field, or that of its closest parent that exists."""
+    names = ((manifest.field_name(path), path) for path, _ in _nodes(manifest.body))
+    prefixes = (path for name, path in names if f"{field}.".startswith((f"{name}.", f"{name}[")))
+    return max(prefixes, key=len, default=())
+
+
+def _is_copied(manifest: Manifest, path: FieldPath, values: Mapping[str, Any]) -> bool:
+    """Return whether a field is the test's own: its text, its key and value, or its block."""
+    if not path:
+        return False
+    value = dig(manifest.body, *path)
+    blocks = [dig(manifest.body, *path[:depth]) for depth in range(1, len(path))]
+    for given_path, given in _nodes(values):
+        is_same_key = given_path[-1] == path[-1] or isinstance(path[-1], int)
+        if is_same_key and type(given) is type(value) and given == value:
+            return True
+        if given in blocks or _contains(value, given):
+            return True
+    return False
+
+
+def _contains(value: Any, given: Any) -> bool:
+    if not (isinstance(value, str) and isinstance(given, str)):
+        return False
+    return given == value or (len(given) >= _SHORTEST_PLACEHOLDER and given in value)
+
+
+def _nodes(body: Any, path: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
+    """Yield the path and value of everything in maps and lists, parents first."""
+    if not isinstance(body, dict | list):
+        return
+    for step, child in body.items() if isinstance(body, dict) else enumerate(body):
+        yield (*path, step), child
+        yield from _nodes(child, (*path, step))
