@@ -9,15 +9,22 @@ from xml.etree import ElementTree as Xml
 import yaml
 
 from chartproof import Chart
+from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.docs.graph.build import graph_of
 from chartproof.docs.graph.model import Edge, Graph, Key, Node
+from chartproof.lint.rules import RULES
 from tests.support.charts import chart
+
+
+def linted_graph(release: Release) -> Graph:
+    """Draw a release with the findings of every rule."""
+    return graph_of(release, [it for rule in RULES.values() for it in rule.findings(release)])
 
 
 def graph(name: str, **values: object) -> Graph:
     """Draw a fixture chart."""
-    return graph_of(render(chart(name), values))
+    return linted_graph(render(chart(name), values))
 
 
 def written(folder: Path, *objects: dict[str, Any]) -> Chart:
@@ -31,7 +38,7 @@ def written(folder: Path, *objects: dict[str, Any]) -> Chart:
 
 def drawn(folder: Path, *objects: dict[str, Any]) -> Graph:
     """Draw a chart that renders these objects."""
-    return graph_of(render(written(folder, *objects)))
+    return linted_graph(render(written(folder, *objects)))
 
 
 def config_map(name: str, **labels: str) -> dict[str, Any]:

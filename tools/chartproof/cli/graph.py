@@ -29,6 +29,7 @@ def graph(asked: Request, output: Output = Drawing.MERMAID) -> None:
     from chartproof.docs.graph.build import graph_of
     from chartproof.docs.graph.dot import dot, svg
     from chartproof.docs.graph.mermaid import mermaid
+    from chartproof.lint.rules import RULES
 
     refusals = []
     for case in asked.cases():
@@ -40,4 +41,5 @@ def graph(asked: Request, output: Output = Drawing.MERMAID) -> None:
     else:
         raise refusals[0]
     draw = {Drawing.MERMAID: mermaid, Drawing.DOT: dot, Drawing.SVG: svg}[output]
-    say(draw(graph_of(release)), nl=False)
+    findings = [finding for rule in RULES.values() for finding in rule.findings(release)]
+    say(draw(graph_of(release, findings)), nl=False)

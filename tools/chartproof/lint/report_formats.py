@@ -1,7 +1,6 @@
 """Machine-readable lint reports."""
 
 import json
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import asdict
 from pathlib import Path
@@ -12,8 +11,8 @@ from xml.etree import ElementTree as Xml
 from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.explanations import EXPLAINED
 from chartproof.lint.waivers import Waived
+from chartproof.terminal import NOT_XML
 
-NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 """Characters that XML forbids even when escaped."""
 
 _SARIF_SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"

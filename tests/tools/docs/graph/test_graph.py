@@ -7,9 +7,17 @@ import pytest
 from chartproof import Chart
 from chartproof.chart.findings import Severity
 from chartproof.chart.render import render
-from chartproof.docs.graph.build import graph_of
 from chartproof.docs.graph.model import Edge, Node
-from tests.support.graphs import config_map, deployment, drawn, edge, graph, node, service
+from tests.support.graphs import (
+    config_map,
+    deployment,
+    drawn,
+    edge,
+    graph,
+    linted_graph,
+    node,
+    service,
+)
 
 BROKEN = "broken-wiring"
 OWN = Path(__file__).parents[4] / "chart"
@@ -63,7 +71,7 @@ def test_faults_that_no_edge_shows_are_faults_of_the_object() -> None:
 
 def test_a_note_colours_nothing() -> None:
     release = render(Chart.load(OWN), Chart.load(OWN).case("existing-secrets").values)
-    given = graph_of(release)
+    given = linted_graph(release)
     told = [finding for part in given.edges for finding in part.findings]
     assert {finding.severity for finding in told} == {Severity.NOTE}
     assert not any(node.severity for node in given.nodes)

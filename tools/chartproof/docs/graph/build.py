@@ -1,7 +1,7 @@
 """Builds the graph of a release."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from chartproof.chart.findings import Finding, Severity, sort_key
@@ -11,7 +11,6 @@ from chartproof.docs.graph.components import components
 from chartproof.docs.graph.model import Edge, Graph, Key, Node, key_of
 from chartproof.docs.graph.wires import CLAIM, Wire, wires
 from chartproof.kubernetes.selectors import POLICIES, is_empty
-from chartproof.lint.rules import RULES
 from chartproof.paths import dig, fields
 from chartproof.terminal import counted
 
@@ -20,12 +19,9 @@ _MANY = 4
 """Collapse this many objects or more if they have the same connections."""
 
 
-def graph_of(release: Release) -> Graph:
-    """Return a release's graph with its lint findings. Raises ManifestError for invalid YAML."""
-    found = sorted(
-        (finding for rule in RULES.values() for finding in rule.findings(release)), key=sort_key
-    )
-    findings = list(dict.fromkeys(found))
+def graph_of(release: Release, findings: Iterable[Finding]) -> Graph:
+    """Return a release's graph, marked with `findings`. Raises ManifestError for invalid YAML."""
+    findings = list(dict.fromkeys(sorted(findings, key=sort_key)))
     wired = list(wires(release))
     edges, on_wires = _edges(wired, findings)
     shown = {edge_end for edge in edges for edge_end in (edge.source, edge.target)}

@@ -8,9 +8,8 @@ from xml.sax.saxutils import escape
 from chartproof.chart.findings import Finding, Severity
 from chartproof.docs.graph.model import Edge, Graph, Key, Node
 from chartproof.errors import ChartproofError
-from chartproof.lint.report_formats import NOT_XML
 from chartproof.shell import run
-from chartproof.terminal import counted
+from chartproof.terminal import NOT_XML, counted
 
 _FONT = 'fontname="Helvetica,Arial,sans-serif"'
 _PLAIN = "#57606a"
