@@ -1,4 +1,4 @@
-"""The charts that `chartproof new` begins, as they come, on a real Kubernetes."""
+"""The chart that `chartproof new` creates, unchanged, on a real Kubernetes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from kr8s.objects import Pod
 
 from chartproof import Chart
 from chartproof.chart.render import render
-from chartproof.cli.scaffold import Kind, create
+from chartproof.cli.scaffold import create
 from devcluster import oci
 from devcluster.engine import Image
 from devcluster.node.cluster import NodeCluster
@@ -31,11 +31,11 @@ SERVE = ["/bin/busybox", "httpd", "-f", "-p", "8080", "-h", "/www"]
 
 
 @pytest.fixture
-def installed(cluster: NodeCluster, kind: Kind, tmp_path: Path) -> Iterator[Reader]:
+def installed(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
     """Begin a chart and install it by the command in its README.md, with the image it names."""
-    create(tmp_path / "shop", kind)
+    create(tmp_path / "shop")
     load(cluster, image(Chart.load(tmp_path / "shop/chart")), tmp_path)
-    one = reader(cluster, f"new-{kind}", tmp_path / "shop")
+    one = reader(cluster, "new-web", tmp_path / "shop")
     page = (tmp_path / "shop/chart/README.md").read_text("utf-8")
     (outcome,) = one.types(page)
     assert "install" in outcome.command.words
@@ -80,7 +80,6 @@ def typed_in(notes: str) -> str:
     return str(found)
 
 
-@pytest.mark.parametrize("kind", [Kind.WEB])
 def test_the_web_chart_serves_its_page_at_the_port_that_its_notes_name(installed: Reader) -> None:
     wait_for(lambda: the_pod(installed) is not None)
     (port,) = free_ports(1)
@@ -88,20 +87,3 @@ def test_the_web_chart_serves_its_page_at_the_port_that_its_notes_name(installed
     ask = f"{BUSYBOX.path()} wget -q -O - http://127.0.0.1:{port}/"
     said = installed.runs(f"{forward} & until {ask}; do sleep 0.2; done; kill $!")
     assert GREETING.decode() in said
-
-
-@pytest.mark.parametrize("kind", [Kind.WORKERS])
-def test_a_worker_gives_one_sign_of_life_after_the_other(installed: Reader) -> None:
-    wait_for(lambda: the_pod(installed) is not None)
-    first = last_sign(installed)
-    wait_for(lambda: last_sign(installed) > first)
-    pod = the_pod(installed)
-    assert pod is not None
-    assert pod.status.containerStatuses[0].restartCount == 0
-    installed.runs(typed_in(installed.runs("helm get notes shop")).replace(" --follow", ""))
-
-
-def last_sign(one: Reader) -> int:
-    """Return when the worker gave its last sign of life, in seconds since 1970."""
-    (pod,) = Pod.list(namespace=one.target.namespace, api=one.watch.api)
-    return int(pod.exec(["date", "-r", "/tmp/alive", "+%s"]).stdout)  # noqa: S108 - in the pod

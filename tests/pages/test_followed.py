@@ -45,7 +45,7 @@ def test_judging_an_upgrade(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> 
 
 @pytest.mark.needs("helm4")
 def test_beginning_a_chart(tmp_path: Path) -> None:
-    assert followed("new.md", tmp_path, str(HELM4.path().parent)) == 11
+    assert followed("new.md", tmp_path, str(HELM4.path().parent)) == 8
 
 
 @pytest.mark.needs("go")

@@ -13,7 +13,7 @@ from chartproof import Chart
 from chartproof.chart.cases import Case
 from chartproof.chart.render import ValuesError, render
 from chartproof.cli.main import app
-from chartproof.cli.scaffold import Kind, create
+from chartproof.cli.scaffold import create
 from chartproof.docs.tables import document
 from chartproof.errors import InputError
 from chartproof.kubernetes.pod_security import obstacles
@@ -25,11 +25,11 @@ from tests.support.charts import rendering_cases
 from tests.support.tools import HELM3, HELM4, KUBECONFORM, kubernetes_schemas
 
 
-@pytest.fixture(scope="module", params=Kind)
-def project(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Give a new project of each kind, which tests leave as it is."""
+@pytest.fixture(scope="module")
+def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Give a new project, which tests leave as it is."""
     folder = tmp_path_factory.mktemp("new") / "my-shop"
-    create(folder, request.param)
+    create(folder)
     return folder
 
 
@@ -132,7 +132,7 @@ def test_its_package_holds_what_an_install_needs_and_no_more(project: Path, tmp_
 
 def test_the_longest_name_fits_everywhere(tmp_path: Path) -> None:
     folder = tmp_path / ("a" * 53)
-    create(folder, Kind.WORKERS)
+    create(folder)
     chart = Chart.load(folder / "chart")
     assert lint_with_waivers(chart, chart.cases())[0] == []
 
@@ -181,7 +181,7 @@ def test_a_chart_that_cannot_be_made_whole_leaves_nothing(
 
 def test_the_command_lists_the_files_it_wrote(tmp_path: Path) -> None:
     folder = tmp_path / "charts" / "jobs"
-    done = CliRunner().invoke(app, ["new", str(folder), "--from-workloads"])
+    done = CliRunner().invoke(app, ["new", str(folder)])
     assert done.exit_code == 0
     written = [line for line in done.stdout.splitlines() if line.startswith(str(folder))]
     files = sorted(str(file) for file in folder.rglob("*") if file.is_file())

@@ -11,20 +11,13 @@ from chartproof.terminal import say
 Name = Annotated[
     Path, typer.Argument(metavar="NAME", help="The chart's name, or a path that ends in it.")
 ]
-FromWorkloads = Annotated[
-    bool,
-    typer.Option(
-        "--from-workloads",
-        help="Include workers: any number of scalable Deployments without a Service.",
-    ),
-]
 
 
-def new(name: Name, from_workloads: FromWorkloads = False) -> None:
+def new(name: Name) -> None:
     """Create a chart with cases, a schema, snapshots, tests and CI that passes every check."""
-    from chartproof.cli.scaffold import Kind, create
+    from chartproof.cli.scaffold import create
 
-    for file in create(name, Kind.WORKERS if from_workloads else Kind.WEB):
+    for file in create(name):
         say(file)
     if "file://" in (name / "requirements.txt").read_text("utf-8"):
         say(

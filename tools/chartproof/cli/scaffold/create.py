@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Iterator, Mapping
-from enum import StrEnum
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -13,24 +12,15 @@ from chartproof.errors import InputError
 from chartproof.testing.snapshots.texts import of_case
 
 CHART, SNAPSHOTS = "chart", "tests/chart/snapshots"
-
-
-class Kind(StrEnum):
-    """The kind of chart, which is also the name of its template folder."""
-
-    WEB = "web"
-    WORKERS = "workers"
-
-
-_APP_VERSIONS = {Kind.WEB: "1.29.0", Kind.WORKERS: "1.37.0"}
-"""Tags of the placeholder images, nginxinc/nginx-unprivileged and busybox."""
+_APP_VERSION = "1.29.0"
+"""The tag of the placeholder image, nginxinc/nginx-unprivileged."""
 _LONGEST = 53
 """Helm's length limit for release names, which often equal the chart's name."""
 
 _NAME = re.compile(r"[a-z](?:[-a-z0-9]*[a-z0-9])?")
 
 
-def create(folder: Path, kind: Kind = Kind.WEB) -> list[Path]:
+def create(folder: Path) -> list[Path]:
     """Create `folder` with a chart of the same name, and return its files, sorted.
 
     Raises InputError if the name is invalid or the path exists.
@@ -41,13 +31,13 @@ def create(folder: Path, kind: Kind = Kind.WEB) -> list[Path]:
     folder.parent.mkdir(parents=True, exist_ok=True)
     words = {
         "chart-name": folder.name,
-        "app-version": _APP_VERSIONS[kind],
+        "app-version": _APP_VERSION,
         "chartproof-requirement": requirement(),
     }
     # Build in a temporary folder, so that a failure leaves nothing behind.
     with TemporaryDirectory(dir=folder.parent, prefix=f".{folder.name}-") as elsewhere:
         made = Path(elsewhere, folder.name)
-        for path, text in _templates(kind):
+        for path, text in _templates():
             _write(made / path, _with(text, words))
         for edit in document(made / CHART).edits:
             edit.write()
@@ -76,12 +66,11 @@ def _nearest_valid(name: str) -> str:
     return re.sub(r"^[^a-z]+", "", words)[:_LONGEST].strip("-")
 
 
-def _templates(kind: Kind) -> Iterator[tuple[Path, str]]:
-    for part in ("project", kind):
-        root = Path(__file__).with_name("templates") / part
-        for file in root.rglob("*"):
-            if file.is_file() and file.suffix != ".pyc":
-                yield file.relative_to(root), file.read_text("utf-8")
+def _templates() -> Iterator[tuple[Path, str]]:
+    root = Path(__file__).with_name("templates") / "project"
+    for file in root.rglob("*"):
+        if file.is_file() and file.suffix != ".pyc":
+            yield file.relative_to(root), file.read_text("utf-8")
 
 
 def _with(text: str, words: Mapping[str, str]) -> str:
