@@ -4,11 +4,11 @@ from textwrap import dedent
 
 import pytest
 
-from chartproof.docs.tables.read import Read
+from chartproof.docs.tables.read import ValuesFile
 from chartproof.docs.tables.read import read as read_text
 
 
-def read(text: str) -> Read:
+def read(text: str) -> ValuesFile:
     """Read values that are indented as the test is."""
     return read_text(dedent(text))
 

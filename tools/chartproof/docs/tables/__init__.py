@@ -3,6 +3,6 @@
 Reads helm-docs comments (`# -- text`) and Bitnami's (`## @param path text`).
 """
 
-from chartproof.docs.tables.build import Documentation, Edit, document
+from chartproof.docs.tables.build import Documentation, Edit, document, uses_tables
 
-__all__ = ["Documentation", "Edit", "document"]
+__all__ = ["Documentation", "Edit", "document", "uses_tables"]

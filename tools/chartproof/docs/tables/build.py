@@ -11,7 +11,8 @@ import yaml
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.docs.tables import page, schema
-from chartproof.docs.tables.read import Read, read
+from chartproof.docs.tables.read import ValuesFile, read
+from chartproof.docs.tables.subcharts import with_subcharts
 from chartproof.docs.tables.value import Value
 from chartproof.errors import InputError
 from chartproof.files import check_inside
@@ -65,7 +66,7 @@ def document(folder: Path, pages: Sequence[Path] = ()) -> Documentation:
     if folder.is_file():
         raise InputError(f"{folder}: expected a chart's folder, this is a file")
     chart = Chart.load(folder)
-    found = _read(folder)
+    found = with_subcharts(chart, _read(folder))
     warnings = [f"{folder / VALUES}:{one.line}: {one.message}" for one in found.problems]
     files: dict[Path, str | None] = {one: _page(one) for one in pages}
     if (folder / README).resolve() not in {one.resolve() for one in pages}:
@@ -88,7 +89,16 @@ def document(folder: Path, pages: Sequence[Path] = ()) -> Documentation:
     return Documentation(found.values, [one for one in edits if one.new != one.old], warnings)
 
 
-def _read(folder: Path) -> Read:
+def uses_tables(folder: Path) -> bool:
+    """Return whether a chart's README.md has table markers. Raises InputError if it is unsafe."""
+    check_inside(folder, [README])
+    try:
+        return page.has_tables(_text(folder / README) or "")
+    except InputError:  # not UTF-8, so we never wrote to it
+        return False
+
+
+def _read(folder: Path) -> ValuesFile:
     file = folder / VALUES
     text = (_text(file) or "").removeprefix("\N{BYTE ORDER MARK}")
     if fault := yamlio.fault(text):

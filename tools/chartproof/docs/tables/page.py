@@ -1,7 +1,7 @@
 """Updates the tables between `<!-- chartproof:values -->` and `<!-- chartproof:end -->`.
 
 A marker may list paths, as in `<!-- chartproof:values image service.port -->`. Without paths, its
-table shows all remaining values.
+table shows all remaining values. `+subcharts` adds the values that only the subcharts list.
 """
 
 import re
@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from chartproof.docs.tables.markdown import tables
-from chartproof.docs.tables.read import Read
+from chartproof.docs.tables.read import ValuesFile
 from chartproof.docs.tables.value import Value, bitnami_name, helm_docs_name
 from chartproof.errors import InputError, nearest
 
@@ -21,6 +21,7 @@ _HEADING = re.compile(r"^(?P<level>#{1,6})\s")
 _VALUES_HEADING = re.compile(r"^#+\s+(?:values|parameters|configuration)\s*#*\s*$", re.IGNORECASE)
 _FENCE = re.compile(r"^\s{0,3}(?P<fence>`{3,}|~{3,})")
 _DEEPEST = 6
+_SUBCHARTS = "+subcharts"
 
 
 @dataclass(frozen=True)
@@ -32,29 +33,33 @@ class _Slot:
     paths: tuple[str, ...]
     level: int
     """The heading level for sections."""
+    has_subcharts: bool
 
 
-def filled(page: str, file: Path, read: Read) -> tuple[str, list[Value]]:
+def filled(page: str, file: Path, read: ValuesFile) -> tuple[str, list[Value]]:
     """Return the updated page and the values it omits. Raises InputError for invalid markers."""
     lines = _lines(page)
     slots = list(_slots(lines, file))
-    chosen = [_chosen(slot, read.values, file) for slot in slots]
+    chosen = [_chosen(slot, _available(slot, read, file), file) for slot in slots]
     named = {id(value) for values in chosen for value in values}
-    rest = [value for value in read.values if id(value) not in named]
+
+    def remaining(values: Sequence[Value]) -> list[Value]:
+        return [value for value in values if id(value) not in named]
+
     parts, end = list[str](), 0
     for slot, values in zip(slots, chosen, strict=True):
-        shown = values if slot.paths else rest
+        shown = values if slot.paths else remaining(_available(slot, read, file))
         body = ["", tables(shown, read.intros, slot.level), ""] if shown else []
         parts += [*lines[end : slot.begin + 1], *body, lines[slot.end]]
         end = slot.end + 1
     text = "\n".join([*parts, *lines[end:]]) + "\n"
-    left_out = rest if all(slot.paths for slot in slots) else []
+    left_out = remaining(read.values) if all(slot.paths for slot in slots) else []
     return text.replace("\n", "\r\n") if "\r\n" in page else text, left_out
 
 
 def has_tables(page: str) -> bool:
-    """Return whether a page has table markers."""
-    return any(map(_MARK.match, _lines(page)))
+    """Return whether a page has table markers outside its code blocks."""
+    return any(_MARK.match(line) for _, line in _outside_of_code(_lines(page)))
 
 
 def with_marks(page: str, file: Path, head: str) -> str:
@@ -92,8 +97,9 @@ def _slots(lines: Sequence[str], file: Path) -> Iterator[_Slot]:
         if mark["word"] == "values" and opened is None:
             opened = number, tuple(mark["paths"].replace(",", " ").split()), level + 1
         elif mark["word"] == "end" and opened is not None:
-            begin, paths, inner = opened
-            yield _Slot(begin, number, paths, min(inner, _DEEPEST))
+            begin, words, inner = opened
+            paths = tuple(word for word in words if word != _SUBCHARTS)
+            yield _Slot(begin, number, paths, min(inner, _DEEPEST), _SUBCHARTS in words)
             opened = None
         elif mark["word"] in ("values", "end"):
             expected = END if opened else BEGIN
@@ -115,6 +121,18 @@ def _outside_of_code(lines: Sequence[str]) -> Iterator[tuple[int, str]]:
             fence = ""
         elif not fence:
             yield number, line
+
+
+def _available(slot: _Slot, read: ValuesFile, file: Path) -> list[Value]:
+    """Return the values that a slot may show. Raises InputError if it needs a missing subchart."""
+    if not slot.has_subcharts:
+        return read.values
+    if read.missing_subcharts:
+        raise InputError(
+            f"{file}:{slot.begin + 1}: found {_SUBCHARTS}, but charts/ lacks"
+            f" {', '.join(read.missing_subcharts)}; run `helm dependency build`"
+        )
+    return [*read.values, *read.subchart_values]
 
 
 def _chosen(slot: _Slot, values: Sequence[Value], file: Path) -> list[Value]:

@@ -1,6 +1,6 @@
 """Reads the values in values.yaml together with their descriptions."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -17,12 +17,19 @@ _SHOWN = 60
 
 
 @dataclass
-class Read:
-    """The values in file order, section introductions by title, and warnings."""
+class ValuesFile:
+    """The values in file order, section introductions by title, and warnings.
+
+    `defaults` is the parsed file. `subchart_values` are those that only a subchart lists, and
+    `missing_subcharts` names the subcharts that couldn't be read because charts/ lacks them.
+    """
 
     values: list[Value] = field(default_factory=list)
     intros: Mapping[str, str] = field(default_factory=dict)
     problems: list[Problem] = field(default_factory=list)
+    defaults: Mapping[str, Any] = field(default_factory=dict)
+    subchart_values: Sequence[Value] = ()
+    missing_subcharts: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -36,13 +43,18 @@ class _Place:
     column: int
 
 
-def read(text: str) -> Read:
+def read(text: str) -> ValuesFile:
     """Parse a values.yaml that is a mapping or empty. Raises yaml.YAMLError."""
     root, value = yamlio.compose(text)
     reader = _Reader(Comments.of(text, root))
     if root is not None:
         reader.walk(_Place((), root, value, 0, 0), is_told=False, section="")
-    return reader.result()
+    return replace(reader.result(), defaults=value or {})
+
+
+def missing_description(value: Value) -> Problem:
+    """Return the warning about an undocumented value."""
+    return Problem(value.line, f"{value.name} has no description")
 
 
 class _Reader:
@@ -75,7 +87,7 @@ class _Reader:
                 is_told_there = is_told or (is_described and not note.is_extra)
                 self.walk(one, is_told=is_told_there, section=section)
 
-    def result(self) -> Read:
+    def result(self) -> ValuesFile:
         """Return the results, including comments about values that don't exist."""
         for path, note in self._tags.notes.items():
             if path not in self._known and (note.is_extra or note.default):
@@ -89,7 +101,7 @@ class _Reader:
                 self._problems.append(Problem(note.line, f"there is no value {path}{hint}"))
         self._problems += self._strays()
         problems = sorted(self._problems, key=lambda one: one.line)
-        return Read(self._found, self._tags.intros, problems)
+        return ValuesFile(self._found, self._tags.intros, problems)
 
     def _note(self, place: _Place) -> Note:
         """Return a value's note, from the comment above it or one that names it."""
@@ -113,11 +125,18 @@ class _Reader:
 
     def _add(self, place: _Place, note: Note, section: str) -> None:
         default = "" if note.is_extra else note.default or None
-        told = (note.description, note.type or type_of(place.value), default, section)
-        line = place.line + 1
-        self._found.append(Value(place.path, line, place.value, *told))
+        value = Value(
+            place.path,
+            line=place.line + 1,
+            default=place.value,
+            description=note.description,
+            type=note.type or type_of(place.value),
+            shown_default=default,
+            section=section,
+        )
+        self._found.append(value)
         if not note.description:
-            self._problems.append(Problem(line, f"{helm_docs_name(place.path)} has no description"))
+            self._problems.append(missing_description(value))
 
     def _strays(self) -> Iterator[Problem]:
         """Yield descriptions that aren't attached to a value."""
