@@ -241,6 +241,27 @@ def test_lint_reports_a_problem_once_whatever_the_release_is_called(tmp_path: Pa
     assert [error.cases for error in errors] == [("defaults",)]
 
 
+def test_lint_gives_no_warning_about_the_values_of_a_test(tmp_path: Path) -> None:
+    template = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {{ toJson .Values }} }"
+    suite = "tests: [{it: logs in, set: {password: Zq8r2LkP0vXw}}]"
+    chart = write_chart(tmp_path, {"templates/map.yaml": template, SUITE: suite})
+    (case,) = suite_cases(tmp_path)
+    own_case = Case("own", inline=case.inline)
+    assert "config-map-holds-no-secret" in {it.rule for it in lint(chart, [own_case])}
+    assert "config-map-holds-no-secret" not in {it.rule for it in lint(chart, [case])}
+
+
+def test_lint_asks_for_no_case_with_a_value_that_a_suite_sets(tmp_path: Path) -> None:
+    template = "{{ if .Values.web.enabled }}# {{ .Values.web.host }}{{ end }}"
+    suite = "tests: [{it: serves, set: {web.enabled: true, web.host: b}}]"
+    values = "web: {enabled: false, host: a}"
+    files = {"templates/web.yaml": template, "values.yaml": values, SUITE: suite}
+    chart = write_chart(tmp_path, files)
+    cases = [Case("defaults"), *suite_cases(tmp_path)]
+    assert "value-is-read" in {it.rule for it in lint(chart, cases[:1])}
+    assert "value-is-read" not in {it.rule for it in lint(chart, cases)}
+
+
 def test_rules_of_whole_releases_exist() -> None:
     assert RULES.keys() >= RULES_OF_WHOLE_RELEASES
 

@@ -2,10 +2,11 @@
 
 A test's values only have to suit the templates of its suite. They may switch off what other objects
 need, or be placeholders. So an error stays one only if a template of the suite is to blame.
-Everything else is a note.
+Other errors become notes. Warnings and notes aren't reported, because they would be about the
+placeholders.
 """
 
-from collections.abc import Iterator, Mapping, MutableMapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, MutableMapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -90,8 +91,7 @@ def _check(chart: Chart, case: Case, documents: Documents) -> Iterator[Finding]:
             raise
         yield from _check_selected(chart, case, documents, error)
         return
-    for rule in RULES.values():
-        yield from (_graded(finding, release, case) for finding in rule.findings(release))
+    yield from _run_rules(release, case, skipped=())
 
 
 def _check_selected(
@@ -109,9 +109,16 @@ def _check_selected(
         return
     if not isinstance(whole_error, ValuesError):
         yield _failure(case, whole_error, Severity.NOTE)
+    yield from _run_rules(release, case, skipped=RULES_OF_WHOLE_RELEASES)
+
+
+def _run_rules(release: Release, case: Case, skipped: Collection[str]) -> Iterator[Finding]:
     for rule in RULES.values():
-        if rule.id not in RULES_OF_WHOLE_RELEASES:
-            yield from (_graded(finding, release, case) for finding in rule.findings(release))
+        if rule.id in skipped or Severity.ERROR not in rule.severities:
+            continue
+        for finding in rule.findings(release):
+            if finding.severity is Severity.ERROR:
+                yield _graded(finding, release, case)
 
 
 def _render(chart: Chart, case: Case, documents: Documents) -> Release:
@@ -126,7 +133,7 @@ def _failure(case: Case, error: ChartproofError, severity: Severity) -> Finding:
 
 
 def _graded(finding: Finding, release: Release, case: Case) -> Finding:
-    if finding.severity is Severity.ERROR and _is_template_to_blame(finding, release, case):
+    if _is_template_to_blame(finding, release, case):
         return finding
     return replace(finding, severity=Severity.NOTE)
 
