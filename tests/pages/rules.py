@@ -17,7 +17,8 @@ _HEAD = """\
 
 Each `chartproof lint` finding ends with a rule id in brackets, and `chartproof lint --explain ID`
 explains it with an example. Errors fail the run, warnings fail it with `--strict`, and notes
-never do. To accept a finding, add a waiver with a reason to the chart's `chartproof.yaml`:
+never do. An error is certain to break something, a warning has good evidence, and a guess is at
+most a note. To accept a finding, add a waiver with a reason to the chart's `chartproof.yaml`:
 
 ```yaml
 waivers:
@@ -36,6 +37,14 @@ last result, and you can delete it at any time.
 Three rules change values one at a time and render again. On a large chart they start with the
 likeliest problems, stop after a fixed amount of work, and say how much they skipped. `--deep`
 removes the limit.
+
+`--deep` also flips each boolean, and tries each choice of each enum, with the `enabled` or `create`
+of its parents on. Enums come from the schema and from `eq .Values.mode "text"` in the templates.
+It reports the crashes and errors that no case shows, once each, with the shortest `--set` that
+reproduces them. A flip that the chart refuses with `fail`, `required` or its schema is fine. One
+that only needs another value, such as a host, gets a note. To waive a flip's finding, give its
+options as the case: `case: --set metrics.enabled=true*`. Without `--deep`, such a waiver isn't
+reported as unused.
 
 Helm takes up to a second to generate a key, certificate or hash, so lint uses precomputed ones when
 it tries different values.

@@ -7,6 +7,7 @@ from difflib import get_close_matches
 from chartproof.terminal import legible
 
 _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
+_TYPO_LENGTH = 2
 
 
 class ChartproofError(Exception):
@@ -31,6 +32,12 @@ def nearest(name: str, known: Iterable[str]) -> str | None:
     """Return the known name that looks most like `name`, or None when none comes close."""
     matches = get_close_matches(name, list(known), n=1, cutoff=0.6)
     return matches[0] if matches else None
+
+
+def is_typo(name: str, known: Iterable[str]) -> bool:
+    """Return whether `name` is within about two keystrokes of a known name."""
+    candidates = [other for other in known if abs(len(other) - len(name)) <= _TYPO_LENGTH]
+    return bool(get_close_matches(name, candidates, n=1, cutoff=0.85))
 
 
 def did_you_mean(name: str, known: Iterable[str]) -> str:

@@ -93,8 +93,11 @@ class Chart:
 
         A boolean schema is returned as {}.
         """
+        own = f"{chart}/values.schema.json"
+        if chart == self.name:  # a subchart may have the same name
+            return fields(json.loads(self.files[own])) if own in self.files else None
         for path, text in self.files.items():
-            if path.endswith(f"{chart}/values.schema.json"):
+            if path.endswith(f"/charts/{own}"):
                 return fields(json.loads(text))
         return None
 

@@ -34,7 +34,7 @@ def explain(rule: str | None) -> None:
 
 Deep = Annotated[
     bool,
-    typer.Option("--deep", help="Try every value in every case, however long that takes."),
+    typer.Option("--deep", help="Also flip each switch and enum, and try every value. Slow."),
 ]
 Explain = Annotated[
     str | None,

@@ -17,14 +17,14 @@ _URL = re.compile(
 )
 _PAIR = re.compile(rf"(?<![\w.:/@$%-])(?P<host>{_HOST}):(?P<port>\d{{2,5}})(?![\w.:-])")
 _QUALIFIED = re.compile(
-    rf"(?<![\w.:/@$%-])(?P<host>{_HOST}\.svc(?:\.[a-z0-9.-]*[a-z0-9])?)(?![\w:])"
+    rf"(?<![\w.:/@$%-])(?P<host>{_HOST}\.svc(?>(?:\.[a-z0-9.-]*[a-z0-9])?))(?!\w|:\d)"
 )
 _SETTING = re.compile(
     rf"""^(?P<indent>[ \t-]*)["']?(?P<name>[\w.-]*?)(?:host|server|address)["']?"""
     rf"""\s*[:=]\s*["']?(?P<host>{_HOST})["']?,?\s*$""",
     re.IGNORECASE | re.MULTILINE,
 )
-_OWN_NAME = re.compile(r"^[ \t]*upstream\s+(?P<name>[\w.-]+)\s*\{", re.MULTILINE)
+_UPSTREAM = re.compile(r"^[ \t]*upstream\s+(?P<name>[\w.-]+)\s*\{", re.MULTILINE)
 """An nginx upstream, whose name looks like a host in `proxy_pass`."""
 _SHELL = re.compile(
     rf"(?:\b(?:nc|ncat|netcat|telnet)(?:\s+-\w+(?:[ =]\d+(?=\s+-|\s+[a-z]))?)*"
@@ -50,15 +50,15 @@ _PORTS = {
     "redis": 6379,
     "rediss": 6379,
 }
-_SCHEMES = {
-    *_PORTS,
-    *("cassandra", "clickhouse", "etcd", "ftp", "git", "grpc", "grpcs", "jdbc", "kafka", "mariadb"),
-    *("memcached", "mqtt", "mqtts", "mssql", "mysqlx", "opensearch", "oracle", "pulsar", "smb"),
-    *("smtp", "smtps", "sqlserver", "ssh", "ssl", "stomp", "syslog", "tcp", "telnet", "thrift"),
-    *("tls", "udp", "valkey", "zookeeper"),
-}
+_SCHEMES = _PORTS.keys() | set(
+    """
+    cassandra clickhouse etcd ftp git grpc grpcs jdbc kafka mariadb memcached mqtt mqtts mssql
+    mysqlx opensearch oracle pulsar smb smtp smtps sqlserver ssh ssl stomp syslog tcp telnet thrift
+    tls udp valkey zookeeper
+    """.split()  # noqa: SIM905 - a list would take a line for each word
+)
 """Schemes that are followed by a host. `oci://`, `s3://` or `kubernetes://` may not be."""
-_LEAST_PORT = 80
+_MIN_PORT = 80
 """A smaller number after a colon is usually a version or a time."""
 
 
@@ -66,13 +66,13 @@ _LEAST_PORT = 80
 class Address:
     """A host and optional port found in an object, without any credentials.
 
-    `called` names it in messages. `port` is None if unknown. `is_certain` is False if the text
+    `label` names it in messages. `port` is None if unknown. `is_certain` is False if the text
     might not be a host.
     """
 
     manifest: Manifest
     path: FieldPath
-    called: str
+    label: str
     host: str
     port: int | None
     is_certain: bool
@@ -83,26 +83,26 @@ def addresses(release: Release) -> Iterator[Address]:
     """Yield the release's URLs, `host:port` pairs, and settings such as DB_HOST."""
     for manifest, path in texts(release):
         text = words_of(without_comments(text_at(manifest, path)))
-        named_here = set(_OWN_NAME.findall(text))
+        upstreams = set(_UPSTREAM.findall(text))
         for url in _URL.finditer(text):
-            if url["host"] in named_here:
+            if url["host"] in upstreams:
                 continue
             is_whole = text[url.end() : url.end() + 1] != ";"  # nginx may append the port elsewhere
             implied = _PORTS.get(url["scheme"]) if is_whole else None
             port = int(url["port"]) if url["port"] else implied
             is_certain = url["scheme"].partition("+")[0] in _SCHEMES
-            called = f"{url['scheme']}://"
-            yield Address(manifest, path, called, url["host"], port, is_certain)
+            label = f"{url['scheme']}://"
+            yield Address(manifest, path, label, url["host"], port, is_certain)
         rest = _URL.sub(" ", text)
         name = name_of(manifest, path)
         variable = _VARIABLE.fullmatch(name)
         for pair in _PAIR.finditer(rest):
             port, is_certain = int(pair["port"]), variable is not None
-            if port >= _LEAST_PORT:
+            if port >= _MIN_PORT:
                 yield Address(manifest, path, pair[0], pair["host"], port, is_certain)
         if variable and re.fullmatch(_HOST, text):
-            beside = _port(manifest, path, f"{variable['what']}PORT")
-            yield Address(manifest, path, name, text, beside, True)
+            sibling_port = _sibling_port(manifest, path, f"{variable['what']}PORT")
+            yield Address(manifest, path, name, text, sibling_port, True)
             continue
         for call in _SHELL.finditer(rest):
             host = call["host"] or call["device"] or call["option"]
@@ -110,7 +110,9 @@ def addresses(release: Release) -> Iterator[Address]:
         for qualified in _QUALIFIED.finditer(rest):
             yield Address(manifest, path, "it", qualified["host"], None, False)
         for setting in _SETTING.finditer(rest):
-            yield Address(manifest, path, "it", setting["host"], _beside(rest, setting), False)
+            yield Address(
+                manifest, path, "it", setting["host"], _adjacent_port(rest, setting), False
+            )
 
 
 def is_own(release: Release, name: str) -> bool:
@@ -135,7 +137,7 @@ def service_of(release: Release, address: Address) -> tuple[str, str] | None:
     return None
 
 
-def _beside(text: str, setting: re.Match[str]) -> int | None:
+def _adjacent_port(text: str, setting: re.Match[str]) -> int | None:
     """Return the matching port setting on the line before or after a host setting."""
     # In a list the first of two lines begins with a dash.
     width = len(setting["indent"])
@@ -150,12 +152,12 @@ def _beside(text: str, setting: re.Match[str]) -> int | None:
     return ports[-1] if ports else None
 
 
-def _port(manifest: Manifest, path: FieldPath, name: str) -> int | None:
+def _sibling_port(manifest: Manifest, path: FieldPath, name: str) -> int | None:
     """Return the port in the variable `name`, a sibling of the one at `path`."""
     if isinstance(path[-2], int):  # in a list of variables
         variables = each(manifest.body, *path[:-2])
-        beside = [(*at, "value") for at, variable in variables if variable.get("name") == name]
+        siblings = [(*at, "value") for at, variable in variables if variable.get("name") == name]
     else:
-        beside = [(*path[:-1], key) for key in fields(manifest.body, *path[:-1]) if key == name]
-    text = text_at(manifest, beside[0]) if beside else ""
+        siblings = [(*path[:-1], key) for key in fields(manifest.body, *path[:-1]) if key == name]
+    text = text_at(manifest, siblings[0]) if siblings else ""
     return int(text) if text.isdecimal() else None

@@ -8,23 +8,51 @@ from chartproof.kubernetes.texts import without_comments, words_of
 SECRET_NAME = re.compile(
     r"(?:password|passwd|passphrase|secret|token|(?:api|private|access)[_-]?key)$", re.IGNORECASE
 )
-_NO_SECRETS = ("cluster-token", "cluster_token")
-"""etcd's cluster token is an identifier, not a credential."""
 _SETTING = re.compile(
     r"""^\s*(?:export\s+|-{1,2})?["']?(?P<name>[\w.-]+)["']?\s*[:=]\s*"""
-    r"""(?P<quote>["'])?(?P<value>[^\s"',;#]+)"""
+    r"""(?P<quote>["'])?(?P<value>[^\s"',;#]+(?:,[^\s"',;#]+)*)"""
 )
 _LOGIN = re.compile(r"(?<=[a-z0-9+])://[^\s/:@]*:(?P<password>[^\s/@]+)@")
-_STAND_IN = re.compile(
-    r"[$%<{/].*|\*+|x+|\d{1,4}|.*[({].*|true|false|yes|no|on|off|null|none|nil|env|file|plain|basic",
-    re.IGNORECASE,
+_PLAIN_WORDS = re.compile(r"[a-z]{1,15}(?:[-_](?:[a-z]{1,15}|\d{1,2}))*")
+_CODE_SUFFIXES = (".py", ".js", ".ts", ".rb", ".lua", ".groovy", ".php", ".pl", ".go")
+_CODE_START = re.compile(r"\A#!.*\b(?:python|node|ruby|perl|lua)|^import [\w.]+$", re.MULTILINE)
+_KEYWORD = re.compile(
+    r"\*+|x+|\d{1,4}|true|false|yes|no|on|off|null|none|nil|env|file|plain|basic", re.IGNORECASE
 )
+_REFERENCE = re.compile(
+    r"""
+      [$%<{`@].* | ![a-z_]+ | __\w+__ | [|>][+-]?       # a substitution, or YAML's own syntax
+    | .*[({].* | [A-Za-z_][\w.:]*\[.*                   # a call or a subscript: os.environ[
+    | [A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+                     # the name of a variable
+    | [A-Za-z_]+(?:(?:\.|::|->)[A-Za-z_]+)+(?:/\w+)?    # an attribute or a file: process.env.PW
+    | (?:~|\.{1,2})?/.* | [a-z][a-z_-]*(?:/[a-z0-9_.-]+)+  # a path
+    | [a-z][a-z+-]*:(?:/|[A-Za-z_-]+(?:[/:,#_]|$)).*    # a location in a store: vault:kv/db#key
+    | [\w-]+(?:=[^,=]+)?(?:,[\w-]+=[^,=]+)+ | [\w-]+=/.*  # options: jwt,priv-key=/path
+    """,
+    re.VERBOSE,
+)
+"""Text with a syntax says where the secret is. The secret itself is one opaque word."""
 
 
 def _is_secret(name: str, value: str) -> bool:
-    name = name.lower()
-    is_name = value.lower() in (name, name.rpartition(".")[2]) or name.endswith(_NO_SECRETS)
-    return bool(value and SECRET_NAME.search(name) and not (is_name or _STAND_IN.fullmatch(value)))
+    if not value or not SECRET_NAME.search(name):
+        return False
+    repeats_name = value.lower() in (name.lower(), name.lower().rpartition(".")[2])
+    return not (repeats_name or _KEYWORD.fullmatch(value) or _REFERENCE.fullmatch(value))
+
+
+def is_credential(name: str, value: str) -> bool:
+    """Return whether a value is a secret beyond reasonable doubt.
+
+    Programs generate tokens. A "token" of plain words is more likely an identifier or a mode.
+    """
+    is_identifier = name.lower().endswith("token") and _PLAIN_WORDS.fullmatch(value)
+    return _is_secret(name, value) and not is_identifier
+
+
+def is_source_code(key: str, text: str) -> bool:
+    """Return whether a text is in a language whose unquoted words are variables."""
+    return key.endswith(_CODE_SUFFIXES) or _CODE_START.search(text) is not None
 
 
 def exposed(
@@ -33,7 +61,7 @@ def exposed(
     """Yield the 0-based line and the name of each secret. A URL's password is named `URL`.
 
     A secret is a literal value whose name ends in password, secret, token or similar. The name is
-    either `key` or a setting in the text. Placeholders (`$VAR`, `%s`, `<given>`), paths and
+    either `key` or a setting in the text. References (`$VAR`, `os.environ[...]`, paths) and
     booleans are ignored, unless `is_secret` decides otherwise. In code, so are unquoted words: they
     are variables or types.
     """

@@ -1,5 +1,8 @@
 """API groups, namespaces, and the objects that every cluster has."""
 
+from collections.abc import Mapping
+from typing import Any
+
 from chartproof.chart.kinds import place_of_named
 from chartproof.chart.manifest import Manifest
 
@@ -8,9 +11,18 @@ SYSTEM_NAMESPACES = {"kube-system", "kube-public"}
 
 _IN_EVERY_NAMESPACE = {("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")}
 _IN_EVERY_CLUSTER = {
-    *(("ClusterRole", name) for name in ("admin", "cluster-admin", "edit", "view")),
+    ("ClusterRole", "admin"),
+    ("ClusterRole", "cluster-admin"),
+    ("ClusterRole", "edit"),
+    ("ClusterRole", "view"),
     ("PriorityClass", "system-cluster-critical"),
     ("PriorityClass", "system-node-critical"),
+}
+
+# The labels of kubeadm's pods and add-ons, and of the API server's own Service.
+_CLUSTER_COMPONENTS = {
+    "component": ("apiserver", "kube-apiserver", "kube-controller-manager", "kube-scheduler"),
+    "k8s-app": ("kube-dns", "kube-proxy"),
 }
 
 # Kubernetes moved these out of `extensions`, and serves one object in both groups
@@ -31,6 +43,11 @@ def api_group(manifest: Manifest) -> str:
 def place_of(manifest: Manifest) -> str:
     """Return an object's namespace, or "" if it is cluster-scoped."""
     return place_of_named(manifest.kind, manifest.namespace)
+
+
+def selects_cluster_component(labels: Mapping[str, Any]) -> bool:
+    """Return whether a selector's labels are those of a part of Kubernetes itself."""
+    return any(labels.get(key) in names for key, names in _CLUSTER_COMPONENTS.items())
 
 
 def is_everywhere(kind: str, namespace: str, name: str) -> bool:

@@ -1,10 +1,12 @@
 """The Services of a release and their ports."""
 
+import re
 from typing import Any
 
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.kubernetes.pods import selected
+from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import dig, each
 
 
@@ -23,6 +25,17 @@ def is_alias(service: Manifest) -> bool:
     return bool(dig(service.body, "spec", "type") == "ExternalName")
 
 
+def needs_pod_dns(release: Release, stateful_set: Manifest) -> bool:
+    """Return whether a StatefulSet has several pods, or the release uses the DNS name of one."""
+    if dig(stateful_set.body, "spec", "replicas") not in (None, 0, 1):
+        return True
+    service = dig(stateful_set.body, "spec", "serviceName")
+    pod_name = re.compile(
+        rf"{re.escape(stateful_set.name)}-0\.|[\w)}}]\.{re.escape(str(service))}\b"
+    )
+    return any(pod_name.search(text_at(*place)) for place in texts(release))
+
+
 def reachable(release: Release, service: Manifest) -> list[Any]:
     """Return a Service's port numbers, plus those of its pods if it is headless."""
     numbers = [port.get("port") for port in ports(service)]
@@ -32,7 +45,7 @@ def reachable(release: Release, service: Manifest) -> list[Any]:
     return numbers
 
 
-def described(service: Manifest) -> str:
+def format_ports(service: Manifest) -> str:
     """Format a Service's ports: `amqp 5672, metrics 15692`."""
-    written = [f"{port.get('name', 'port')} {port.get('port')}" for port in ports(service)]
-    return ", ".join(written) or "none"
+    labels = [f"{port.get('name', 'port')} {port.get('port')}" for port in ports(service)]
+    return ", ".join(labels) or "none"

@@ -16,7 +16,7 @@ VALUES_ARE_ACCEPTED = Documented(
     """The chart accepts the values of every case.
 
 The values must match values.schema.json and pass every `required` and `fail`. Other rules can't
-check a rejected case. Rejected defaults are only a note if the cases supply the required
+check a rejected case. Rejected defaults are only a note if a case supplies the required
 values.""",
     (Severity.ERROR, Severity.NOTE),
 )

@@ -1,6 +1,7 @@
 """Probing a chart: change one value, render again, and see what happens."""
 
 import math
+import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
@@ -22,6 +23,8 @@ BUDGET = 5_000_000
 A limit in seconds would give different findings on different machines.
 """
 
+_KEY = re.compile(r'[."]([A-Za-z_][\w-]*)')
+
 
 class Budget:
     """Limits how many changes a rule tries on a large chart, unless `--deep` is given."""
@@ -30,17 +33,18 @@ class Budget:
         templates = sum(map(len, context.chart.templates.values()))
         values = sum(len(format_path(path)) for path, _ in paths(context.chart.own_values))
         self._limit = math.inf if context.is_deep else BUDGET // max(templates + values, 1)
-        self._asked = 0
+        self._requested = 0
 
     def spend(self) -> bool:
         """Count a change, and return whether it may be tried."""
-        self._asked += 1
-        return self._asked <= self._limit
+        self._requested += 1
+        return self._requested <= self._limit
 
     def report(self) -> Iterator[Finding]:
         """Yield a note if any changes were skipped."""
-        if self._asked > self._limit:
-            counts = f"tried {self._limit} value changes and skipped {self._asked - self._limit}"
+        if self._requested > self._limit:
+            skipped = self._requested - self._limit
+            counts = f"tried {self._limit} value changes and skipped {skipped}"
             yield Finding(f"{counts} to save time: --deep tries all", Severity.NOTE)
 
 
@@ -62,11 +66,25 @@ class Probe:
         if self.lines is None:
             return False
         current = dig(merge(self.chart.own_values, self.values), *path)
-        changed = self._render(with_value(self.values, path, other_value(current)))
-        if changed is None or changed == self.lines:
-            return changed is None
-        stable = Counter(self.lines) & Counter(self._again)
-        is_resized = len(changed) != len(self.lines) == len(self._again)
+        if self._changes_output(path, other_value(current)):
+            return True
+        # An empty map may be read only by key, as in `.Values.options.timeout`.
+        keys = self._keys_near(str(path[-1])) if current == {} else []
+        return bool(keys) and self._changes_output(path, dict.fromkeys(keys, "changed"))
+
+    def _keys_near(self, name: str) -> list[str]:
+        """Return the field names and quoted words in the templates that mention `name`."""
+        sources = [text for text in self.chart.templates.values() if name in text]
+        return sorted({key for text in sources for key in _KEY.findall(text)})
+
+    def _changes_output(self, path: FieldPath, value: Any) -> bool:
+        changed = self._render(with_value(self.values, path, value))
+        if changed is None or self.lines is None:
+            return True
+        if changed == self.lines:
+            return False
+        stable = Counter(self.lines) & Counter(self._second_render)
+        is_resized = len(changed) != len(self.lines) == len(self._second_render)
         return is_resized or bool(stable - Counter(changed))
 
     def crash(self, path: FieldPath, value: Any) -> str | None:
@@ -82,7 +100,7 @@ class Probe:
         return self._error(self.chart, self.values) is not None
 
     @cached_property
-    def _again(self) -> list[str]:
+    def _second_render(self) -> list[str]:
         """A second unchanged render, which reveals random lines."""
         return self._render(self.values) or []
 
@@ -117,10 +135,10 @@ def other_value(value: Any) -> Any:
     return f"{value or ''}changed"
 
 
-def crashes(
-    context: LintContext, replace: Callable[[Any], tuple[str, Any]], severity: Severity
+def find_crashes(
+    context: LintContext, replace: Callable[[Any], tuple[str, Any]]
 ) -> Iterator[Finding]:
-    """Replace each value in turn, and report the first case in which that breaks a template.
+    """Replace each value in turn, and note the first case in which that breaks a template.
 
     `replace` takes the default and returns a description and the replacement.
     """
@@ -130,22 +148,27 @@ def crashes(
     pending = dict(sorted(paths(chart.own_values), key=lambda it: rank.get(type(it[1]), 2)))
     for case in context.cases:
         probe = Probe(chart, case.values, case.options)
-        for path, default in [*pending.items()]:
+        for path, default in list(pending.items()):
             description, value = replace(default)
             if refuses(chart.schema or {}, path, value):
                 del pending[path]
-            elif budget.spend() and not probe.is_broken and (error := probe.crash(path, value)):
-                del pending[path]
-                if isinstance(default, bool) and probe.crash(path, bool(value)) == error:
-                    description = str(bool(value)).lower()  # a valid value crashes too
-                template, line = template_errors.place(error, chart)
-                problem = template_errors.message(error)
-                yield Finding(
-                    f"{description} for {format_path(path)} breaks the template: {problem}",
-                    severity,
-                    field=format_path(path),
-                    template=template,
-                    line=line,
-                    cases=(case.name,),
-                )
+                continue
+            if not budget.spend() or probe.is_broken:
+                continue
+            error = probe.crash(path, value)
+            if not error:
+                continue
+            del pending[path]
+            if isinstance(default, bool) and probe.crash(path, bool(value)) == error:
+                description = str(bool(value)).lower()  # a valid value crashes too
+            template, line = template_errors.place(error, chart)
+            problem = template_errors.message(error)
+            yield Finding(
+                f"{description} for {format_path(path)} breaks the template: {problem}",
+                Severity.NOTE,
+                field=format_path(path),
+                template=template,
+                line=line,
+                cases=(case.name,),
+            )
     yield from budget.report()

@@ -23,6 +23,7 @@ from chartproof.lint.explanations import (
 )
 from chartproof.lint.fake_keys import with_fake_keys
 from chartproof.lint.partial_cases import with_partial_cases
+from chartproof.lint.flips import check_flips, names_a_flip
 from chartproof.lint.rules import RULES
 from chartproof.lint.waivers import Waived, apply, check_rules, stale, waivers_of
 from chartproof.threads import parallel_map
@@ -52,6 +53,7 @@ def lint_with_waivers(
     findings = lint(chart, cases, deep=deep)
     kept, waived, unused = apply(findings, waivers)
     if is_whole:
+        unused = [waiver for waiver in unused if deep or not names_a_flip(waiver.case)]
         kept += stale(unused, findings, file)
     return Report(sorted(kept, key=sort_key), waived)
 
@@ -59,14 +61,15 @@ def lint_with_waivers(
 def lint(chart: Chart, cases: Sequence[Case], *, deep: bool = False) -> list[Finding]:
     """Run every check. A problem that several cases share is one finding that names them all.
 
-    `deep` removes the limit on probing values. Raises InputError for invalid options or files.
+    `deep` removes the limit on probing values, and flips each switch and enum. Raises InputError
+    for invalid options or files.
     """
     partial = [case for case in cases if case.is_partial]
     cases = [case for case in cases if not case.is_partial]
     documents: dict[Manifest, Manifest] = {}
     outcomes = parallel_map(lambda case: _render(chart, case, documents), cases)
     found = zip(cases, parallel_map(_check, outcomes), strict=True)
-    findings = [_soften_defaults(it, [*cases, *partial]) for it in across_cases(found)]
+    findings = [_soften_defaults(finding, outcomes) for finding in across_cases(found)]
 
     regular = [it for it in outcomes if it.case.expected_failure is None]
     by_helm = parallel_map(lambda it: [*_helm_lint(chart, it)], _covering(regular))
@@ -76,7 +79,10 @@ def lint(chart: Chart, cases: Sequence[Case], *, deep: bool = False) -> list[Fin
     chart_wide = dict.fromkeys(chain(*by_helm, *by_rules))
     everywhere = tuple(case.name for case in context.cases)
     findings += [replace(it, cases=it.cases or everywhere) for it in chart_wide]
-    return sorted(with_partial_cases(chart, partial, findings), key=sort_key)
+    findings = with_partial_cases(chart, partial, findings)
+    if deep:
+        findings += check_flips(chart, context.cases, findings)
+    return sorted(findings, key=sort_key)
 
 
 class _Outcome(NamedTuple):
@@ -108,11 +114,18 @@ def _check(outcome: _Outcome) -> list[Finding]:
     return [finding for rule in RULES.values() for finding in rule.findings(result)]
 
 
-def _soften_defaults(finding: Finding, cases: Sequence[Case]) -> Finding:
-    """Downgrade rejected defaults to a note if the other cases supply the required values."""
-    bare = [case.name for case in cases if not (case.files or case.sets)]
-    is_of_bare = finding.rule == VALUES_ARE_ACCEPTED.id and set(finding.cases) <= set(bare)
-    return replace(finding, severity=Severity.NOTE) if is_of_bare and len(cases) > 1 else finding
+def _soften_defaults(finding: Finding, outcomes: Sequence[_Outcome]) -> Finding:
+    """Downgrade rejected defaults to a note if another case supplies the required values.
+
+    Only the implicit first case counts as the defaults: whoever writes a case expects it to render.
+    """
+    first = outcomes[0].case
+    is_of_defaults = finding.cases == (first.name,) and first.home is None and not first.values
+    if finding.rule != VALUES_ARE_ACCEPTED.id or not is_of_defaults:
+        return finding
+    if any(isinstance(outcome.result, Release) for outcome in outcomes):
+        return replace(finding, severity=Severity.NOTE)
+    return finding
 
 
 def _covering(outcomes: Sequence[_Outcome]) -> list[_Outcome]:

@@ -200,14 +200,15 @@ def test_a_number_that_the_values_give_for_a_probe_needs_no_declaration(
         ("CLUSTER_TOKEN_SECRET", "etcd-of-shop", 1),
         ("login.token", "token", 0),
         ("token", "token", 0),
-        ("token", "etcd-of-shop", 1),
+        ("token", "f3a9c27e", 1),
     ],
 )
 def test_what_tells_clusters_apart_and_a_name_for_itself_are_no_secrets(
     key: str, value: str, count: int
 ) -> None:
     settings = f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a}}\ndata: {{{key}: {value}}}\n"
-    assert len(found_in("config-map-holds-no-secret", settings)) == count
+    findings = found_in("config-map-holds-no-secret", settings)
+    assert sum(finding.severity is Severity.WARNING for finding in findings) == count
 
 
 DEPLOYMENT = """

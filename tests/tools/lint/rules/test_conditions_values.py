@@ -165,7 +165,6 @@ def test_an_empty_map_is_read_by_what_is_looked_for_in_it(tmp_path: Path) -> Non
     template = "{{ range .Values.c.items }}{{ . }}{{ end }}"
     files = {"templates/a.yaml": f"{OUTPUT}  a: b\n{template}", "values.yaml": "c: {}\nd: {}\n"}
     assert messages(found_with(READ, write_chart(tmp_path, files))) == [
-        "c has no effect in any case",
         "no template reads d: changing it changes no output",
     ]
 

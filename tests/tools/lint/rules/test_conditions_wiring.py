@@ -315,7 +315,7 @@ def test_a_host_that_is_no_service_of_the_release_is_ignored(host: str) -> None:
         "http://release-name-wbe/",
         "http://release-name-wbe.default.svc.cluster.local/",
         "http://pod-0.release-name-wbe.default.svc/",
-        "ask other.default.svc about it",
+        "ask release-name-db.default.svc about it",
         "# http://release-name-wbe/",
     ],
 )

@@ -39,7 +39,13 @@ def test_what_go_prints_for_a_missing_value_is_found_in_fields_keys_and_notes() 
     printed = [finding.message.partition(" was printed for")[0] for finding in findings]
     nothing = "<nil>"
     assert printed == [
-        *(nothing, "%!s(<nil>)", "%!s(float64=8080)", nothing, nothing, nothing, "<no value>")
+        nothing,
+        "%!s(<nil>)",
+        "%!s(float64=8080)",
+        nothing,
+        nothing,
+        nothing,
+        "<no value>",
     ]
     assert findings[0].message.endswith("in line 1 of the notes")
     assert findings[0].template.endswith("templates/NOTES.txt")
@@ -68,8 +74,11 @@ def test_values_that_nothing_reads_are_distinguished_from_those_that_no_case_use
         *(
             (line, Severity.WARNING, f"no template reads {name}: changing it changes no output")
             for line, name in (
-                *((3, "service.prot"), (5, "legacy.enabled"), (6, "legacy.hosts")),
-                *((7, "legacy.labels"), (8, "legacy.timeout")),
+                (3, "service.prot"),
+                (5, "legacy.enabled"),
+                (6, "legacy.hosts"),
+                (7, "legacy.labels"),
+                (8, "legacy.timeout"),
             )
         ),
         (11, Severity.NOTE, "mode has no effect in any case"),
@@ -106,7 +115,7 @@ def test_nulls_that_a_template_cannot_bear_are_found_with_the_case_that_shows_it
     assert findings[0].message == (
         "null for image breaks the template: nil pointer evaluating interface {}.repository"
     )
-    assert {finding.severity for finding in findings} == {Severity.WARNING}
+    assert {finding.severity for finding in findings} == {Severity.NOTE}
 
 
 def test_other_types_that_only_go_refuses_are_found() -> None:
@@ -164,10 +173,14 @@ def test_values_that_only_a_feature_behind_flags_reads_are_told_from_typos_besid
         for severity in (Severity.WARNING, Severity.NOTE)
     }
     assert sorted(by_severity[Severity.WARNING]) == [
-        *("profile.limits.cpu", "route.http.hostname", "store.login.usr")
+        "profile.limits.cpu",
+        "route.http.hostname",
+        "store.login.usr",
     ]
     assert sorted(by_severity[Severity.NOTE]) == [
-        *("profile.limits.memory", "route.enabled", "route.http.hostnames"),
+        "profile.limits.memory",
+        "route.enabled",
+        "route.http.hostnames",
         "store.login.user",
     ]
 

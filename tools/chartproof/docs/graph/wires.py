@@ -167,7 +167,7 @@ def _of_addresses(release: Release) -> Iterator[Wire]:
             key = (SERVICE, *service)
         else:
             continue
-        called = address.called if address.called.endswith("://") else "host"
+        called = address.label if address.label.endswith("://") else "host"
         how = f"{called} {address.port}" if address.port else called
         yield Wire(address.manifest, key, how, (address.path,))
 

@@ -11,7 +11,7 @@ from chartproof.chart.findings import Finding
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.references import asked_port, find, is_backend, references
-from chartproof.kubernetes.services import described, is_alias, ports
+from chartproof.kubernetes.services import format_ports, is_alias, ports
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -25,5 +25,5 @@ def check(release: Release) -> Iterator[Finding]:
             continue
         names = [str(one.get("name")) for one in ports(service)]
         if port not in [*names, *(one.get("port") for one in ports(service))]:
-            message = f"Service {service.name} has no port {port!r}, it has {described(service)}"
+            message = f"Service {service.name} has no port {port!r}, it has {format_ports(service)}"
             yield Finding.at(reference.manifest, path, message, hint=nearest(str(port), names))

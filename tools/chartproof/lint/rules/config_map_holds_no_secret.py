@@ -4,19 +4,20 @@ Anyone who can read pods or ConfigMaps can see them, and they leak into logs and
 to a Secret.
 
 The rule checks data, config files, arguments and variables for names that end in password,
-passphrase, secret, token or ...key, and for URLs with a password. It ignores references such as
-`$(PASSWORD)` and `/run/secrets/token`. Because it relies on names, it only warns.
+passphrase, secret, token or ...key, and for URLs with a password. It ignores references:
+substitutions, expressions, paths, locations in a secret store and lists of options. Because it
+relies on names, it only warns. A token of plain words is probably an identifier, and gets a note.
 """
 
 from collections.abc import Iterator
 
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
-from chartproof.kubernetes.exposed_secrets import exposed
+from chartproof.kubernetes.exposed_secrets import exposed, is_credential, is_source_code
 from chartproof.kubernetes.references import references
 from chartproof.kubernetes.texts import name_of, text_at, texts
 
-SEVERITIES = (Severity.WARNING,)
+SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -30,11 +31,13 @@ def check(release: Release) -> Iterator[Finding]:
         if text in names:
             continue
         key = name_of(manifest, path)
-        for line, name in exposed(key, text, is_code=key.endswith(".py")):
+        is_code = is_source_code(key, text)
+        credentials = set(exposed(key, text, is_credential, is_code))
+        for line, name in exposed(key, text, is_code=is_code):
             where = f" in line {line + 1}" if "\n" in text.strip() else ""
-            yield Finding.at(
-                manifest,
-                path,
-                f"{name}{where} holds a plaintext secret: move it into a Secret",
-                severity=Severity.WARNING,
-            )
+            if (line, name) in credentials:
+                message = f"{name}{where} holds a plaintext secret: move it into a Secret"
+                yield Finding.at(manifest, path, message, severity=Severity.WARNING)
+            else:
+                message = f"if {name}{where} is a credential, move it into a Secret"
+                yield Finding.at(manifest, path, message, severity=Severity.NOTE)

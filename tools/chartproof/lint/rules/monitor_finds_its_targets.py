@@ -2,7 +2,7 @@
 
 A monitor that matches nothing produces no error and no metrics. A ServiceMonitor matches the
 Service's labels, not its pods' labels, and refers to the port by name, not number. The rule skips
-monitors that watch kube-system or only other namespaces.
+monitors that watch Kubernetes itself or only other namespaces.
 """
 
 from collections.abc import Iterator, Sequence
@@ -12,7 +12,7 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.monitors import ENDPOINTS, Target, chosen, in_sight
-from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
 from chartproof.paths import dig, each, fields, leaves
 
 
@@ -27,6 +27,8 @@ def check(release: Release) -> Iterator[Finding]:
         what = monitor.kind.removesuffix("Monitor")
         if found:
             yield from _check_ports(monitor, found)
+        elif selects_cluster_component(fields(monitor.body, "spec", "selector", "matchLabels")):
+            continue
         elif near or not where:
             yield Finding.at(
                 monitor, ("spec", "selector"), f"no {what} of the release has the labels it selects"

@@ -1,18 +1,23 @@
 """Every volumeMount refers to a volume in its pod, and its subPath exists in that volume.
 
 Kubernetes rejects a pod that mounts an undefined volume. It accepts a `subPath` that isn't a key in
-the ConfigMap or Secret, but the program then finds an empty folder instead of its file.
+the ConfigMap or Secret, but the program then finds an empty folder instead of its file. That is
+an error if the subPath looks misspelled or the container's arguments or variables name the file.
+Otherwise it is a warning, because the program may never open it.
 """
 
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
-from chartproof.errors import nearest
+from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.pods import Pod, pods
+from chartproof.kubernetes.texts import text_at, texts_of
 from chartproof.kubernetes.volumes import files, has_path, mounts, volumes
 from chartproof.paths import FieldPath
+
+SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -35,15 +40,17 @@ def check(release: Release) -> Iterator[Finding]:
 def _check_sub_path(
     release: Release, pod: Pod, at: FieldPath, mount: dict[str, Any], volume: dict[str, Any]
 ) -> Iterator[Finding]:
-    wanted = str(mount.get("subPath") or "").removeprefix("./").rstrip("/")
-    there = files(release, pod, volume)
-    if not wanted or there is None:
+    sub_path = str(mount.get("subPath") or "").removeprefix("./").rstrip("/")
+    available = files(release, pod, volume)
+    if not sub_path or available is None or has_path(available, sub_path):
         return
-    if not has_path(there, wanted):
-        yield Finding.at(
-            pod.owner,
-            (*at, "subPath"),
-            f"volume {mount['name']} has no file {wanted!r}, "
-            f"it has {', '.join(sorted(there)) or 'none'}",
-            hint=nearest(wanted, there),
-        )
+    mount_path = str(mount.get("mountPath"))
+    is_opened = any(mount_path in text_at(*place) for place in texts_of(pod, at[:-2]))
+    yield Finding.at(
+        pod.owner,
+        (*at, "subPath"),
+        f"volume {mount['name']} has no file {sub_path!r}, "
+        f"it has {', '.join(sorted(available)) or 'none'}",
+        hint=nearest(sub_path, available),
+        severity=Severity.ERROR if is_opened or is_typo(sub_path, available) else Severity.WARNING,
+    )

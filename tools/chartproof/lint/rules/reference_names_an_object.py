@@ -11,8 +11,11 @@ is never created, and an Ingress without its Service returns 503. The rule check
 - the Services of StatefulSets, webhooks and APIs
 
 If the chart generates a name, it must render the object. A StatefulSet's Service and a
-ServiceAccount's Secrets aren't essential, so those are warnings. You get only a note for:
+ServiceAccount's Secrets aren't essential, so those are warnings. So is a fixed name in a chart
+that doesn't name its objects after the release, because a sibling release may create it. You get
+only a note for:
 
+- the Service of a StatefulSet with one pod, whose DNS name nothing uses
 - names from the values, such as an existing Secret, which you must create first
 - cluster-wide objects (a StorageClass) and other namespaces, unless the name contains the release
   name
@@ -33,22 +36,25 @@ from collections.abc import Iterator
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.kinds import SHARED
 from chartproof.chart.release import Release
-from chartproof.errors import nearest
+from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.generated import made
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.references import Reference, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, is_everywhere, place_of
+from chartproof.kubernetes.services import needs_pod_dns
 from chartproof.lint.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 
+_MIN_FIXED_NAMES = 5
+
 
 def check(release: Release) -> Iterator[Finding]:
     """Report each referenced object that isn't rendered, once."""
-    there = set(made(release))
+    generated = set(made(release))
     missing: dict[tuple[str, str, str], Reference] = {}
     for reference in references(release):
-        known = reference.target in there or is_everywhere(*reference.target)
+        known = reference.target in generated or is_everywhere(*reference.target)
         if not (known or reference.optional or find(release, reference)):
             missing.setdefault(reference.target, reference)
     mentions = {it: (it.manifest, it.path, it.name) for it in missing.values()}
@@ -59,11 +65,11 @@ def check(release: Release) -> Iterator[Finding]:
 
 def _missing(release: Release, reference: Reference, value: str | None) -> Finding:
     kind, name = reference.kind, reference.name
-    if maker := _maker(release, reference, value):
+    if creator := _creator(release, reference, value):
         return Finding.at(
             reference.manifest,
             reference.path,
-            f"{kind} {name} {maker}",
+            f"{kind} {name} {creator}",
             severity=Severity.NOTE,
         )
     known = [one.name for one in release.of_kind(kind) if place_of(one) == reference.namespace]
@@ -74,11 +80,29 @@ def _missing(release: Release, reference: Reference, value: str | None) -> Findi
         reference.path,
         f"the chart renders no {kind} {name!r}{where}",
         hint=nearest(name, known),
-        severity=Severity.ERROR if reference.is_vital else Severity.WARNING,
+        severity=_severity(release, reference, known),
     )
 
 
-def _maker(release: Release, reference: Reference, value: str | None) -> str | None:
+def _severity(release: Release, reference: Reference, known: list[str]) -> Severity:
+    if reference.path == ("spec", "serviceName"):
+        return Severity.WARNING if needs_pod_dns(release, reference.manifest) else Severity.NOTE
+    if not reference.is_vital:
+        return Severity.WARNING
+    # Charts that are installed side by side share objects through fixed names.
+    may_be_shared = release.options.release not in reference.name and _has_fixed_names(release)
+    if may_be_shared and not is_typo(reference.name, known):
+        return Severity.WARNING
+    return Severity.ERROR
+
+
+def _has_fixed_names(release: Release) -> bool:
+    """Return whether most objects lack the release name. A few objects show no convention."""
+    fixed = [it for it in release.manifests if release.options.release not in it.name]
+    return len(fixed) >= _MIN_FIXED_NAMES and 2 * len(fixed) > len(release.manifests)
+
+
+def _creator(release: Release, reference: Reference, value: str | None) -> str | None:
     """Say who creates the object, or None if the chart should. `value` supplies its name."""
     if value:
         return f"comes from the values ({value}): it must exist before you install"

@@ -1,7 +1,7 @@
 """Every Service selects at least one pod in the release.
 
 A Service that selects nothing looks healthy but refuses all connections, and no event explains why.
-Services in kube-system select the cluster's own pods and are skipped.
+Services in kube-system, and those for the cluster's own pods, are skipped.
 
 This is only a note if the pods may be created at runtime: a role in the release can create pods and
 no label looks misspelled, or a label names a rendered custom resource.
@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.kubernetes.pods import selected
-from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import dig, fields
 
@@ -24,6 +24,8 @@ def check(release: Release) -> Iterator[Finding]:
     for service in release.of_kind("Service"):
         selector = fields(service.body, "spec", "selector")
         if not selector or dig(service.body, "spec", "type") == "ExternalName":
+            continue
+        if selects_cluster_component(selector):
             continue
         if not selected(release, service) and service.namespace not in SYSTEM_NAMESPACES:
             miss = nearest_miss(release, service.namespace, {"matchLabels": selector})

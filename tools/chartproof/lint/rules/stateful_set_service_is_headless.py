@@ -2,7 +2,7 @@
 
 `serviceName` gives each pod a DNS name, `pod-0.service.namespace.svc`, which cluster members use to
 find each other. These names exist only if `clusterIP` is None and the selector matches. This is a
-warning, because not every StatefulSet needs them.
+warning if there are several pods or the release uses such a name, and a note otherwise.
 """
 
 from collections.abc import Iterator
@@ -10,10 +10,10 @@ from collections.abc import Iterator
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.services import is_headless
+from chartproof.kubernetes.services import is_headless, needs_pod_dns
 from chartproof.paths import dig, fields
 
-SEVERITIES = (Severity.WARNING,)
+SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
 _FIELD = ("spec", "serviceName")
 
@@ -37,5 +37,5 @@ def check(release: Release) -> Iterator[Finding]:
             owner,
             _FIELD,
             f"Service {service.name} {fault}: the pods get no DNS names",
-            severity=Severity.WARNING,
+            severity=Severity.WARNING if needs_pod_dns(release, owner) else Severity.NOTE,
         )

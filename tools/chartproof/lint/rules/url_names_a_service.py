@@ -8,8 +8,13 @@ skips external hosts, unrelated Services in other namespaces, and names that a f
 such as an nginx `upstream`. Ambiguous text such as `web:8080` counts only if the name belongs to a
 Service or to the release.
 
-A missing host is only a note if it comes from the values, or is named after a rendered custom
-resource whose operator may create the Service.
+A missing Service is an error if its name starts with the release name, or looks like a mistake for
+one that is rendered. Any other bare name that the templates hard-code is a warning. You get only a
+note for:
+
+- a name from the values, or a full name such as `db.namespace.svc`: another release may provide it
+- a name that starts with that of a custom resource, whose operator may create the Service
+- an address in a branch or function of a shell script, which may never run
 """
 
 from collections.abc import Iterator
@@ -17,65 +22,82 @@ from collections.abc import Iterator
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
-from chartproof.errors import nearest
+from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.addresses import Address, addresses, is_own, service_of
 from chartproof.kubernetes.operators import maker_of
 from chartproof.kubernetes.scope import is_everywhere
-from chartproof.kubernetes.services import described, is_alias, reachable
+from chartproof.kubernetes.scripts import is_conditional
+from chartproof.kubernetes.services import format_ports, is_alias, reachable
+from chartproof.kubernetes.texts import text_at
 from chartproof.lint.value_origin import origins_of
 
-SEVERITIES = (Severity.ERROR, Severity.NOTE)
-
-_Services = dict[tuple[str, str], Manifest]
+SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 
 
 def check(release: Release) -> Iterator[Finding]:
     """Find addresses that match no Service or port."""
-    services: _Services = {
+    services = {
         (service.namespace, service.name): service for service in release.of_kind("Service")
     }
+    noted = set()
     for address in addresses(release):
         target = service_of(release, address)
-        if target is None or is_everywhere("Service", *target):
+        if target is None or target in noted or is_everywhere("Service", *target):
             continue
-        service = services.get(target)
-        if service:
-            yield from _check_port(release, address, service)
-        elif address.is_certain or is_own(release, target[1]) or ".svc" in address.host:
-            yield _missing(release, address, nearest(target[1], [name for _, name in services]))
+        name = target[1]
+        if target in services:
+            yield from _check_port(release, address, services[target])
+        elif "." in address.host and not _belongs_to_release(release, name):
+            if address.is_certain or ".svc" in address.host:
+                noted.add(target)
+                yield _note(address, f"host {address.host} must come from another release")
+        elif address.is_certain or is_own(release, name) or ".svc" in address.host:
+            yield _missing_service(release, address, name)
 
 
-def _missing(release: Release, address: Address, near: str | None) -> Finding:
-    mention = address.manifest, address.path, address.host
+def _belongs_to_release(release: Release, name: str) -> bool:
+    """Return whether there is evidence that this release should render the Service."""
+    services = release.of_kind("Service")
+    names = [service.name for service in services]
+    unprefixed = [other.removeprefix(f"{release.options.release}-") for other in names]
+    return is_own(release, name) or name in unprefixed or is_typo(name, names)
+
+
+def _missing_service(release: Release, address: Address, name: str) -> Finding:
+    mention = address.manifest, address.path, name
     if value := origins_of(release, mention).get(mention):
-        return Finding.at(
-            address.manifest,
-            address.path,
-            f"host {address.host} comes from the values ({value}) and is not in the release",
-            severity=Severity.NOTE,
-        )
-    if source := maker_of(release, address.host.partition(".")[0]):
-        return Finding.at(
-            address.manifest,
-            address.path,
-            f"Service {address.host} may be created by the operator of {source.kind} {source.name}",
-            severity=Severity.NOTE,
-        )
+        origin = f"comes from the values ({value})"
+        return _note(address, f"host {address.host} {origin} and is not in the release")
+    if resource := maker_of(release, address.host.partition(".")[0]):
+        operator = f"the operator of {resource.kind} {resource.name}"
+        return _note(address, f"Service {address.host} may be created by {operator}")
+    severity = Severity.ERROR if _belongs_to_release(release, name) else Severity.WARNING
     return Finding.at(
         address.manifest,
         address.path,
-        f"{address.called} points to {address.host}, but the release renders no such Service",
-        hint=near,
+        f"{address.label} points to {address.host}, but the release renders no such Service",
+        hint=nearest(name, [service.name for service in release.of_kind("Service")]),
+        severity=Severity.NOTE if _may_be_unused(address, address.host) else severity,
     )
 
 
 def _check_port(release: Release, address: Address, service: Manifest) -> Iterator[Finding]:
     """Report a port that the Service doesn't expose."""
-    known = is_alias(service) or address.port is None
-    if not known and address.port not in reachable(release, service):
-        yield Finding.at(
-            address.manifest,
-            address.path,
-            f"{address.called} points to port {address.port} of Service {service.name}, "
-            f"which has {described(service)}",
-        )
+    if is_alias(service) or address.port is None or address.port in reachable(release, service):
+        return
+    may_be_unused = _may_be_unused(address, address.host, str(address.port))
+    yield Finding.at(
+        address.manifest,
+        address.path,
+        f"{address.label} points to port {address.port} of Service {service.name}, "
+        f"which has {format_ports(service)}",
+        severity=Severity.NOTE if may_be_unused else Severity.ERROR,
+    )
+
+
+def _may_be_unused(address: Address, *words: str) -> bool:
+    return is_conditional(text_at(address.manifest, address.path), *words)
+
+
+def _note(address: Address, message: str) -> Finding:
+    return Finding.at(address.manifest, address.path, message, severity=Severity.NOTE)

@@ -16,12 +16,12 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.values import paths, with_value
 from chartproof.lint.context import LintContext
 from chartproof.lint.probe import Budget, Probe
+from chartproof.lint.switches import FEATURE_SWITCHES
 from chartproof.paths import FieldPath, dig, format_path
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
 Flags = tuple[FieldPath, ...]
-_SWITCHES = ("enabled", "enable", "create")
 _ALIAS = re.compile(r"(\$\w+)\s*:?=\s*[$\w.]*\.Values\s*-?\}\}")
 _WITH_VALUES = re.compile(r"\bwith\s+[$\w.]*\.Values\s*-?\}\}")
 _INDEX = re.compile(r'\b(?:index|get)\s+[$\w.]*(\.Values[\w.]*(?:\s+"[^"]+")+)')
@@ -48,30 +48,34 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     in_order = (probes[cases.index(case)] for case in context.cases)
     if first := next((probe for probe in in_order if probe.lines is not None), None):
         with_flags = cache(partial(_with_flags, first))  # neighboring values share their flags
-        yield from (_judged(context, with_flags, path, read) for path in leaves if path in unread)
+        for path in leaves:
+            if path in unread:
+                yield from _report_unread(context, with_flags, path, read)
     yield from budget.report()
 
 
-def _judged(
+def _report_unread(
     context: LintContext,
     with_flags: Callable[[Flags], Probe],
     path: FieldPath,
     read: set[FieldPath],
-) -> Finding:
+) -> Iterator[Finding]:
     """Report a value as dead, or as merely unused by the cases."""
     name = format_path(path)
     nearby = tuple(_flags_off(context, path))
     # Try the usual names first, to avoid suggesting an unrelated flag such as hostNetwork.
-    switches = tuple(flag for flag in nearby if flag[-1] in _SWITCHES)
+    switches = tuple(flag for flag in nearby if flag[-1] in FEATURE_SWITCHES)
     for flags in filter(None, dict.fromkeys([switches, nearby])):
         if with_flags(flags).has_effect(path):
             sets = ",".join(f"{format_path(flag)}=true" for flag in flags)
-            message = f"no case uses {name}: add one with {sets}"
-            return context.finding(path, message, Severity.NOTE)
-    if _is_mentioned(context, path, read):
-        return context.finding(path, f"{name} has no effect in any case", Severity.NOTE)
-    dead = f"no template reads {name}: changing it changes no output"
-    return context.finding(path, dead, Severity.WARNING)
+            yield context.finding(path, f"no case uses {name}: add one with {sets}", Severity.NOTE)
+            return
+    if not _is_mentioned(context, path, read):
+        dead = f"no template reads {name}: changing it changes no output"
+        yield context.finding(path, dead, Severity.WARNING)
+    elif dig(context.chart.own_values, *path) not in ({}, []):
+        # For an empty map or list, we only failed to guess what the template looks for in it.
+        yield context.finding(path, f"{name} has no effect in any case", Severity.NOTE)
 
 
 def _flags_off(context: LintContext, path: FieldPath) -> Iterator[FieldPath]:
@@ -96,8 +100,8 @@ def _is_mentioned(context: LintContext, path: FieldPath, read: set[FieldPath]) -
     Using a parent map counts too. But if a sibling has an effect, the map is evidently rendered, so
     the template must also use this value's key.
     """
-    is_beside_one_read = any(other[:-1] == path[:-1] for other in read)
-    sources = {name: _spelled_out(text) for name, text in context.chart.templates.items()}
+    has_read_sibling = any(other[:-1] == path[:-1] for other in read)
+    sources = {name: _with_full_paths(text) for name, text in context.chart.templates.items()}
     places = [(path, [*sources.values()])]
     if path[0] in context.chart.subcharts:
         folder = f"{context.chart.name}/charts/{context.chart.subcharts[str(path[0])]}/"
@@ -107,7 +111,7 @@ def _is_mentioned(context: LintContext, path: FieldPath, read: set[FieldPath]) -
         around = [depth for depth in range(1, len(own)) if _is_named(own[:depth], templates)]
         if _is_named(own, templates) or (is_empty and _is_named(own, templates, r"\.\w")):
             return True
-        if around and (not is_beside_one_read or _is_taken(str(own[-1]), templates)):
+        if around and (not has_read_sibling or _reads_key(str(own[-1]), templates)):
             return True
         if any(_is_named(own[depth:], templates) for depth in around):
             return True  # the map is merged into the top-level values
@@ -115,7 +119,7 @@ def _is_mentioned(context: LintContext, path: FieldPath, read: set[FieldPath]) -
 
 
 @lru_cache(maxsize=1024)
-def _spelled_out(template: str) -> str:
+def _with_full_paths(template: str) -> str:
     """Append a copy that has `.Values.a` for what is read through a variable, `with` or `index`."""
     text = template
     for alias in _ALIAS.findall(text):
@@ -131,7 +135,7 @@ def _is_named(path: FieldPath, templates: Sequence[str], end: str = r"(?![\w.])"
     return _occurs(rf"\.Values\.{name}{end}", templates)
 
 
-def _is_taken(key: str, templates: Sequence[str]) -> bool:
+def _reads_key(key: str, templates: Sequence[str]) -> bool:
     """Return whether a template reads `key` from a variable or uses it as a string."""
     name = re.escape(key)
     return _occurs(rf"(?<![\w.$])(?!\$?\.Values\.)[\w.$]*\.{name}(?!\w)|\"{name}\"", templates)

@@ -12,14 +12,14 @@ from typing import Any
 
 from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.context import LintContext
-from chartproof.lint.probe import crashes
+from chartproof.lint.probe import find_crashes
 
 SEVERITIES = (Severity.NOTE,)
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find values that break a template when they have the wrong type."""
-    return crashes(context, _of_another_type, Severity.NOTE)
+    return find_crashes(context, _of_another_type)
 
 
 def _of_another_type(value: Any) -> tuple[str, Any]:

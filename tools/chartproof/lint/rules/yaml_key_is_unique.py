@@ -1,18 +1,20 @@
 """Values files, Chart.yaml and rendered templates have no duplicate keys.
 
 Helm silently uses the last one, so editing the first has no effect. Other tools, such as Flux,
-reject the object at install time.
+reject the object at install time. Because Helm installs the chart, this is a warning.
 """
 
 from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
 
-from chartproof.chart.findings import Finding
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.lint.context import LintContext
 from chartproof.paths import format_path
 from chartproof.yamlio import Repeated, repeated_keys, text_of
+
+SEVERITIES = (Severity.WARNING,)
 
 _FILES = ("/values.yaml", "/Chart.yaml")
 
@@ -21,7 +23,8 @@ def check(release: Release) -> Iterator[Finding]:
     """Find duplicate keys in rendered objects."""
     for manifest in release.manifests:
         for repeated in _in_output(manifest.text):
-            yield Finding.at(manifest, repeated.path, _message(repeated.path[-1]))
+            message = _message(repeated.path[-1])
+            yield Finding.at(manifest, repeated.path, message, severity=Severity.WARNING)
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
@@ -45,6 +48,7 @@ def _in_output(text: str) -> list[Repeated]:
 def _in_file(file: Path, repeated: Repeated) -> Finding:
     return Finding(
         f"{_message(repeated.path[-1])} on line {repeated.first}",
+        Severity.WARNING,
         field=format_path(repeated.path),
         template=str(file),
         line=repeated.line,

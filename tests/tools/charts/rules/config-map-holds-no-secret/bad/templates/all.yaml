@@ -22,4 +22,4 @@ spec:
       image: main:1
       env:
         - name: GITHUB_TOKEN
-          value: hidden-five
+          value: hidden-f1ve

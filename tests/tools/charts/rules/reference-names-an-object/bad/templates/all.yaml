@@ -158,6 +158,7 @@ metadata:
   name: {{ .Release.Name }}-alone
 spec:
   serviceName: {{ .Release.Name }}-alone
+  replicas: 3
   template:
     spec:
       containers: []

@@ -6,6 +6,7 @@ metadata:
   name: {{ $.Release.Name }}-{{ $name }}
 spec:
   serviceName: {{ $.Release.Name }}-{{ $service }}
+  replicas: 3
   selector:
     matchLabels:
       app: {{ $name }}

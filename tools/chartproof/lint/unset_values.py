@@ -1,0 +1,172 @@
+"""Finding out whether an error only means that the user must supply a value.
+
+`ingress.enabled=true` with an empty host isn't a bug in the chart. To tell the two apart, we give
+each unset value a placeholder, render again, and see whether it fills a gap where the error is.
+A placeholder that replaces a default, or turns the faulty part off, explains nothing.
+"""
+
+import re
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from chartproof.chart.chart import Chart
+from chartproof.chart.findings import Finding
+from chartproof.chart.manifest import Manifest
+from chartproof.chart.options import RenderOptions
+from chartproof.chart.render import TemplateError, render, render_files
+from chartproof.chart.values import merge, paths, with_value
+from chartproof.errors import ChartproofError
+from chartproof.kubernetes.texts import text_at
+from chartproof.lint.switches import own_templates
+from chartproof.paths import FieldPath, leaves
+
+_PLACEHOLDER = "unsetvalue"
+_GAP = re.compile(rf"{_PLACEHOLDER}|%!\w\(<nil>\)|<nil>|<no value>")
+_VALUE = re.compile(r"\.Values\.(\w+(?:\.\w+)*)")
+_NIL_ARGUMENT = re.compile(r"invalid value; expected|wrong type for value; .* got interface \{\}")
+"""What text/template says when a function gets nil."""
+
+_Place = tuple[str, str]
+"""An object (`Kind/name`) and one of its fields, as in a finding."""
+
+
+@dataclass(frozen=True)
+class UnsetValues:
+    """The values that are null, empty or left out in one render of a chart."""
+
+    chart: Chart
+    values: Mapping[str, Any]
+    options: RenderOptions
+
+    def cause_of(self, finding: Finding) -> FieldPath | None:
+        """Return the unset value that causes a rule's error or a failed render, or None."""
+        if finding.object:
+            return self._cause_of_field(finding)
+        if finding.template:
+            return self._cause_in_source(finding)
+        crash = self._crash(self.values)
+        causes = self._causes_of_crash(crash) if crash else self._causes_of_invalid_yaml()
+        return next(causes, None)
+
+    @cached_property
+    def _unset(self) -> dict[FieldPath, Any]:
+        """The unset values that templates mention, each with a placeholder of its type."""
+        declared = dict(paths(merge(self.chart.own_values, self.values)))
+        source = "\n".join(own_templates(self.chart))
+        for name in _VALUE.findall(source):
+            path: FieldPath = tuple(name.split("."))
+            # values.yaml often shows an optional key only in a comment.
+            if len(path) == 1 or isinstance(declared.get(path[:-1], False), dict | None):
+                declared.setdefault(path, None)
+        words = set(re.findall(r"[\w-]+", " ".join(self.chart.templates.values())))
+        return {
+            path: [_PLACEHOLDER] if value == [] else _PLACEHOLDER
+            for path, value in declared.items()
+            if value in (None, "", []) and path[-1] in words
+        }
+
+    def _with_placeholder(self, path: FieldPath) -> dict[str, Any]:
+        return with_value(self.values, path, self._unset[path])
+
+    def _crash(self, values: Mapping[str, Any]) -> str | None:
+        try:
+            render_files(self.chart, values, self.options)
+        except TemplateError as error:
+            return str(error)
+        except ChartproofError:
+            return None
+        return None
+
+    def _causes_of_crash(self, crash: str) -> Iterator[FieldPath]:
+        for path in self._unset:
+            # The message quotes the line, but the value may have reached it in a variable.
+            is_suspect = _mentions(crash, path) or _NIL_ARGUMENT.search(crash)
+            if not is_suspect:
+                continue
+            remaining = self._crash(self._with_placeholder(path))
+            if remaining is None or (remaining != crash and _mentions(crash, path)):
+                yield path
+
+    def _causes_of_invalid_yaml(self) -> Iterator[FieldPath]:
+        """Yield the values that leave a gap which changes the syntax, as in `url: :5432`."""
+        for path in self._unset:
+            with suppress(ChartproofError):
+                filled = render(self.chart, self._with_placeholder(path), self.options)
+                filled.parse()
+                original = render_files(self.chart, self.values, self.options).files
+                changed = [name for name, text in filled.files.items() if _PLACEHOLDER in text]
+                if changed and all(_fills_gap(filled.files[it], original[it]) for it in changed):
+                    yield path
+
+    def _cause_in_source(self, finding: Finding) -> FieldPath | None:
+        """Trace a finding outside of any object, as in the notes."""
+        gap = _GAP.search(finding.message)
+        source = self._source(finding)
+        return next((path for path in self._unset if gap and _mentions(source, path)), None)
+
+    def _cause_of_field(self, finding: Finding) -> FieldPath | None:
+        for (owner, field), path in self._gaps.items():
+            if owner == finding.object and _is_at(field, finding.field):
+                return path
+        return self._empty_list_at(finding)
+
+    def _empty_list_at(self, finding: Finding) -> FieldPath | None:
+        """Return an empty list that the faulty line or the next one reads.
+
+        No placeholder fits a list of maps, so this goes by the source.
+        """
+        first = (finding.line or 1) - 1
+        lines = "\n".join(self._source(finding).splitlines()[first : first + 2])
+        lists = (path for path, placeholder in self._unset.items() if placeholder != _PLACEHOLDER)
+        return next((path for path in lists if _mentions(lines, path)), None)
+
+    def _source(self, finding: Finding) -> str:
+        for name, text in self.chart.templates.items():
+            if str(self.chart.locate(name)) == finding.template:
+                return text
+        return ""
+
+    @cached_property
+    def _gaps(self) -> dict[_Place, FieldPath]:
+        """The fields in which an unset value leaves a gap."""
+        original = render(self.chart, self.values, self.options).manifests
+        gaps: dict[_Place, FieldPath] = {}
+        for path in self._unset:
+            with suppress(ChartproofError):
+                filled = render(self.chart, self._with_placeholder(path), self.options).manifests
+                if len(filled) != len(original):
+                    continue
+                for before, after in zip(original, filled, strict=True):
+                    for at in _filled_fields(before, after):
+                        place = (f"{before.kind}/{before.name}", before.field_name(at))
+                        gaps.setdefault(place, path)
+        return gaps
+
+
+def _filled_fields(before: Manifest, after: Manifest) -> Iterator[FieldPath]:
+    """Yield the fields of `before` that had a gap where `after` has the placeholder."""
+    if before.text == after.text:
+        return
+    for at, value in leaves(before.body):
+        if not at:
+            continue
+        text = text_at(after, at)
+        is_empty = value in (None, "", [])
+        if _PLACEHOLDER in text and (is_empty or _fills_gap(text, text_at(before, at))):
+            yield at
+
+
+def _fills_gap(filled: str, original: str) -> bool:
+    return _GAP.sub("", filled) == _GAP.sub("", original)
+
+
+def _is_at(gap: str, field: str) -> bool:
+    """Return whether a gap is the field itself, or a key or an item directly below it."""
+    return re.fullmatch(rf"{re.escape(field)}(?:\[[^\]]*\])?(?:\.\w+)?", gap) is not None
+
+
+def _mentions(text: str, path: FieldPath) -> bool:
+    return re.search(rf"\.{re.escape(str(path[-1]))}(?![\w.])", text) is not None
