@@ -24,6 +24,6 @@ def found(
     return sorted(found, key=lambda finding: finding.line or 0)
 
 
-def told(finding: Finding) -> tuple[int | None, str, str]:
+def location_of(finding: Finding) -> tuple[int | None, str, str]:
     """Return the line, the object without its release prefix, and the field."""
     return finding.line, finding.object.replace("release-name-", ""), finding.field

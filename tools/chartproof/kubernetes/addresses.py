@@ -50,13 +50,42 @@ _PORTS = {
     "redis": 6379,
     "rediss": 6379,
 }
-_SCHEMES = _PORTS.keys() | set(
-    """
-    cassandra clickhouse etcd ftp git grpc grpcs jdbc kafka mariadb memcached mqtt mqtts mssql
-    mysqlx opensearch oracle pulsar smb smtp smtps sqlserver ssh ssl stomp syslog tcp telnet thrift
-    tls udp valkey zookeeper
-    """.split()  # noqa: SIM905 - a list would take a line for each word
-)
+_SCHEMES = {
+    *_PORTS,
+    "cassandra",
+    "clickhouse",
+    "etcd",
+    "ftp",
+    "git",
+    "grpc",
+    "grpcs",
+    "jdbc",
+    "kafka",
+    "mariadb",
+    "memcached",
+    "mqtt",
+    "mqtts",
+    "mssql",
+    "mysqlx",
+    "opensearch",
+    "oracle",
+    "pulsar",
+    "smb",
+    "smtp",
+    "smtps",
+    "sqlserver",
+    "ssh",
+    "ssl",
+    "stomp",
+    "syslog",
+    "tcp",
+    "telnet",
+    "thrift",
+    "tls",
+    "udp",
+    "valkey",
+    "zookeeper",
+}
 """Schemes that are followed by a host. `oci://`, `s3://` or `kubernetes://` may not be."""
 _MIN_PORT = 80
 """A smaller number after a colon is usually a version or a time."""

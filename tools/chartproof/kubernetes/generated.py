@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from chartproof.chart.release import Release
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.rbac import may_make
+from chartproof.kubernetes.rbac import may_create
 from chartproof.kubernetes.reference_fields import CONFIG_MAP, SECRET
 from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import dig, each
@@ -18,7 +18,7 @@ _RESOURCES = (("secrets", SECRET), ("configmaps", CONFIG_MAP))
 _ISSUED = ("cert-manager.io/issuer", "cert-manager.io/cluster-issuer", "kubernetes.io/tls-acme")
 
 
-def made(release: Release) -> Iterator[Target]:
+def generated_objects(release: Release) -> Iterator[Target]:
     """Yield the objects that may exist at runtime without being rendered.
 
     They come from cert-manager, external-secrets, sealed-secrets and StatefulSets. Secrets and
@@ -27,7 +27,7 @@ def made(release: Release) -> Iterator[Target]:
     """
     yield from _by_roles(release)
     for resource, kind in _RESOURCES:
-        if may_make(release, resource):
+        if may_create(release, resource):
             yield from _by_programs(release, kind)
     for pod in pods(release):
         if pod.owner.kind == "Job":

@@ -37,24 +37,24 @@ def is_deleted(manifest: Manifest) -> bool:
     return manifest.is_hook and "hook-succeeded" in policy
 
 
-def absence(needed: Manifest, manifest: Manifest, event: str) -> str | None:
+def unavailable_reason(needed: Manifest, manifest: Manifest, event: str) -> str | None:
     """Explain why `needed` doesn't exist when `manifest` is created at `event`, or return None."""
-    made = events(needed)
-    if event in made:
-        if event == INSTALL or _turn(needed) < _turn(manifest):
+    created_at = events(needed)
+    if event in created_at:
+        if event == INSTALL or _run_order(needed) < _run_order(manifest):
             return None
         return f"Helm creates it later at {event}: hooks run by weight, then by name"
-    before = made & set(_BEFORE.get(event, ()))
+    before = created_at & set(_BEFORE.get(event, ()))
     if before and is_deleted(needed):
         return f"Helm deletes it after {' and '.join(sorted(before))}: hook-succeeded"
     if before or _is_kept(needed):
         return None
     if event == "post-delete":
         return "Helm has deleted it by then"
-    return f"Helm creates it at {' and '.join(sorted(made))}"
+    return f"Helm creates it at {' and '.join(sorted(created_at))}"
 
 
-def _turn(manifest: Manifest) -> tuple[int, str, int]:
+def _run_order(manifest: Manifest) -> tuple[int, str, int]:
     """Return the sort key for hooks of the same event."""
     try:
         weight = int(str(manifest.annotations.get("helm.sh/hook-weight", 0)))

@@ -35,8 +35,13 @@ _FIXED: Mapping[tuple[str, str], tuple[Fixed, ...]] = {
         Fixed(
             ("spec",),
             but=(
-                *("replicas", "ordinals", "template", "updateStrategy", "revisionHistoryLimit"),
-                *("persistentVolumeClaimRetentionPolicy", "minReadySeconds"),
+                "replicas",
+                "ordinals",
+                "template",
+                "updateStrategy",
+                "revisionHistoryLimit",
+                "persistentVolumeClaimRetentionPolicy",
+                "minReadySeconds",
             ),
         ),
     ),
@@ -54,8 +59,11 @@ _FIXED: Mapping[tuple[str, str], tuple[Fixed, ...]] = {
         Fixed(
             ("spec",),
             but=(
-                *("containers.*.image", "initContainers.*.image", "activeDeadlineSeconds"),
-                *("tolerations", "terminationGracePeriodSeconds"),
+                "containers.*.image",
+                "initContainers.*.image",
+                "activeDeadlineSeconds",
+                "tolerations",
+                "terminationGracePeriodSeconds",
             ),
         ),
     ),
@@ -69,8 +77,14 @@ _FIXED: Mapping[tuple[str, str], tuple[Fixed, ...]] = {
         Fixed(
             ("spec",),
             but=(
-                *("accessModes", "capacity", "claimRef", "mountOptions", "nodeAffinity"),
-                *("persistentVolumeReclaimPolicy", "storageClassName", "volumeAttributesClassName"),
+                "accessModes",
+                "capacity",
+                "claimRef",
+                "mountOptions",
+                "nodeAffinity",
+                "persistentVolumeReclaimPolicy",
+                "storageClassName",
+                "volumeAttributesClassName",
             ),
         ),
     ),

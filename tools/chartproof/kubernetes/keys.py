@@ -8,9 +8,9 @@ _FILLED_IN = {"kubernetes.io/service-account-token": ["token", "ca.crt", "namesp
 
 def keys_of(manifest: Manifest) -> list[str]:
     """Return the keys of a ConfigMap or Secret, with those that Kubernetes fills in."""
-    written = [
+    declared = [
         str(key)
         for field in ("data", "stringData", "binaryData")
         for key in fields(manifest.body, field)
     ]
-    return written + _FILLED_IN.get(str(manifest.body.get("type")), [])
+    return declared + _FILLED_IN.get(str(manifest.body.get("type")), [])

@@ -25,12 +25,12 @@ class Target:
     behind: Sequence[Any]
 
 
-def in_sight(release: Release, monitor: Manifest) -> list[Target]:
+def watched_targets(release: Release, monitor: Manifest) -> list[Target]:
     """Return the Services or pods in the namespaces that a monitor watches."""
-    return [one for one in _targets(release, monitor.kind) if _looks_into(monitor, one)]
+    return [one for one in _targets(release, monitor.kind) if _watches(monitor, one)]
 
 
-def chosen(monitor: Manifest, targets: Sequence[Target]) -> list[Target]:
+def selected_targets(monitor: Manifest, targets: Sequence[Target]) -> list[Target]:
     """Return the targets that match a monitor's selector."""
     selector = fields(monitor.body, "spec", "selector")
     return [target for target in targets if matches(selector, target.labels)]
@@ -52,9 +52,9 @@ def _targets(release: Release, kind: str) -> Iterator[Target]:
         )
 
 
-def _looks_into(monitor: Manifest, target: Target) -> bool:
-    where = fields(monitor.body, "spec", "namespaceSelector")
-    names = where.get("matchNames")
+def _watches(monitor: Manifest, target: Target) -> bool:
+    namespace_selector = fields(monitor.body, "spec", "namespaceSelector")
+    names = namespace_selector.get("matchNames")
     own = target.manifest.namespace == monitor.namespace
     is_named = target.manifest.namespace in names if isinstance(names, list) and names else own
-    return where.get("any") is True or is_named
+    return namespace_selector.get("any") is True or is_named

@@ -25,25 +25,25 @@ class _Form:
 
     pattern: re.Pattern[str]
     longest: int
-    described: str
+    description: str
 
     def fault(self, what: str, name: str) -> str | None:
         """Say what is wrong with a name, or None."""
         if len(name) > self.longest:
             return f"{what} {name!r} has {len(name)} characters, {self.longest} are allowed"
         if not self.pattern.fullmatch(name):
-            return f"{what} {name!r} must consist of {self.described}"
+            return f"{what} {name!r} must consist of {self.description}"
         return None
 
 
 def _label(longest: int = 63) -> _Form:
-    described = "lower case letters, digits and '-', with a letter or digit at both ends"
-    return _Form(re.compile(_WORD), longest, described)
+    description = "lower case letters, digits and '-', with a letter or digit at both ends"
+    return _Form(re.compile(_WORD), longest, description)
 
 
 def _subdomain(longest: int = 253) -> _Form:
-    described = "lower case letters, digits, '-' and '.', with a letter or digit at both ends"
-    return _Form(re.compile(rf"{_WORD}(?:\.{_WORD})*"), longest, described)
+    description = "lower case letters, digits, '-' and '.', with a letter or digit at both ends"
+    return _Form(re.compile(rf"{_WORD}(?:\.{_WORD})*"), longest, description)
 
 
 _SERVICE = _Form(
@@ -76,12 +76,12 @@ def faults(manifest: Manifest) -> Iterator[Fault]:
     """Yield an object's invalid names, labels and keys."""
     if manifest.name and manifest.kind not in _FREE:
         form = _OF_KIND.get(manifest.kind, _subdomain())
-        yield from _told(("metadata", "name"), form.fault("the name", manifest.name))
+        yield from _fault_at(("metadata", "name"), form.fault("the name", manifest.name))
     yield from _of_metadata(manifest, ("metadata",))
     if manifest.kind in ("ConfigMap", "Secret"):
         for field in ("data", "stringData", "binaryData"):
             for key in fields(manifest.body, field):
-                yield from _told((field, key), _DATA_KEY.fault("the key", str(key)))
+                yield from _fault_at((field, key), _DATA_KEY.fault("the key", str(key)))
 
 
 def faults_of_pod(pod: Pod) -> Iterator[Fault]:
@@ -101,20 +101,20 @@ def _of_metadata(manifest: Manifest, path: FieldPath) -> Iterator[Fault]:
         for key, value in fields(manifest.body, *path, field).items():
             at = (*path, field, key)
             # The API server lowercases annotation keys before validating them.
-            written = str(key).lower() if field == "annotations" else str(key)
-            prefix, _, name = written.rpartition("/")
-            yield from _told(at, _LABEL_NAME.fault("the key", name))
+            text = str(key).lower() if field == "annotations" else str(key)
+            prefix, _, name = text.rpartition("/")
+            yield from _fault_at(at, _LABEL_NAME.fault("the key", name))
             if prefix:
-                yield from _told(at, _subdomain().fault("the prefix", prefix))
+                yield from _fault_at(at, _subdomain().fault("the prefix", prefix))
             if field == "labels" and isinstance(value, str):
-                yield from _told(at, _LABEL_VALUE.fault("the label", value))
+                yield from _fault_at(at, _LABEL_VALUE.fault("the label", value))
 
 
 def _named(path: FieldPath, item: dict[str, Any], what: str, form: _Form) -> Iterator[Fault]:
     if "name" in item:
-        yield from _told((*path, "name"), form.fault(what, str(item["name"])))
+        yield from _fault_at((*path, "name"), form.fault(what, str(item["name"])))
 
 
-def _told(path: FieldPath, fault: str | None) -> Iterator[Fault]:
+def _fault_at(path: FieldPath, fault: str | None) -> Iterator[Fault]:
     if fault:
         yield path, fault

@@ -12,24 +12,47 @@ from chartproof.paths import FieldPath, dig, each, fields
 PRIVILEGED, BASELINE, RESTRICTED = LEVELS = ("privileged", "baseline", "restricted")
 
 _BIND = "NET_BIND_SERVICE"
-_ADDED = {
-    *("AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD"),
-    *(_BIND, "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"),
+_BASELINE_CAPABILITIES = {
+    "AUDIT_WRITE",
+    "CHOWN",
+    "DAC_OVERRIDE",
+    "FOWNER",
+    "FSETID",
+    "KILL",
+    "MKNOD",
+    _BIND,
+    "SETFCAP",
+    "SETGID",
+    "SETPCAP",
+    "SETUID",
+    "SYS_CHROOT",
 }
 _SYSCTLS = {
-    *(
-        "kernel.shm_rmid_forced",
-        "net.ipv4.ip_local_port_range",
-        "net.ipv4.ip_unprivileged_port_start",
-    ),
-    *("net.ipv4.tcp_syncookies", "net.ipv4.ping_group_range", "net.ipv4.ip_local_reserved_ports"),
-    *("net.ipv4.tcp_keepalive_time", "net.ipv4.tcp_fin_timeout", "net.ipv4.tcp_keepalive_intvl"),
-    *("net.ipv4.tcp_keepalive_probes", "net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"),
+    "kernel.shm_rmid_forced",
+    "net.ipv4.ip_local_port_range",
+    "net.ipv4.ip_unprivileged_port_start",
+    "net.ipv4.tcp_syncookies",
+    "net.ipv4.ping_group_range",
+    "net.ipv4.ip_local_reserved_ports",
+    "net.ipv4.tcp_keepalive_time",
+    "net.ipv4.tcp_fin_timeout",
+    "net.ipv4.tcp_keepalive_intvl",
+    "net.ipv4.tcp_keepalive_probes",
+    "net.ipv4.tcp_rmem",
+    "net.ipv4.tcp_wmem",
 }
 _SELINUX = {"", "container_t", "container_init_t", "container_kvm_t", "container_engine_t"}
 _VOLUMES = {
-    *("name", "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image"),
-    *("persistentVolumeClaim", "projected", "secret"),
+    "name",
+    "configMap",
+    "csi",
+    "downwardAPI",
+    "emptyDir",
+    "ephemeral",
+    "image",
+    "persistentVolumeClaim",
+    "projected",
+    "secret",
 }
 
 
@@ -85,7 +108,9 @@ def _to_baseline_in(path: FieldPath, context: dict[str, Any]) -> Iterator[Obstac
     selinux = fields(context, "seLinuxOptions")
     if str(selinux.get("type", "")) not in _SELINUX or selinux.get("user") or selinux.get("role"):
         yield Obstacle(BASELINE, (*path, "seLinuxOptions"), "custom seLinuxOptions are set")
-    if added := [name for name in _capabilities(context, "add") if name not in _ADDED]:
+    if added := [
+        name for name in _capabilities(context, "add") if name not in _BASELINE_CAPABILITIES
+    ]:
         problem = f"capability {', '.join(added)} is added"
         yield Obstacle(BASELINE, (*path, "capabilities", "add"), problem)
 
@@ -108,7 +133,9 @@ def _to_restricted(pod: Pod) -> Iterator[Obstacle]:
             yield Obstacle(RESTRICTED, at, "allowPrivilegeEscalation is not false")
         if "ALL" not in _capabilities(context, "drop"):
             yield Obstacle(RESTRICTED, at, "capabilities.drop lacks ALL")
-        if added := [it for it in _capabilities(context, "add") if it in _ADDED - {_BIND}]:
+        if added := [
+            it for it in _capabilities(context, "add") if it in _BASELINE_CAPABILITIES - {_BIND}
+        ]:
             yield Obstacle(RESTRICTED, at, f"capability {', '.join(added)} is added")
         if dig({**of_pod, **context}, "seccompProfile", "type") is None:
             yield Obstacle(RESTRICTED, at, "seccompProfile is not set")

@@ -20,8 +20,11 @@ TEMPLATE: dict[str, FieldPath] = {
     ),
 }
 HANDLERS = (
-    *(("startupProbe",), ("livenessProbe",), ("readinessProbe",)),
-    *(("lifecycle", "postStart"), ("lifecycle", "preStop")),
+    ("startupProbe",),
+    ("livenessProbe",),
+    ("readinessProbe",),
+    ("lifecycle", "postStart"),
+    ("lifecycle", "preStop"),
 )
 """The paths of a container's probes and lifecycle handlers."""
 # "Well-Known Labels, Annotations and Taints" of the Kubernetes documentation; `*` is the owner.
@@ -95,14 +98,14 @@ def pods(release: Release) -> list[Pod]:
 
 def unmatched(selector: Mapping[str, Any], labels: Mapping[str, Any]) -> list[str]:
     """Return the keys of `selector` that are missing or different in `labels`."""
-    return [label for label, wanted in selector.items() if labels.get(label) != wanted]
+    return [label for label, required in selector.items() if labels.get(label) != required]
 
 
 def selected(release: Release, service: Manifest) -> list[Pod]:
     """Return the pods that a Service sends traffic to."""
-    wanted = fields(service.body, "spec", "selector")
+    required = fields(service.body, "spec", "selector")
     return [
         pod
         for pod in pods(release)
-        if wanted and pod.owner.namespace == service.namespace and not pod.lacks(wanted)
+        if required and pod.owner.namespace == service.namespace and not pod.lacks(required)
     ]

@@ -7,9 +7,15 @@ from chartproof.chart.release import Release
 from chartproof.paths import each
 
 _CREATE = {"create", "*"}
-_POD_MAKING = (
-    *("pods", "replicasets", "replicationcontrollers"),
-    *("deployments", "statefulsets", "daemonsets", "jobs", "cronjobs"),
+_POD_CONTROLLERS = (
+    "pods",
+    "replicasets",
+    "replicationcontrollers",
+    "deployments",
+    "statefulsets",
+    "daemonsets",
+    "jobs",
+    "cronjobs",
 )
 _KINDS = {
     ("", "configmaps"): "ConfigMap",
@@ -27,20 +33,20 @@ _KINDS = {
 """Kinds that charts render, by API group and resource."""
 
 
-def may_make_pods(release: Release) -> bool:
+def may_create_pods(release: Release) -> bool:
     """Return whether a role in the release can create pods or workloads.
 
     Operators and spawners do this, so their Services and policies may select pods that no template
     renders.
     """
-    return may_make(release, *_POD_MAKING)
+    return may_create(release, *_POD_CONTROLLERS)
 
 
-def may_make(release: Release, *resources: str) -> bool:
+def may_create(release: Release, *resources: str) -> bool:
     """Return whether a role of the release lets its holder create one of these resources."""
-    wanted = {"*", *resources}
+    accepted = {"*", *resources}
     return any(
-        _CREATE & _words(rule.get("verbs")) and wanted & _words(rule.get("resources"))
+        _CREATE & _words(rule.get("verbs")) and accepted & _words(rule.get("resources"))
         for role in release.of_kind("Role", "ClusterRole")
         for _, rule in each(role.body, "rules")
     )

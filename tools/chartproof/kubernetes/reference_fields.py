@@ -55,8 +55,12 @@ def _optional_field(kind: str, field: str, within: str = "") -> Place:
 
 def _of_monitor(endpoint: str) -> tuple[Place, ...]:
     secrets = (
-        *("basicAuth.username", "basicAuth.password", "authorization.credentials"),
-        *("bearerTokenSecret", "tlsConfig.ca.secret", "tlsConfig.cert.secret"),
+        "basicAuth.username",
+        "basicAuth.password",
+        "authorization.credentials",
+        "bearerTokenSecret",
+        "tlsConfig.ca.secret",
+        "tlsConfig.cert.secret",
     )
     configured = ("tlsConfig.ca.configMap", "tlsConfig.cert.configMap")
     return (

@@ -73,7 +73,7 @@ def is_backend(reference: Reference) -> bool:
     return reference.kind == SERVICE and reference.manifest.kind in BACKENDS
 
 
-def asked_port(reference: Reference) -> tuple[FieldPath, Any]:
+def backend_port(reference: Reference) -> tuple[FieldPath, Any]:
     """Return the path and value of a backend's port. The value is None if unset."""
     backend = reference.path[:-1]
     port = dig(reference.manifest.body, *backend, "port")
@@ -94,17 +94,17 @@ def _at(manifest: Manifest, place: Place, above: FieldPath = ()) -> Iterator[Ref
             continue
         namespace = place_of_named(kind, _text(source.get("namespace")) or manifest.namespace)
         optional = source.get("optional") is True
-        asked = (manifest, kind, name, namespace, (*path, place.name))
+        arguments = (manifest, kind, name, namespace, (*path, place.name))
         if place.key is None:
-            yield Reference(*asked, optional=optional, is_vital=place.is_vital)
+            yield Reference(*arguments, optional=optional, is_vital=place.is_vital)
         else:
             key = _text(source.get(place.key))
-            yield Reference(*asked, key, (*path, place.key), optional)
+            yield Reference(*arguments, key, (*path, place.key), optional)
         for key in place.needs:
-            yield Reference(*asked, key, (*path, place.name), optional)
+            yield Reference(*arguments, key, (*path, place.name), optional)
         if kind in (CONFIG_MAP, SECRET):
             for item, picked in each(manifest.body, *path, "items"):
-                yield Reference(*asked, _text(picked.get("key")), (*item, "key"), optional)
+                yield Reference(*arguments, _text(picked.get("key")), (*item, "key"), optional)
 
 
 def _text(value: Any) -> str:

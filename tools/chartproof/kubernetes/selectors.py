@@ -18,7 +18,7 @@ def matches(selector: Labels, labels: Labels) -> bool:
     """Return whether labels satisfy a selector's matchLabels and matchExpressions."""
     expressions = (expression for _, expression in each(selector, "matchExpressions"))
     return not unmatched(fields(selector, "matchLabels"), labels) and all(
-        _holds(expression, labels) for expression in expressions
+        _satisfies(expression, labels) for expression in expressions
     )
 
 
@@ -28,10 +28,10 @@ def selects(selector: Labels, pod: Pod) -> bool:
     return not pod.lacks(fields(selector, "matchLabels")) and matches(expressions, pod.labels)
 
 
-def broken(selector: Labels, labels: Labels) -> Iterator[tuple[FieldPath, str]]:
+def unsatisfied_expressions(selector: Labels, labels: Labels) -> Iterator[tuple[FieldPath, str]]:
     """Yield the path and description of each expression that the labels don't satisfy."""
     for at, expression in each(selector, "matchExpressions"):
-        if not _holds(expression, labels):
+        if not _satisfies(expression, labels):
             values = expression.get("values")
             listed = f" {', '.join(map(str, values))}" if isinstance(values, list) else ""
             yield at, f"{expression.get('key')} {expression.get('operator')}{listed}"
@@ -42,14 +42,14 @@ def is_empty(selector: Labels) -> bool:
     return not (selector.get("matchLabels") or selector.get("matchExpressions"))
 
 
-def governed(release: Release, policy: Manifest) -> list[Pod]:
+def policy_pods(release: Release, policy: Manifest) -> list[Pod]:
     """Return the pods that a PodDisruptionBudget or NetworkPolicy selects."""
     selector = fields(policy.body, "spec", POLICIES[policy.kind])
-    near = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
-    return [pod for pod in near if selects(selector, pod)]
+    local_pods = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
+    return [pod for pod in local_pods if selects(selector, pod)]
 
 
-def _holds(expression: Labels, labels: Labels) -> bool:
+def _satisfies(expression: Labels, labels: Labels) -> bool:
     """Evaluate one item of matchExpressions."""
     key, listed = str(expression.get("key")), expression.get("values")
     values = listed if isinstance(listed, list) else []

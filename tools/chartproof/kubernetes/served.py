@@ -21,16 +21,16 @@ def schemas_of(release: Release) -> tuple[Schemas, str | None]:
 
     If that version has no schemas, use the closest one and say so in the note.
     """
-    asked = parse_version(kube_version.resolved(release.options.kube_version))
-    there = versions()
-    taken = min(max(asked, there[0]), there[-1])
-    if taken == asked:
-        return schemas_for(taken), None
+    requested = parse_version(kube_version.resolved(release.options.kube_version))
+    available = versions()
+    closest = min(max(requested, available[0]), available[-1])
+    if closest == requested:
+        return schemas_for(closest), None
     reservation = (
-        f"there are no schemas for Kubernetes {format_version(asked)}: "
-        f"validated objects against {format_version(taken)}"
+        f"there are no schemas for Kubernetes {format_version(requested)}: "
+        f"validated objects against {format_version(closest)}"
     )
-    return schemas_for(taken), reservation
+    return schemas_for(closest), reservation
 
 
 @lru_cache(maxsize=1024)

@@ -11,7 +11,8 @@ from chartproof.kubernetes.pods import HANDLERS, Pod, pods
 from chartproof.paths import FieldPath, dig, each, fields
 
 _DATA = re.compile(r"(?<!\S)\S{2000,}")
-_COMMANDS = (("command",), ("args",), *((*handler, "exec", "command") for handler in HANDLERS))
+_HANDLER_COMMANDS = [(*handler, "exec", "command") for handler in HANDLERS]
+_COMMANDS = [("command",), ("args",), *_HANDLER_COMMANDS]
 
 
 def texts(release: Release) -> Iterator[tuple[Manifest, FieldPath]]:

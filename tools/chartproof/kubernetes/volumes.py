@@ -14,11 +14,11 @@ def volumes(pod: Pod) -> dict[str, dict[str, Any]]:
     """Return the pod's volumes by name; a StatefulSet's claims are volumes too."""
     body = pod.owner.body
     claims = (dig(body, *at, "metadata") for at, _ in each(body, "spec", "volumeClaimTemplates"))
-    there: dict[str, dict[str, Any]] = {str(dig(claim, "name")): {} for claim in claims}
-    there.update(
+    by_name: dict[str, dict[str, Any]] = {str(dig(claim, "name")): {} for claim in claims}
+    by_name.update(
         (str(volume.get("name")), volume) for _, volume in each(body, *pod.spec, "volumes")
     )
-    return there
+    return by_name
 
 
 def mounts(pod: Pod) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
@@ -34,9 +34,9 @@ def files(release: Release, pod: Pod, volume: dict[str, Any]) -> set[str] | None
     return None if None in found else {path for paths in found for path in paths or ()}
 
 
-def has_path(paths: set[str], wanted: str) -> bool:
-    """Return whether `wanted` is one of a volume's files, or a folder that contains one."""
-    return any(path == wanted or path.startswith(f"{wanted}/") for path in paths)
+def has_path(paths: set[str], relative_path: str) -> bool:
+    """Return whether `relative_path` is one of a volume's files, or a folder that contains one."""
+    return any(path == relative_path or path.startswith(f"{relative_path}/") for path in paths)
 
 
 def _files(release: Release, pod: Pod, source: dict[str, Any]) -> set[str] | None:

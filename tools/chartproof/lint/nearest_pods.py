@@ -7,9 +7,9 @@ from typing import Any
 from chartproof.chart.findings import Severity
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.operators import maker_of
+from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.rbac import may_make_pods
+from chartproof.kubernetes.rbac import may_create_pods
 from chartproof.paths import fields
 
 
@@ -27,35 +27,37 @@ def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) 
     This is an error, unless the release or an operator may create the pods at runtime and no label
     looks misspelled. Then it is a note.
     """
-    wanted = fields(selector, "matchLabels")
-    certainty = Severity.NOTE if may_make_pods(release) else Severity.ERROR
+    labels = fields(selector, "matchLabels")
+    severity = Severity.NOTE if may_create_pods(release) else Severity.ERROR
     candidates = [pod for pod in pods(release) if pod.owner.namespace == namespace]
-    best = min(candidates, key=lambda pod: len(pod.lacks(wanted)), default=None)
+    best = min(candidates, key=lambda pod: len(pod.lacks(labels)), default=None)
     if not best:
         reason = f"there are no pods in namespace {namespace}"
-        return _by_an_operator(release, wanted, wanted) or Miss(reason, certainty)
-    who, missed = f"{best.owner.kind}/{best.owner.name}", best.lacks(wanted)
-    if not missed:
-        return Miss(f"the pods of {who} don't satisfy its matchExpressions", certainty)
-    label = missed[0]
+        return _operator_miss(release, labels, labels) or Miss(reason, severity)
+    workload = f"{best.owner.kind}/{best.owner.name}"
+    missing = best.lacks(labels)
+    if not missing:
+        return Miss(f"the pods of {workload} don't satisfy its matchExpressions", severity)
+    label = missing[0]
     if label in best.labels:
         values = {str(pod.labels[label]) for pod in candidates if label in pod.labels}
-        carried, near = f"{label}={best.labels[label]}", nearest(str(wanted[label]), values)
+        actual, similar = f"{label}={best.labels[label]}", nearest(str(labels[label]), values)
     else:
-        carried, near = f"no {label}", nearest(label, best.labels)
-    reason = f"it requires {label}={wanted[label]}, but the pods of {who} have {carried}"
-    miss = Miss(reason, Severity.ERROR if near and len(missed) == 1 else certainty)
+        actual, similar = f"no {label}", nearest(label, best.labels)
+    reason = f"it requires {label}={labels[label]}, but the pods of {workload} have {actual}"
+    miss = Miss(reason, Severity.ERROR if similar and len(missing) == 1 else severity)
     # A near miss is a typo, even if it starts with a custom resource's name.
-    is_misspelt = near and label in best.labels
-    return miss if is_misspelt else _by_an_operator(release, wanted, missed) or miss
+    if similar and label in best.labels:
+        return miss
+    return _operator_miss(release, labels, missing) or miss
 
 
-def _by_an_operator(
-    release: Release, wanted: Mapping[str, Any], missed: Iterable[str]
+def _operator_miss(
+    release: Release, labels: Mapping[str, Any], missing: Iterable[str]
 ) -> Miss | None:
     """Return a note if an operator may create pods with the missing labels."""
-    for label in missed:
-        if maker := maker_of(release, str(wanted[label])):
-            reason = f"its pods may be created by the operator of {maker.kind} {maker.name}"
+    for label in missing:
+        if resource := operator_resource_for(release, str(labels[label])):
+            reason = f"its pods may be created by the operator of {resource.kind} {resource.name}"
             return Miss(reason, Severity.NOTE)
     return None

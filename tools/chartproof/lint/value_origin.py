@@ -22,7 +22,7 @@ Mention = tuple[Manifest, FieldPath, str]
 """An object, one of its fields, and a name in that field."""
 Changes = Mapping[FieldPath, str]
 
-_MARK = re.compile(r"-given(\d+)z")
+_MARKER = re.compile(r"-given(\d+)z")
 
 
 def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
@@ -31,24 +31,29 @@ def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
     One render usually traces them all. Otherwise, retry name by name, then value by value.
     """
     candidates = {it: dict(_candidates(release, it[2])) for it in mentions}
-    changes = {at: text for own in candidates.values() for at, text in own.items()}
-    together = _render(release, changes) if changes else None
+    changes = {at: text for own_changes in candidates.values() for at, text in own_changes.items()}
+    marked_release = _render(release, changes) if changes else None
     origins = {}
-    for mention, own in candidates.items():
-        at = _marked(release, _text(together, mention))
-        if at not in own:
-            at = _trace(release, mention, own) if own else None
-        if at and not (dig(release.values, *at) is None and release.options.release in mention[2]):
+    for mention, own_changes in candidates.items():
+        at = _marked_path(release, _text(marked_release, mention))
+        if not own_changes:
+            continue
+        if at not in own_changes:
+            at = _trace(release, mention, own_changes)
+        if not at:
+            continue
+        is_default = dig(release.values, *at) is None
+        if not (is_default and release.options.release in mention[2]):
             origins[mention] = format_path(at)
     return origins
 
 
 def _trace(release: Release, mention: Mention, changes: Changes) -> FieldPath | None:
-    for tried in (changes, *({at: text} for at, text in changes.items())):
-        text = _text(_render(release, tried), mention)
-        if at := _marked(release, text):
+    for attempt in (changes, *({at: text} for at, text in changes.items())):
+        text = _text(_render(release, attempt), mention)
+        if at := _marked_path(release, text):
             return at
-        if tried is changes and text == text_at(*mention[:2]):
+        if attempt is changes and text == text_at(*mention[:2]):
             break
     return None
 
@@ -67,14 +72,14 @@ def _candidates(release: Release, name: str) -> Iterator[tuple[FieldPath, str]]:
             yield at, f"{text}-given{index}z"
 
 
-def _marked(release: Release, text: str) -> FieldPath | None:
+def _marked_path(release: Release, text: str) -> FieldPath | None:
     """Return the path of the value whose marker is in `text`."""
-    mark = _MARK.search(text)
-    return dig([at for at, _ in _strings(release)], int(mark[1])) if mark else None
+    marker = _MARKER.search(text)
+    return dig([at for at, _ in _strings(release)], int(marker[1])) if marker else None
 
 
 def _render(release: Release, changes: Changes) -> Release | None:
-    values = _changed(merge(release.all_values, release.values), changes)
+    values = _with_changes(merge(release.all_values, release.values), changes)
     with suppress(ChartproofError):
         return render(release.chart.without_schema, values, release.options)
     return None
@@ -87,10 +92,10 @@ def _text(release: Release | None, mention: Mention) -> str:
     return ""
 
 
-def _changed(values: Any, changes: Changes, path: FieldPath = ()) -> Any:
+def _with_changes(values: Any, changes: Changes, path: FieldPath = ()) -> Any:
     """Return a copy of `values` with the changes applied."""
     if isinstance(values, dict):
-        return {key: _changed(it, changes, (*path, key)) for key, it in values.items()}
+        return {key: _with_changes(it, changes, (*path, key)) for key, it in values.items()}
     if isinstance(values, list):
-        return [_changed(it, changes, (*path, index)) for index, it in enumerate(values)]
+        return [_with_changes(it, changes, (*path, index)) for index, it in enumerate(values)]
     return changes.get(path, values)

@@ -8,13 +8,13 @@ from tests.support.inline import found_in, messages
 API, SCHEMA = "api-is-served", "object-fits-its-schema"
 
 
-def test_a_field_that_the_object_itself_lacks_is_reported_by_its_kind() -> None:
+def test_missing_top_level_field_is_reported_with_the_kind() -> None:
     storage_class = "apiVersion: storage.k8s.io/v1\nkind: StorageClass\nmetadata: {name: fast}\n"
     assert messages(found_in(SCHEMA, storage_class)) == ["StorageClass lacks provisioner"]
 
 
 @pytest.mark.parametrize("missing", ["apiVersion", "kind"])
-def test_an_object_without_kind_or_api_says_which(missing: str) -> None:
+def test_missing_kind_or_api_version_is_named(missing: str) -> None:
     fields = {"apiVersion": "v1", "kind": "ConfigMap"}
     del fields[missing]
     text = "".join(f"{name}: {value}\n" for name, value in fields.items())
@@ -22,29 +22,29 @@ def test_an_object_without_kind_or_api_says_which(missing: str) -> None:
     assert finding.message == f"the object has no {missing}"
 
 
-def test_a_kind_that_a_group_of_kubernetes_never_had_is_found() -> None:
+def test_unknown_kind_in_built_in_group_is_reported() -> None:
     typo = "apiVersion: networking.k8s.io/v1\nkind: Ingres\nmetadata: {name: a}\n"
     (finding,) = found_in(API, typo)
     assert finding.hint == "Ingress"
 
 
-def test_a_kind_of_other_groups_is_ignored() -> None:
+def test_kind_in_custom_group_is_ignored() -> None:
     assert found_in(API, "apiVersion: example.com/v1\nkind: Ingres\nmetadata: {name: a}\n") == []
 
 
-def test_a_kind_is_suggested_from_its_own_api_alone() -> None:
+def test_kind_hint_comes_only_from_the_same_api() -> None:
     (finding,) = found_in(API, "apiVersion: apps/v1\nkind: Ingres\nmetadata: {name: a}\n")
     assert finding.hint is None
 
 
-def test_an_api_that_comes_and_goes_is_reported_by_the_version_that_drops_it() -> None:
+def test_removed_api_is_reported_with_the_version_that_removes_it() -> None:
     flow = "apiVersion: flowcontrol.apiserver.k8s.io/v1beta3\nkind: FlowSchema\n"
     options = RenderOptions(kube_version="1.28")
     (finding,) = found_in(API, f"{flow}metadata: {{name: a}}\n", options)
     assert finding.message.startswith("Kubernetes 1.32 no longer has flowcontrol")
 
 
-def test_a_pod_below_baseline_is_reported_what_is_in_the_way_of_baseline_alone() -> None:
+def test_pod_below_baseline_lists_only_baseline_violations() -> None:
     pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\n"
     spec = "spec: {hostNetwork: true, containers: [{name: main, image: main:1}]}\n"
     assert messages(found_in("pod-reaches-its-security-level", pod + spec)) == [
@@ -76,9 +76,7 @@ LEVEL = "pod-reaches-its-security-level"
     ("option", "is_its_own"),
     [("type: container_t", False), ("user: u", True), ("role: r", True), ("type: spc_t", True)],
 )
-def test_selinux_options_of_a_pod_s_own_keep_it_from_baseline(
-    option: str, is_its_own: bool
-) -> None:
+def test_custom_selinux_options_violate_baseline(option: str, is_its_own: bool) -> None:
     found = messages(found_in(LEVEL, pod(f"securityContext: {{seLinuxOptions: {{{option}}}}}")))
     assert any("custom seLinuxOptions are set" in message for message in found) is is_its_own
 
@@ -86,7 +84,7 @@ def test_selinux_options_of_a_pod_s_own_keep_it_from_baseline(
 @pytest.mark.parametrize(
     ("port", "is_taken"), [("containerPort: 80", False), ("hostPort: 80", True)]
 )
-def test_a_port_of_the_host_alone_keeps_a_pod_from_baseline(port: str, is_taken: bool) -> None:
+def test_host_port_violates_baseline(port: str, is_taken: bool) -> None:
     found = messages(found_in(LEVEL, pod(f"ports: [{{{port}}}]")))
     assert any("a hostPort is set" in message for message in found) is is_taken
 
@@ -100,19 +98,19 @@ def test_a_label_of_a_bare_pod_is_reported_once() -> None:
 
 
 @pytest.mark.parametrize(("field", "is_refused"), [("labels", True), ("annotations", False)])
-def test_capitals_in_a_prefix_are_for_annotations_alone(field: str, is_refused: bool) -> None:
+def test_uppercase_key_prefix_is_valid_only_in_annotations(field: str, is_refused: bool) -> None:
     text = f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a, {field}: {{Ex.org/b: c}}}}\n"
     found = messages(found_in(NAMES, text))
     assert any("the prefix 'Ex.org'" in message for message in found) is is_refused
 
 
 @pytest.mark.parametrize(("kind", "is_refused"), [("ConfigMap", True), ("Gadget", False)])
-def test_the_keys_of_data_are_those_of_a_config_map_or_secret(kind: str, is_refused: bool) -> None:
+def test_data_keys_are_checked_only_in_config_maps_and_secrets(kind: str, is_refused: bool) -> None:
     text = f"apiVersion: v1\nkind: {kind}\nmetadata: {{name: a}}\ndata: {{'b c': d}}\n"
     assert bool(found_in(NAMES, text)) is is_refused
 
 
-def test_an_object_without_a_name_has_none_that_is_too_long() -> None:
+def test_unnamed_object_passes_name_limits() -> None:
     assert found_in(NAMES, "apiVersion: v1\nkind: ConfigMap\nmetadata: {}\n") == []
 
 
@@ -129,23 +127,21 @@ def test_items_that_lack_their_key_are_no_duplicates() -> None:
         ("ports: [{containerPort: true}]", "is a boolean where integer is expected"),
     ],
 )
-def test_what_could_be_quoted_is_reported_so_where_a_text_is_expected(
-    container: str, message: str
-) -> None:
-    (told,) = messages(found_in(SCHEMA, pod(container)))
-    assert told.endswith(message)
+def test_scalar_in_string_field_gets_advice_to_quote_it(container: str, message: str) -> None:
+    (note,) = messages(found_in(SCHEMA, pod(container)))
+    assert note.endswith(message)
 
 
-def test_of_what_is_required_only_what_is_missing_is_reported() -> None:
+def test_only_missing_required_fields_are_reported() -> None:
     binding = "apiVersion: rbac.authorization.k8s.io/v1\nkind: RoleBinding\nmetadata: {name: a}\n"
     (finding,) = found_in(SCHEMA, binding + "roleRef: {apiGroup: a, kind: Role}\n")
     assert finding.message.endswith("lacks name")
 
 
-def test_a_null_in_a_list_of_maps_is_not_given() -> None:
+def test_null_in_list_of_maps_counts_as_unset() -> None:
     assert found_in(SCHEMA, pod("env: [{name: a, nonsense: null}]")) == []
 
 
-def test_a_key_that_is_a_number_reaches_kubernetes_as_a_text() -> None:
+def test_numeric_key_is_validated_as_a_string() -> None:
     text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, 1: b, c: d}\ndata: {1: b}\n"
     assert [it.field for it in found_in(SCHEMA, text)] == ["metadata.1", "metadata.c"]

@@ -36,7 +36,7 @@ def of_name(name: str, values: str = "", *others: str) -> list[Finding]:
         ("theirs", "login: theirs", None),
     ],
 )
-def test_a_name_is_the_value_s_where_it_follows_the_value(
+def test_name_is_traced_to_the_value_that_changes_it(
     name: str, values: str, given_by: str | None
 ) -> None:
     (finding,) = of_name(name, values)
@@ -48,13 +48,13 @@ def test_a_name_is_the_value_s_where_it_follows_the_value(
 
 
 @pytest.mark.parametrize("values", ["login: ''", "login: '{{ print }}'"], ids=["text", "template"])
-def test_an_empty_name_is_nobody_s(values: str) -> None:
+def test_empty_name_has_no_origin(values: str) -> None:
     (finding,) = of_name("{{ tpl .Values.login . | quote }}", values)
     assert finding.severity is Severity.ERROR
     assert finding.message == "the chart renders no Secret ''"
 
 
-def test_a_value_that_cannot_be_changed_gives_no_name() -> None:
+def test_value_that_cannot_change_is_not_an_origin() -> None:
     guard = '{{ if ne .Values.login "theirs" }}{{ fail "no other" }}{{ end }}'
     (finding,) = of_name(f"{guard}theirs", "login: theirs")
     assert finding.severity is Severity.ERROR
@@ -74,7 +74,7 @@ def test_roles_that_every_cluster_has_need_not_be_rendered(name: str) -> None:
     assert found_in(RULE, BINDING.replace("NAME", name)) == []
 
 
-def test_only_roles_are_the_system_s_by_their_name() -> None:
+def test_system_prefix_exempts_only_roles() -> None:
     (finding,) = of_name("system:login")
     assert finding.severity is Severity.ERROR
 
@@ -97,7 +97,7 @@ spec: {template: {spec: {containers: [{name: main, image: main:1, args: [--secre
 @pytest.mark.parametrize(
     ("kind", "count"), [("batch/v1\nkind: Job", 0), ("apps/v1\nkind: Deployment", 1)]
 )
-def test_a_job_makes_what_its_arguments_name_and_nothing_else_does(kind: str, count: int) -> None:
+def test_only_a_job_may_create_objects_named_in_its_arguments(kind: str, count: int) -> None:
     assert len(of_name("made", "", ARGUMENTS.replace("KIND", kind))) == count
 
 
@@ -110,7 +110,7 @@ spec: {TARGET}
 """
 
 
-def test_an_external_secret_makes_one_of_its_target_s_name_or_of_its_own() -> None:
+def test_external_secret_creates_secret_with_target_name_or_own_name() -> None:
     named = EXTERNAL.replace("TARGET", "target: {name: login}")
     unnamed = EXTERNAL.replace("TARGET", "")
     assert of_name("login", "", named) == of_name("from-vault", "", unnamed) == []
@@ -132,7 +132,7 @@ rules:
     ("resource", "verb", "count"),
     [("secrets", "create", 0), ("secrets", "list", 1), ("configmaps", "create", 1)],
 )
-def test_a_role_that_may_create_secrets_makes_those_it_names(
+def test_role_with_create_permission_provides_the_secrets_it_names(
     resource: str, verb: str, count: int
 ) -> None:
     role = ROLE.replace("RESOURCE", resource).replace("VERB", verb)
@@ -170,7 +170,7 @@ def of_right(
     return messages(found_in(GIVEN, RENDERED + role + others, values=values))
 
 
-def test_a_right_to_what_is_not_rendered_is_found_by_the_release_s_name_or_a_near_one() -> None:
+def test_missing_resource_name_is_reported_if_prefixed_or_misspelled() -> None:
     assert of_right("settings") == []
     assert of_right("setings") == ["the chart renders no ConfigMap 'setings'"]
     assert of_right("release-name-x") == ["the chart renders no ConfigMap 'release-name-x'"]
@@ -180,26 +180,24 @@ def test_a_right_to_what_is_not_rendered_is_found_by_the_release_s_name_or_a_nea
 @pytest.mark.parametrize(
     ("resources", "groups"), [("leases", '""'), ("configmaps, leases", '""'), ("configmaps", "x")]
 )
-def test_a_right_to_kinds_that_no_chart_renders_names_what_others_make(
-    resources: str, groups: str
-) -> None:
+def test_resource_names_of_runtime_kinds_are_ignored(resources: str, groups: str) -> None:
     assert of_right("setings", resources, groups=groups) == []
 
 
-def test_a_right_to_one_of_several_kinds_finds_it_in_any() -> None:
+def test_resource_name_may_match_any_listed_kind() -> None:
     assert of_right("settings", "secrets, configmaps/status") == []
     assert of_right("release-name-x", "secrets, configmaps") == [
         "the chart renders no ConfigMap or Secret 'release-name-x'"
     ]
 
 
-def test_a_right_is_for_the_namespace_of_its_role() -> None:
+def test_resource_name_is_looked_up_in_the_roles_namespace() -> None:
     assert len(of_right("release-name-settings", namespace="elsewhere")) == 1
     assert of_right("setings", namespace="elsewhere") == []
     assert of_right("release-name-settings", namespace="kube-system") == []
 
 
-def test_a_right_to_what_others_make_or_a_value_names_is_none_of_the_chart_s() -> None:
+def test_resource_name_from_values_or_operator_is_ignored() -> None:
     assert (
         of_right(
             "release-name-x",

@@ -20,7 +20,7 @@ def of_dependency(folder: Path, asked: str, there: str | None = "1.2.0") -> list
     return found_with(DEPENDENCY, write_chart(folder, files))
 
 
-def test_a_dependency_that_is_not_fetched_yet_has_no_other_version(tmp_path: Path) -> None:
+def test_missing_dependency_has_no_version_mismatch(tmp_path: Path) -> None:
     assert of_dependency(tmp_path, "alias: store, version: 2.x", there=None) == []
 
 
@@ -30,12 +30,12 @@ def test_a_dependency_that_is_not_fetched_yet_has_no_other_version(tmp_path: Pat
     ids=["none", "unreadable", "another"],
 )
 def test_an_alias_is_dropped_where_the_versions_do_not_compare(
-    tmp_path: Path, version: str, told: str
+    tmp_path: Path, version: str, note: str
 ) -> None:
     (finding,) = of_dependency(tmp_path, f"alias: store, {version}")
     assert finding.severity is Severity.ERROR
     assert finding.message == (
-        f"charts/db is 1.2.0, but Chart.yaml requires {told}: Helm drops its alias store"
+        f"charts/db is 1.2.0, but Chart.yaml requires {note}: Helm drops its alias store"
     )
 
 
@@ -63,9 +63,7 @@ spec: {selector: {matchLabels: {app: web}}, namespaceSelector: {matchNames: NAME
 @pytest.mark.parametrize(
     ("names", "count"), [("[elsewhere]", 0), ("[default, elsewhere]", 1), ("[]", 1)]
 )
-def test_a_monitor_of_other_namespaces_may_find_what_the_release_does_not_have(
-    names: str, count: int
-) -> None:
+def test_monitor_of_other_namespaces_needs_no_rendered_target(names: str, count: int) -> None:
     found = found_in("monitor-finds-its-targets", SERVICE + MONITOR.replace("NAMES", names))
     assert len(found) == count
 
@@ -102,19 +100,19 @@ def test_only_the_files_of_a_whole_volume_are_known(mount: str, count: int) -> N
     assert len(found_in("path-names-a-mounted-file", template)) == count
 
 
-def test_nothing_is_known_of_the_files_of_a_volume_that_is_not_there() -> None:
+def test_paths_in_missing_volume_are_not_checked() -> None:
     mount = "mountPath: /etc/app}, {name: gone, mountPath: /etc/gone"
     template = MOUNTED.replace("MOUNT", mount).replace("ARGUMENT", "/etc/gone/app.yml")
     assert found_in("path-names-a-mounted-file", template) == []
 
 
 @pytest.mark.parametrize("argument", ["/etc/app", "/etc/app/", "--in=/etc/app/ --out=/tmp/out"])
-def test_the_mount_point_itself_is_there(argument: str) -> None:
+def test_path_of_mount_point_is_accepted(argument: str) -> None:
     template = MOUNTED.replace("MOUNT", "mountPath: /etc/app").replace("ARGUMENT", argument)
     assert found_in("path-names-a-mounted-file", template) == []
 
 
-def test_an_expression_that_the_pods_do_not_fit_is_an_error_as_a_label_is() -> None:
+def test_unsatisfied_match_expression_is_an_error() -> None:
     template = """
 apiVersion: apps/v1
 kind: Deployment
@@ -148,7 +146,7 @@ def test_a_value_that_a_subchart_names_is_not_reported_dead(tmp_path: Path) -> N
     assert (typo.field, typo.severity) == ("db.sice", Severity.WARNING)
 
 
-def test_a_value_taken_off_a_variable_is_not_reported_dead_beside_others_read(
+def test_value_read_through_variable_is_not_dead(
     tmp_path: Path,
 ) -> None:
     template = (
@@ -179,7 +177,7 @@ def of_name(name: str, values: str) -> Finding:
     return finding
 
 
-def test_a_value_that_may_not_change_does_not_hide_the_one_that_gives_a_name() -> None:
+def test_origin_is_found_when_another_candidate_breaks_the_render() -> None:
     guarded = '{{ if ne .Values.mode "theirs" }}{{ fail "unknown mode" }}{{ end }}'
     finding = of_name(f"{guarded}{{{{ .Values.login }}}}", "{mode: theirs, login: theirs}")
     assert finding.message == (
@@ -187,7 +185,7 @@ def test_a_value_that_may_not_change_does_not_hide_the_one_that_gives_a_name() -
     )
 
 
-def test_a_text_of_several_lines_does_not_give_the_name_within() -> None:
+def test_multiline_value_is_not_an_origin() -> None:
     pod = POD.replace("ASKED", "{secretRef: {{ tpl .Values.login . | fromYaml | toJson }}}")
     values = "login: |-\n  optional: false\n  name: {{ .Chart.Name }}-db\n"
     (finding,) = found_in(NAMED, pod, values=values)
@@ -206,7 +204,7 @@ def test_each_of_two_names_is_traced_to_its_value() -> None:
     ]
 
 
-def test_a_name_that_another_template_sets_in_place_of_the_value_is_the_charts(
+def test_name_overwritten_by_template_has_no_origin(
     tmp_path: Path,
 ) -> None:
     asked = "{secretRef: {name: first}}, {secretRef: {name: {{ .Values.web.login }}}}"

@@ -40,9 +40,7 @@ spec: {tls: [{secretName: web-tls}], rules: []}
         ("cert-manager.io/revision-history-limit", 1),
     ],
 )
-def test_an_issuer_makes_the_certificate_of_an_ingress_that_asks_it(
-    annotation: str, count: int
-) -> None:
+def test_issuer_annotation_provides_the_ingress_tls_secret(annotation: str, count: int) -> None:
     assert len(found_in(NAMED, INGRESS.replace("ANNOTATION", annotation))) == count
 
 
@@ -60,7 +58,7 @@ TOLD = "{name: CREDENTIALS, value: login}"
     ("resource", "verb", "count"),
     [("secrets", "create", 0), ("secrets", "get", 1), ("configmaps", "create", 1)],
 )
-def test_a_program_that_may_create_secrets_makes_the_one_that_a_variable_names(
+def test_pod_with_create_permission_provides_secret_named_in_env(
     resource: str, verb: str, count: int
 ) -> None:
     role = ROLE.replace("RESOURCE", resource).replace("VERB", verb)
@@ -79,7 +77,7 @@ ASKED_OF_NOBODY = [("error", "the chart renders no Secret 'db-app'")]
 
 
 @pytest.mark.parametrize(
-    ("api", "kind", "metadata", "said"),
+    ("api", "kind", "metadata", "reported"),
     [
         ("postgresql.cnpg.io/v1", "Cluster", "name: db", LEFT),
         ("postgresql.cnpg.io/v1", "Cluster", "name: dbx", ASKED_OF_NOBODY),
@@ -91,11 +89,13 @@ ASKED_OF_NOBODY = [("error", "the chart renders no Secret 'db-app'")]
         ("app/v1", "Deployment", "name: db", ASKED_OF_NOBODY),
     ],
 )
-def test_an_operator_may_make_what_begins_with_the_name_of_a_custom_resource(
-    api: str, kind: str, metadata: str, said: list[tuple[str, str]]
+def test_name_with_custom_resource_prefix_may_come_from_operator(
+    api: str, kind: str, metadata: str, reported: list[tuple[str, str]]
 ) -> None:
     custom = CUSTOM.replace("API", api).replace("KIND", kind).replace("METADATA", metadata)
-    assert of_secret("db-app", custom) == [(how, text.replace("KIND", kind)) for how, text in said]
+    assert of_secret("db-app", custom) == [
+        (how, text.replace("KIND", kind)) for how, text in reported
+    ]
 
 
 @pytest.mark.parametrize(
@@ -108,16 +108,16 @@ def test_an_operator_may_make_what_begins_with_the_name_of_a_custom_resource(
         ("monitoring.coreos.com/v1", "basicAuth: {username: {name: login}}", "error"),
     ],
 )
-def test_an_operator_may_make_the_secret_that_the_spec_of_a_custom_resource_names(
+def test_secret_in_custom_resource_spec_may_come_from_operator(
     api: str, spec: str, severity: str
 ) -> None:
     custom = CUSTOM.replace("API", api).replace("KIND", "Source").replace("METADATA", "name: vault")
     custom += f"spec: {{{spec}}}\n"
-    ((said, _),) = of_secret("login", custom)
-    assert said == severity
+    ((reported, _),) = of_secret("login", custom)
+    assert reported == severity
 
 
-def test_a_service_that_the_spec_of_a_custom_resource_names_has_to_be_there() -> None:
+def test_service_in_custom_resource_spec_must_be_rendered() -> None:
     route = CUSTOM.replace("API", "route.openshift.io/v1").replace("KIND", "Route")
     named = route.replace("METADATA", "name: front") + "spec: {to: {kind: Service, name: wbe}}\n"
     backend = "spec: {defaultBackend: {service: {name: wbe, port: {number: 80}}}}\n"
@@ -154,7 +154,7 @@ spec: {selector: {LABEL: VALUE}}
         ("job-name", "db", 1),
     ],
 )
-def test_a_label_that_kubernetes_adds_has_a_value_that_it_gives(
+def test_selector_on_injected_label_must_match_its_value(
     label: str, value: str, count: int
 ) -> None:
     template = WORKLOAD.replace("LABEL", label).replace("VALUE", value)
@@ -185,9 +185,7 @@ spec:
         ("{readinessProbe: {tcpSocket: {}}, port: 9090}", 1),
     ],
 )
-def test_a_number_that_the_values_give_for_a_probe_needs_no_declaration(
-    values: str, count: int
-) -> None:
+def test_probe_port_from_values_needs_no_container_port(values: str, count: int) -> None:
     found = found_in("probe-port-is-a-container-port", PROBED, values=values)
     assert len(found) == count
 
@@ -203,9 +201,7 @@ def test_a_number_that_the_values_give_for_a_probe_needs_no_declaration(
         ("token", "f3a9c27e", 1),
     ],
 )
-def test_what_tells_clusters_apart_and_a_name_for_itself_are_no_secrets(
-    key: str, value: str, count: int
-) -> None:
+def test_token_that_is_an_identifier_gets_no_warning(key: str, value: str, count: int) -> None:
     settings = f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a}}\ndata: {{{key}: {value}}}\n"
     findings = found_in("config-map-holds-no-secret", settings)
     assert sum(finding.severity is Severity.WARNING for finding in findings) == count
@@ -229,12 +225,10 @@ spec:
         ("{key: tier, operator: In, values: web}", "tier In"),
     ],
 )
-def test_an_expression_that_the_pods_do_not_fit_is_reported_with_the_values_it_lists(
-    expression: str, told: str
-) -> None:
+def test_unsatisfied_match_expression_lists_its_values(expression: str, note: str) -> None:
     found = found_in("selector-matches-its-pods", DEPLOYMENT.replace("EXPRESSION", expression))
-    said = f"the selector requires {told}, which the pods' labels do not match"
-    assert messages(found) == [said]
+    reported = f"the selector requires {note}, which the pods' labels do not match"
+    assert messages(found) == [reported]
 
 
 POLICY = """
@@ -254,7 +248,7 @@ spec: {podSelector: {matchLabels: LABELS}}
         ("{app: other-thing}", "note"),
     ],
 )
-def test_where_programs_make_pods_only_a_single_misspelt_label_is_an_error(
+def test_selector_of_runtime_pods_is_an_error_only_for_one_misspelled_label(
     labels: str, severity: str
 ) -> None:
     maker = ROLE.replace("RESOURCE", "pods").replace("VERB", "create")

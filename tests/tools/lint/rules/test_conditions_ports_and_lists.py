@@ -41,12 +41,12 @@ def of_egress(rule: str, pod: str = POD) -> list[str]:
     return messages(found_in(POLICY_PORT, pod + POLICY + egress))
 
 
-def test_a_policy_is_about_the_pods_of_its_own_namespace() -> None:
+def test_policy_selects_pods_only_in_its_namespace() -> None:
     assert of_ingress("{port: 9090}") == [OTHER_PORT]
     assert of_ingress("{port: 9090}", IN_ANOTHER_NAMESPACE) == []
 
 
-def test_the_ports_of_a_policy_about_no_pod_are_ignored() -> None:
+def test_ports_of_policy_without_pods_are_ignored() -> None:
     assert of_ingress("{port: 9090}", POD.replace("app: web", "app: other")) == []
 
 
@@ -62,11 +62,11 @@ def test_the_ports_of_a_policy_about_no_pod_are_ignored() -> None:
         "to: [{podSelector: {matchLabels: {app: other}}}], ",
     ],
 )
-def test_calls_to_others_than_pods_of_the_release_may_go_to_any_port(rule: str) -> None:
+def test_egress_outside_the_release_may_use_any_port(rule: str) -> None:
     assert of_egress(rule) == []
 
 
-def test_calls_to_pods_of_the_release_go_to_a_port_they_declare() -> None:
+def test_egress_to_release_pods_needs_a_declared_port() -> None:
     assert of_egress("to: [{podSelector: {matchLabels: {app: web}}}], ") == [OTHER_PORT]
 
 
@@ -74,14 +74,14 @@ def test_a_pod_selector_alone_reaches_no_other_namespace() -> None:
     assert of_egress("to: [{podSelector: {}}], ", IN_ANOTHER_NAMESPACE) == []
 
 
-def test_a_port_that_a_variable_gives_by_number_is_open_undeclared() -> None:
-    told = POD.replace("env: []", 'env: [{name: METRICS_PORT, value: "9090"}]')
-    assert of_ingress("{port: 9090}", told) == []
+def test_port_number_in_env_needs_no_declaration() -> None:
+    note = POD.replace("env: []", 'env: [{name: METRICS_PORT, value: "9090"}]')
+    assert of_ingress("{port: 9090}", note) == []
 
 
-def test_a_port_by_name_is_declared_by_no_variable() -> None:
-    told = POD.replace("env: []", "env: [{name: FEATURE, value: metrics}]")
-    (message,) = of_ingress("{port: metrics}", told)
+def test_port_name_in_env_still_needs_a_declaration() -> None:
+    note = POD.replace("env: []", "env: [{name: FEATURE, value: metrics}]")
+    (message,) = of_ingress("{port: metrics}", note)
     assert "declares port 'metrics'" in message
 
 
@@ -94,11 +94,11 @@ def test_container_ports_without_a_name_are_reported_by_number() -> None:
 def test_container_ports_without_a_name_are_reported_by_number_to_a_service() -> None:
     service = SERVICE.replace("port: 8080", "port: 80, targetPort: 9090")
     nameless = POD.replace("name: http, ", "")
-    told = [
+    note = [
         messages(found_in("target-port-is-a-container-port", pod + service))
         for pod in (POD, nameless)
     ]
-    assert [it.rpartition(" they declare ")[2] for (it,) in told] == ["http 8080", "8080"]
+    assert [it.rpartition(" they declare ")[2] for (it,) in note] == ["http 8080", "8080"]
 
 
 def test_container_ports_without_a_number_are_reported_by_name() -> None:
@@ -107,11 +107,11 @@ def test_container_ports_without_a_number_are_reported_by_name() -> None:
     assert message.endswith("they declare http")
 
 
-def test_a_name_opens_its_port_even_beside_the_end_of_a_range() -> None:
+def test_named_port_with_end_port_is_matched_by_name() -> None:
     assert of_ingress("{port: http, endPort: 9099}") == []
 
 
-def test_a_policy_of_the_system_s_namespace_is_about_pods_that_others_run() -> None:
+def test_policy_in_system_namespace_is_ignored() -> None:
     policy = POLICY.replace("name: web", "name: web, namespace: NAMESPACE")
     counts = {
         namespace: len(found_in("policy-selects-pods", policy.replace("NAMESPACE", namespace)))
@@ -148,11 +148,11 @@ def of_route(spec: str, others: str = GATEWAY) -> list[str]:
     return messages(found_in(LISTENER, others + ROUTE + f"spec: {{{spec}}}\n"))
 
 
-def test_a_service_is_the_parent_of_a_mesh_s_route_without_a_listener() -> None:
+def test_mesh_route_with_service_parent_needs_no_listener() -> None:
     assert of_route("parentRefs: [{kind: Service, name: web, port: 8080}]", SERVICE) == []
 
 
-def test_a_gateway_that_gets_requests_is_asked_for_no_listener() -> None:
+def test_gateway_as_backend_needs_no_listener() -> None:
     backend = "rules: [{backendRefs: [{kind: Gateway, name: web, port: 8080}]}]"
     assert of_route(backend) == []
     assert len(of_route("parentRefs: [{name: web, port: 8080}]")) == 1
@@ -185,7 +185,7 @@ OF_RELEASE = "{podSelector: {matchLabels: {app: other, instance: release-name}}}
 OF_OTHERS = "{podSelector: {matchLabels: {app: prometheus}}}"
 
 
-def test_a_peer_that_can_only_be_of_the_release_is_a_warning_and_any_other_a_note() -> None:
+def test_unmatched_peer_is_a_warning_only_with_release_name() -> None:
     (own,), (other,) = of_peer(OF_RELEASE), of_peer(OF_OTHERS)
     assert (own[0], other[0]) == ("warning", "note")
     assert other[1] == (
@@ -214,7 +214,7 @@ def test_a_role_that_creates_no_pods_starts_no_peer(right: str) -> None:
     assert severity == "warning"
 
 
-def test_every_pod_of_a_namespace_without_one_is_no_peer_that_is_missed() -> None:
+def test_empty_peer_selector_is_ignored() -> None:
     assert of_peer("{podSelector: {}}", policy=POLICY.replace("web}", "web, namespace: far}")) == []
 
 
@@ -257,7 +257,7 @@ def of_term(selector: str, *, where: str = "", others: str = "") -> list[str]:
     return messages(found_in(SPREAD, POD + term + others))
 
 
-def test_pods_of_another_namespace_are_kept_apart_by_no_term_for_the_own() -> None:
+def test_affinity_term_does_not_match_pods_in_other_namespaces() -> None:
     database = POD.replace("web", "db")
     assert of_term(OTHERS, others=database) == []
     moved = IN_ANOTHER_NAMESPACE.replace("web", "db")
@@ -273,20 +273,20 @@ def test_pods_of_another_namespace_are_kept_apart_by_no_term_for_the_own() -> No
         "namespaceSelector: {}",
     ],
 )
-def test_pods_of_namespaces_that_a_term_names_are_not_the_release_s(where: str) -> None:
+def test_affinity_term_for_named_namespaces_is_ignored(where: str) -> None:
     assert len(of_term(OTHERS)) == 1
     assert of_term(OTHERS, where=where) == []
 
 
 @pytest.mark.parametrize("selector", ["{}", "{matchLabels: {}, matchExpressions: []}", "null"])
-def test_a_selector_that_asks_for_nothing_takes_the_pod_itself(selector: str) -> None:
+def test_empty_spread_selector_matches_own_pod(selector: str) -> None:
     assert of_term(selector) == []
 
 
 LISTED = "item-is-listed-once"
 
 
-def test_names_of_ports_that_are_no_texts_are_left_to_the_schema() -> None:
+def test_non_string_port_names_are_left_to_the_schema() -> None:
     ports = "[{name: {a: b}, port: 80}, {name: {a: b}, port: 81}, {name: 7, port: 82}]"
     service = SERVICE.replace("[{name: http, port: 8080}]", ports)
     assert found_in(LISTED, service) == []

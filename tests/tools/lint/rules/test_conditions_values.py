@@ -15,7 +15,7 @@ SCHEMA, READ = "schema-describes-the-values", "value-is-read"
 OUTPUT = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n"
 
 
-def test_keys_of_a_packed_chart_are_looked_at_where_its_files_are_none_on_disk(
+def test_duplicate_key_check_accepts_packaged_chart(
     tmp_path: Path,
 ) -> None:
     packed = tmp_path / "chart.tgz"
@@ -23,11 +23,11 @@ def test_keys_of_a_packed_chart_are_looked_at_where_its_files_are_none_on_disk(
     assert found_with("yaml-key-is-unique", Chart.load(packed)) == []
 
 
-def test_a_chart_without_a_schema_has_nothing_to_differ_from(tmp_path: Path) -> None:
+def test_chart_without_schema_has_no_schema_findings(tmp_path: Path) -> None:
     assert found_with(SCHEMA, write_chart(tmp_path, {"values.yaml": "replicas: 1\n"})) == []
 
 
-def test_the_values_of_a_subchart_are_for_its_own_schema(tmp_path: Path) -> None:
+def test_subchart_values_need_no_entry_in_parent_schema(tmp_path: Path) -> None:
     dependency = "dependencies: [{name: broker, version: 1.0.0}]\n"
     chart = write_chart(
         tmp_path,
@@ -58,8 +58,8 @@ def test_flags_are_switched_on_in_the_first_case(tmp_path: Path) -> None:
     )
     values = "enabled: false\nmode: one\ntext: hello\n"
     chart = write_chart(tmp_path, {"templates/all.yaml": OUTPUT + template, "values.yaml": values})
-    (told,) = (it for it in found_with(READ, chart, {}, {"mode": "two"}) if it.field == "text")
-    assert told.message == "no case uses text: add one with enabled=true"
+    (note,) = (it for it in found_with(READ, chart, {}, {"mode": "two"}) if it.field == "text")
+    assert note.message == "no case uses text: add one with enabled=true"
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_a_flags_type_is_blamed_only_if_true_works(tmp_path: Path, action: str, 
     assert finding.message.startswith(cause)
 
 
-def test_a_flag_that_cannot_be_switched_on_shows_nothing(tmp_path: Path) -> None:
+def test_value_behind_refused_flag_is_dead_if_unmentioned(tmp_path: Path) -> None:
     template = '{{ if .Values.enabled }}{{ fail "not yet" }}{{ end }}'
     chart = write_chart(
         tmp_path,
@@ -94,7 +94,7 @@ def test_a_flag_that_cannot_be_switched_on_shows_nothing(tmp_path: Path) -> None
     assert dead.severity is Severity.WARNING
 
 
-def test_a_value_that_a_template_names_is_not_called_dead_beside_one_that_shows(
+def test_mentioned_value_without_effect_is_a_note(
     tmp_path: Path,
 ) -> None:
     template = (
@@ -124,7 +124,7 @@ def test_a_subcharts_value_is_not_read_by_its_parents_namesake(tmp_path: Path) -
     assert finding.message.startswith("no template reads db.port")
 
 
-def test_a_text_in_place_of_a_list_is_reported_as_such(tmp_path: Path) -> None:
+def test_string_instead_of_list_is_named_in_message(tmp_path: Path) -> None:
     template = OUTPUT + "  a: {{ first .Values.hosts }}\n"
     chart = write_chart(tmp_path, {"templates/all.yaml": template, "values.yaml": "hosts: [one]\n"})
     (finding,) = found_with("wrong-type-is-refused", chart)
@@ -134,7 +134,7 @@ def test_a_text_in_place_of_a_list_is_reported_as_such(tmp_path: Path) -> None:
 NULL = "null-is-handled"
 
 
-def test_a_null_that_lets_a_subchart_in_is_tried_in_the_subchart(tmp_path: Path) -> None:
+def test_null_that_enables_subchart_reports_its_crash(tmp_path: Path) -> None:
     dependency = "dependencies: [{name: db, version: 1.x, condition: parts.db}]\n"
     chart = write_chart(
         tmp_path,
@@ -161,7 +161,7 @@ def test_a_null_that_the_chart_refuses_or_its_schema_does_is_fine(tmp_path: Path
     assert [it.field for it in found_with(NULL, chart)] == ["login", "port"]
 
 
-def test_an_empty_map_is_read_by_what_is_looked_for_in_it(tmp_path: Path) -> None:
+def test_empty_map_with_field_access_is_read(tmp_path: Path) -> None:
     template = "{{ range .Values.c.items }}{{ . }}{{ end }}"
     files = {"templates/a.yaml": f"{OUTPUT}  a: b\n{template}", "values.yaml": "c: {}\nd: {}\n"}
     assert messages(found_with(READ, write_chart(tmp_path, files))) == [
@@ -169,7 +169,7 @@ def test_an_empty_map_is_read_by_what_is_looked_for_in_it(tmp_path: Path) -> Non
     ]
 
 
-def test_a_text_is_not_read_by_what_is_looked_for_in_it(tmp_path: Path) -> None:
+def test_string_with_field_access_is_not_read(tmp_path: Path) -> None:
     template = "{{ if false }}{{ .Values.c.items }}{{ end }}"
     files = {"templates/a.yaml": f"{OUTPUT}  a: b\n{template}", "values.yaml": "c: text\n"}
     assert messages(found_with(READ, write_chart(tmp_path, files))) == [
@@ -177,13 +177,11 @@ def test_a_text_is_not_read_by_what_is_looked_for_in_it(tmp_path: Path) -> None:
     ]
 
 
-def test_a_value_that_there_is_no_time_for_is_counted_once(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_value_over_budget_is_counted_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("chartproof.lint.probe.BUDGET", 0)
     files = {"templates/a.yaml": f"{OUTPUT}  a: b\n", "values.yaml": "c: text\n"}
-    (said,) = messages(found_with(READ, write_chart(tmp_path, files)))
-    assert said.startswith("tried 0 value changes and skipped 1 ")
+    (reported,) = messages(found_with(READ, write_chart(tmp_path, files)))
+    assert reported.startswith("tried 0 value changes and skipped 1 ")
 
 
 @pytest.mark.parametrize(

@@ -29,7 +29,7 @@ spec: {selector: {app: web}, ports: [{name: http, port: 80}]}
 """
 
 
-def test_another_value_of_a_label_brings_no_hint_of_the_label_itself() -> None:
+def test_wrong_label_value_gets_no_key_hint() -> None:
     other_value, *_ = found("selector-matches-its-pods", "selector-matches-its-pods/bad")
     assert other_value.hint is None
 
@@ -48,14 +48,14 @@ spec:
 
 
 @pytest.mark.parametrize("names", ["[]", "web", "7"])
-def test_a_monitor_that_names_no_namespace_looks_into_its_own(names: str) -> None:
+def test_monitor_without_namespace_selector_watches_own_namespace(names: str) -> None:
     monitor = SERVICE_MONITOR.replace("NAMES", names)
     assert found_in(MONITOR, SERVICE + monitor.replace("PORT", "http")) == []
     (finding,) = found_in(MONITOR, SERVICE + monitor.replace("PORT", "web"))
     assert finding.message == "no selected target has port 'web', available: http"
 
 
-def test_a_monitor_is_reported_ports_without_a_name() -> None:
+def test_monitor_finding_mentions_unnamed_ports() -> None:
     service = SERVICE.replace("name: http, ", "")
     monitor = SERVICE_MONITOR.replace("NAMES", "[]").replace("PORT", "http")
     (finding,) = found_in(MONITOR, service + monitor)
@@ -81,12 +81,12 @@ spec: {rules: [{backendRefs: [BACKEND]}]}
     ],
     ids=["its port", "no port", "no Service"],
 )
-def test_a_route_is_asked_for_the_port_of_a_service_alone(backend: str) -> None:
+def test_route_port_is_checked_only_for_service_backends(backend: str) -> None:
     bucket = "\n---\napiVersion: example.com/v1\nkind: Bucket\nmetadata: {name: assets}\n"
     assert found_in(BACKEND, SERVICE + bucket + ROUTE.replace("BACKEND", backend)) == []
 
 
-def test_a_webhook_that_tells_its_port_does_not_mean_443() -> None:
+def test_webhook_port_overrides_default_443() -> None:
     webhook = """
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -194,11 +194,11 @@ def of_migration(*others: str, environment: str = "") -> list[str]:
     )
 
 
-def test_rights_that_are_there_in_time_are_enough() -> None:
+def test_hook_with_earlier_rbac_passes() -> None:
     assert of_migration() == []
 
 
-def test_the_rights_of_another_account_may_come_later() -> None:
+def test_hook_ignores_later_rbac_of_other_account() -> None:
     other = ACCOUNT.replace("NAME", "web").replace("annotations: {", "labels: {")
     assert of_migration(other, rights("web", LATE, "web")) == []
 
@@ -208,14 +208,14 @@ def test_another_account_of_the_same_binding_may_come_later() -> None:
     assert of_migration(other, rights("both", EARLY, "migrate", "web")) == []
 
 
-def test_rights_of_the_own_account_that_come_later_are_found() -> None:
+def test_hook_with_later_rbac_is_reported() -> None:
     assert of_migration(rights("more", LATE, "migrate")) == [
         f"it needs {kind} more at pre-install, but Helm creates it at install"
         for kind in ("RoleBinding", "Role")
     ]
 
 
-def test_what_is_asked_for_twice_is_reported_once() -> None:
+def test_repeated_reference_is_reported_once() -> None:
     settings = SETTINGS.replace("NAMESPACE", "default")
     twice = ", ".join(2 * ["{configMapRef: {name: release-name-settings}}"])
     assert of_migration(settings, environment=twice) == [
@@ -233,19 +233,19 @@ data: {ADMIN_SECRET: TEXT}
 """
 
 
-def test_the_name_of_a_secret_that_others_make_is_no_secret() -> None:
+def test_name_of_external_secret_is_not_a_plaintext_secret() -> None:
     needy = POD + "      envFrom: [{secretRef: {name: swordfish}}]\n"
     assert found_in(SECRET, needy + OPEN.replace("TEXT", "swordfish")) == []
 
 
-def test_the_name_of_something_else_can_be_a_secret() -> None:
+def test_name_of_other_object_may_be_a_plaintext_secret() -> None:
     needy = POD + "      envFrom: [{configMapRef: {name: swordfish}}]\n"
     (finding,) = found_in(SECRET, needy + OPEN.replace("TEXT", "swordfish"))
     assert finding.field == "data.ADMIN_SECRET"
 
 
 @pytest.mark.parametrize("inner", ["é" * 9, "\x01" * 9, "short"], ids=ascii)
-def test_what_decodes_twice_to_no_plain_text_is_encoded_once(inner: str) -> None:
+def test_data_that_decodes_twice_to_binary_is_not_double_encoded(inner: str) -> None:
     once = base64.b64encode(inner.encode("latin-1"))
     twice = base64.b64encode(once).decode()
     secret = f"apiVersion: v1\nkind: Secret\nmetadata: {{name: a}}\ndata: {{text: {twice}}}\n"
@@ -277,9 +277,7 @@ spec:
         ("{a: 1}", "{}", "spec.accessModes.a"),
     ],
 )
-def test_a_change_of_any_shape_is_found_as_deep_as_it_goes(
-    now: str, later: str, changed: str
-) -> None:
+def test_immutable_change_is_reported_at_deepest_field(now: str, later: str, changed: str) -> None:
     (finding,) = found_in(IMMUTABLE, CLAIM.replace("NOW", now).replace("LATER", later))
     assert finding.field == changed
 
@@ -319,14 +317,14 @@ def test_a_host_that_is_no_service_of_the_release_is_ignored(host: str) -> None:
         "# http://release-name-wbe/",
     ],
 )
-def test_a_host_that_can_only_be_a_service_is_found(host: str) -> None:
+def test_missing_service_of_the_release_is_reported(host: str) -> None:
     (message,) = of_address(host)
     assert message.endswith("but the release renders no such Service")
 
 
 @pytest.mark.timeout(5)
 @pytest.mark.parametrize(("between", "after"), [(0, 0), (2, 0), (0, 100_000)])
-def test_any_number_of_blank_lines_stands_around_a_host(between: int, after: int) -> None:
+def test_host_setting_is_found_among_many_blank_lines(between: int, after: int) -> None:
     setting = "port: 81\n" + between * "\n" + "host: release-name-web\n"
     (message,) = of_address(setting + "a: 1\n" + after * "\n" + "end\n")
     assert "81" in message
@@ -351,19 +349,19 @@ def test_a_variable_without_a_value_names_no_host() -> None:
     assert found_in(URL, POD + "      env: [{name: DB_HOST}]\n") == []
 
 
-def test_a_number_below_the_ports_after_a_name_is_a_version() -> None:
+def test_small_number_after_colon_is_not_a_port() -> None:
     assert of_address("release-name-web:15") == []
     assert len(of_address("release-name-web:1500")) == 1
 
 
-def test_a_port_of_the_pods_does_not_answer_at_a_service_with_an_address() -> None:
+def test_container_port_is_unreachable_through_cluster_ip() -> None:
     asking = POD + "      env: [{name: WEB_URL, value: http://release-name-web:8080/}]\n"
     assert len(found_in(URL, SERVICE + asking)) == 1
     headless = SERVICE.replace("spec: {", "spec: {clusterIP: None, ")
     assert found_in(URL, headless + asking) == []
 
 
-def test_a_text_of_several_lines_is_no_secret_for_its_key() -> None:
+def test_multiline_text_under_secret_key_is_not_a_secret() -> None:
     several = OPEN.replace("TEXT", '"first\\nsecond"')
     assert found_in(SECRET, several) == []
 
@@ -403,12 +401,12 @@ spec: {podSelector: {matchExpressions: [EXPRESSION]}}
         ("{key: app, operator: IsIn, values: [web]}", 1),
     ],
 )
-def test_an_expression_takes_the_labels_that_kubernetes_says(expression: str, count: int) -> None:
+def test_match_expressions_follow_kubernetes_semantics(expression: str, count: int) -> None:
     policy = POLICY.replace("EXPRESSION", expression)
     assert len(found_in("policy-selects-pods", POD + policy)) == count
 
 
-def test_what_a_later_hook_makes_is_reported_by_its_event() -> None:
+def test_dependency_on_later_hook_names_its_event() -> None:
     settings = SETTINGS.replace("namespace: NAMESPACE", "annotations: ANNOTATIONS").replace(
         "ANNOTATIONS", "{helm.sh/hook: post-install, helm.sh/hook-delete-policy: hook-succeeded}"
     )
@@ -436,7 +434,7 @@ handler: runc
     ]
 
 
-def test_only_the_chart_s_own_version_is_another_one_in_its_next_version() -> None:
+def test_simulated_upgrade_changes_only_chart_versions() -> None:
     template = """
 apiVersion: apps/v1
 kind: Deployment
@@ -447,7 +445,7 @@ spec:
     assert found_in(IMMUTABLE, template, values="version: one\n") == []
 
 
-def test_pods_of_a_kind_that_others_define_are_selected_too() -> None:
+def test_pods_of_custom_workloads_are_selected() -> None:
     rollout = """
 ---
 apiVersion: argoproj.io/v1alpha1
@@ -460,7 +458,7 @@ spec: {template: {metadata: {labels: {app: web}}, spec: {containers: [{name: a, 
 
 
 @pytest.mark.parametrize("rule", ["url-names-a-service", "config-map-holds-no-secret"])
-def test_data_without_a_space_in_it_is_no_text_to_search(rule: str) -> None:
+def test_long_blob_is_not_searched(rule: str) -> None:
     # Each of its 200,000 characters would be the start of a search to its end.
     data = "{{ repeat 50000 `a1f0` }}"
     config_map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: %s}}"

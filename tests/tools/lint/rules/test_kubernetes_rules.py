@@ -5,7 +5,7 @@ import pytest
 from chartproof.chart.findings import Severity
 from chartproof.chart.options import RenderOptions
 from chartproof.kubernetes.schemas import versions
-from tests.support.findings import found, told
+from tests.support.findings import found, location_of
 
 SCHEMA, API = "object-fits-its-schema", "api-is-served"
 NAME, LEVEL = "name-fits-its-limits", "pod-reaches-its-security-level"
@@ -18,7 +18,9 @@ def kubernetes(version: str) -> RenderOptions:
 def test_fields_that_are_unknown_missing_or_of_another_type_are_found() -> None:
     pod = "spec.template.spec.containers[0]"
     findings = found(SCHEMA, f"{SCHEMA}/bad")
-    assert [(*told(finding), finding.message.rpartition(".")[2]) for finding in findings] == [
+    assert [
+        (*location_of(finding), finding.message.rpartition(".")[2]) for finding in findings
+    ] == [
         (6, "Deployment/web", "spec.replica", "unknown field 'replica'"),
         (
             14,
@@ -72,9 +74,9 @@ def test_a_version_without_schemas_is_reported(asked: str, taken: tuple[int, int
     )
 
 
-def test_apis_that_are_gone_or_never_were_are_found_with_those_that_are() -> None:
+def test_removed_and_unknown_apis_are_reported_with_replacements() -> None:
     findings = found(API, f"{API}/bad")
-    assert [(*told(finding), finding.severity) for finding in findings] == [
+    assert [(*location_of(finding), finding.severity) for finding in findings] == [
         (1, "CronJob/gone", "apiVersion", Severity.ERROR),
         (6, "Ingress/group-gone", "apiVersion", Severity.ERROR),
         (11, "PodSecurityPolicy/kind-gone", "apiVersion", Severity.ERROR),
@@ -124,7 +126,7 @@ def test_names_labels_and_keys_that_kubernetes_refuses_are_found() -> None:
     assert {finding.severity for finding in findings} == {Severity.ERROR}
 
 
-def test_what_only_a_long_release_name_breaks_is_a_warning() -> None:
+def test_name_invalid_only_with_long_release_name_is_a_warning() -> None:
     stateful_set, clash = (finding for finding in found(NAME, f"{NAME}/bad") if finding.cases)
     long = "long-long-long-long-long-long-long-long-long-long-one"
     assert stateful_set.message == (
@@ -137,7 +139,7 @@ def test_what_only_a_long_release_name_breaks_is_a_warning() -> None:
     assert {stateful_set.severity, clash.severity} == {Severity.WARNING}
 
 
-def test_what_keeps_a_pod_from_the_level_of_its_namespace_is_an_error() -> None:
+def test_violation_of_enforced_security_level_is_an_error() -> None:
     errors = [it for it in found(LEVEL, f"{LEVEL}/bad") if it.severity is Severity.ERROR]
     problems = [(finding.line, finding.message.partition(", but ")[2]) for finding in errors]
     assert problems == [

@@ -15,16 +15,16 @@ LEFT_OUT = "tried 0 value changes and skipped 1 to save time: --deep tries all"
 
 
 @pytest.mark.parametrize(
-    ("value", "schema", "said"),
+    ("value", "schema", "reported"),
     [
         ("text", {"type": "string"}, []),
         ("text", {}, [LEFT_OUT]),
     ],
 )
-def test_what_the_schema_refuses_is_not_even_left_out(
+def test_change_refused_by_schema_uses_no_budget(
     value: str,
     schema: dict[str, object],
-    said: list[str],
+    reported: list[str],
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -34,10 +34,10 @@ def test_what_the_schema_refuses_is_not_even_left_out(
         "values.schema.json": json.dumps({"properties": {"a": schema}}),
         "templates/a.yaml": "a: {{ .Values.a | trunc 3 }}",
     }
-    assert messages(found_with(TYPE, write_chart(tmp_path, files))) == said
+    assert messages(found_with(TYPE, write_chart(tmp_path, files))) == reported
 
 
-def test_a_case_that_the_chart_refuses_still_shows_what_fails_before(tmp_path: Path) -> None:
+def test_crash_before_fail_is_reported_in_refused_case(tmp_path: Path) -> None:
     chart = write_chart(
         tmp_path,
         {
@@ -57,7 +57,7 @@ def test_a_case_that_the_chart_refuses_still_shows_what_fails_before(tmp_path: P
         ("{{ .Values.login.user }}", ["db", "db.login"]),
     ],
 )
-def test_a_subchart_may_refuse_a_null_in_its_own_words(
+def test_null_refused_by_subchart_is_no_finding(
     template: str, fields: list[str], tmp_path: Path
 ) -> None:
     chart = write_chart(
@@ -86,7 +86,7 @@ def test_a_subchart_may_refuse_a_null_in_its_own_words(
         ("{{ fail `never` }}", "name", False),
     ],
 )
-def test_what_is_random_is_no_change_and_what_stands_beside_it_is(
+def test_probe_ignores_random_lines_but_not_their_neighbors(
     template: str, path: str, is_followed: bool, tmp_path: Path
 ) -> None:
     chart = write_chart(

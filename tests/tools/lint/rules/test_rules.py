@@ -16,7 +16,7 @@ from chartproof.chart.render import render
 from chartproof.lint.rules import RULES
 from chartproof.paths import FieldPath, dig
 from tests.support.charts import CHARTS, chart
-from tests.support.findings import found, told
+from tests.support.findings import found, location_of
 
 FIXTURES = {folder.name for folder in CHARTS.glob("rules/*")}
 
@@ -50,21 +50,21 @@ def test_selectors_that_miss_their_own_pods_are_found() -> None:
         "selector-matches-its-pods", "selector-matches-its-pods/bad"
     )
     app = "spec.selector.matchLabels.app"
-    assert told(other_value) == (8, "Deployment/other-value", app)
+    assert location_of(other_value) == (8, "Deployment/other-value", app)
     assert other_value.message == "the selector requires app=web, but the pods have app=wbe"
-    assert told(other_label) == (
+    assert location_of(other_label) == (
         26,
         "StatefulSet/other-label",
         "spec.selector.matchLabels.component",
     )
     assert other_label.hint == "componnet"
-    assert told(no_labels) == (43, "DaemonSet/no-labels", app)
+    assert location_of(no_labels) == (43, "DaemonSet/no-labels", app)
     assert no_labels.message.endswith("but the pods have no such label")
 
 
-def test_services_that_select_nothing_are_found_with_what_is_in_the_way() -> None:
+def test_service_without_pods_is_reported_with_mismatched_label() -> None:
     findings = found("service-selects-pods", "service-selects-pods/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (30, "Service/other-value", "spec.selector"),
         (41, "Service/one-label-too-many", "spec.selector"),
         (54, "Service/other-namespace", "spec.selector"),
@@ -80,7 +80,7 @@ def test_services_that_select_nothing_are_found_with_what_is_in_the_way() -> Non
     ]
 
 
-def test_what_selects_pods_that_the_release_may_make_later_is_noted_unless_it_is_misspelt() -> None:
+def test_selector_of_runtime_pods_is_a_note_unless_misspelled() -> None:
     release = render(chart("pods-made-at-run-time"))
     (policy,) = RULES["policy-selects-pods"].findings(release)
     (service,) = RULES["service-selects-pods"].findings(release)
@@ -90,7 +90,7 @@ def test_what_selects_pods_that_the_release_may_make_later_is_noted_unless_it_is
 def test_target_ports_that_no_container_declares_are_found() -> None:
     findings = found("target-port-is-a-container-port", "target-port-is-a-container-port/bad")
     target, error, warning = "spec.ports[p0].targetPort", Severity.ERROR, Severity.WARNING
-    assert [(*told(finding), finding.severity) for finding in findings] == [
+    assert [(*location_of(finding), finding.severity) for finding in findings] == [
         (35, "Service/other-name", target, error),
         (47, "Service/other-number", target, warning),
         (58, "Service/no-target", "spec.ports[p0].port", warning),
@@ -106,7 +106,7 @@ def test_the_ports_of_a_service_that_selects_no_pod_are_left_to_another_rule() -
 
 def test_references_to_objects_that_are_not_rendered_are_found() -> None:
     findings = found("reference-names-an-object", "reference-names-an-object/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (29, "Pod/environment", "spec.containers[main].envFrom[0].configMapRef.name"),
         (34, "Pod/environment", "spec.containers[main].env[PASSWORD].valueFrom.secretKeyRef.name"),
         (47, "Pod/volumes", "spec.initContainers[first].envFrom[0].secretRef.name"),
@@ -134,7 +134,7 @@ def test_references_to_objects_that_are_not_rendered_are_found() -> None:
     assert findings[5].message.endswith("in namespace elsewhere")
 
 
-def test_a_name_that_others_make_is_noted_with_the_value_that_gives_it() -> None:
+def test_external_object_is_a_note_that_names_its_value() -> None:
     notes = found("reference-names-an-object", "reference-names-an-object/good")
     assert {note.severity for note in notes} == {Severity.NOTE}
     assert [note.message.removesuffix(": it must exist before you install") for note in notes] == [
@@ -156,7 +156,7 @@ def test_a_literal_that_happens_to_equal_a_value_is_still_an_error() -> None:
     assert "the chart renders no Secret 'literal'" in {finding.message for finding in findings}
 
 
-def test_a_default_that_makes_a_name_of_the_releases_own_is_the_charts_work() -> None:
+def test_missing_object_named_by_tpl_default_is_an_error() -> None:
     rule, of_release = "reference-names-an-object", "{{ .Release.Name }}-made-elsewhere"
     notes = found(rule, f"{rule}/good", {"byTemplate": of_release})
     assert any(note.message.startswith("Secret release-name-made-elsewhere") for note in notes)
@@ -167,7 +167,7 @@ def test_a_default_that_makes_a_name_of_the_releases_own_is_the_charts_work() ->
 
 def test_keys_that_the_object_does_not_have_are_found() -> None:
     findings = found("reference-names-a-key", "reference-names-a-key/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (32, "Pod/environment", "spec.containers[main].env[COLOUR].valueFrom.configMapKeyRef.key"),
         (37, "Pod/environment", "spec.containers[main].env[PASSWORD].valueFrom.secretKeyRef.key"),
         (58, "Pod/volumes", "spec.volumes[login].secret.items[0].key"),
@@ -183,9 +183,9 @@ def test_keys_that_the_object_does_not_have_are_found() -> None:
     )
 
 
-def test_urls_that_lead_nowhere_are_found() -> None:
+def test_url_without_service_or_port_is_reported() -> None:
     findings = found("url-names-a-service", "url-names-a-service/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (52, "Secret/urls", "data.MQ_URL"),
         (59, "ConfigMap/urls", "data.port"),
         (60, "ConfigMap/urls", "data.scheme"),
@@ -226,7 +226,7 @@ def test_a_host_that_values_or_an_operator_give_is_noted() -> None:
     )
 
 
-def test_what_is_secret_in_a_url_is_never_shown() -> None:
+def test_url_credentials_are_never_printed() -> None:
     for name in ("bad", "good"):
         for finding in found("url-names-a-service", f"url-names-a-service/{name}"):
             assert "hidden" not in str(finding)

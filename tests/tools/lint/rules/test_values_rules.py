@@ -11,7 +11,7 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.context import LintContext
 from chartproof.lint.rules import RULES
 from tests.support.charts import CHARTS
-from tests.support.findings import found, told
+from tests.support.findings import found, location_of
 
 TEXT, UNIQUE = "text-is-filled-in", "yaml-key-is-unique"
 READ, SCHEMA = "value-is-read", "schema-describes-the-values"
@@ -24,9 +24,9 @@ def of_chart(rule: str, folder: Path, *, deep: bool = False) -> list[Finding]:
     return list(RULES[rule].findings_of_chart(context))
 
 
-def test_what_go_prints_for_a_missing_value_is_found_in_fields_keys_and_notes() -> None:
+def test_go_placeholders_are_reported_in_fields_keys_and_notes() -> None:
     findings = found(TEXT, f"{TEXT}/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (None, "", ""),
         (6, "ConfigMap/printed", "data.missing"),
         (7, "ConfigMap/printed", "data.number"),
@@ -104,7 +104,7 @@ def test_values_of_a_chart_that_does_not_render_are_not_called_dead(tmp_path: Pa
     assert of_chart(READ, broken) == []
 
 
-def test_nulls_that_a_template_cannot_bear_are_found_with_the_case_that_shows_it() -> None:
+def test_null_that_crashes_template_is_a_note_with_its_case() -> None:
     findings = found(NULL, f"{NULL}/bad")
     assert [(finding.line, finding.field, finding.cases) for finding in findings] == [
         (6, "image", ("defaults",)),
@@ -118,7 +118,7 @@ def test_nulls_that_a_template_cannot_bear_are_found_with_the_case_that_shows_it
     assert {finding.severity for finding in findings} == {Severity.NOTE}
 
 
-def test_other_types_that_only_go_refuses_are_found() -> None:
+def test_wrong_type_that_crashes_template_is_reported() -> None:
     findings = found(TYPE, f"{TYPE}/bad")
     assert [(finding.line, finding.message.partition(" breaks")[0]) for finding in findings] == [
         (6, "a string instead of a map for image"),
@@ -127,7 +127,7 @@ def test_other_types_that_only_go_refuses_are_found() -> None:
     ]
 
 
-def test_without_its_schema_the_good_chart_is_as_bad(tmp_path: Path) -> None:
+def test_good_chart_without_schema_has_crashes(tmp_path: Path) -> None:
     for rule, fields in ((NULL, ["image", "login"]), (TYPE, ["image"])):
         bare = shutil.copytree(CHARTS / "rules" / rule / "good", tmp_path / rule)
         (bare / "values.schema.json").unlink()
@@ -135,16 +135,14 @@ def test_without_its_schema_the_good_chart_is_as_bad(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("rule", [NULL, TYPE])
-def test_a_case_that_fails_as_it_is_blames_no_value(rule: str, tmp_path: Path) -> None:
+def test_case_that_already_crashes_blames_no_value(rule: str, tmp_path: Path) -> None:
     broken = shutil.copytree(CHARTS / "rules" / rule / "bad", tmp_path / "chart")
     (broken / "templates" / "fails.yaml").write_text("{{ .Values.no.such.value }}")
     assert of_chart(rule, broken) == []
 
 
 @pytest.mark.parametrize("rule", [READ, NULL, TYPE])
-def test_what_a_large_chart_has_no_time_for_is_reported_and_tried_when_asked(
-    rule: str, tmp_path: Path
-) -> None:
+def test_values_over_budget_are_counted_and_tried_with_deep(rule: str, tmp_path: Path) -> None:
     large = shutil.copytree(CHARTS / "rules" / rule / "bad", tmp_path / "chart")
     comment = "{{/* " + "a long story " * 80_000 + "*/}}\n"
     template = large / "templates" / "all.yaml"
@@ -156,7 +154,7 @@ def test_what_a_large_chart_has_no_time_for_is_reported_and_tried_when_asked(
     assert not any("--deep" in finding.message for finding in deep)
 
 
-def test_what_only_values_or_schema_know_is_found() -> None:
+def test_key_only_in_values_or_schema_is_reported() -> None:
     findings = found(SCHEMA, f"{SCHEMA}/bad")
     assert [(finding.line, finding.message, finding.hint) for finding in findings] == [
         (1, "values.schema.json describes service, which values.yaml does not have", None),
@@ -166,7 +164,7 @@ def test_what_only_values_or_schema_know_is_found() -> None:
     ]
 
 
-def test_values_that_only_a_feature_behind_flags_reads_are_told_from_typos_beside_them() -> None:
+def test_value_behind_flag_is_a_note_and_typo_is_a_warning() -> None:
     findings = of_chart(READ, CHARTS / "values-behind-flags")
     by_severity = {
         severity: [one.field for one in findings if one.severity is severity]
@@ -185,7 +183,7 @@ def test_values_that_only_a_feature_behind_flags_reads_are_told_from_typos_besid
     ]
 
 
-def test_a_value_that_takes_a_subchart_with_an_empty_template_away_is_read(tmp_path: Path) -> None:
+def test_condition_of_subchart_with_empty_template_is_read(tmp_path: Path) -> None:
     chart = shutil.copytree(CHARTS / "values-behind-flags", tmp_path / "chart")
     values = (chart / "values.yaml").read_text()
     (chart / "values.yaml").write_text(

@@ -1,12 +1,12 @@
 """What the rules of the wiring find in their bad charts, and how they tell it."""
 
 from chartproof.chart.findings import Severity
-from tests.support.findings import found, told
+from tests.support.findings import found, location_of
 
 
-def test_mounts_of_nothing_are_found() -> None:
+def test_mount_of_missing_volume_or_file_is_reported() -> None:
     findings = found("mount-names-a-volume", "mount-names-a-volume/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (17, "Pod/web", "spec.initContainers[first].volumeMounts[scrtch].name"),
         (25, "Pod/web", "spec.containers[main].volumeMounts[settings].subPath"),
         (28, "Pod/web", "spec.containers[main].volumeMounts[renamed].subPath"),
@@ -42,7 +42,7 @@ def test_probes_of_ports_that_are_not_declared_are_found() -> None:
 
 def test_backends_on_ports_that_the_service_does_not_have_are_found() -> None:
     findings = found("backend-port-is-a-service-port", "backend-port-is-a-service-port/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (19, "Ingress/web", "spec.defaultBackend.service.port.number"),
         (29, "Ingress/web", "spec.rules[0].http.paths[0].backend.service.port.name"),
         (39, "HTTPRoute/web", "spec.rules[0].backendRefs[release-name-web].port"),
@@ -55,7 +55,7 @@ def test_backends_on_ports_that_the_service_does_not_have_are_found() -> None:
     assert findings[1].message == "Service release-name-web has no port 'htpp', it has http 80"
 
 
-def test_stateful_sets_whose_pods_get_no_names_are_found() -> None:
+def test_stateful_set_without_pod_dns_is_reported() -> None:
     findings = found("stateful-set-service-is-headless", "stateful-set-service-is-headless/bad")
     assert [(finding.object, finding.severity) for finding in findings] == [
         ("StatefulSet/release-name-apart", Severity.WARNING),
@@ -65,9 +65,9 @@ def test_stateful_sets_whose_pods_get_no_names_are_found() -> None:
     assert "is not headless" in findings[1].message
 
 
-def test_policies_about_no_pod_are_found_with_what_is_in_the_way() -> None:
+def test_policy_without_pods_is_reported_with_mismatched_label() -> None:
     findings = found("policy-selects-pods", "policy-selects-pods/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (25, "PodDisruptionBudget/other-value", "spec.selector"),
         (34, "NetworkPolicy/by-expression", "spec.podSelector"),
         (48, "NetworkPolicy/elsewhere", "spec.podSelector"),
@@ -81,7 +81,7 @@ def test_policies_about_no_pod_are_found_with_what_is_in_the_way() -> None:
 
 def test_monitors_that_find_nothing_are_found() -> None:
     findings = found("monitor-finds-its-targets", "monitor-finds-its-targets/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (34, "ServiceMonitor/labels-of-the-pods", "spec.selector"),
         (49, "ServiceMonitor/port-of-the-pods", "spec.endpoints[0].port"),
         (50, "ServiceMonitor/port-of-the-pods", "spec.endpoints[1].targetPort"),
@@ -95,9 +95,9 @@ def test_monitors_that_find_nothing_are_found() -> None:
     assert above == "no selected target has port 'web', available: http"
 
 
-def test_selectors_that_take_the_pods_of_others_are_found_once_a_pair() -> None:
+def test_overlapping_selectors_are_reported_once_per_pair() -> None:
     findings = found("selectors-do-not-overlap", "selectors-do-not-overlap/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (8, "Deployment/web", "spec.selector"),
         (27, "DaemonSet/wide", "spec.selector"),
     ]
@@ -115,10 +115,10 @@ def test_objects_that_are_rendered_twice_are_found_whatever_their_namespace_is_c
     ]
 
 
-def test_pods_that_need_what_is_not_there_at_their_time_are_found() -> None:
+def test_dependency_missing_at_hook_time_is_reported() -> None:
     findings = found("hook-finds-what-it-needs", "hook-finds-what-it-needs/bad")
     later = "Helm creates it later at pre-install: hooks run by weight, then by name"
-    assert [(told(finding)[1], finding.message) for finding in findings] == [
+    assert [(location_of(finding)[1], finding.message) for finding in findings] == [
         (who, f"it needs {what}, but {why}".replace("NAME", "release-name"))
         for who, what, why in (
             (
@@ -144,7 +144,7 @@ def test_pods_that_need_what_is_not_there_at_their_time_are_found() -> None:
     ]
 
 
-def test_secret_data_that_is_not_encoded_or_too_often_is_found() -> None:
+def test_unencoded_or_double_encoded_secret_data_is_reported() -> None:
     findings = found("secret-data-is-base64", "secret-data-is-base64/bad")
     assert [(finding.field, finding.severity) for finding in findings] == [
         ("data.plain", Severity.ERROR),
@@ -154,7 +154,7 @@ def test_secret_data_that_is_not_encoded_or_too_often_is_found() -> None:
     ]
 
 
-def test_secrets_in_the_open_are_found_and_never_shown() -> None:
+def test_plaintext_secrets_are_reported_but_never_printed() -> None:
     findings = found("config-map-holds-no-secret", "config-map-holds-no-secret/bad")
     assert [(finding.field, finding.message.partition(" holds")[0]) for finding in findings] == [
         ("data.DB_PASSWORD", "DB_PASSWORD"),
@@ -168,7 +168,7 @@ def test_secrets_in_the_open_are_found_and_never_shown() -> None:
 
 def test_immutable_fields_that_follow_the_version_are_found() -> None:
     findings = found("immutable-field-carries-no-version", "immutable-field-carries-no-version/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (6, "StatefulSet/store", "spec.serviceName"),
         (10, "StatefulSet/store", "spec.selector.matchLabels[helm.sh/chart]"),
         (
@@ -182,7 +182,7 @@ def test_immutable_fields_that_follow_the_version_are_found() -> None:
 
 def test_init_containers_with_the_name_of_a_container_are_found() -> None:
     findings = found("container-names-differ", "container-names-differ/bad")
-    assert [told(finding) for finding in findings] == [
+    assert [location_of(finding) for finding in findings] == [
         (15, "Deployment/web", "spec.template.spec.initContainers[web].name"),
         (17, "Deployment/web", "spec.template.spec.initContainers[proxy].name"),
         (38, "CronJob/nightly", "spec.jobTemplate.spec.template.spec.initContainers[clean].name"),
@@ -190,7 +190,7 @@ def test_init_containers_with_the_name_of_a_container_are_found() -> None:
     assert findings[0].message == "the pod already has a container named 'web'"
 
 
-def test_items_that_hide_others_are_found_by_what_refuses_them() -> None:
+def test_duplicate_list_items_are_reported() -> None:
     findings = found("item-is-listed-once", "item-is-listed-once/bad")
     assert [
         (finding.line, finding.field.rpartition("]")[0].rpartition(".")[2], finding.severity)
@@ -215,7 +215,11 @@ def test_items_that_hide_others_are_found_by_what_refuses_them() -> None:
 
 def test_routes_to_listeners_that_are_not_there_are_found() -> None:
     by_name, by_port = found("route-finds-its-listener", "route-finds-its-listener/bad")
-    assert told(by_name) == (17, "HTTPRoute/web", "spec.parentRefs[release-name].sectionName")
+    assert location_of(by_name) == (
+        17,
+        "HTTPRoute/web",
+        "spec.parentRefs[release-name].sectionName",
+    )
     assert by_name.hint == "https"
     assert by_port.message == "Gateway release-name has no listener with port 8443, it has 80, 443"
 
@@ -246,7 +250,7 @@ def test_ports_that_a_policy_opens_needlessly_are_found() -> None:
     )
 
 
-def test_rules_that_spread_no_pods_are_found_with_what_is_in_the_way() -> None:
+def test_spread_rule_without_own_pods_is_reported_with_mismatched_label() -> None:
     findings = found("spread-counts-its-own-pods", "spread-counts-its-own-pods/bad")
     who = "the pods of Deployment/release-name-web"
     assert [finding.message for finding in findings] == [
@@ -258,7 +262,7 @@ def test_rules_that_spread_no_pods_are_found_with_what_is_in_the_way() -> None:
     assert {finding.severity for finding in findings} == {Severity.WARNING}
 
 
-def test_paths_of_files_that_are_not_mounted_are_found_wherever_they_are_written() -> None:
+def test_path_of_unmounted_file_is_reported_in_every_field() -> None:
     findings = found("path-names-a-mounted-file", "path-names-a-mounted-file/bad")
     container = "spec.containers[web]"
     assert [(finding.line, finding.field) for finding in findings] == [

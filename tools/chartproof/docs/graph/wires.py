@@ -9,12 +9,12 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.docs.graph.model import Key, key_of
 from chartproof.kubernetes.addresses import Address, addresses, is_own, service_of
-from chartproof.kubernetes.monitors import ENDPOINTS, chosen, in_sight
+from chartproof.kubernetes.monitors import ENDPOINTS, selected_targets, watched_targets
 from chartproof.kubernetes.pods import Pod, selected
 from chartproof.kubernetes.reference_fields import SERVICE
-from chartproof.kubernetes.references import Reference, asked_port, is_backend, references
+from chartproof.kubernetes.references import Reference, backend_port, is_backend, references
 from chartproof.kubernetes.scope import is_everywhere
-from chartproof.kubernetes.selectors import POLICIES, governed, is_empty
+from chartproof.kubernetes.selectors import POLICIES, is_empty, policy_pods
 from chartproof.kubernetes.services import is_alias
 from chartproof.paths import FieldPath, dig, each, fields
 
@@ -53,7 +53,7 @@ def _of_reference(reference: Reference) -> Wire:
     paths = tuple(path for path in (reference.path, reference.key_path) if path)
     how = _field(reference.path)
     if is_backend(reference):
-        at, port = asked_port(reference)
+        at, port = backend_port(reference)
         paths = (*paths, at)
         how = f"port {port}" if port is not None else how
     return Wire(reference.manifest, reference.target, how, paths)
@@ -122,7 +122,7 @@ def _of_policies(release: Release) -> Iterator[Wire]:
     for policy in release.of_kind(*POLICIES):
         path = ("spec", POLICIES[policy.kind])
         selector = fields(policy.body, *path)
-        found = [] if is_empty(selector) else governed(release, policy)
+        found = [] if is_empty(selector) else policy_pods(release, policy)
         for pod in found:
             yield Wire(policy, key_of(pod.owner), "selects", (path,))
         if not found and not is_empty(selector):
@@ -132,7 +132,7 @@ def _of_policies(release: Release) -> Iterator[Wire]:
 def _of_monitors(release: Release) -> Iterator[Wire]:
     for monitor in release.of_kind(*ENDPOINTS):
         path = ("spec", "selector")
-        found = chosen(monitor, in_sight(release, monitor))
+        found = selected_targets(monitor, watched_targets(release, monitor))
         for target in found:
             for at, endpoint in each(monitor.body, "spec", ENDPOINTS[monitor.kind]):
                 port = endpoint.get("port") or endpoint.get("targetPort")

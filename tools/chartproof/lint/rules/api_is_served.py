@@ -33,8 +33,8 @@ def check(release: Release) -> Iterator[Finding]:
     except ChartproofError:
         yield from found
         return
-    there = set(_check(on_cluster))
-    yield from (finding for finding in found if finding in there)
+    cluster_findings = set(_check(on_cluster))
+    yield from (finding for finding in found if finding in cluster_findings)
 
 
 def _with_all_apis(release: Release) -> RenderOptions:

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from chartproof.chart.findings import Finding
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.references import asked_port, find, is_backend, references
+from chartproof.kubernetes.references import backend_port, find, is_backend, references
 from chartproof.kubernetes.services import format_ports, is_alias, ports
 
 
@@ -20,7 +20,7 @@ def check(release: Release) -> Iterator[Finding]:
         if not is_backend(reference):
             continue
         service = find(release, reference)
-        path, port = asked_port(reference)
+        path, port = backend_port(reference)
         if service is None or port is None or is_alias(service):
             continue
         names = [str(one.get("name")) for one in ports(service)]

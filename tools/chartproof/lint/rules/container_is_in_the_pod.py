@@ -17,7 +17,7 @@ from chartproof.kubernetes.reference_fields import spread
 from chartproof.kubernetes.references import find, references
 from chartproof.paths import FieldPath, fields
 
-_OF_TARGETS = {
+_CONTAINER_FIELDS = {
     "HorizontalPodAutoscaler": ("spec.metrics.*.containerResource", "container"),
     "VerticalPodAutoscaler": ("spec.resourcePolicy.containerPolicies.*", "containerName"),
 }
@@ -30,21 +30,21 @@ def check(release: Release) -> Iterator[Finding]:
     by_owner = {id(pod.owner): pod for pod in pods(release)}
     for reference in references(release):
         target = find(release, reference)
-        if reference.manifest.kind in _OF_TARGETS and id(target) in by_owner:
-            within, field = _OF_TARGETS[reference.manifest.kind]
-            asked = spread(reference.manifest.body, within.split("."))
-            yield from _missing(reference.manifest, asked, field, by_owner[id(target)])
+        if reference.manifest.kind in _CONTAINER_FIELDS and id(target) in by_owner:
+            within, field = _CONTAINER_FIELDS[reference.manifest.kind]
+            sources = spread(reference.manifest.body, within.split("."))
+            yield from _missing(reference.manifest, sources, field, by_owner[id(target)])
     for pod in by_owner.values():
         for container, body in pod.containers():
-            asked = spread(body, _VARIABLES.split("."), container)
-            yield from _missing(pod.owner, asked, "containerName", pod)
+            sources = spread(body, _VARIABLES.split("."), container)
+            yield from _missing(pod.owner, sources, "containerName", pod)
 
 
 def _missing(
-    manifest: Manifest, asked: Iterator[tuple[FieldPath, dict[str, Any]]], field: str, pod: Pod
+    manifest: Manifest, sources: Iterator[tuple[FieldPath, dict[str, Any]]], field: str, pod: Pod
 ) -> Iterator[Finding]:
     names = [str(fields(body).get("name")) for _, body in pod.containers()]
-    for at, source in asked:
+    for at, source in sources:
         name = source.get(field)
         if name not in (None, _ALL, *names):
             yield Finding.at(

@@ -28,15 +28,15 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     for file, text in files.items():
         if PurePosixPath(file).name != "Chart.yaml":
             continue
-        for at, asked in each(yamlio.load(text), "dependencies"):
-            folder = f"{PurePosixPath(file).parent}/charts/{asked.get('name')}"
-            there = yamlio.load(files.get(f"{folder}/Chart.yaml", ""))
-            if there and not _is_allowed(asked, there):
+        for at, dependency in each(yamlio.load(text), "dependencies"):
+            folder = f"{PurePosixPath(file).parent}/charts/{dependency.get('name')}"
+            subchart = yamlio.load(files.get(f"{folder}/Chart.yaml", ""))
+            if subchart and not _is_allowed(dependency, subchart):
                 path = (*at, "version")
                 yield Finding(
-                    _message(asked, there),
-                    Severity.ERROR if asked.get("alias") else Severity.WARNING,
-                    field=f"dependencies.{asked.get('name')}.version",
+                    _message(dependency, subchart),
+                    Severity.ERROR if dependency.get("alias") else Severity.WARNING,
+                    field=f"dependencies.{dependency.get('name')}.version",
                     template=str(context.chart.locate(file)),
                     line=yamlio.line_of(text, path),
                 )
@@ -44,23 +44,29 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
 
 def _check_lock(chart: Chart) -> Iterator[Finding]:
     lock = yamlio.load(chart.files.get(f"{chart.name}/Chart.lock", ""))
-    for _, asked in each(chart.metadata, "dependencies"):
-        locked = [it for _, it in each(lock, "dependencies") if it.get("name") == asked["name"]]
-        if lock and not any(_is_allowed({"version": asked.get("version")}, it) for it in locked):
-            message = f"Chart.lock is out of date for {asked['name']}: run `helm dependency update`"
+    for _, dependency in each(chart.metadata, "dependencies"):
+        locked = [
+            it for _, it in each(lock, "dependencies") if it.get("name") == dependency["name"]
+        ]
+        if lock and not any(
+            _is_allowed({"version": dependency.get("version")}, it) for it in locked
+        ):
+            message = (
+                f"Chart.lock is out of date for {dependency['name']}: run `helm dependency update`"
+            )
             yield Finding(message, Severity.WARNING, template=str(chart.path / "Chart.lock"))
 
 
-def _is_allowed(asked: dict[str, Any], there: dict[str, Any]) -> bool:
-    constraint, version = asked.get("version"), there.get("version")
+def _is_allowed(dependency: dict[str, Any], subchart: dict[str, Any]) -> bool:
+    constraint, version = dependency.get("version"), subchart.get("version")
     try:
         return allows(str(constraint), str(version))
     except InputError:
-        return not asked.get("alias")  # Helm drops it where it cannot compare the versions
+        return not dependency.get("alias")  # Helm drops it where it cannot compare the versions
 
 
-def _message(asked: dict[str, Any], there: dict[str, Any]) -> str:
-    name, version = asked.get("name"), there.get("version")
-    wanted = asked.get("version") or "no version"
-    follows = f": Helm drops its alias {asked['alias']}" if asked.get("alias") else ""
-    return f"charts/{name} is {version}, but Chart.yaml requires {wanted}{follows}"
+def _message(dependency: dict[str, Any], subchart: dict[str, Any]) -> str:
+    name, version = dependency.get("name"), subchart.get("version")
+    required = dependency.get("version") or "no version"
+    consequence = f": Helm drops its alias {dependency['alias']}" if dependency.get("alias") else ""
+    return f"charts/{name} is {version}, but Chart.yaml requires {required}{consequence}"

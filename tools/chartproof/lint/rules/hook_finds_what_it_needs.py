@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from chartproof.chart.findings import Finding
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
-from chartproof.kubernetes.hooks import absence, events
+from chartproof.kubernetes.hooks import events, unavailable_reason
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.references import Reference, find, references
 
@@ -24,32 +24,32 @@ def check(release: Release) -> Iterator[Finding]:
     if not release.hooks:
         return
     owners = {id(pod.owner) for pod in pods(release)}
-    everything = list(references(release))
+    all_references = list(references(release))
     reported = set()
-    for reference in everything:
+    for reference in all_references:
         manifest = reference.manifest
         if id(manifest) not in owners or reference.optional:
             continue
-        for needed in _needs(release, everything, reference):
+        for needed in _dependencies(release, all_references, reference):
             for event in sorted(events(manifest)):
                 key = (id(manifest), id(needed), event)
-                if key not in reported and (reason := absence(needed, manifest, event)):
+                if key not in reported and (reason := unavailable_reason(needed, manifest, event)):
                     reported.add(key)
                     message = f"it needs {needed.kind} {needed.name} at {event}, but {reason}"
                     yield Finding.at(manifest, reference.path, message)
 
 
-def _needs(
-    release: Release, everything: list[Reference], reference: Reference
+def _dependencies(
+    release: Release, all_references: list[Reference], reference: Reference
 ) -> Iterator[Manifest]:
     """Yield a reference's target and, for a ServiceAccount, its bindings and roles."""
     if needed := find(release, reference):
         yield needed
     if reference.kind != "ServiceAccount":
         return
-    for binding in everything:
+    for binding in all_references:
         if binding.target == reference.target and "subjects" in binding.path:
             yield binding.manifest
-            for role in everything:
+            for role in all_references:
                 if role.manifest is binding.manifest and "roleRef" in role.path:
                     yield from filter(None, [find(release, role)])

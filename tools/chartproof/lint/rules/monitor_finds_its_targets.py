@@ -11,7 +11,7 @@ from chartproof.chart.findings import Finding
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.monitors import ENDPOINTS, Target, chosen, in_sight
+from chartproof.kubernetes.monitors import ENDPOINTS, Target, selected_targets, watched_targets
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
 from chartproof.paths import dig, each, fields, leaves
 
@@ -19,37 +19,39 @@ from chartproof.paths import dig, each, fields, leaves
 def check(release: Release) -> Iterator[Finding]:
     """Find monitors that match no target or port."""
     for monitor in release.of_kind(*ENDPOINTS):
-        where = fields(monitor.body, "spec", "namespaceSelector")
-        if any(str(named) in SYSTEM_NAMESPACES for _, named in leaves(where)):
+        namespace_selector = fields(monitor.body, "spec", "namespaceSelector")
+        if any(str(named) in SYSTEM_NAMESPACES for _, named in leaves(namespace_selector)):
             continue
-        near = in_sight(release, monitor)
-        found = chosen(monitor, near)
-        what = monitor.kind.removesuffix("Monitor")
+        candidates = watched_targets(release, monitor)
+        found = selected_targets(monitor, candidates)
+        target_kind = monitor.kind.removesuffix("Monitor")
         if found:
             yield from _check_ports(monitor, found)
         elif selects_cluster_component(fields(monitor.body, "spec", "selector", "matchLabels")):
             continue
-        elif near or not where:
+        elif candidates or not namespace_selector:
             yield Finding.at(
-                monitor, ("spec", "selector"), f"no {what} of the release has the labels it selects"
+                monitor,
+                ("spec", "selector"),
+                f"no {target_kind} of the release has the labels it selects",
             )
 
 
 def _check_ports(monitor: Manifest, found: Sequence[Target]) -> Iterator[Finding]:
     for at, endpoint in each(monitor.body, "spec", ENDPOINTS[monitor.kind]):
         field = "port" if "port" in endpoint else "targetPort"
-        wanted = dig(endpoint, field)
-        there = [
+        port_name = dig(endpoint, field)
+        available = [
             port
             for target in found
             for port in (target.ports if field == "port" else target.behind)
             if port is not None
         ]
-        if wanted is not None and wanted not in there:
+        if port_name is not None and port_name not in available:
             yield Finding.at(
                 monitor,
                 (*at, field),
-                f"no selected target has port {wanted!r}, "
-                f"available: {', '.join(map(str, there)) or 'no named ports'}",
-                hint=nearest(str(wanted), map(str, there)),
+                f"no selected target has port {port_name!r}, "
+                f"available: {', '.join(map(str, available)) or 'no named ports'}",
+                hint=nearest(str(port_name), map(str, available)),
             )

@@ -23,17 +23,17 @@ SEVERITIES = (Severity.ERROR, Severity.WARNING)
 def check(release: Release) -> Iterator[Finding]:
     """Find mounts of undefined volumes or missing subPaths."""
     for pod in pods(release):
-        there = volumes(pod)
+        pod_volumes = volumes(pod)
         for at, mount in mounts(pod):
             name = str(mount.get("name"))
-            if name in there:
-                yield from _check_sub_path(release, pod, at, mount, there[name])
+            if name in pod_volumes:
+                yield from _check_sub_path(release, pod, at, mount, pod_volumes[name])
                 continue
             yield Finding.at(
                 pod.owner,
                 (*at, "name"),
-                f"the pod has no volume {name!r}, it has {', '.join(there) or 'none'}",
-                hint=nearest(name, there),
+                f"the pod has no volume {name!r}, it has {', '.join(pod_volumes) or 'none'}",
+                hint=nearest(name, pod_volumes),
             )
 
 

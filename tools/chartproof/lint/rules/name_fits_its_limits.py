@@ -24,8 +24,8 @@ from chartproof.threads import parallel_map
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
-_LONG = "long-" * 10 + "one"
-_WITH_LONG = f"with a release name of {len(_LONG)} characters"
+_LONG_RELEASE = "long-" * 10 + "one"
+_MESSAGE_PREFIX = f"with a release name of {len(_LONG_RELEASE)} characters"
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -51,24 +51,23 @@ def _with_long_name(
 ) -> list[Finding]:
     """Return the findings that only a long release name causes, or [] if the render fails."""
     try:
-        options = replace(case.options, release=_LONG)
+        options = replace(case.options, release=_LONG_RELEASE)
         release = render(context.chart.without_schema, case.values, options)
-        suspects = _suspects(release.sharing(documents))
-        if not suspects:
+        findings = _name_findings(release.sharing(documents))
+        if not findings:
             return []
-        known = set(
-            map(_place, _suspects(render(context.chart.without_schema, case.values, case.options)))
-        )
+        original = render(context.chart.without_schema, case.values, case.options)
+        known = set(map(_place, _name_findings(original)))
     except ChartproofError:
         return []
     return [
-        replace(finding, message=f"{_WITH_LONG}, {finding.message}")
-        for finding in suspects
+        replace(finding, message=f"{_MESSAGE_PREFIX}, {finding.message}")
+        for finding in findings
         if _place(finding) not in known
     ]
 
 
-def _suspects(release: Release) -> list[Finding]:
+def _name_findings(release: Release) -> list[Finding]:
     """Find invalid and duplicate names."""
     names = Counter((it.kind, it.namespace, it.name) for it in release.manifests)
     same = [it for it in release.manifests if names[it.kind, it.namespace, it.name] > 1]

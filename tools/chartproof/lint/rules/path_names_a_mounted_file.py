@@ -25,20 +25,20 @@ _PATH = re.compile(r"(?<![\w./~$}*-])(?P<path>/[\w.@/-]*[\w@-])(?![\w./]*[$*{?\[
 def check(release: Release) -> Iterator[Finding]:
     """Find paths of files that are not mounted."""
     for pod in pods(release):
-        there = volumes(pod)
+        pod_volumes = volumes(pod)
         for container, body in pod.containers():
-            mounted = _mounted(release, pod, body, there)
+            mounted = _mounted(release, pod, body, pod_volumes)
             if any(mounted.values()):
                 yield from _check(pod, container, mounted)
 
 
 def _mounted(
-    release: Release, pod: Pod, container: dict[str, Any], there: dict[str, dict[str, Any]]
+    release: Release, pod: Pod, container: dict[str, Any], pod_volumes: dict[str, dict[str, Any]]
 ) -> dict[str, set[str] | None]:
     """Map a container's mount points to their files, or to None if those are unknown."""
     mounted: dict[str, set[str] | None] = {}
     for _, mount in each(container, "volumeMounts"):
-        volume = there.get(str(mount.get("name")))
+        volume = pod_volumes.get(str(mount.get("name")))
         is_whole = not (mount.get("subPath") or mount.get("subPathExpr"))
         known = files(release, pod, volume) if volume and is_whole else None
         mounted[str(mount.get("mountPath")).rstrip("/")] = known
@@ -52,8 +52,8 @@ def _check(
         for match in _PATH.finditer(text_at(manifest, path)):
             point = _mount_point(match["path"], mounted)
             known = mounted.get(point)
-            wanted = match["path"][len(point) + 1 :]
-            if not known or has_path(known, wanted):
+            relative_path = match["path"][len(point) + 1 :]
+            if not known or has_path(known, relative_path):
                 continue
             name = dig(pod.owner.body, *container, "name")
             yield Finding.at(
@@ -61,7 +61,7 @@ def _check(
                 path,
                 f"container {name} has no file {match['path']}: "
                 f"{point} contains {', '.join(sorted(known))}",
-                hint=nearest(wanted, known),
+                hint=nearest(relative_path, known),
             )
 
 

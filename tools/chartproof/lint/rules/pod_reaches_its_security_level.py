@@ -26,28 +26,28 @@ def check(release: Release) -> Iterator[Finding]:
     }
     for pod in pods(release):
         found = obstacles(pod)
-        asked = enforced.get(pod.owner.namespace)
-        if asked in LEVELS:
-            yield from _refused(pod, found, str(asked))
+        enforced_level = enforced.get(pod.owner.namespace)
+        if enforced_level in LEVELS:
+            yield from _refused(pod, found, str(enforced_level))
         elif found:
             yield _noted(pod, found)
 
 
-def _refused(pod: Pod, found: list[Obstacle], asked: str) -> Iterator[Finding]:
+def _refused(pod: Pod, found: list[Obstacle], enforced_level: str) -> Iterator[Finding]:
     for obstacle in found:
-        if LEVELS.index(obstacle.level) <= LEVELS.index(asked):
-            where = f"namespace {pod.owner.namespace} enforces PodSecurity {asked}"
+        if LEVELS.index(obstacle.level) <= LEVELS.index(enforced_level):
+            where = f"namespace {pod.owner.namespace} enforces PodSecurity {enforced_level}"
             yield Finding.at(pod.owner, obstacle.path, f"{where}, but {obstacle.problem}")
 
 
 def _noted(pod: Pod, found: list[Obstacle]) -> Finding:
     reached = level_of(found)
-    wanted = LEVELS[LEVELS.index(reached) + 1]
-    first = next(obstacle for obstacle in found if obstacle.level == wanted)
-    problems = dict.fromkeys(it.problem for it in found if it.level == wanted)
+    next_level = LEVELS[LEVELS.index(reached) + 1]
+    first = next(obstacle for obstacle in found if obstacle.level == next_level)
+    problems = dict.fromkeys(it.problem for it in found if it.level == next_level)
     return Finding.at(
         pod.owner,
         first.path,
-        f"the pod reaches PodSecurity {reached}, not {wanted}: {', '.join(problems)}",
+        f"the pod reaches PodSecurity {reached}, not {next_level}: {', '.join(problems)}",
         severity=Severity.NOTE,
     )

@@ -30,16 +30,16 @@ def check(release: Release) -> Iterator[Finding]:
     for policy in release.of_kind("NetworkPolicy"):
         if policy.namespace in SYSTEM_NAMESPACES:
             continue
-        near = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
+        local_pods = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
         for path, selector in _peers(policy.body):
-            if not any(selects(selector, pod) for pod in near):
+            if not any(selects(selector, pod) for pod in local_pods):
                 miss = nearest_miss(release, policy.namespace, selector)
-                is_sure = miss.severity is Severity.ERROR and _names_release(release, selector)
+                is_certain = miss.severity is Severity.ERROR and _names_release(release, selector)
                 yield Finding.at(
                     policy,
                     path,
                     f"the peer selects no pod of the release: {miss.reason}",
-                    severity=Severity.WARNING if is_sure else Severity.NOTE,
+                    severity=Severity.WARNING if is_certain else Severity.NOTE,
                 )
 
 

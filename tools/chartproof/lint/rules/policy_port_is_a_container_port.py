@@ -17,7 +17,7 @@ from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.ports import format_port, is_configured
-from chartproof.kubernetes.selectors import governed, selects
+from chartproof.kubernetes.selectors import policy_pods, selects
 from chartproof.paths import FieldPath, each, fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
@@ -28,7 +28,7 @@ def check(release: Release) -> Iterator[Finding]:
     for policy in release.of_kind("NetworkPolicy"):
         near = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
         for at, _ in each(policy.body, "spec", "ingress"):
-            yield from _check_rule(release, policy, at, governed(release, policy))
+            yield from _check_rule(release, policy, at, policy_pods(release, policy))
         for at, rule in each(policy.body, "spec", "egress"):
             peers = [peer for _, peer in each(rule, "to")]
             if all("podSelector" in peer and len(peer) == 1 for peer in peers):

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
-from chartproof.kubernetes.selectors import POLICIES, governed, is_empty
+from chartproof.kubernetes.selectors import POLICIES, is_empty, policy_pods
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import fields
 
@@ -26,7 +26,7 @@ def check(release: Release) -> Iterator[Finding]:
         selector = fields(policy.body, *path)
         if policy.namespace in SYSTEM_NAMESPACES or is_empty(selector):
             continue
-        if not governed(release, policy):
+        if not policy_pods(release, policy):
             miss = nearest_miss(release, policy.namespace, selector)
             yield Finding.at(
                 policy,

@@ -30,12 +30,12 @@ def check(release: Release) -> Iterator[Finding]:
             names = [str(port["name"]) for port in own if "name" in port]
             for path, port in _probed(pod, container):
                 if isinstance(port, str) and not port.isdecimal():
-                    is_there, declared = port in names, ", ".join(names) or "no named ports"
+                    is_declared, declared = port in names, ", ".join(names) or "no named ports"
                 else:
                     is_known = not own or int(port) in numbers
-                    is_there = is_known or is_configured(release, int(port), "probe")
+                    is_declared = is_known or is_configured(release, int(port), "probe")
                     declared = ", ".join(map(str, numbers))
-                if not is_there:
+                if not is_declared:
                     yield Finding.at(
                         pod.owner,
                         path,
@@ -47,9 +47,9 @@ def check(release: Release) -> Iterator[Finding]:
 
 def _probed(pod: Pod, container: FieldPath) -> Iterator[tuple[FieldPath, str | int]]:
     """Yield the path and port of every probe and handler of a container that calls its own pod."""
-    for caller in HANDLERS:
-        for way in ("httpGet", "tcpSocket", "grpc"):
-            call: dict[str, Any] = fields(pod.owner.body, *container, *caller, way)
+    for handler in HANDLERS:
+        for action in ("httpGet", "tcpSocket", "grpc"):
+            call: dict[str, Any] = fields(pod.owner.body, *container, *handler, action)
             port = call.get("port")
             if isinstance(port, str | int) and not call.get("host"):
-                yield (*container, *caller, way, "port"), port
+                yield (*container, *handler, action, "port"), port

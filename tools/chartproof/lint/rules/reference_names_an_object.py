@@ -37,8 +37,8 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.kinds import SHARED
 from chartproof.chart.release import Release
 from chartproof.errors import is_typo, nearest
-from chartproof.kubernetes.generated import made
-from chartproof.kubernetes.operators import maker_of
+from chartproof.kubernetes.generated import generated_objects
+from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.references import Reference, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, is_everywhere, place_of
 from chartproof.kubernetes.services import needs_pod_dns
@@ -51,7 +51,7 @@ _MIN_FIXED_NAMES = 5
 
 def check(release: Release) -> Iterator[Finding]:
     """Report each referenced object that isn't rendered, once."""
-    generated = set(made(release))
+    generated = set(generated_objects(release))
     missing: dict[tuple[str, str, str], Reference] = {}
     for reference in references(release):
         known = reference.target in generated or is_everywhere(*reference.target)
@@ -73,8 +73,8 @@ def _missing(release: Release, reference: Reference, value: str | None) -> Findi
             severity=Severity.NOTE,
         )
     known = [one.name for one in release.of_kind(kind) if place_of(one) == reference.namespace]
-    is_far = reference.namespace not in ("", release.options.namespace)
-    where = f" in namespace {reference.namespace}" if is_far else ""
+    is_other_namespace = reference.namespace not in ("", release.options.namespace)
+    where = f" in namespace {reference.namespace}" if is_other_namespace else ""
     return Finding.at(
         reference.manifest,
         reference.path,
@@ -106,13 +106,13 @@ def _creator(release: Release, reference: Reference, value: str | None) -> str |
     """Say who creates the object, or None if the chart should. `value` supplies its name."""
     if value:
         return f"comes from the values ({value}): it must exist before you install"
-    if source := maker_of(release, reference.name, reference.kind):
+    if source := operator_resource_for(release, reference.name, reference.kind):
         return f"may be created by the operator of {source.kind} {source.name}"
     if release.options.release in reference.name:
         return None
     own = {manifest.namespace for manifest in release.manifests} - SYSTEM_NAMESPACES
-    near = own | {release.options.namespace, ""}
-    if reference.kind in SHARED or reference.namespace not in near:
+    own_namespaces = own | {release.options.namespace, ""}
+    if reference.kind in SHARED or reference.namespace not in own_namespaces:
         owner = reference.namespace or "the cluster"
         return f"belongs to {owner}: it must exist before you install"
     return None

@@ -14,9 +14,9 @@ from typing import Any
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.generated import made
-from chartproof.kubernetes.operators import maker_of
-from chartproof.kubernetes.rbac import kinds_of, may_make
+from chartproof.kubernetes.generated import generated_objects
+from chartproof.kubernetes.operators import operator_resource_for
+from chartproof.kubernetes.rbac import kinds_of, may_create
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, is_everywhere, place_of
 from chartproof.lint.value_origin import origins_of
 from chartproof.paths import dig, each
@@ -26,22 +26,24 @@ SEVERITIES = (Severity.WARNING,)
 
 def check(release: Release) -> Iterator[Finding]:
     """Find `resourceNames` that match no object."""
-    others = set(made(release))
+    generated = set(generated_objects(release))
     for role in release.of_kind("Role"):
         for at, rule in each(role.body, "rules"):
             kinds = kinds_of(rule)
-            if role.namespace in SYSTEM_NAMESPACES or may_make(release, *kinds.values()):
+            if role.namespace in SYSTEM_NAMESPACES or may_create(release, *kinds.values()):
                 continue
-            there = [one for one in release.of_kind(*kinds) if place_of(one) == role.namespace]
-            known = [one.name for one in there]
+            rendered = [one for one in release.of_kind(*kinds) if place_of(one) == role.namespace]
+            known = [one.name for one in rendered]
             for below, name in _names(rule):
                 path, hint = (*at, *below), nearest(name, known)
-                asked = [(kind, role.namespace, name) for kind in kinds]
-                is_there = name in known or any(it in others or is_everywhere(*it) for it in asked)
-                is_own = bool(asked and (hint or release.options.release in name))
-                is_made = is_there or maker_of(release, name, *kinds)
+                targets = [(kind, role.namespace, name) for kind in kinds]
+                if name in known or any(it in generated or is_everywhere(*it) for it in targets):
+                    continue
+                is_own = bool(targets and (hint or release.options.release in name))
+                if not is_own or operator_resource_for(release, name, *kinds):
+                    continue
                 # Check the values last, because that renders the chart again.
-                if is_own and not is_made and not origins_of(release, (role, path, name)):
+                if not origins_of(release, (role, path, name)):
                     message = f"the chart renders no {' or '.join(kinds)} {name!r}"
                     severity = Severity.WARNING
                     yield Finding.at(role, path, message, hint=hint, severity=severity)

@@ -21,16 +21,16 @@ def check(release: Release) -> Iterator[Finding]:
         if reference.kind != "Gateway" or gateway is None:
             continue
         listeners = [listener for _, listener in each(gateway.body, "spec", "listeners")]
-        for field, of_listener in (("sectionName", "name"), ("port", "port")):
+        for field, listener_field in (("sectionName", "name"), ("port", "port")):
             path = (*reference.path[:-1], field)
-            wanted = dig(reference.manifest.body, *path)
-            there = [listener.get(of_listener) for listener in listeners]
-            if wanted is not None and wanted not in there:
-                known = [str(one) for one in there if one is not None]
+            requested = dig(reference.manifest.body, *path)
+            available = [listener.get(listener_field) for listener in listeners]
+            if requested is not None and requested not in available:
+                known = [str(one) for one in available if one is not None]
                 yield Finding.at(
                     reference.manifest,
                     path,
-                    f"Gateway {gateway.name} has no listener with {of_listener} {wanted!r}, "
+                    f"Gateway {gateway.name} has no listener with {listener_field} {requested!r}, "
                     f"it has {', '.join(known) or 'none'}",
-                    hint=nearest(str(wanted), known),
+                    hint=nearest(str(requested), known),
                 )

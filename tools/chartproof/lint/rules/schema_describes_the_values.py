@@ -21,7 +21,7 @@ from chartproof.paths import FieldPath, fields, format_path
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
-_OF_PARENTS = {("enabled",), ("tags",), ("global",)}
+_PARENT_CHART_KEYS = {("enabled",), ("tags",), ("global",)}
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
@@ -33,7 +33,7 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     schema = context.chart.schema
     if not schema:
         return
-    only_in_schema, only_in_values, described = _sorted_out(context, schema)
+    only_in_schema, only_in_values, described = _compare(context, schema)
     if len(only_in_values) > described:
         yield Finding(
             f"values.schema.json describes {described} of "
@@ -46,7 +46,7 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     yield from only_in_schema
 
 
-def _sorted_out(context: LintContext, schema: Schema) -> tuple[list[Finding], list[Finding], int]:
+def _compare(context: LintContext, schema: Schema) -> tuple[list[Finding], list[Finding], int]:
     """Return findings for schema-only and values-only keys, and the number of shared keys."""
     only_in_schema, only_in_values, described = list[Finding](), list[Finding](), 0
     for at, is_described, is_value in _keys(context, schema, (), context.chart.own_values):
@@ -74,14 +74,14 @@ def _keys(
     subcharts = set() if path else context.chart.subcharts
     for key, value in values.items():
         at = (*path, key)
-        if key in subcharts or at in _OF_PARENTS:
+        if key in subcharts or at in _PARENT_CHART_KEYS:
             continue
         is_described = is_known(schema, at)
         yield at, is_described, True
         if is_described and isinstance(value, dict) and value:
             yield from _keys(context, schema, at, value)
     for key in known_keys(schema, path):
-        if key not in values and (*path, key) not in _OF_PARENTS:
+        if key not in values and (*path, key) not in _PARENT_CHART_KEYS:
             yield (*path, key), True, False
 
 

@@ -10,7 +10,7 @@ from chartproof.chart.findings import Finding
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import pods, unmatched
-from chartproof.kubernetes.selectors import broken
+from chartproof.kubernetes.selectors import unsatisfied_expressions
 from chartproof.paths import fields
 
 _SELECTOR = ("spec", "selector")
@@ -25,14 +25,16 @@ def check(release: Release) -> Iterator[Finding]:
         selector = fields(pod.owner.body, *_LABELS)
         for label in unmatched(selector, pod.labels):
             is_other = label in pod.labels
-            carried = f"{label}={pod.labels[label]}" if is_other else "no such label"
+            actual = f"{label}={pod.labels[label]}" if is_other else "no such label"
             yield Finding.at(
                 pod.owner,
                 (*_LABELS, label),
-                f"the selector requires {label}={selector[label]}, but the pods have {carried}",
+                f"the selector requires {label}={selector[label]}, but the pods have {actual}",
                 hint=None if is_other else nearest(label, pod.labels),
             )
-        for at, expression in broken(fields(pod.owner.body, *_SELECTOR), pod.labels):
+        for at, expression in unsatisfied_expressions(
+            fields(pod.owner.body, *_SELECTOR), pod.labels
+        ):
             yield Finding.at(
                 pod.owner,
                 (*_SELECTOR, *at),

@@ -19,17 +19,17 @@ _CONTROLLERS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")
 
 def check(release: Release) -> Iterator[Finding]:
     """Report each pair of overlapping workloads once."""
-    told = set()
+    reported = set()
     workloads = [pod for pod in pods(release) if pod.owner.kind in _CONTROLLERS]
     for one, other in permutations(workloads, 2):
-        owner, victim = one.owner, other.owner
-        pair = frozenset((owner, victim))
-        if owner.namespace != victim.namespace or pair in told:
+        owner, other_owner = one.owner, other.owner
+        pair = frozenset((owner, other_owner))
+        if owner.namespace != other_owner.namespace or pair in reported:
             continue
         if matches(fields(owner.body, "spec", "selector"), other.labels):
-            told.add(pair)
+            reported.add(pair)
             yield Finding.at(
                 owner,
                 ("spec", "selector"),
-                f"the selector matches the pods of {victim.kind}/{victim.name} as well",
+                f"the selector matches the pods of {other_owner.kind}/{other_owner.name} as well",
             )

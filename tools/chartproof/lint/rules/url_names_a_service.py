@@ -24,7 +24,7 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.addresses import Address, addresses, is_own, service_of
-from chartproof.kubernetes.operators import maker_of
+from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.scope import is_everywhere
 from chartproof.kubernetes.scripts import is_conditional
 from chartproof.kubernetes.services import format_ports, is_alias, reachable
@@ -68,7 +68,7 @@ def _missing_service(release: Release, address: Address, name: str) -> Finding:
     if value := origins_of(release, mention).get(mention):
         origin = f"comes from the values ({value})"
         return _note(address, f"host {address.host} {origin} and is not in the release")
-    if resource := maker_of(release, address.host.partition(".")[0]):
+    if resource := operator_resource_for(release, address.host.partition(".")[0]):
         operator = f"the operator of {resource.kind} {resource.name}"
         return _note(address, f"Service {address.host} may be created by {operator}")
     severity = Severity.ERROR if _belongs_to_release(release, name) else Severity.WARNING
