@@ -107,6 +107,7 @@ def test_flip_that_needs_another_value_is_a_note(tmp_path: Path, values: str, bo
     "body",
     [
         pod('envFrom: [{secretRef: {name: {{ .Values.b | default "release-name-typo" }} }}]'),
+        config_map('"user: {{ .Values.b }}\\nurl: http://release-name-typo/"'),
         when("not .Values.b", CRASH),
         when("not .Values.b", "{{ .Values.no.such }}"),
     ],
@@ -114,6 +115,28 @@ def test_flip_that_needs_another_value_is_a_note(tmp_path: Path, values: str, bo
 def test_error_that_another_value_only_avoids_stays_an_error(tmp_path: Path, body: str) -> None:
     (finding,) = flipped(tmp_path, '{a: false, b: ""}', when(".Values.a", body))
     assert finding.severity is Severity.ERROR
+
+
+def test_flip_that_needs_items_in_a_nested_list_is_a_note(tmp_path: Path) -> None:
+    ingress = """\
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: a}
+spec:
+  rules:
+  - http:
+      paths:
+      {{- range (first .Values.hosts).paths }}
+      - path: {{ . }}
+      {{- end }}"""
+    (finding,) = flipped(tmp_path, "{a: false, hosts: [{paths: []}]}", when(".Values.a", ingress))
+    assert finding.severity is Severity.NOTE
+    assert finding.message.startswith("hosts[0].paths needs a value")
+
+
+def test_nil_argument_of_a_certificate_is_no_missing_value(tmp_path: Path) -> None:
+    certificate = config_map("{{ (genSelfSignedCert `a` nil nil 9).Cert | quote }}")
+    assert flipped(tmp_path, "a: false", when(".Values.a", certificate)) == []
 
 
 @pytest.mark.parametrize(("key", "severity"), [("create", "note"), ("enabled", "error")])

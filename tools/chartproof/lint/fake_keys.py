@@ -38,8 +38,8 @@ _ENDS_CALL = re.compile(rf"{STRING}|[()|]|-?\}}\}}")
 # The text before and after each call's arguments, which must still affect the output.
 _SUBSTITUTES = {
     "certificate": (
-        f'dict "Key" {json.dumps(_KEY)} "Cert" (print {json.dumps(_CERTIFICATE)}',
-        ")",
+        f'dict "Key" {json.dumps(_KEY)} "Cert" (print {json.dumps(_CERTIFICATE)} (toJson (list',
+        ")))",  # as JSON, because `<nil>` would look like a missing value
     ),
     "key": (f"print {json.dumps(_KEY)}", ""),
     "hash": ("sha256sum", ""),

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
+from typing import Any, NamedTuple
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding
@@ -24,13 +24,20 @@ from chartproof.lint.switches import own_templates
 from chartproof.paths import FieldPath, leaves
 
 _PLACEHOLDER = "unsetvalue"
+_NEARBY_LINES = 4
 _GAP = re.compile(rf"{_PLACEHOLDER}|%!\w\(<nil>\)|<nil>|<no value>")
 _VALUE = re.compile(r"\.Values\.(\w+(?:\.\w+)*)")
 _NIL_ARGUMENT = re.compile(r"invalid value; expected|wrong type for value; .* got interface \{\}")
 """What text/template says when a function gets nil."""
 
-_Place = tuple[str, str]
-"""An object (`Kind/name`) and one of its fields, as in a finding."""
+
+class _Gap(NamedTuple):
+    """A field in which an unset value is missing. `object` and `field` are as in a finding."""
+
+    object: str
+    field: str
+    value: FieldPath
+    is_in_file: bool
 
 
 @dataclass(frozen=True)
@@ -81,7 +88,7 @@ class UnsetValues:
         return None
 
     def _causes_of_crash(self, crash: str) -> Iterator[FieldPath]:
-        for path in self._unset:
+        for path in sorted(self._unset, key=lambda path: not _mentions(crash, path)):
             # The message quotes the line, but the value may have reached it in a variable.
             is_suspect = _mentions(crash, path) or _NIL_ARGUMENT.search(crash)
             if not is_suspect:
@@ -108,20 +115,36 @@ class UnsetValues:
         return next((path for path in self._unset if gap and _mentions(source, path)), None)
 
     def _cause_of_field(self, finding: Finding) -> FieldPath | None:
-        for (owner, field), path in self._gaps.items():
-            if owner == finding.object and _is_at(field, finding.field):
-                return path
+        for gap in self._gaps:
+            if gap.object != finding.object or not _is_at(gap.field, finding.field):
+                continue
+            # A file may have gaps that are far from the fault.
+            if not gap.is_in_file or _GAP.search(finding.message):
+                return gap.value
         return self._empty_list_at(finding)
 
     def _empty_list_at(self, finding: Finding) -> FieldPath | None:
-        """Return an empty list that the faulty line or the next one reads.
+        """Return the empty list that leaves the faulty field empty.
 
-        No placeholder fits a list of maps, so this goes by the source.
+        No placeholder fits a list of maps, so this goes by the lines that follow the field.
         """
+        empty_fields = (
+            manifest.field_name(at)
+            for manifest in self._manifests
+            if f"{manifest.kind}/{manifest.name}" == finding.object
+            for at, value in leaves(manifest.body)
+            if value in (None, [])
+        )
+        if not any(_is_at(field, finding.field) for field in empty_fields):
+            return None
         first = (finding.line or 1) - 1
-        lines = "\n".join(self._source(finding).splitlines()[first : first + 2])
-        lists = (path for path, placeholder in self._unset.items() if placeholder != _PLACEHOLDER)
-        return next((path for path in lists if _mentions(lines, path)), None)
+        lines = "\n".join(self._source(finding).splitlines()[first : first + _NEARBY_LINES])
+        values = leaves(merge(self.chart.own_values, self.values))
+        return next((at for at, value in values if value == [] and _mentions(lines, at)), None)
+
+    @cached_property
+    def _manifests(self) -> tuple[Manifest, ...]:
+        return render(self.chart, self.values, self.options).manifests
 
     def _source(self, finding: Finding) -> str:
         for name, text in self.chart.templates.items():
@@ -130,19 +153,19 @@ class UnsetValues:
         return ""
 
     @cached_property
-    def _gaps(self) -> dict[_Place, FieldPath]:
+    def _gaps(self) -> list[_Gap]:
         """The fields in which an unset value leaves a gap."""
-        original = render(self.chart, self.values, self.options).manifests
-        gaps: dict[_Place, FieldPath] = {}
+        gaps = []
         for path in self._unset:
             with suppress(ChartproofError):
                 filled = render(self.chart, self._with_placeholder(path), self.options).manifests
-                if len(filled) != len(original):
+                if len(filled) != len(self._manifests):
                     continue
-                for before, after in zip(original, filled, strict=True):
+                for before, after in zip(self._manifests, filled, strict=True):
                     for at in _filled_fields(before, after):
-                        place = (f"{before.kind}/{before.name}", before.field_name(at))
-                        gaps.setdefault(place, path)
+                        name = f"{before.kind}/{before.name}"
+                        is_in_file = "\n" in text_at(before, at).strip()
+                        gaps.append(_Gap(name, before.field_name(at), path, is_in_file))
         return gaps
 
 

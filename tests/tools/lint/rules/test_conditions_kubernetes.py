@@ -128,8 +128,8 @@ def test_items_that_lack_their_key_are_no_duplicates() -> None:
     ],
 )
 def test_scalar_in_string_field_gets_advice_to_quote_it(container: str, message: str) -> None:
-    (note,) = messages(found_in(SCHEMA, pod(container)))
-    assert note.endswith(message)
+    (reported,) = messages(found_in(SCHEMA, pod(container)))
+    assert reported.endswith(message)
 
 
 def test_only_missing_required_fields_are_reported() -> None:

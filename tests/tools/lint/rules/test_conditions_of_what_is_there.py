@@ -25,17 +25,17 @@ def test_missing_dependency_has_no_version_mismatch(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("version", "told"),
+    ("version", "required"),
     [("", "no version"), ("version: newest", "newest"), ("version: 2.x", "2.x")],
     ids=["none", "unreadable", "another"],
 )
 def test_an_alias_is_dropped_where_the_versions_do_not_compare(
-    tmp_path: Path, version: str, note: str
+    tmp_path: Path, version: str, required: str
 ) -> None:
     (finding,) = of_dependency(tmp_path, f"alias: store, {version}")
     assert finding.severity is Severity.ERROR
     assert finding.message == (
-        f"charts/db is 1.2.0, but Chart.yaml requires {note}: Helm drops its alias store"
+        f"charts/db is 1.2.0, but Chart.yaml requires {required}: Helm drops its alias store"
     )
 
 

@@ -218,16 +218,16 @@ spec:
 
 
 @pytest.mark.parametrize(
-    ("expression", "told"),
+    ("expression", "required"),
     [
         ("{key: app, operator: In, values: [web, 7]}", "app In web, 7"),
         ("{key: tier, operator: Exists}", "tier Exists"),
         ("{key: tier, operator: In, values: web}", "tier In"),
     ],
 )
-def test_unsatisfied_match_expression_lists_its_values(expression: str, note: str) -> None:
+def test_unsatisfied_match_expression_lists_its_values(expression: str, required: str) -> None:
     found = found_in("selector-matches-its-pods", DEPLOYMENT.replace("EXPRESSION", expression))
-    reported = f"the selector requires {note}, which the pods' labels do not match"
+    reported = f"the selector requires {required}, which the pods' labels do not match"
     assert messages(found) == [reported]
 
 

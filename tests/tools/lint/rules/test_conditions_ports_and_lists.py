@@ -75,13 +75,13 @@ def test_a_pod_selector_alone_reaches_no_other_namespace() -> None:
 
 
 def test_port_number_in_env_needs_no_declaration() -> None:
-    note = POD.replace("env: []", 'env: [{name: METRICS_PORT, value: "9090"}]')
-    assert of_ingress("{port: 9090}", note) == []
+    workload = POD.replace("env: []", 'env: [{name: METRICS_PORT, value: "9090"}]')
+    assert of_ingress("{port: 9090}", workload) == []
 
 
 def test_port_name_in_env_still_needs_a_declaration() -> None:
-    note = POD.replace("env: []", "env: [{name: FEATURE, value: metrics}]")
-    (message,) = of_ingress("{port: metrics}", note)
+    workload = POD.replace("env: []", "env: [{name: FEATURE, value: metrics}]")
+    (message,) = of_ingress("{port: metrics}", workload)
     assert "declares port 'metrics'" in message
 
 
@@ -94,11 +94,11 @@ def test_container_ports_without_a_name_are_reported_by_number() -> None:
 def test_container_ports_without_a_name_are_reported_by_number_to_a_service() -> None:
     service = SERVICE.replace("port: 8080", "port: 80, targetPort: 9090")
     nameless = POD.replace("name: http, ", "")
-    note = [
+    reported = [
         messages(found_in("target-port-is-a-container-port", pod + service))
         for pod in (POD, nameless)
     ]
-    assert [it.rpartition(" they declare ")[2] for (it,) in note] == ["http 8080", "8080"]
+    assert [it.rpartition(" they declare ")[2] for (it,) in reported] == ["http 8080", "8080"]
 
 
 def test_container_ports_without_a_number_are_reported_by_name() -> None:

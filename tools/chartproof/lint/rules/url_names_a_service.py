@@ -13,6 +13,7 @@ one that is rendered. Any other bare name that the templates hard-code is a warn
 note for:
 
 - a name from the values, or a full name such as `db.namespace.svc`: another release may provide it
+- the bare release name, with a port that no rendered Service has
 - a name that starts with that of a custom resource, whose operator may create the Service
 - an address in a branch or function of a shell script, which may never run
 """
@@ -71,6 +72,9 @@ def _missing_service(release: Release, address: Address, name: str) -> Finding:
     if resource := operator_resource_for(release, address.host.partition(".")[0]):
         operator = f"the operator of {resource.kind} {resource.name}"
         return _note(address, f"Service {address.host} may be created by {operator}")
+    if name == release.options.release and not _any_service_exposes(release, address.port):
+        # Such as the program that an exporter watches. No rendered Service could be the target.
+        return _note(address, f"host {address.host} must come from another release")
     severity = Severity.ERROR if _belongs_to_release(release, name) else Severity.WARNING
     return Finding.at(
         address.manifest,
@@ -93,6 +97,11 @@ def _check_port(release: Release, address: Address, service: Manifest) -> Iterat
         f"which has {format_ports(service)}",
         severity=Severity.NOTE if may_be_unused else Severity.ERROR,
     )
+
+
+def _any_service_exposes(release: Release, port: int | None) -> bool:
+    services = release.of_kind("Service")
+    return port is None or any(port in reachable(release, service) for service in services)
 
 
 def _may_be_unused(address: Address, *words: str) -> bool:
