@@ -17,7 +17,7 @@ from chartproof.chart.config.file import case_of, cases_of
 from chartproof.chart.includes import Includes
 from chartproof.chart.template import with_actions
 from chartproof.chart.values import parse
-from chartproof.chart.values_schema import closed
+from chartproof.chart.values_schema import ExternalRef, closed
 from chartproof.errors import InputError
 from chartproof.files import below, check_inside
 from chartproof.paths import fields
@@ -39,7 +39,9 @@ class Chart:
     """The fields of Chart.yaml."""
     sources: Mapping[str, str] | None = field(default=None, repr=False, compare=False)
     """The original files, if the archive contains modified ones."""
-    external_refs: Mapping[str, list[str]] = field(default_factory=dict, repr=False, compare=False)
+    external_refs: Mapping[str, list[ExternalRef]] = field(
+        default_factory=dict, repr=False, compare=False
+    )
     """The schemas that differ from those on disk, each with the references removed from it."""
 
     @classmethod
@@ -184,9 +186,9 @@ class Chart:
 
 def _closed(chart: Chart) -> Chart:
     """Remove external references from a chart's schemas. Raises InputError."""
-    files, refs = dict(chart.contents), dict[str, list[str]]()
+    files, refs = dict(chart.contents), dict[str, list[ExternalRef]]()
     for name in filter(is_schema, chart.contents):
-        removed: list[str] = []
+        removed: list[ExternalRef] = []
         try:
             schema = json.loads(files[name].decode("utf-8-sig", "surrogateescape"))
             inner = closed(schema, removed)

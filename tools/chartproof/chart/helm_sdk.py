@@ -11,6 +11,7 @@ from __future__ import annotations
 import gzip
 import json
 import os
+import re
 import tempfile
 import threading
 from collections.abc import Iterator, Mapping
@@ -41,6 +42,10 @@ class ValuesRefusedError(SdkError):
 
 class TemplateFailedError(SdkError):
     """A template that cannot be parsed or executed."""
+
+
+class NotUtf8Error(TemplateFailedError):
+    """Output that Helm refuses to parse. The arguments are the template's name and output line."""
 
 
 @dataclass(frozen=True)
@@ -121,9 +126,10 @@ def render(archive: bytes, values: Mapping[str, Any], options: RenderOptions) ->
     """Render every template of a chart archive, NOTES.txt among them."""
     archive = whole_numbers.keeping(archive, values)
     with _quiet_sdk() as helm, _renderable(helm, archive) as chart:
-        files = _render_with_capabilities(archive, chart, values, options)
+        text = _render_with_capabilities(archive, chart, values, options)
+        _check_utf8(text)
         # Read the CRDs after the render, which drops disabled subcharts.
-        return Rendered(files, {crd["filename"]: crd["data"] for crd in chart.crds})
+        return Rendered(_output(text), {crd["filename"]: crd["data"] for crd in chart.crds})
 
 
 def render_templates(
@@ -132,7 +138,7 @@ def render_templates(
     """Render every template of a chart archive, skipping the CRDs."""
     archive = whole_numbers.keeping(archive, values)
     with _quiet_sdk() as helm, _renderable(helm, archive) as chart:
-        return _render_with_capabilities(archive, chart, values, options)
+        return _output(_render_with_capabilities(archive, chart, values, options))
 
 
 @contextmanager
@@ -155,8 +161,8 @@ def _unchanging(archive: bytes) -> Chart | None:
 
 def _render_with_capabilities(
     archive: bytes, chart: Chart, values: Mapping[str, Any], options: RenderOptions
-) -> dict[str, str]:
-    """Render with the SDK's private C calls, which accept more options than `Chart.render`."""
+) -> str:
+    """Render to JSON with the SDK's private C calls, which take more than `Chart.render`."""
     from helm_python import _native
 
     given: dict[str, Any] = {
@@ -177,8 +183,25 @@ def _render_with_capabilities(
             )
     else:
         text = _native.call_string("helm_render", chart._raw(), *words)
+    return text
+
+
+def _output(text: str) -> dict[str, str]:
     rendered: dict[str, str] = json.loads(text)
     return {name: file for name, file in rendered.items() if not whole_numbers.own(name)}
+
+
+def _check_utf8(text: str) -> None:
+    r"""Raise NotUtf8Error if a template in the SDK's JSON rendered bytes that aren't UTF-8.
+
+    Go's JSON has the escape `\ufffd` for such a byte, and leaves a real U+FFFD unescaped.
+    """
+    if r"\ufffd" not in text:
+        return
+    marked = re.sub(r"\\\\|\\ufffd", lambda escape: escape[0].replace("fffd", "dcff"), text)
+    for name, output in sorted(json.loads(marked).items()):
+        if "\udcff" in output and not name.endswith("NOTES.txt"):  # Helm parses all but the notes
+            raise NotUtf8Error(name, output.partition("\udcff")[0].count("\n") + 1)
 
 
 @contextmanager

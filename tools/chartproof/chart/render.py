@@ -80,6 +80,8 @@ def render_files(chart: Chart, values: Mapping[str, Any], options: RenderOptions
         return helm_sdk.render(chart.archive, values, options)
     except helm_sdk.ValuesRefusedError as error:
         raise ValuesError(schema_errors.explain(str(error), chart)) from error
+    except helm_sdk.NotUtf8Error as error:
+        raise TemplateError(template_errors.explain_not_utf8(chart, *error.args)) from error
     except helm_sdk.TemplateFailedError as error:
         is_refusal = template_errors.is_refusal(str(error))
         fault = ValuesError if is_refusal else TemplateError

@@ -100,3 +100,17 @@ def _missing_template(report: str, chart: Chart) -> str | None:
     defined = {name for text in chart.files.values() for name in DEFINE.findall(text)}
     near = nearest(asked, defined)
     return f"  did you mean {near!r}?" if near else None
+
+
+def explain_not_utf8(chart: Chart, template: str, output_line: int) -> str:
+    """Describe output that isn't UTF-8, and name the file that the template probably reads."""
+    problem = f"line {output_line} of its output is not UTF-8, so Helm refuses it"
+    source = chart.files.get(chart.stored(template), "")
+    folder = chart.stored(template).rpartition("/templates/")[0]
+    for name, content in chart.contents.items():
+        own_name = name.removeprefix(f"{folder}/")
+        if own_name in source and content.decode(errors="replace").encode() != content:
+            line = source.partition(own_name)[0].count("\n") + 1
+            advice = f"convert {own_name} to UTF-8, or encode it with b64enc"
+            return f"{chart.locate(template)}:{line}: {problem}; {advice}"
+    return f"{chart.locate(template)}: {problem}; convert the text, or encode it with b64enc"

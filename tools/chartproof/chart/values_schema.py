@@ -1,11 +1,12 @@
 """Looking up values in values.schema.json."""
 
 import re
-from collections.abc import Mapping
-from typing import Any
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from typing import Any, NamedTuple
 from urllib.parse import urldefrag, urljoin
 
-from chartproof.paths import FieldPath, dig, fields, tokens_of
+from chartproof.paths import FieldPath, dig, fields, leaves, tokens_of
 
 Schema = Mapping[str, Any]
 
@@ -19,18 +20,40 @@ _TYPES: dict[type, tuple[str, ...]] = {
 }
 
 
+_OWN_ADDRESS = "file:///values.schema.json"
 _REFERENCES = ("$ref", "$dynamicRef", "$recursiveRef", "$schema")
 _INNER = re.compile(r"#|https?://json-schema\.org/draft(?:-0[467]|/2019-09|/2020-12)/schema#?$")
+_MAPS_OF_SCHEMAS = ("properties", "patternProperties", "dependentSchemas", "dependencies")
+_SUBSCHEMAS = re.compile(
+    r"(all|any|one)Of|not|if|then|else|contains|propertyNames|items|prefixItems"
+    r"|(additional|unevaluated)(Items|Properties)"
+)
 
 
-def closed(schema: Any, removed: list[str], base: str = "file:///values.schema.json") -> Any:
+class ExternalRef(NamedTuple):
+    """A reference to another document: as written, resolved, and where its keyword is."""
+
+    text: str
+    address: str
+    path: FieldPath
+
+    def __str__(self) -> str:
+        return self.text
+
+
+def closed(
+    schema: Any,
+    removed: list[ExternalRef],
+    base: str = _OWN_ADDRESS,
+    path: FieldPath = (),
+) -> Any:
     """Move a schema's external references to `removed`, so those parts accept any value.
 
     Otherwise Helm would fetch them from the network or the disk on every render. `base` is the
     schema's own address. Raises ValueError for an invalid URL.
     """
     if isinstance(schema, list):
-        return [closed(item, removed, base) for item in schema]
+        return [closed(item, removed, base, (*path, at)) for at, item in enumerate(schema)]
     if not isinstance(schema, dict):
         return schema
     if isinstance(own := schema.get("$id"), str):
@@ -38,14 +61,46 @@ def closed(schema: Any, removed: list[str], base: str = "file:///values.schema.j
     kept = {}
     for key, item in schema.items():
         if key not in _REFERENCES or not isinstance(item, str) or _INNER.match(item):
-            kept[key] = closed(item, removed, base)
+            kept[key] = closed(item, removed, base, (*path, key))
         elif key != "$schema":
             address, fragment = urldefrag(urljoin(base, item))
             if address == base:
                 kept[key] = f"#{fragment}"  # stays local even if Helm reads `$id` differently
             else:
-                removed.append(item)
+                removed.append(ExternalRef(item, address, (*path, key)))
     return kept
+
+
+def used_locations(schema: Schema) -> set[FieldPath]:
+    """Return the paths of the subschemas that Helm compiles, which excludes unused `$defs`."""
+    used: set[FieldPath] = set()
+    pending: list[FieldPath] = [()]
+    while pending:
+        path = pending.pop()
+        if path not in used:
+            used.add(path)
+            pending += _subschemas(schema, path)
+    return used
+
+
+def _subschemas(root: Schema, path: FieldPath) -> Iterator[FieldPath]:
+    for key, item in fields(root, *path).items():
+        if key in _MAPS_OF_SCHEMAS:
+            yield from ((*path, key, name) for name in fields(item))
+        elif _SUBSCHEMAS.fullmatch(key) and isinstance(item, list):
+            yield from ((*path, key, index) for index in range(len(item)))
+        elif _SUBSCHEMAS.fullmatch(key):
+            yield (*path, key)
+        elif key == "$ref" and str(item).startswith("#/"):
+            with suppress(ValueError):
+                yield tokens_of(item[1:])
+
+
+def embedded_ids(schema: Schema) -> set[str]:
+    """Return the addresses that parts of a schema give themselves with `$id`."""
+    base = urljoin(_OWN_ADDRESS, str(schema.get("$id", "")))
+    ids = (it for path, it in leaves(schema) if path[-1:] == ("$id",) and isinstance(it, str))
+    return {urldefrag(urljoin(base, it)).url for it in ids}
 
 
 def resolve(root: Schema, node: Schema) -> Schema:

@@ -1,6 +1,7 @@
 """`chartproof lint`."""
 
 from enum import StrEnum
+from pathlib import Path
 from typing import Annotated
 
 import typer
@@ -36,6 +37,18 @@ Deep = Annotated[
     bool,
     typer.Option("--deep", help="Also flip each switch and enum, and try every value. Slow."),
 ]
+Crds = Annotated[
+    list[Path] | None,
+    typer.Option("--crds", metavar="DIR", help="Check custom resources against these CRDs too."),
+]
+Server = Annotated[
+    str | None,
+    typer.Option(
+        "--server",
+        metavar="CONTEXT",
+        help="Send every case to this kubeconfig context as a server-side dry run.",
+    ),
+]
 Explain = Annotated[
     str | None,
     typer.Option(
@@ -56,6 +69,8 @@ Strict = Annotated[bool, typer.Option("--strict", help="Fail on warnings too.")]
 def lint(
     asked: Request,
     deep: Deep = False,
+    crds: Crds = None,
+    server: Server = None,
     output: Output = OutputFormat.TEXT,
     strict: Strict = False,
     show_all: All = False,
@@ -65,17 +80,20 @@ def lint(
     """Lint a chart with the given values, or with its defaults and every case."""
     from chartproof.chart.findings import Severity
     from chartproof.lint.cache import cached_lint
+    from chartproof.lint.options import LintOptions
     from chartproof.lint.report_formats import FORMATS
     from chartproof.lint.report_text import print_report
     from chartproof.lint.run import lint_with_waivers
 
     cases = asked.cases()
     check = lint_with_waivers if no_cache else cached_lint
-    findings, waived = check(asked.chart, cases, deep=deep, is_whole=not asked.has_values)
+    options = LintOptions(deep, tuple(crds or ()), server)
+    findings, waived, unchecked = check(asked.chart, cases, options, is_whole=not asked.has_values)
     failing = {Severity.ERROR, Severity.WARNING} if strict else {Severity.ERROR}
     if output is OutputFormat.TEXT:
         in_full = set(Severity) if show_all else failing
-        print_report(findings, [case.name for case in cases], waived, in_full=in_full)
+        names = [case.name for case in cases]
+        print_report(findings, names, waived, in_full=in_full, unchecked_kinds=unchecked)
     else:
         say(FORMATS[output](findings, waived))
     if any(finding.severity in failing for finding in findings):

@@ -4,10 +4,11 @@ from collections.abc import Iterator
 
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level
-from chartproof.diff.pairing import Pair, Resource, quantity
+from chartproof.diff.pairing import Pair, Resource
 from chartproof.diff.restarts import TEMPLATE
 from chartproof.diff.upgrade import Upgrade
 from chartproof.kubernetes.immutable import deletes_itself, is_immutable
+from chartproof.kubernetes.quantities import quantity
 from chartproof.paths import dig
 
 _TESTS = {"test", "test-success"}

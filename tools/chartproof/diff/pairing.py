@@ -5,10 +5,8 @@ Helm identifies an object by group, kind, namespace and name, ignoring the API v
 """
 
 import base64
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from decimal import Decimal
 from difflib import SequenceMatcher
 from functools import cached_property
 from typing import Any, NamedTuple
@@ -19,20 +17,13 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.masks import covers, masked
 from chartproof.comparison import FieldChange, field_changes
 from chartproof.kubernetes.defaults import is_filled_in
+from chartproof.kubernetes.quantities import quantity
 from chartproof.kubernetes.scope import api_group, place_of
 
 ALIKE = 0.75
 """The similarity, from 0 to 1, at which two objects count as a rename."""
 _VERSION_LABELS = {"helm.sh/chart", "app.kubernetes.io/version"}
 """They follow the chart's version (helm.sh/docs/chart_best_practices/labels)."""
-_SUFFIXES = {
-    **{letter + "i": Decimal(1024) ** power for power, letter in enumerate("KMGTPE", 1)},
-    **{letter: Decimal(1000) ** power for power, letter in enumerate("kMGTPE", 1)},
-    **{letter: Decimal(1000) ** -power for power, letter in enumerate("mun", 1)},
-    "": Decimal(1),
-}
-"""Suffixes of Kubernetes quantities, as in 10Gi or 500m (apimachinery pkg/api/resource)."""
-_QUANTITY = re.compile(r"([+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)([A-Za-z]*)")
 
 
 class Key(NamedTuple):
@@ -112,14 +103,6 @@ class Pairing:
     renamed: tuple[Pair, ...]
     removed: tuple[Resource, ...]
     added: tuple[Resource, ...]
-
-
-def quantity(text: Any) -> Decimal | None:
-    """Parse a Kubernetes quantity from a string or number, or return None."""
-    found = _QUANTITY.fullmatch(str(text).strip())
-    if found is None or found[2] not in _SUFFIXES:
-        return None
-    return Decimal(found[1]) * _SUFFIXES[found[2]]
 
 
 def _is_same_quantity(change: FieldChange) -> bool:

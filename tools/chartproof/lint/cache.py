@@ -16,6 +16,8 @@ from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
 from chartproof.chart.config import FILE
 from chartproof.chart.findings import Finding, Severity
+from chartproof.lint.extra_crds import read_crds
+from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.run import Report, lint_with_waivers
 from chartproof.lint.waivers import Waived
 
@@ -29,18 +31,25 @@ def results() -> Path | None:
     return None
 
 
-def cached_lint(chart: Chart, cases: Sequence[Case], **options: bool) -> Report:
-    """Return the cached result, or call `judge` and cache that. Raises InputError."""
+def cached_lint(
+    chart: Chart,
+    cases: Sequence[Case],
+    options: LintOptions = DEFAULT_OPTIONS,
+    *,
+    is_whole: bool = True,
+) -> Report:
+    """Return the cached result, or lint the chart and cache that. Raises InputError."""
     folder = results()
-    if folder is None:
-        return lint_with_waivers(chart, cases, **options)
+    if folder is None or options.server is not None:  # a server's answers can change
+        return lint_with_waivers(chart, cases, options, is_whole=is_whole)
     file, inputs = folder / _digest(chart.path.absolute()), _inputs(chart, cases)
-    key = _digest(inputs, options, _program())
+    key = _digest(inputs, options, is_whole, read_crds(options.crds), _program())
     with suppress(OSError, ValueError):  # a missing or partly written file is a miss
-        cached_key, kept, waived = json.loads(file.read_bytes())
+        cached_key, kept, waived, unchecked = json.loads(file.read_bytes())
         if cached_key == key:
-            return Report([*map(_finding, kept)], [Waived(_finding(it), why) for it, why in waived])
-    report = lint_with_waivers(chart, cases, **options)
+            waived = [Waived(_finding(it), why) for it, why in waived]
+            return Report([*map(_finding, kept)], waived, tuple(unchecked))
+    report = lint_with_waivers(chart, cases, options, is_whole=is_whole)
     if inputs == _inputs(chart, cases):  # no file was edited in the meantime
         with suppress(OSError):
             folder.mkdir(exist_ok=True)

@@ -18,6 +18,96 @@ selector-matches-its-pods:
             containers: [{name: web, image: web:1}]
   was: "{app: wbe}"
   is: "{app: web}"
+quantity-is-valid:
+  files:
+    templates/all.yaml: |
+      apiVersion: v1
+      kind: Pod
+      metadata:
+        name: {{ .Release.Name }}-web
+      spec:
+        containers:
+          - name: web
+            image: web:1
+            resources:
+              limits: {memory: 128MiB}
+  was: "128MiB"
+  is: "128Mi"
+pod-is-valid:
+  files:
+    templates/all.yaml: |
+      apiVersion: v1
+      kind: Pod
+      metadata:
+        name: {{ .Release.Name }}-web
+      spec:
+        containers:
+          - name: web
+            image: web:1
+            livenessProbe: {httpGet: {port: 80}, tcpSocket: {port: 80}}
+  was: "{httpGet: {port: 80}, tcpSocket: {port: 80}}"
+  is: "{httpGet: {port: 80}}"
+object-is-valid:
+  files:
+    templates/all.yaml: |
+      apiVersion: v1
+      kind: Service
+      metadata:
+        name: {{ .Release.Name }}-web
+      spec:
+        type: ClusterIP
+        ports: [{port: 80, nodePort: 30080}]
+  was: "type: ClusterIP"
+  is: "type: NodePort"
+custom-resource-fits-its-crd:
+  files:
+    crds/backups.yaml: |
+      apiVersion: apiextensions.k8s.io/v1
+      kind: CustomResourceDefinition
+      metadata:
+        name: backups.example.com
+      spec:
+        group: example.com
+        scope: Namespaced
+        names: {kind: Backup, plural: backups}
+        versions:
+          - name: v1
+            served: true
+            storage: true
+            schema:
+              openAPIV3Schema:
+                type: object
+                properties:
+                  spec: {type: object, properties: {copies: {type: integer}}}
+    templates/all.yaml: |
+      apiVersion: example.com/v1
+      kind: Backup
+      metadata:
+        name: {{ .Release.Name }}
+      spec:
+        copy: 3
+  was: "copy: 3"
+  is: "copies: 3"
+helm-accepts-the-schema:
+  files:
+    values.schema.json: |
+      {
+        "$defs": {"port": {"type": "integer"}},
+        "properties": {"port": {"$ref": "port.json"}}
+      }
+  was: "port.json"
+  is: "#/$defs/port"
+release-fits-its-secret:
+  files:
+    templates/all.yaml: |
+      apiVersion: v1
+      kind: Secret
+      metadata:
+        name: {{ .Release.Name }}-seed
+      data:
+        seed: {{ randBytes 900000 }}
+  was: "900000"
+  is: "32"
 selectors-do-not-overlap:
   files:
     templates/all.yaml: |

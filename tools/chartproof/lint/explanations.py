@@ -44,6 +44,15 @@ These are Helm's own checks, mostly of Chart.yaml. They keep Helm's severities, 
 a note. They run for the first case, and for each case that renders a new template.""",
     tuple(Severity),
 )
+SERVER_ACCEPTS_THE_OBJECT = Documented(
+    "server-accepts-the-object",
+    """With `--server`, a real API server accepts every object in a dry run.
+
+This covers all of its validation, its admission policies and its webhooks. An object that it
+couldn't check, for example for lack of permission, is a warning. A custom resource whose CRD comes
+with the chart is checked offline, and gets a note.""",
+    tuple(Severity),
+)
 WAIVER_IS_USED = Documented(
     UNUSED,
     """Every waiver in chartproof.yaml matches a finding.
@@ -61,6 +70,7 @@ EXPLAINED: Mapping[str, Documented] = {
         CASE_FAILS_AS_EXPECTED,
         *RULES.values(),
         HELM_LINT,
+        SERVER_ACCEPTS_THE_OBJECT,
         WAIVER_IS_USED,
     )
 }

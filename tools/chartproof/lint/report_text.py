@@ -21,6 +21,7 @@ def print_report(
     waived: Sequence[Waived] = (),
     console: Console | None = None,
     in_full: Collection[Severity] = tuple(Severity),
+    unchecked_kinds: Sequence[str] = (),
 ) -> None:
     """Print findings and a summary. `cases` names all the cases that were checked.
 
@@ -43,6 +44,9 @@ def print_report(
             is_shortened = True
     if is_shortened:
         console.print(Text("Use --all to list every finding, and --explain RULE for help."))
+    if unchecked_kinds:
+        kinds = legible(", ".join(unchecked_kinds))
+        console.print(Text(f"Not checked without a CRD (use --crds or --server): {kinds}"))
     console.print(Text(legible(_summary(findings, cases, len(waived)))))
 
 

@@ -13,6 +13,7 @@ from chartproof.chart.findings import Finding, Severity, across_cases, sort_key
 from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.release import Release
 from chartproof.chart.render import TemplateError, ValuesError, render
+from chartproof.kubernetes.crds import unchecked_kinds
 from chartproof.lint.context import LintContext
 from chartproof.lint.explanations import (
     CASE_FAILS_AS_EXPECTED,
@@ -21,9 +22,11 @@ from chartproof.lint.explanations import (
     TEMPLATES_RENDER,
     VALUES_ARE_ACCEPTED,
 )
+from chartproof.lint.extra_crds import read_crds, with_crds
 from chartproof.lint.fake_keys import with_fake_keys
-from chartproof.lint.partial_cases import with_partial_cases
 from chartproof.lint.flips import check_flips, names_a_flip
+from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
+from chartproof.lint.partial_cases import with_partial_cases
 from chartproof.lint.rules import RULES
 from chartproof.lint.waivers import Waived, apply, check_rules, stale, waivers_of
 from chartproof.threads import parallel_map
@@ -34,14 +37,19 @@ _HELM_SEVERITIES = {1: Severity.NOTE, 2: Severity.WARNING, 3: Severity.ERROR}
 
 
 class Report(NamedTuple):
-    """The findings to report, and those that chartproof.yaml waives."""
+    """The findings to report, those that chartproof.yaml waives, and the kinds without a CRD."""
 
     kept: list[Finding]
     waived: list[Waived]
+    unchecked_kinds: tuple[str, ...] = ()
 
 
 def lint_with_waivers(
-    chart: Chart, cases: Sequence[Case], *, deep: bool = False, is_whole: bool = True
+    chart: Chart,
+    cases: Sequence[Case],
+    options: LintOptions = DEFAULT_OPTIONS,
+    *,
+    is_whole: bool = True,
 ) -> Report:
     """Lint a chart and apply its waivers. Raises InputError.
 
@@ -50,39 +58,59 @@ def lint_with_waivers(
     file = chart.path / FILE
     waivers = waivers_of(chart.path)
     check_rules(waivers, EXPLAINED, file)
-    findings = lint(chart, cases, deep=deep)
+    findings, _, unchecked = _lint(chart, cases, options)
     kept, waived, unused = apply(findings, waivers)
     if is_whole:
-        unused = [waiver for waiver in unused if deep or not names_a_flip(waiver.case)]
+        unused = [waiver for waiver in unused if options.deep or not names_a_flip(waiver.case)]
         kept += stale(unused, findings, file)
-    return Report(sorted(kept, key=sort_key), waived)
+    return Report(sorted(kept, key=sort_key), waived, unchecked)
 
 
-def lint(chart: Chart, cases: Sequence[Case], *, deep: bool = False) -> list[Finding]:
+def lint(
+    chart: Chart, cases: Sequence[Case], options: LintOptions = DEFAULT_OPTIONS
+) -> list[Finding]:
     """Run every check. A problem that several cases share is one finding that names them all.
 
-    `deep` removes the limit on probing values, and flips each switch and enum. Raises InputError
-    for invalid options or files.
+    Raises InputError for invalid options or files.
     """
+    return _lint(chart, cases, options).kept
+
+
+def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
+    crds = read_crds(options.crds)
+    whole = [case for case in cases if not case.is_partial]
     partial = [case for case in cases if case.is_partial]
-    cases = [case for case in cases if not case.is_partial]
     documents: dict[Manifest, Manifest] = {}
-    outcomes = parallel_map(lambda case: _render(chart, case, documents), cases)
-    found = zip(cases, parallel_map(_check, outcomes), strict=True)
+    outcomes = parallel_map(lambda case: _render(chart, case, documents), whole)
+    found = zip(whole, parallel_map(lambda it: _check(it, crds), outcomes), strict=True)
     findings = [_soften_defaults(finding, outcomes) for finding in across_cases(found)]
 
     regular = [it for it in outcomes if it.case.expected_failure is None]
-    by_helm = parallel_map(lambda it: [*_helm_lint(chart, it)], _covering(regular))
-    sizes = {it.case.name: len(str(it.result)) for it in regular if isinstance(it.result, Release)}
-    context = LintContext(with_fake_keys(chart), [it.case for it in regular], deep, sizes)
-    by_rules = parallel_map(lambda rule: [*rule.findings_of_chart(context)], [*RULES.values()])
-    chart_wide = dict.fromkeys(chain(*by_helm, *by_rules))
-    everywhere = tuple(case.name for case in context.cases)
-    findings += [replace(it, cases=it.cases or everywhere) for it in chart_wide]
+    findings += _check_chart(chart, regular, is_deep=options.deep)
     findings = with_partial_cases(chart, partial, findings)
-    if deep:
-        findings += check_flips(chart, context.cases, findings)
-    return sorted(findings, key=sort_key)
+    if options.deep:
+        findings += check_flips(chart, [it.case for it in regular], findings)
+
+    releases = [(case, result) for case, result in regular if isinstance(result, Release)]
+    unchecked = set[str]()
+    if options.server is None:
+        unchecked.update(*(unchecked_kinds(with_crds(it, crds)) for _, it in releases))
+    else:
+        from chartproof.lint.dry_run import dry_run  # httpx is slow to import
+
+        findings += dry_run(options.server, releases)
+    return Report(sorted(findings, key=sort_key), [], tuple(sorted(unchecked)))
+
+
+def _check_chart(chart: Chart, outcomes: Sequence["_Outcome"], *, is_deep: bool) -> list[Finding]:
+    """Run the checks that look at the whole chart. What names no case applies to all."""
+    by_helm = parallel_map(lambda it: [*_helm_lint(chart, it)], _covering(outcomes))
+    sizes = {it.case.name: len(str(it.result)) for it in outcomes if isinstance(it.result, Release)}
+    context = LintContext(with_fake_keys(chart), [it.case for it in outcomes], is_deep, sizes)
+    by_rules = parallel_map(lambda rule: [*rule.findings_of_chart(context)], [*RULES.values()])
+    all_cases = tuple(case.name for case in context.cases)
+    findings = dict.fromkeys(chain(*by_helm, *by_rules))
+    return [replace(finding, cases=finding.cases or all_cases) for finding in findings]
 
 
 class _Outcome(NamedTuple):
@@ -103,7 +131,7 @@ def _render(chart: Chart, case: Case, documents: MutableMapping[Manifest, Manife
     return _Outcome(case, replace(release, chart=with_fake_keys(chart)))  # rules render it again
 
 
-def _check(outcome: _Outcome) -> list[Finding]:
+def _check(outcome: _Outcome, crds: Sequence[str] = ()) -> list[Finding]:
     case, result = outcome
     if case.expected_failure is not None:
         problem = case.failure_mismatch(result.message if isinstance(result, Finding) else None)
@@ -111,6 +139,7 @@ def _check(outcome: _Outcome) -> list[Finding]:
         return [Finding(problem, rule=rule, template=home)] if problem else []
     if isinstance(result, Finding):
         return [result]
+    result = with_crds(result, crds)
     return [finding for rule in RULES.values() for finding in rule.findings(result)]
 
 

@@ -1,0 +1,155 @@
+"""`lint --server` on a real API server, which also confirms the table of offline verdicts."""
+
+from __future__ import annotations
+
+import base64
+import os
+import random
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+import yaml
+
+from chartproof import Chart, shell
+from chartproof.chart.cases import Case
+from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.options import RenderOptions
+from chartproof.chart.release_size import secret_size
+from chartproof.chart.render import render
+from chartproof.lint.dry_run import dry_run
+from chartproof.lint.options import LintOptions
+from chartproof.lint.run import lint
+from devcluster.node.cluster import NodeCluster
+from tests.cluster.releases import helm
+from tests.support.inline import write_chart
+from tests.support.tools import HELM4, KUBECTL
+from tests.support.waiting import wait_until
+from tests.tools.lint.refusals.verdicts import ROWS, WIDGETS, write_table
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+
+NAMESPACE = "api-server"
+Kubectl = Callable[..., str]
+
+INSTALLABLE = """\
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: tester, namespace: {{ .Release.Namespace }}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: fixed-port, namespace: api-server}
+spec: {type: NodePort, ports: [{port: 80, nodePort: 30917}]}
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  generateName: test-
+  annotations: {helm.sh/hook: test}
+spec:
+  serviceAccountName: tester
+  securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+  containers:
+    - name: test
+      image: test
+      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+---
+apiVersion: dry.example.com/v1
+kind: Widget
+metadata: {name: widget}
+spec: {size: 1}
+"""
+ONLY_THE_SERVER_REFUSES = """\
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: nightly
+  annotations: {helm.sh/hook: pre-install}
+spec:
+  schedule: "@daily"
+  timeZone: Mars/Olympus
+  jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}
+"""
+
+
+@pytest.fixture(scope="module")
+def kubectl(cluster: NodeCluster) -> Iterator[Kubectl]:
+    """Point kubectl at the cluster, and give it a namespace and the table's CRD."""
+
+    def run(*words: str | Path) -> str:
+        return shell.run(["kubectl", *words]).stdout.strip()
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("KUBECONFIG", str(cluster.kubeconfig))
+        patch.setenv("PATH", str(KUBECTL.path().parent), prepend=os.pathsep)
+        run("create", "namespace", NAMESPACE)
+        run("create", "--filename", WIDGETS)
+        wait_until(lambda: "widgets" in run("api-resources", "--api-group=verdicts.example.com"))
+        yield run
+        run("delete", "--wait=false", "--filename", WIDGETS)
+        run("delete", "--wait=false", "namespace", NAMESPACE)
+
+
+def lint_on_server(kubectl: Kubectl, chart: Chart, namespace: str) -> list[Finding]:
+    case = Case("defaults", options=RenderOptions(namespace=namespace))
+    options = LintOptions(server=kubectl("config", "current-context"))
+    return [it for it in lint(chart, [case], options) if it.rule == "server-accepts-the-object"]
+
+
+def test_server_verdicts_equal_the_table(kubectl: Kubectl, tmp_path: Path) -> None:
+    release = render(write_table(tmp_path), options=RenderOptions(namespace=NAMESPACE))
+    findings = dry_run(kubectl("config", "current-context"), [(Case("defaults"), release)])
+    assert [it.message for it in findings if it.severity is not Severity.ERROR] == []
+    refused = {Path(it.template).stem: it.message for it in findings}
+    wrong = [row for row in ROWS if row.is_refused != (row.name in refused)]
+    assert [(row.name, row.change, refused.get(row.name)) for row in wrong] == []
+
+
+@pytest.mark.parametrize("namespace", [NAMESPACE, "not-created-yet"])
+def test_dry_run_reports_only_the_real_fault_and_changes_nothing(
+    kubectl: Kubectl, tmp_path: Path, namespace: str
+) -> None:
+    files = {
+        "crds/widgets.yaml": WIDGETS.read_text().replace("verdicts.", "dry."),
+        "templates/good.yaml": INSTALLABLE,
+        "templates/bad.yaml": ONLY_THE_SERVER_REFUSES,
+    }
+    chart = write_chart(tmp_path / "chart", files)
+    service = tmp_path / "service.yaml"
+    service.write_text(INSTALLABLE.split("---")[1].replace("port: 80", "port: 81"))
+    kubectl("apply", "--filename", service)
+
+    error, note = lint_on_server(kubectl, chart, namespace)
+
+    assert (Path(error.template).name, error.line, error.field) == ("bad.yaml", 8, "spec.timeZone")
+    assert (note.object, note.severity) == ("Widget/widget", Severity.NOTE)
+    assert (
+        yaml.safe_load(kubectl("get", "-f", service, "-o=yaml"))["spec"]["ports"][0]["port"] == 81
+    )
+    kinds = "namespaces,crds,serviceaccounts,pods"
+    names = kubectl("get", kinds, f"--namespace={NAMESPACE}", "--output=name")
+    names += kubectl("get", "serviceaccounts", "--namespace=default", "--output=name")
+    assert not [it for it in ("not-created-yet", "dry.", "/tester", "pod/") if it in names]
+
+
+def test_release_size_is_within_two_percent_of_helms(
+    kubectl: Kubectl, cluster: NodeCluster, tmp_path: Path
+) -> None:
+    source = Path(shell.__file__).parent
+    files = {
+        f"files/{number}.txt": it.read_text() for number, it in enumerate(source.rglob("*.py"))
+    }
+    noise = random.Random(1).randbytes(300_000).hex()  # noqa: S311 - no secret
+    files |= {
+        "noise.txt": noise[:300_000],
+        "charts/sub/Chart.yaml": "{apiVersion: v2, name: sub, version: 1.0.0}",
+        "charts/sub/noise.txt": noise[300_000:],
+        "templates/a.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: a},"
+        ' data: {a: {{ .Files.Get "noise.txt" | trunc 100000 | quote }} }}',
+    }
+    chart = write_chart(tmp_path, files)
+    helm(HELM4, cluster, NAMESPACE, "install", "sized", chart.path)
+    secret = ["secret", "sh.helm.release.v1.sized.v1", f"--namespace={NAMESPACE}"]
+    stored = base64.b64decode(kubectl("get", *secret, "--output=jsonpath={.data.release}"))
+    assert secret_size(render(chart)) == pytest.approx(len(stored), rel=0.02)

@@ -1,0 +1,355 @@
+# What an API server does with an object. tests/cluster/test_api_server.py asks a real one.
+# Each item of `accepted` and `refused` replaces fields of the valid `object`, at the path `at`.
+- name: container
+  object: &deployment
+    apiVersion: apps/v1
+    kind: Deployment
+    spec:
+      selector: {matchLabels: {app: web}}
+      template: &template
+        metadata: {labels: {app: web}}
+        spec:
+          containers: [{name: web, image: web}]
+          volumes: [{name: data}]
+  at: [spec, template, spec, containers, 0]
+  accepted:
+    - {imagePullPolicy: ""}
+    - resources: {limits: {memory: 128Mi, cpu: 0.5}, requests: {memory: 1e6, cpu: 500m}}
+    - resources: {limits: {memory: "1E", cpu: " 1 "}, requests: {memory: "12e6", cpu: Mi}}
+    - resources: {limits: {cpu: 100u}, requests: {cpu: 900u}}
+    - resources: {limits: {example.com/gpu: 1}, requests: {example.com/gpu: "1"}}
+    - ports: [{containerPort: 65535, hostPort: 0, name: h2c, protocol: UDP}]
+    - env: [{name: A, value: "", valueFrom: {fieldRef: {fieldPath: "metadata.labels['a']"}}}]
+    - readinessProbe: {tcpSocket: {port: http}, successThreshold: 2, periodSeconds: 0}
+    - livenessProbe: {grpc: {port: 80}, httpGet: null}
+    - lifecycle: {preStop: {sleep: {seconds: 1}}}
+    - volumeMounts: [{name: data, mountPath: /a, subPath: a..b/..c}]
+  refused:
+    - {image: ""}
+    - {image: null}
+    - {imagePullPolicy: always}
+    - {terminationMessagePolicy: Log}
+    - resources: {limits: {memory: 128MiB}}
+    - resources: {limits: {memory: 1K}}
+    - resources: {limits: {memory: 1e3Mi}}
+    - resources: {limits: {cpu: ""}}
+    - resources: {limits: {cpu: -1}}
+    - resources: {limits: {mem: 1Gi}}
+    - resources: {limits: {memory: 1G}, requests: {memory: 1Gi}}
+    - resources: {requests: {example.com/gpu: 1}}
+    - ports: [{containerPort: 0}]
+    - ports: [{containerPort: 65536}]
+    - ports: [{containerPort: 80, hostPort: 70000}]
+    - ports: [{containerPort: 80, protocol: tcp}]
+    - ports: [{containerPort: 80, name: "80"}]
+    - env: [{name: A, value: a, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
+    - env: [{name: A, valueFrom: {}}]
+    - env: [{name: A, valueFrom: {fieldRef: {fieldPath: status.podIp}}}]
+    - env: [{name: A, valueFrom: {secretKeyRef: {name: "", key: a}}}]
+    - env: [{name: A, valueFrom: {configMapKeyRef: {name: a, key: ""}}}]
+    - env: [{name: A=B}]
+    - env: [{name: ""}]
+    - envFrom: [{prefix: A}]
+    - envFrom: [{secretRef: {name: a}, configMapRef: {name: a}}]
+    - envFrom: [{secretRef: {}}]
+    - livenessProbe: {tcpSocket: {port: 80}, httpGet: {port: 80}}
+    - livenessProbe: {periodSeconds: 5}
+    - livenessProbe: {tcpSocket: {port: 80}, successThreshold: 2}
+    - startupProbe: {tcpSocket: {port: 80}, timeoutSeconds: -1}
+    - readinessProbe: {httpGet: {port: "8080"}}
+    - readinessProbe: {httpGet: {port: 80, scheme: https}}
+    - readinessProbe: {exec: {command: []}}
+    - readinessProbe: {grpc: {port: 0}}
+    - lifecycle: {preStop: {}}
+    - securityContext: {privileged: true, allowPrivilegeEscalation: false}
+    - securityContext: {runAsUser: -1}
+    - securityContext: {seccompProfile: {type: Localhost}}
+    - securityContext: {seccompProfile: {type: runtime/default}}
+    - volumeMounts: [{name: data, mountPath: ""}]
+    - volumeMounts: [{name: data, mountPath: /a, subPath: /a}]
+    - volumeMounts: [{name: data, mountPath: /a, subPath: a/../b}]
+    - volumeMounts: [{name: data, mountPath: /a, subPath: a, subPathExpr: b}]
+    - volumeMounts: [{name: data, mountPath: /a, mountPropagation: Shared}]
+- name: pod
+  object: *deployment
+  at: [spec, template, spec]
+  accepted:
+    - {restartPolicy: Always, serviceAccountName: "", priorityClassName: ""}
+    - initContainers: [{name: a, image: a, restartPolicy: Always, startupProbe: {grpc: {port: 1}}}]
+    - tolerations: [{operator: Exists}, {key: a, effect: NoExecute, tolerationSeconds: 0}]
+    - volumes: [{name: a, secret: {secretName: a, defaultMode: 0777}}]
+  refused:
+    - {containers: []}
+    - {restartPolicy: Never}
+    - {activeDeadlineSeconds: 5}
+    - {dnsPolicy: ClusterOnly}
+    - {dnsPolicy: None}
+    - {serviceAccountName: My_Account}
+    - {hostname: a.b}
+    - {hostNetwork: true, containers: [{name: a, image: a, ports: [{containerPort: 1, hostPort: 2}]}]}
+    - initContainers: [{name: a, image: a, readinessProbe: {grpc: {port: 1}}}]
+    - securityContext: {fsGroupChangePolicy: Never}
+    - volumes: [{name: a, emptyDir: {}, configMap: {name: a}}]
+    - volumes: [{name: a, emptyDir: {sizeLimit: 1GB}}]
+    - volumes: [{name: a, configMap: {name: a, defaultMode: 644}}]
+    - volumes: [{name: a, configMap: {name: a, items: [{key: a, path: /a}]}}]
+    - volumes: [{name: a, secret: {}}]
+    - volumes: [{name: a, persistentVolumeClaim: {claimName: ""}}]
+    - volumes: [{name: a, hostPath: {path: /a, type: Folder}}]
+    - volumes: [{name: a, downwardAPI: {items: [{path: a}]}}]
+    - volumes: [{name: a, projected: {sources: [{serviceAccountToken: {path: a, expirationSeconds: 60}}]}}]
+    - tolerations: [{key: a, operator: Exists, value: b}]
+    - tolerations: [{key: a, effect: NoSchedule, tolerationSeconds: 5}]
+    - tolerations: [{key: a, effect: Never}]
+    - tolerations: [{effect: NoSchedule}]
+    - affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: []}}}
+    - affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 0, preference: {}}]}}
+    - affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: a, operator: In}]}}]}}
+    - affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: ""}]}}
+    - topologySpreadConstraints: [{maxSkew: 0, topologyKey: a, whenUnsatisfiable: DoNotSchedule}]
+    - topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: Never}]
+- name: deployment
+  object: *deployment
+  at: [spec]
+  accepted:
+    - {replicas: 0, strategy: {type: Recreate, rollingUpdate: null}}
+    - strategy: {rollingUpdate: {maxUnavailable: 0, maxSurge: 200%}}
+  refused:
+    - {replicas: -1}
+    - {selector: {}}
+    - selector: {matchExpressions: [{key: app, operator: Exists, values: [web]}]}
+    - {minReadySeconds: 600}
+    - strategy: {type: Recreate, rollingUpdate: {maxSurge: 1}}
+    - strategy: {type: Recreate, rollingUpdate: {}}
+    - strategy: {type: OnDelete}
+    - strategy: {rollingUpdate: {maxUnavailable: 0%, maxSurge: 0}}
+    - strategy: {rollingUpdate: {maxUnavailable: "1"}}
+    - strategy: {rollingUpdate: {maxUnavailable: 101%}}
+- name: statefulset
+  object: {<<: *deployment, kind: StatefulSet}
+  at: [spec]
+  accepted:
+    - updateStrategy: {type: OnDelete}
+  refused:
+    - {podManagementPolicy: Ordered}
+    - updateStrategy: {type: OnDelete, rollingUpdate: {partition: 0}}
+    - persistentVolumeClaimRetentionPolicy: {whenDeleted: Keep}
+    - volumeClaimTemplates: [{metadata: {name: a}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 8GB}}}}]
+- name: daemonset
+  object: {<<: *deployment, kind: DaemonSet}
+  at: [spec]
+  accepted:
+    - updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
+    - updateStrategy: {type: OnDelete, rollingUpdate: {maxSurge: 1}}
+  refused:
+    - updateStrategy: {type: Recreate}
+    - updateStrategy: {rollingUpdate: {maxSurge: 1}}
+    - updateStrategy: {rollingUpdate: {maxUnavailable: 0}}
+- name: job
+  object:
+    apiVersion: batch/v1
+    kind: Job
+    spec: &job
+      template: {spec: {restartPolicy: OnFailure, containers: [{name: a, image: a}]}}
+  at: [spec]
+  accepted:
+    - {backoffLimit: 0, activeDeadlineSeconds: 5}
+  refused:
+    - template: *template
+    - {backoffLimit: -1}
+    - {completionMode: indexed}
+    - podFailurePolicy: {rules: []}
+- name: cronjob
+  object: {apiVersion: batch/v1, kind: CronJob, spec: {schedule: "@daily", jobTemplate: {spec: *job}}}
+  at: [spec]
+  accepted:
+    - {schedule: "*/5 0-23/2 ? JAN,dec mon-FRI"}
+    - {schedule: " 5/10  0 1,,2 * 0 "}
+    - {schedule: "@every 1h30m"}
+  refused:
+    - {schedule: ""}
+    - {schedule: "0 0 * * * *"}
+    - {schedule: "60 * * * *"}
+    - {schedule: "0 0 * * 7"}
+    - {schedule: "0 5-1 * * *"}
+    - {schedule: "*/0 * * * *"}
+    - {schedule: "0 0 L * *"}
+    - {schedule: "@reboot"}
+    - {schedule: "@every 1d"}
+    - {schedule: "CRON_TZ=UTC 0 0 * * *"}
+    - {concurrencyPolicy: Never}
+    - jobTemplate: {spec: {template: *template}}
+- name: service
+  object: {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}}
+  at: [spec]
+  accepted:
+    - {clusterIP: None, ports: null}
+    - {type: ExternalName, externalName: example.com., ports: []}
+    - {type: LoadBalancer, externalTrafficPolicy: Local, loadBalancerSourceRanges: [" 10.0.0.0/8", "fd00::/8"]}
+    - {externalIPs: [192.0.2.1], externalTrafficPolicy: Local}
+    - {clusterIP: "", loadBalancerSourceRanges: [], ports: [{port: 80, nodePort: 0, targetPort: 0}]}
+  refused:
+    - {type: Headless}
+    - {ports: []}
+    - ports: [{port: 0}]
+    - ports: [{port: 80, targetPort: "8080"}]
+    - ports: [{port: 80, targetPort: a-very-long-port-name}]
+    - ports: [{port: 80, protocol: HTTP}]
+    - ports: [{port: 80, name: Web}]
+    - ports: [{port: 80, nodePort: 30080}]
+    - {type: NodePort, clusterIP: None}
+    - {clusterIP: none}
+    - {externalIPs: [example.com]}
+    - {externalTrafficPolicy: Local}
+    - {sessionAffinity: Cookie}
+    - {loadBalancerSourceRanges: [10.0.0.0/8]}
+    - {type: NodePort, loadBalancerClass: a}
+    - {allocateLoadBalancerNodePorts: false}
+    - {type: LoadBalancer, loadBalancerSourceRanges: [10.0.0.1]}
+    - {type: ExternalName}
+    - {type: ExternalName, externalName: "https://example.com"}
+    - {type: ExternalName, externalName: example.com, clusterIP: None}
+- name: ingress
+  object:
+    apiVersion: networking.k8s.io/v1
+    kind: Ingress
+    spec: {defaultBackend: &backend {service: {name: a, port: {number: 80}}}}
+  at: [spec]
+  accepted:
+    - rules: [{host: "*.example.com", http: {paths: [{pathType: ImplementationSpecific, backend: *backend}]}}]
+    - rules: [{host: ""}]
+  refused:
+    - {defaultBackend: null}
+    - defaultBackend: {}
+    - defaultBackend: {service: {name: a, port: {name: a, number: 80}}}
+    - defaultBackend: {service: {name: a, port: {name: "80"}}}
+    - defaultBackend: {service: {name: a}}
+    - rules: [{host: "example.com:80"}]
+    - rules: [{host: "*"}]
+    - rules: [{host: 192.0.2.1}]
+    - rules: [{http: {paths: []}}]
+    - rules: [{http: {paths: [{path: api, pathType: Prefix, backend: *backend}]}}]
+    - rules: [{http: {paths: [{pathType: Exact, backend: *backend}]}}]
+    - rules: [{http: {paths: [{path: /, pathType: prefix, backend: *backend}]}}]
+    - tls: [{hosts: [Example.com]}]
+- name: networkpolicy
+  object: {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, spec: {podSelector: {}}}
+  at: [spec]
+  accepted:
+    - ingress: [{from: [{podSelector: {}}, {ipBlock: {cidr: "::/0"}}], ports: [{port: 1, endPort: 2}]}]
+  refused:
+    - {policyTypes: [ingress]}
+    - ingress: [{from: [{}]}]
+    - ingress: [{from: [{ipBlock: {cidr: 10.0.0.1}}]}]
+    - ingress: [{ports: [{port: "80"}]}]
+    - ingress: [{ports: [{port: 2, endPort: 1}]}]
+- name: pdb
+  object: {apiVersion: policy/v1, kind: PodDisruptionBudget, spec: {}}
+  at: [spec]
+  accepted:
+    - {minAvailable: 100%, maxUnavailable: null}
+  refused:
+    - {minAvailable: 1, maxUnavailable: 0}
+    - {minAvailable: "1"}
+    - {maxUnavailable: -1}
+- name: hpa
+  object:
+    apiVersion: autoscaling/v2
+    kind: HorizontalPodAutoscaler
+    spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: a}, maxReplicas: 2}
+  at: [spec]
+  accepted:
+    - {minReplicas: 2, metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 200}}}]}
+  refused:
+    - {minReplicas: 3}
+    - {maxReplicas: 0}
+    - metrics: [{type: Resource}]
+    - metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization}}}]
+    - behavior: {scaleDown: {stabilizationWindowSeconds: 3601}}
+    - behavior: {scaleUp: {policies: [{type: Pods, value: 1, periodSeconds: 1801}]}}
+- name: claim
+  object:
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+  at: [spec]
+  accepted:
+    - {storageClassName: "", volumeMode: Block}
+  refused:
+    - {accessModes: []}
+    - {accessModes: [RWO]}
+    - {resources: {}}
+    - resources: {requests: {storage: 0}}
+- name: secret
+  object: {apiVersion: v1, kind: Secret}
+  at: []
+  accepted:
+    - {type: kubernetes.io/tls, data: {tls.crt: ""}, stringData: {tls.key: ""}}
+    - metadata: {generateName: a-}
+  refused:
+    - {type: kubernetes.io/tls, data: {tls.crt: ""}}
+    - {type: kubernetes.io/dockerconfigjson}
+    - metadata: {name: ""}
+- name: role
+  object: {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole}
+  at: []
+  accepted:
+    - rules: [{apiGroups: [""], resources: [pods], verbs: [get]}, {nonResourceURLs: [/a], verbs: [get]}]
+  refused:
+    - rules: [{resources: [pods], verbs: [get]}]
+    - rules: [{apiGroups: [""], resources: [pods], verbs: []}]
+- name: binding
+  object:
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRoleBinding
+    roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
+  at: []
+  accepted:
+    - subjects: [{kind: ServiceAccount, name: a, namespace: a}]
+  refused:
+    - subjects: [{kind: ServiceAccount, name: a}]
+    - roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: view}
+- name: custom-spec
+  object: &widget {apiVersion: verdicts.example.com/v1, kind: Widget, spec: {size: 1}}
+  at: [spec]
+  accepted:
+    - {size: 9.0, ratio: 1, code: aB, color: null, closed: null}
+    - {port: 80, notes: [null], labels: {a: b, c: null}}
+    - {port: http, anything: [{a: 1}], open: {other: {a: 1}}}
+    - template: {apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {a: 1}}
+    - {users: [{name: a}, {name: b}], source: {url: a}}
+  refused:
+    - {size: "1"}
+    - {size: 1.5}
+    - {size: true}
+    - {size: 0}
+    - {size: 10}
+    - {size: null}
+    - {sise: 1}
+    - {color: blue}
+    - {ratio: 0}
+    - {code: a1}
+    - {code: abcde}
+    - {port: true}
+    - {notes: [a, b, c]}
+    - {tags: [null]}
+    - {tags: [a, a]}
+    - labels: {a: 1}
+    - closed: {a: 1}
+    - open: {inner: {other: a}}
+    - template: {apiVersion: v1}
+    - template: {apiVersion: v1, kind: Pod, other: 1}
+    - users: [{name: a}, {name: a, admin: true}]
+    - source: {}
+    - source: {url: a, file: b}
+- name: custom
+  object: *widget
+  at: []
+  accepted:
+    - status: {}
+  refused:
+    - {spec: null}
+    - {size: 1}
+    - {apiVersion: verdicts.example.com/v1alpha1}
+    - {apiVersion: verdicts.example.com/v2}
+    - metadata: {name: a, label: {a: b}}

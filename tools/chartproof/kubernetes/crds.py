@@ -1,0 +1,78 @@
+"""Custom resources and their CustomResourceDefinitions."""
+
+from collections.abc import Iterable, Iterator
+from functools import lru_cache
+from typing import Any
+
+from chartproof.chart.manifest import Manifest, ManifestError
+from chartproof.chart.release import Release
+from chartproof.errors import nearest
+from chartproof.kubernetes.schemas import Fault, group_of
+from chartproof.kubernetes.served import schemas_of
+from chartproof.kubernetes.structural import structural_faults
+from chartproof.paths import dig, each, fields
+
+CRD = "CustomResourceDefinition"
+Definition = dict[str, Any]
+"""The `spec` of a CRD."""
+
+
+def custom_resources(release: Release) -> list[Manifest]:
+    """Return the objects whose API group isn't built in. Custom groups always contain a dot."""
+    schemas, _ = schemas_of(release)
+    groups = ((manifest, group_of(manifest.api_version)) for manifest in release.manifests)
+    return [it for it, group in groups if it.kind and "." in group and group not in schemas.groups]
+
+
+def definition_in(documents: Iterable[Manifest], resource: Manifest) -> Definition | None:
+    """Return the first CRD among `documents` that defines a resource's kind, or None."""
+    group = group_of(resource.api_version)
+    for document in documents:
+        # CRDs are large, so parse only those that can match.
+        if group not in document.text or resource.kind not in document.text:
+            continue
+        for spec in _definitions(document):
+            if spec.get("group") == group and dig(spec, "names", "kind") == resource.kind:
+                return spec
+    return None
+
+
+def definition_of(release: Release, resource: Manifest) -> Definition | None:
+    """Return a resource's CRD from the templates or else from `release.crds`, or None."""
+    return definition_in((*release.of_kind(CRD), *release.crds), resource)
+
+
+@lru_cache(maxsize=32)
+def _definitions(document: Manifest) -> list[Definition]:
+    """Parse a document's CRDs. Cached, because each case has its own copy of crds/."""
+    try:
+        bodies = [it.body for it in document.objects() if it.kind == CRD]
+    except ManifestError:
+        return []  # its kinds are reported as unchecked
+    current = (body for body in bodies if body.get("apiVersion") == "apiextensions.k8s.io/v1")
+    return [fields(body, "spec") for body in current]
+
+
+def resource_faults(definition: Definition, resource: Manifest) -> Iterator[Fault]:
+    """Validate a custom resource against its CRD."""
+    name = resource.api_version.rpartition("/")[2]
+    served = {str(it.get("name")): it for _, it in each(definition, "versions") if it.get("served")}
+    if name not in served:
+        problem = f"is {resource.api_version}, but the CRD serves {', '.join(served) or 'nothing'}"
+        yield Fault(("apiVersion",), problem, nearest(name, served))
+        return
+    version = served[name]
+    # With this subresource, the API server discards a new object's status.
+    drops_status = dig(version, "subresources", "status") is not None
+    for fault in structural_faults(fields(version, "schema", "openAPIV3Schema"), resource.body):
+        if not (drops_status and fault.path[:1] == ("status",)):
+            yield fault
+
+
+def unchecked_kinds(release: Release) -> set[str]:
+    """Return the custom kinds that have no CRD, as `ServiceMonitor.monitoring.coreos.com`."""
+    return {
+        f"{resource.kind}.{group_of(resource.api_version)}"
+        for resource in custom_resources(release)
+        if definition_of(release, resource) is None
+    }

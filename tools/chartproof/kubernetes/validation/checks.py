@@ -1,0 +1,189 @@
+"""The building blocks of the tables of checks. Field names may be dotted."""
+
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from chartproof.errors import nearest
+from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.validation.nodes import Check, Node
+from chartproof.paths import fields
+
+MAX_INT32 = 2**31 - 1
+MAX_PORT = 65535
+DNS_LABEL = r"[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?"
+DNS_SUBDOMAIN = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*"
+_PORT_NAME = re.compile(r"(?=.*[a-z])(?!.*--)[a-z0-9](?:[-a-z0-9]{0,13}[a-z0-9])?")
+
+
+def is_integer(value: Any) -> bool:
+    """Return whether a value is an integer, and no boolean."""
+    return type(value) is int
+
+
+def one_of(field: str, *allowed: str) -> Check:
+    """The field, or each item of it, is unset or has one of these values."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        found = node.get(field)
+        for value in found if isinstance(found, list) else [found]:
+            if isinstance(value, str) and value and value not in allowed:
+                same_letters = (it for it in allowed if it.lower() == value.lower())
+                hint = next(same_letters, None) or nearest(value, allowed)
+                yield node.fault(field, f"is {value!r}; expected {' or '.join(allowed)}", hint)
+
+    return check
+
+
+def between(field: str, low: int, high: int = MAX_INT32, *, zero_is_unset: bool = False) -> Check:
+    """The field is unset or in this range."""
+    expected = f"at least {low}" if high == MAX_INT32 else f"{low} to {high}"
+
+    def check(node: Node) -> Iterator[Fault]:
+        value = node.get(field)
+        if not is_integer(value) or (zero_is_unset and value == 0):
+            return
+        if value < low or (value > high and high != MAX_INT32):
+            yield node.fault(field, f"is {value}; expected {expected}")
+
+    return check
+
+
+def not_negative(*names: str) -> Check:
+    """None of these fields is below zero."""
+    return all_of(*(between(name, 0) for name in names))
+
+
+def port(field: str, *, zero_is_unset: bool = False) -> Check:
+    """The field is a port's number."""
+    return between(field, 1, MAX_PORT, zero_is_unset=zero_is_unset)
+
+
+def port_or_name(field: str, *, zero_is_unset: bool = False) -> Check:
+    """The field is a port's number or name."""
+    return all_of(port(field, zero_is_unset=zero_is_unset), port_name(field))
+
+
+def port_name(field: str) -> Check:
+    """If the field is a string, it is a valid name for a container's port."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        value = node.get(field)
+        if not isinstance(value, str) or not value or _PORT_NAME.fullmatch(value):
+            return
+        if value.isdecimal():
+            yield node.fault(field, f"is the string {value!r}, but a port's name needs a letter")
+        else:
+            expected = "at most 15 lower case letters, digits and single '-'"
+            yield node.fault(field, f"is {value!r}; expected a port's name of {expected}")
+
+    return check
+
+
+def matches(field: str, pattern: str, expected: str) -> Check:
+    """The field, or each item of it, is unset or matches the pattern."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        found = node.get(field)
+        for value in found if isinstance(found, list) else [found]:
+            if isinstance(value, str) and value and not re.fullmatch(pattern, value, re.DOTALL):
+                yield node.fault(field, f"is {value!r}; expected {expected}")
+
+    return check
+
+
+def required(*names: str) -> Check:
+    """Each field is set and not empty."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        for name in names:
+            is_missing = node.get(name) is None
+            if node.has(name) or (is_missing and name in node.schema.get("required", ())):
+                continue  # the schema reports the second
+            yield node.fault(name, f"is {'missing' if is_missing else 'empty'}, but is required")
+
+    return check
+
+
+def forbidden(field: str, reason: str) -> Check:
+    """The field is unset. Use it with `when`."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        if node.has(field):
+            yield node.fault(field, f"is not allowed {reason}; remove it")
+
+    return check
+
+
+def at_most_one(*names: str) -> Check:
+    """No two of these fields are set."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        given = [name for name in fields(node.value) if name in names and node.has(name)]
+        if len(given) > 1:
+            yield node.fault(given[1], f"is not allowed together with {given[0]}; keep only one")
+
+    return check
+
+
+def exactly_one(*names: str) -> Check:
+    """One of these fields is set."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        if not any(map(node.has, names)):
+            yield node.fault("", f"needs one of {', '.join(names)}")
+
+    return all_of(check, at_most_one(*names))
+
+
+def one_source(*, besides: tuple[str, ...] = (), is_required: bool = True) -> Check:
+    """One field of a union is set. The schema lists them, because new versions add more."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        sources = [name for name in node.schema["properties"] if name not in besides]
+        build = exactly_one if is_required else at_most_one
+        return build(*sources)(node)
+
+    return check
+
+
+def not_above(field: str, limit: str) -> Check:
+    """One integer field doesn't exceed another."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        value, most = node.get(field), node.get(limit)
+        if is_integer(value) and is_integer(most) and value > most:
+            yield node.fault(field, f"is {value}; expected at most {limit}, which is {most}")
+
+    return check
+
+
+def count_or_percent(field: str, *, may_exceed_100: bool = False) -> Check:
+    """The field is a count, or a string such as `25%`."""
+    if may_exceed_100:
+        percent = matches(field, r"[0-9]+%", "a number without quotes, or a percentage")
+    else:
+        percent = matches(field, r"0*(100|[0-9]?[0-9])%", "a number without quotes, or 0% to 100%")
+    return all_of(not_negative(field), percent)
+
+
+def when(field: str, values: tuple[Any, ...], *checks: Check) -> Check:
+    """Run the checks if the field has one of these values. None stands for unset."""
+    combined = all_of(*checks)
+
+    def check(node: Node) -> Iterator[Fault]:
+        value = node.get(field) if node.has(field) else None
+        if value in values:
+            yield from combined(node)
+
+    return check
+
+
+def all_of(*checks: Check) -> Check:
+    """Combine checks."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        for one in checks:
+            yield from one(node)
+
+    return check

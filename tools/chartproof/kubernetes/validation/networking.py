@@ -1,0 +1,140 @@
+"""Checks of Services, Ingresses and NetworkPolicies (pkg/apis/{core,networking}/validation)."""
+
+from collections.abc import Iterator
+
+from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.validation.checks import (
+    DNS_LABEL,
+    DNS_SUBDOMAIN,
+    exactly_one,
+    forbidden,
+    matches,
+    not_above,
+    one_of,
+    port,
+    port_name,
+    port_or_name,
+    required,
+    when,
+)
+from chartproof.kubernetes.validation.nodes import Checks, Node
+from chartproof.kubernetes.validation.pods import PROTOCOL
+from chartproof.paths import each
+
+_HOST = rf"(\*\.)?{DNS_SUBDOMAIN}"
+_RULE_HOST = rf"(?!(\d+\.){{3}}\d+\Z){_HOST}"
+_HOST_NAME = "a DNS name in lower case, without scheme, port or path"
+# Only the shape: old versions accept spellings that `ipaddress` refuses, such as leading zeros.
+_IP = r"((\d+\.){3}\d+|[0-9a-fA-F.]*:[0-9a-fA-F:.]*)"
+_CIDR = rf"{_IP}/\d+"
+
+
+def _has_ports(node: Node) -> Iterator[Fault]:
+    is_headless = node.get("clusterIP") == "None" or node.get("clusterIPs") == ["None"]
+    if not (is_headless or node.get("type") == "ExternalName" or node.has("ports")):
+        yield node.fault("ports", "is empty; only a headless or ExternalName Service needs none")
+
+
+def _has_no_node_ports(node: Node) -> Iterator[Fault]:
+    for path, declared in each(node.value, "ports"):
+        if declared.get("nodePort"):
+            problem = "nodePort is not allowed with type: ClusterIP; remove it or change the type"
+            yield Fault((*node.path, *path, "nodePort"), problem)
+
+
+def _is_not_headless(node: Node) -> Iterator[Fault]:
+    if node.get("clusterIP") == "None":
+        yield node.fault("clusterIP", f"is None, which type: {node.get('type')} doesn't allow")
+
+
+def _has_rules_or_default(node: Node) -> Iterator[Fault]:
+    if not (node.has("rules") or node.has("defaultBackend")):
+        yield node.fault("rules", "is empty, and there is no defaultBackend; add one of them")
+
+
+def _backend_has_one_port(node: Node) -> Iterator[Fault]:
+    if bool(node.get("port.name")) == bool(node.get("port.number")):
+        yield node.fault("port", "needs either name or number")
+
+
+def _peer_has_one_form(node: Node) -> Iterator[Fault]:
+    has_selector = node.has("podSelector") or node.has("namespaceSelector")
+    if has_selector == node.has("ipBlock"):
+        yield node.fault("", "needs either ipBlock, or podSelector and namespaceSelector")
+
+
+_ONLY_FOR_LOAD_BALANCERS = "without type: LoadBalancer"
+
+CHECKS: Checks = {
+    "core.ServiceSpec": [
+        one_of("type", "ClusterIP", "NodePort", "LoadBalancer", "ExternalName"),
+        one_of("sessionAffinity", "None", "ClientIP"),
+        one_of("externalTrafficPolicy", "Cluster", "Local"),
+        one_of("internalTrafficPolicy", "Cluster", "Local"),
+        one_of("ipFamilyPolicy", "SingleStack", "PreferDualStack", "RequireDualStack"),
+        one_of("ipFamilies", "IPv4", "IPv6"),
+        matches("clusterIP", f"None|{_IP}", "an IP address or None"),
+        matches("externalIPs", _IP, "an IP address"),
+        matches("loadBalancerSourceRanges", rf"\s*{_CIDR}\s*", "a range such as 10.0.0.0/8"),
+        _has_ports,
+        when(
+            "type",
+            (None, "ClusterIP"),
+            _has_no_node_ports,
+            when(
+                "externalIPs", (None,), forbidden("externalTrafficPolicy", "with type: ClusterIP")
+            ),
+        ),
+        when("type", ("NodePort", "LoadBalancer"), _is_not_headless),
+        when(
+            "type",
+            (None, "ClusterIP", "NodePort", "ExternalName"),
+            forbidden("loadBalancerSourceRanges", _ONLY_FOR_LOAD_BALANCERS),
+            forbidden("loadBalancerClass", _ONLY_FOR_LOAD_BALANCERS),
+            forbidden("allocateLoadBalancerNodePorts", _ONLY_FOR_LOAD_BALANCERS),
+        ),
+        when(
+            "type",
+            ("ExternalName",),
+            required("externalName"),
+            matches("externalName", rf"{DNS_SUBDOMAIN}\.?", _HOST_NAME),
+            forbidden("clusterIP", "with type: ExternalName"),
+        ),
+    ],
+    "core.ServicePort": [
+        port("port"),
+        port("nodePort", zero_is_unset=True),  # each cluster sets its own range
+        port_or_name("targetPort", zero_is_unset=True),
+        matches("name", DNS_LABEL, "at most 63 lower case letters, digits and '-'"),
+        PROTOCOL,
+    ],
+    "networking.IngressSpec": [_has_rules_or_default],
+    "networking.IngressRule": [matches("host", _RULE_HOST, _HOST_NAME)],
+    "networking.IngressTLS": [matches("hosts", _HOST, _HOST_NAME)],
+    "networking.HTTPIngressRuleValue": [required("paths")],
+    "networking.HTTPIngressPath": [
+        one_of("pathType", "Exact", "Prefix", "ImplementationSpecific"),
+        when("pathType", ("Exact", "Prefix"), required("path")),
+        matches("path", "/.*", "a path that starts with '/'"),
+    ],
+    "networking.IngressBackend": [exactly_one("service", "resource")],
+    "networking.IngressServiceBackend": [
+        required("name"),
+        _backend_has_one_port,
+        port("port.number", zero_is_unset=True),
+        port_name("port.name"),
+    ],
+    "networking.NetworkPolicySpec": [one_of("policyTypes", "Ingress", "Egress")],
+    "networking.NetworkPolicyPort": [
+        PROTOCOL,
+        port_or_name("port"),
+        port("endPort"),
+        not_above("port", "endPort"),
+    ],
+    "networking.NetworkPolicyPeer": [_peer_has_one_form],
+    "networking.IPBlock": [
+        required("cidr"),
+        matches("cidr", _CIDR, "a range such as 10.0.0.0/8"),
+        matches("except", _CIDR, "a range such as 10.0.0.0/8"),
+    ],
+}

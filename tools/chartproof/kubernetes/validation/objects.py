@@ -1,0 +1,94 @@
+"""Checks of metadata, selectors, claims, ConfigMaps, Secrets and roles.
+
+Sources: pkg/apis/{core,rbac}/validation, and apimachinery's pkg/api/validation.
+"""
+
+from collections.abc import Iterator
+
+from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.validation.checks import forbidden, one_of, required, when
+from chartproof.kubernetes.validation.nodes import Checks, Node
+from chartproof.paths import each, fields
+
+MAX_DATA_BYTES = 1024 * 1024
+"""The limit on the data of one ConfigMap or Secret."""
+_MAX_ANNOTATION_BYTES = 256 * 1024
+_SECRET_KEYS = {
+    "kubernetes.io/tls": ("tls.crt", "tls.key"),
+    "kubernetes.io/dockerconfigjson": (".dockerconfigjson",),
+    "kubernetes.io/dockercfg": (".dockercfg",),
+    "kubernetes.io/ssh-auth": ("ssh-privatekey",),
+}
+
+
+def _size(text: object) -> int:
+    return len(text.encode(errors="replace")) if isinstance(text, str) else 0
+
+
+def _decoded_size(text: object) -> int:
+    return len("".join(text.split()).rstrip("=")) * 3 // 4 if isinstance(text, str) else 0
+
+
+def _object_has_a_name(node: Node) -> Iterator[Fault]:
+    if node.path == ("metadata",) and not node.has("generateName"):
+        yield from required("name")(node)
+
+
+def _annotations_fit(node: Node) -> Iterator[Fault]:
+    size = sum(_size(key) + _size(it) for key, it in fields(node.value, "annotations").items())
+    if size > _MAX_ANNOTATION_BYTES:
+        yield node.fault(
+            "annotations", f"have {size:,} bytes; {_MAX_ANNOTATION_BYTES:,} are allowed"
+        )
+
+
+def _data_fits(node: Node) -> Iterator[Fault]:
+    is_secret = node.type == "core.Secret"
+    encoded, plain = ("data", "stringData") if is_secret else ("binaryData", "data")
+    sizes = {key: _decoded_size(it) for key, it in fields(node.value, encoded).items()}
+    sizes |= {key: _size(it) for key, it in fields(node.value, plain).items()}
+    size = sum(sizes.values())
+    if size > MAX_DATA_BYTES:
+        field = plain if node.get(plain) else encoded
+        yield node.fault(field, f"has {size:,} bytes; {MAX_DATA_BYTES:,} are allowed, so split it")
+
+
+def _secret_has_the_keys_of_its_type(node: Node) -> Iterator[Fault]:
+    keys = {*fields(node.value, "data"), *fields(node.value, "stringData")}
+    for key in _SECRET_KEYS.get(str(node.get("type")), ()):
+        if key not in keys:
+            yield node.fault("type", f"is {node.get('type')}, which needs the key {key}")
+
+
+def _service_accounts_have_namespaces(node: Node) -> Iterator[Fault]:
+    for path, subject in each(node.value, "subjects"):
+        if subject.get("kind") == "ServiceAccount" and not subject.get("namespace"):
+            yield Fault(path, "a ServiceAccount needs its namespace in a ClusterRoleBinding")
+
+
+CHECKS: Checks = {
+    "meta.ObjectMeta": [_object_has_a_name, _annotations_fit],
+    "meta.LabelSelectorRequirement": [
+        one_of("operator", "In", "NotIn", "Exists", "DoesNotExist"),
+        when("operator", ("In", "NotIn"), required("values")),
+        when("operator", ("Exists", "DoesNotExist"), forbidden("values", "with this operator")),
+    ],
+    "core.PersistentVolumeClaimSpec": [
+        required("accessModes"),
+        one_of("accessModes", "ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"),
+        one_of("volumeMode", "Filesystem", "Block"),
+    ],
+    "core.ConfigMap": [_data_fits],
+    "core.Secret": [_data_fits, _secret_has_the_keys_of_its_type],
+    "rbac.PolicyRule": [
+        required("verbs"),
+        when("nonResourceURLs", (None,), required("apiGroups", "resources")),
+    ],
+    "rbac.Subject": [required("name"), one_of("kind", "ServiceAccount", "User", "Group")],
+    "rbac.RoleRef": [required("name")],
+    "rbac.RoleBinding": [one_of("roleRef.kind", "Role", "ClusterRole")],
+    "rbac.ClusterRoleBinding": [
+        one_of("roleRef.kind", "ClusterRole"),
+        _service_accounts_have_namespaces,
+    ],
+}

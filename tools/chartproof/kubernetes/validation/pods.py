@@ -1,0 +1,206 @@
+"""Checks of pods, containers, probes and volumes (pkg/apis/core/validation)."""
+
+from collections.abc import Iterator
+
+from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.validation.checks import (
+    DNS_LABEL,
+    DNS_SUBDOMAIN,
+    at_most_one,
+    between,
+    exactly_one,
+    forbidden,
+    is_integer,
+    matches,
+    not_negative,
+    one_of,
+    one_source,
+    port,
+    port_name,
+    port_or_name,
+    required,
+    when,
+)
+from chartproof.kubernetes.validation.nodes import Check, Checks, Node
+from chartproof.paths import each
+
+PROTOCOL = one_of("protocol", "TCP", "UDP", "SCTP")
+_NAME = "lower case letters, digits, '-' and '.'"
+_ENV_FIELDS = (
+    r"metadata\.(name|namespace|uid|(labels|annotations)\['.+'\])"
+    r"|spec\.(nodeName|serviceAccountName|host)|status\.(host|pod)IPs?"
+)
+
+
+def _relative(field: str) -> Check:
+    return matches(field, r"(?!/)(?!(.*/)?\.\.(/|\Z)).*", "a relative path without '..'")
+
+
+def _mode(field: str) -> Check:
+    def check(node: Node) -> Iterator[Fault]:
+        mode = node.get(field)
+        if is_integer(mode) and not 0 <= mode <= 0o777:
+            yield node.fault(field, f"is {mode}; expected 0 to 0777 (octal needs the leading 0)")
+
+    return check
+
+
+def _init_container_has_no_probes(node: Node) -> Iterator[Fault]:
+    if node.path[-2] != "initContainers" or node.has("restartPolicy"):
+        return
+    for field in ("livenessProbe", "readinessProbe", "startupProbe", "lifecycle"):
+        yield from forbidden(field, "in an init container without restartPolicy: Always")(node)
+
+
+def _one_success_is_enough(node: Node) -> Iterator[Fault]:
+    threshold = node.get("successThreshold")
+    if node.path[-1] != "readinessProbe" and is_integer(threshold) and threshold > 1:
+        yield node.fault("successThreshold", f"is {threshold}; a {node.path[-1]} needs 1")
+
+
+def _privileged_may_escalate(node: Node) -> Iterator[Fault]:
+    if node.get("privileged") is True and node.get("allowPrivilegeEscalation") is False:
+        yield node.fault("allowPrivilegeEscalation", "is false, but the container is privileged")
+
+
+def _host_ports_equal_container_ports(node: Node) -> Iterator[Fault]:
+    for container, _ in each(node.value, "containers"):
+        for path, declared in each(node.value, *container, "ports"):
+            host, own = declared.get("hostPort"), declared.get("containerPort")
+            if host and host != own:
+                problem = f"hostPort is {host}; with hostNetwork it must equal containerPort {own}"
+                yield Fault((*node.path, *path, "hostPort"), problem)
+
+
+def _port_name_has_a_letter(node: Node) -> Iterator[Fault]:
+    """Check what the rule for names doesn't, so that no name is reported twice."""
+    name = str(node.get("name"))
+    if name.isdecimal() or "--" in name:
+        yield from port_name("name")(node)
+
+
+def _toleration_without_key_matches_all(node: Node) -> Iterator[Fault]:
+    if not node.has("key") and node.get("operator") != "Exists":
+        yield node.fault("", "has no key, so it needs operator: Exists")
+
+
+_IDS = not_negative("runAsUser", "runAsGroup", "fsGroup")
+_PROFILE = [
+    one_of("type", "RuntimeDefault", "Localhost", "Unconfined"),
+    when("type", ("Localhost",), required("localhostProfile")),
+]
+_KEY_SELECTOR = [required("name", "key"), matches("name", DNS_SUBDOMAIN, _NAME)]
+
+CHECKS: Checks = {
+    "core.PodSpec": [
+        required("containers"),
+        one_of("restartPolicy", "Always", "OnFailure", "Never"),
+        one_of("dnsPolicy", "ClusterFirst", "ClusterFirstWithHostNet", "Default", "None"),
+        when("dnsPolicy", ("None",), required("dnsConfig.nameservers")),
+        when("hostNetwork", (True,), _host_ports_equal_container_ports),
+        one_of("preemptionPolicy", "PreemptLowerPriority", "Never"),
+        between("activeDeadlineSeconds", 1),
+        matches("serviceAccountName", DNS_SUBDOMAIN, _NAME),
+        matches("priorityClassName", DNS_SUBDOMAIN, _NAME),
+        matches("hostname", DNS_LABEL, "at most 63 lower case letters, digits and '-'"),
+    ],
+    "core.Container": [
+        required("name", "image"),
+        one_of("imagePullPolicy", "Always", "IfNotPresent", "Never"),
+        one_of("terminationMessagePolicy", "File", "FallbackToLogsOnError"),
+        _init_container_has_no_probes,
+    ],
+    "core.ContainerPort": [
+        port("containerPort"),
+        port("hostPort", zero_is_unset=True),
+        PROTOCOL,
+        _port_name_has_a_letter,
+    ],
+    "core.EnvVar": [
+        required("name"),
+        matches("name", r"[ -<>-~]+", "printable ASCII without '='"),
+        at_most_one("value", "valueFrom"),
+    ],
+    "core.EnvVarSource": [
+        one_source(),
+        matches("fieldRef.fieldPath", _ENV_FIELDS, "a field such as metadata.name or status.podIP"),
+    ],
+    "core.EnvFromSource": [one_source(besides=("prefix",))],
+    "core.ConfigMapEnvSource": [required("name")],
+    "core.SecretEnvSource": [required("name")],
+    "core.ConfigMapKeySelector": _KEY_SELECTOR,
+    "core.SecretKeySelector": _KEY_SELECTOR,
+    "core.Probe": [
+        exactly_one("exec", "httpGet", "tcpSocket", "grpc"),
+        not_negative("initialDelaySeconds", "timeoutSeconds", "periodSeconds"),
+        not_negative("successThreshold", "failureThreshold"),
+        _one_success_is_enough,
+    ],
+    "core.LifecycleHandler": [one_source()],
+    "core.ExecAction": [required("command")],
+    "core.HTTPGetAction": [
+        port_or_name("port"),
+        required("port"),
+        one_of("scheme", "HTTP", "HTTPS"),
+    ],
+    "core.TCPSocketAction": [port_or_name("port"), required("port")],
+    "core.GRPCAction": [port("port")],
+    "core.SecurityContext": [_IDS, _privileged_may_escalate],
+    "core.PodSecurityContext": [_IDS, one_of("fsGroupChangePolicy", "OnRootMismatch", "Always")],
+    "core.SeccompProfile": _PROFILE,
+    "core.AppArmorProfile": _PROFILE,
+    "core.VolumeMount": [
+        required("mountPath"),
+        _relative("subPath"),
+        _relative("subPathExpr"),
+        at_most_one("subPath", "subPathExpr"),
+        one_of("mountPropagation", "None", "HostToContainer", "Bidirectional"),
+    ],
+    # A volume without a source is an emptyDir.
+    "core.Volume": [one_source(besides=("name",), is_required=False)],
+    "core.ConfigMapVolumeSource": [required("name"), _mode("defaultMode")],
+    "core.SecretVolumeSource": [required("secretName"), _mode("defaultMode")],
+    "core.ProjectedVolumeSource": [_mode("defaultMode")],
+    "core.PersistentVolumeClaimVolumeSource": [required("claimName")],
+    "core.HostPathVolumeSource": [
+        required("path"),
+        one_of(
+            "type",
+            "DirectoryOrCreate",
+            "Directory",
+            "FileOrCreate",
+            "File",
+            "Socket",
+            "CharDevice",
+            "BlockDevice",
+        ),
+    ],
+    "core.KeyToPath": [required("key", "path"), _relative("path"), _mode("mode")],
+    "core.DownwardAPIVolumeFile": [_relative("path"), exactly_one("fieldRef", "resourceFieldRef")],
+    "core.ServiceAccountTokenProjection": [between("expirationSeconds", 600)],
+    "core.Toleration": [
+        one_of("operator", "Equal", "Exists", "Lt", "Gt"),
+        one_of("effect", "NoSchedule", "PreferNoSchedule", "NoExecute"),
+        when("operator", ("Exists",), forbidden("value", "with operator: Exists")),
+        when(
+            "effect",
+            (None, "NoSchedule", "PreferNoSchedule"),
+            forbidden("tolerationSeconds", "without effect: NoExecute"),
+        ),
+        _toleration_without_key_matches_all,
+    ],
+    "core.NodeSelector": [required("nodeSelectorTerms")],
+    "core.NodeSelectorRequirement": [
+        one_of("operator", "In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"),
+        when("operator", ("In", "NotIn", "Gt", "Lt"), required("values")),
+        when("operator", ("Exists", "DoesNotExist"), forbidden("values", "with this operator")),
+    ],
+    "core.PreferredSchedulingTerm": [between("weight", 1, 100)],
+    "core.WeightedPodAffinityTerm": [between("weight", 1, 100)],
+    "core.PodAffinityTerm": [required("topologyKey")],
+    "core.TopologySpreadConstraint": [
+        between("maxSkew", 1),
+        required("topologyKey", "whenUnsatisfiable"),
+        one_of("whenUnsatisfiable", "DoNotSchedule", "ScheduleAnyway"),
+    ],
+}

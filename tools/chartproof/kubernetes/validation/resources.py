@@ -1,0 +1,72 @@
+"""Checks of quantities, requests and limits."""
+
+import math
+from collections.abc import Iterator
+from decimal import Decimal
+from typing import Any
+
+from chartproof.errors import nearest
+from chartproof.kubernetes.quantities import corrected_quantity, quantity
+from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.validation.nodes import Checks, Node
+from chartproof.paths import fields
+
+_STANDARD = ("cpu", "memory", "ephemeral-storage")
+
+
+def _parses(node: Node) -> Iterator[Fault]:
+    if isinstance(node.value, str) and quantity(node.value) is None:
+        problem = f"is {node.value!r}; expected a quantity such as 500m, 2 or 128Mi"
+        yield node.fault("", problem, corrected_quantity(node.value))
+
+
+def _names_and_signs(node: Node) -> Iterator[Fault]:
+    for section in ("requests", "limits"):
+        for key, value in fields(node.value, section).items():
+            name, path = str(key), (*node.path, section, key)
+            if name not in _STANDARD and "/" not in name and not name.startswith("hugepages-"):
+                expected = f"{', '.join(_STANDARD)}, or a name with a domain"
+                problem = f"{name!r} is no resource of a container; expected {expected}"
+                yield Fault(path, problem, nearest(name, _STANDARD))
+            elif (quantity(value) or 0) < 0:
+                yield Fault(path, f"{name} is {value}; expected at least 0")
+
+
+def _requests_fit_limits(node: Node) -> Iterator[Fault]:
+    limits = fields(node.value, "limits")
+    for name, request in fields(node.value, "requests").items():
+        path, limit = (*node.path, "requests", name), limits.get(name)
+        requested, allowed = _thousandths(request), _thousandths(limit)
+        if requested is None:
+            continue
+        if _is_exclusive(str(name)) and requested != allowed:
+            yield Fault(path, f"the request for {name} is {request}; set an equal limit")
+        elif allowed is not None and requested > allowed:
+            yield Fault(path, f"the request for {name} is {request}, above its limit of {limit}")
+
+
+def _is_exclusive(name: str) -> bool:
+    """Return whether a resource can't be overcommitted, such as a GPU."""
+    return name.startswith("hugepages-") or ("/" in name and "kubernetes.io/" not in name)
+
+
+def _thousandths(value: Any) -> int | None:
+    """Round a quantity up to thousandths, as the API server does before it validates."""
+    parsed = quantity(value)
+    return None if parsed is None else math.ceil(parsed * Decimal(1000))
+
+
+def _storage_is_positive(node: Node) -> Iterator[Fault]:
+    field = "resources.requests.storage"
+    size = quantity(node.get(field))
+    if node.get(field) is None:
+        yield node.fault(field, "is missing, but is required")
+    elif size is not None and size <= 0:
+        yield node.fault(field, f"is {node.get(field)}; expected more than 0")
+
+
+CHECKS: Checks = {
+    "api.Quantity": [_parses],
+    "core.ResourceRequirements": [_names_and_signs, _requests_fit_limits],
+    "core.PersistentVolumeClaimSpec": [_storage_is_positive],
+}

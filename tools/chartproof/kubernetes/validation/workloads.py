@@ -1,0 +1,183 @@
+"""Checks of workloads, autoscalers and disruption budgets.
+
+Sources: the validation packages of apps, batch, autoscaling and policy in pkg/apis.
+"""
+
+from collections.abc import Iterator
+
+from chartproof.kubernetes.cron import schedule_problem
+from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.validation.checks import (
+    at_most_one,
+    between,
+    count_or_percent,
+    forbidden,
+    is_integer,
+    not_above,
+    not_negative,
+    one_of,
+    required,
+    when,
+)
+from chartproof.kubernetes.validation.nodes import Checks, Node
+
+_RESTART_POLICY = "template.spec.restartPolicy"
+_ZERO = (0, "0%")
+_DEFAULT_PROGRESS_DEADLINE_S = 600
+_METRIC_SOURCES = {
+    "Resource": "resource",
+    "ContainerResource": "containerResource",
+    "Pods": "pods",
+    "Object": "object",
+    "External": "external",
+}
+
+
+def _pods_always_restart(node: Node) -> Iterator[Fault]:
+    policy = node.get(_RESTART_POLICY)
+    if policy in ("OnFailure", "Never"):
+        yield node.fault(_RESTART_POLICY, f"is {policy!r}; expected Always, or use a Job")
+
+
+def _pods_can_finish(node: Node) -> Iterator[Fault]:
+    if node.get(_RESTART_POLICY) in (None, "", "Always"):
+        yield node.fault(
+            _RESTART_POLICY, "must be OnFailure or Never in a Job; Always is the default"
+        )
+
+
+def _selector_is_not_empty(node: Node) -> Iterator[Fault]:
+    has_terms = node.get("selector.matchLabels") or node.get("selector.matchExpressions")
+    if node.has("selector") and not has_terms:
+        yield node.fault("selector", "is empty; give it the pods' labels")
+
+
+def _deadline_exceeds_min_ready(node: Node) -> Iterator[Fault]:
+    deadline, ready = node.get("progressDeadlineSeconds"), node.get("minReadySeconds") or 0
+    if deadline is None:
+        deadline = _DEFAULT_PROGRESS_DEADLINE_S
+    if is_integer(deadline) and is_integer(ready) and deadline <= ready:
+        problem = f"is {deadline}; expected more than minReadySeconds, which is {ready}"
+        yield node.fault("progressDeadlineSeconds", problem)
+
+
+def _deployment_can_roll(node: Node) -> Iterator[Fault]:
+    if node.get("maxUnavailable") in _ZERO and node.get("maxSurge") in _ZERO:
+        yield node.fault("maxUnavailable", "and maxSurge are both 0; raise one of them")
+
+
+def _daemon_set_surges_or_replaces(node: Node) -> Iterator[Fault]:
+    if node.get("type") == "OnDelete":
+        return
+    surges = node.get("rollingUpdate.maxSurge") not in (None, *_ZERO)
+    replaces = node.get("rollingUpdate.maxUnavailable") not in _ZERO  # it defaults to 1
+    if surges == replaces:
+        yield node.fault(
+            "rollingUpdate", "needs exactly one of maxSurge and maxUnavailable to be 0"
+        )
+
+
+def _schedule_parses(node: Node) -> Iterator[Fault]:
+    schedule = node.get("schedule")
+    if isinstance(schedule, str) and (problem := schedule_problem(schedule)):
+        yield node.fault("schedule", f"is {schedule!r}; {problem}")
+
+
+def _metric_has_its_source(node: Node) -> Iterator[Fault]:
+    if source := _METRIC_SOURCES.get(str(node.get("type"))):
+        yield from required(source)(node)
+
+
+def _target_has_a_value(node: Node) -> Iterator[Fault]:
+    if not any(map(node.has, ("value", "averageValue", "averageUtilization"))):
+        yield node.fault("", "needs averageUtilization, averageValue or value")
+
+
+_CONTROLLER = [
+    not_negative("replicas", "minReadySeconds"),
+    _selector_is_not_empty,
+    _pods_always_restart,
+    forbidden("template.spec.activeDeadlineSeconds", "in pods that always restart"),
+]
+
+CHECKS: Checks = {
+    "apps.DeploymentSpec": [
+        *_CONTROLLER,
+        not_negative("revisionHistoryLimit"),
+        _deadline_exceeds_min_ready,
+    ],
+    "apps.DeploymentStrategy": [
+        one_of("type", "RollingUpdate", "Recreate"),
+        when("type", ("Recreate",), forbidden("rollingUpdate", "with type: Recreate")),
+    ],
+    "apps.RollingUpdateDeployment": [
+        count_or_percent("maxUnavailable"),
+        count_or_percent("maxSurge", may_exceed_100=True),
+        _deployment_can_roll,
+    ],
+    "apps.ReplicaSetSpec": _CONTROLLER,
+    "apps.StatefulSetSpec": [
+        *_CONTROLLER,
+        one_of("podManagementPolicy", "OrderedReady", "Parallel"),
+    ],
+    "apps.StatefulSetUpdateStrategy": [
+        one_of("type", "RollingUpdate", "OnDelete", "Recreate"),
+        when("type", ("OnDelete",), forbidden("rollingUpdate", "with type: OnDelete")),
+        not_negative("rollingUpdate.partition"),
+    ],
+    "apps.StatefulSetPersistentVolumeClaimRetentionPolicy": [
+        one_of("whenDeleted", "Retain", "Delete"),
+        one_of("whenScaled", "Retain", "Delete"),
+    ],
+    "apps.DaemonSetSpec": _CONTROLLER,
+    "apps.DaemonSetUpdateStrategy": [
+        one_of("type", "RollingUpdate", "OnDelete"),
+        _daemon_set_surges_or_replaces,
+    ],
+    "batch.JobSpec": [
+        _pods_can_finish,
+        not_negative("parallelism", "completions", "backoffLimit"),
+        not_negative("activeDeadlineSeconds", "ttlSecondsAfterFinished"),
+        one_of("completionMode", "NonIndexed", "Indexed"),
+        when(
+            _RESTART_POLICY,
+            ("OnFailure",),
+            forbidden("podFailurePolicy", "with restartPolicy: OnFailure"),
+        ),
+    ],
+    "batch.CronJobSpec": [
+        _schedule_parses,
+        one_of("concurrencyPolicy", "Allow", "Forbid", "Replace"),
+        not_negative("startingDeadlineSeconds"),
+        not_negative("successfulJobsHistoryLimit", "failedJobsHistoryLimit"),
+        forbidden("jobTemplate.spec.selector", "in a CronJob, which generates it"),
+    ],
+    "autoscaling.HorizontalPodAutoscalerSpec": [
+        between("maxReplicas", 1),
+        not_negative("minReplicas"),  # a feature gate allows 0
+        not_above("minReplicas", "maxReplicas"),
+        between("targetCPUUtilizationPercentage", 1),
+    ],
+    "autoscaling.CrossVersionObjectReference": [required("kind", "name")],
+    "autoscaling.MetricSpec": [one_of("type", *_METRIC_SOURCES), _metric_has_its_source],
+    "autoscaling.MetricTarget": [
+        one_of("type", "Utilization", "Value", "AverageValue"),
+        between("averageUtilization", 1),
+        _target_has_a_value,
+    ],
+    "autoscaling.HPAScalingRules": [
+        between("stabilizationWindowSeconds", 0, 3600),
+        one_of("selectPolicy", "Max", "Min", "Disabled"),
+    ],
+    "autoscaling.HPAScalingPolicy": [
+        one_of("type", "Pods", "Percent"),
+        between("value", 1),
+        between("periodSeconds", 1, 1800),
+    ],
+    "policy.PodDisruptionBudgetSpec": [
+        at_most_one("minAvailable", "maxUnavailable"),
+        count_or_percent("minAvailable"),
+        count_or_percent("maxUnavailable"),
+        one_of("unhealthyPodEvictionPolicy", "IfHealthyBudget", "AlwaysAllow"),
+    ],
+}

@@ -1,0 +1,20 @@
+"""Lint options."""
+
+from dataclasses import dataclass
+from pathlib import Path
+
+
+@dataclass(frozen=True)
+class LintOptions:
+    """How to lint a chart.
+
+    `deep` removes the limit on probing values. `crds` are folders or files with more CRDs.
+    `server` names a kubeconfig context that gets every case as a server-side dry run.
+    """
+
+    deep: bool = False
+    crds: tuple[Path, ...] = ()
+    server: str | None = None
+
+
+DEFAULT_OPTIONS = LintOptions()

@@ -1,0 +1,29 @@
+"""Every custom resource matches the schema in its CRD.
+
+The rule finds unknown fields, missing fields, wrong types, values out of range, and versions that
+the CRD doesn't serve. It takes CRDs from the templates and the crds/ folders of the chart and its
+subcharts, and from `--crds DIR`. The summary names the kinds that have none. Formats and CEL rules
+are left to `--server`.
+"""
+
+from collections.abc import Iterator
+
+from chartproof.chart.findings import Finding
+from chartproof.chart.release import Release
+from chartproof.kubernetes.crds import custom_resources, definition_of, resource_faults
+from chartproof.kubernetes.served import schemas_of
+
+
+def check(release: Release) -> Iterator[Finding]:
+    """Find custom resources that the API server would refuse or prune."""
+    schemas, _ = schemas_of(release)
+    for resource in custom_resources(release):
+        # All kinds share one schema for metadata, whatever their CRD says.
+        faults = schemas.faults("v1", "ConfigMap", {"metadata": resource.metadata})
+        if definition := definition_of(release, resource):
+            faults += resource_faults(definition, resource)
+        for fault in faults:
+            field = resource.field_name(fault.path) or resource.kind
+            is_whole_sentence = fault.problem.startswith("unknown")
+            message = fault.problem if is_whole_sentence else f"{field} {fault.problem}"
+            yield Finding.at(resource, fault.path, message, hint=fault.hint)

@@ -1,0 +1,42 @@
+"""The release fits into the Secret in which Helm stores it.
+
+Helm compresses the chart's files, the values and the rendered objects into one Secret, which can
+hold 1 MiB. One stray archive or picture can make `helm install` fail. List such files in
+.helmignore. Files of subcharts don't count, so large CRDs can move to a subchart's crds/ folder.
+
+The size is an estimate, so a release close to the limit gets a warning.
+"""
+
+from collections import Counter
+from collections.abc import Iterator
+
+from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.release import Release
+from chartproof.chart.release_size import may_exceed, secret_size, sizes_by_file
+from chartproof.kubernetes.validation.objects import MAX_DATA_BYTES
+
+SEVERITIES = (Severity.ERROR, Severity.WARNING)
+
+_TOLERANCE = 0.03
+"""How far the estimate may be off: Go's gzip and zlib don't compress alike."""
+_NAMED_FILES = 3
+
+
+def check(release: Release) -> Iterator[Finding]:
+    """Report a release that is too large, with its largest files."""
+    safe_size = MAX_DATA_BYTES * (1 - _TOLERANCE)
+    if not may_exceed(release, safe_size):
+        return
+    size = secret_size(release)
+    if size <= safe_size:
+        return
+    largest = Counter(sizes_by_file(release)).most_common(_NAMED_FILES)
+    shares = [(name, round(part / size * 100)) for name, part in largest]
+    files = ", ".join(f"{name.partition('/')[2]} ({share}%)" for name, share in shares if share)
+    is_certain = size > MAX_DATA_BYTES * (1 + _TOLERANCE)
+    yield Finding(
+        f"the release takes about {size / MAX_DATA_BYTES:.1f} MiB, and Helm's Secret holds 1 MiB. "
+        f"Shrink the largest files, or list them in .helmignore: {files or 'none stands out'}",
+        Severity.ERROR if is_certain else Severity.WARNING,
+        template=str(release.chart.locate(largest[0][0])),
+    )

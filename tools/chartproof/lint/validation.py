@@ -1,0 +1,17 @@
+"""Turning the API server's validations into findings."""
+
+from collections.abc import Iterator
+
+from chartproof.chart.findings import Finding
+from chartproof.chart.release import Release
+from chartproof.kubernetes.served import schemas_of
+from chartproof.kubernetes.validation.nodes import Checks, validate
+
+
+def findings_of(release: Release, *tables: Checks) -> Iterator[Finding]:
+    """Run tables of checks on every object of a release."""
+    schemas, _ = schemas_of(release)
+    for manifest in release.manifests:
+        for checks in tables:
+            for fault in validate(manifest, schemas.version, checks):
+                yield Finding.at(manifest, fault.path, fault.problem, hint=fault.hint)
