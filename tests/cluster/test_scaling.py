@@ -130,9 +130,8 @@ def test_scaling_moves_replicas_and_restarts_no_broker_that_stays(operator: Oper
 def test_empty_first_broker_waits_alone_and_rejoins_with_its_replicas(operator: Operator) -> None:
     watch = Watch(operator.target)
     with operator.losing_nothing("all brokers stop, and the first loses its volume"):
-        # Broker 2 falls behind, so broker 1 will have the only copy of the last messages.
-        operator.kubectl("scale", "statefulset/mq-broker", "--replicas=2")
-        operator.kubectl("delete", "pod", "mq-broker-2", "--grace-period=1", "--ignore-not-found")
+        # Broker 1 falls behind, so broker 2 will have the only copy of the last messages.
+        operator.kubectl("exec", "mq-broker-1", "--", "rabbitmqctl", "stop_app")
         behind = operator.last_number()
         wait_for(lambda: operator.last_number() > behind + 1)
         operator.kubectl("scale", "statefulset/mq-broker", "--replicas=0")

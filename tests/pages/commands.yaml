@@ -7,7 +7,8 @@ followed:
   README.md#I run queue workers: tests/cluster/test_pages.py::test_readme_installs_the_chart_and_tests_it
   chart/README.md: tests/cluster/test_pages.py::test_the_charts_own_page_leads_from_a_registry_to_nothing_left
   tools/chartproof/cli/scaffold/templates/project/chart/README.md: tests/cluster/test_new_chart.py::installed
-  docs/ci.md: tests/pages/test_ci_page.py::test_its_commands_pass_on_a_chart
+  docs/ci.md: tests/pages/test_ci_page.py::test_commands_of_the_pages_pass_on_a_new_repository
+  docs/repositories.md: tests/pages/test_ci_page.py::test_commands_of_the_pages_pass_on_a_new_repository
   docs/coverage.md: tests/tools/testing/coverage/test_command.py::test_the_page_shows_what_its_command_prints
   docs/diff.md#An example: tests/pages/test_followed.py::test_judging_an_upgrade
   docs/documenting.md: tests/pages/test_followed.py::test_documenting_a_chart

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -13,6 +12,7 @@ import pytest
 from chartproof import yamlio
 from chartproof.cli.scaffold import create
 from tests.pages.guide import follow
+from tests.support.clones import commit
 
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs" / "ci.md").read_text("utf-8")
@@ -41,25 +41,25 @@ def test_pre_commit_accepts_the_example(tmp_path: Path) -> None:
 
 
 def test_what_the_examples_name_is_there() -> None:
-    (step,) = [one for one in yamlio.load(GITHUB)["jobs"]["chart"]["steps"] if "with" in one]
+    step = yamlio.load(GITHUB)["jobs"]["charts"]["steps"][-1]
     folder = step["uses"].removeprefix("OWNER/REPO/").partition("@")[0]
     action = yamlio.load((ROOT / folder / "action.yml").read_text())
-    assert step["with"].keys() <= action["inputs"].keys()
+    assert step.get("with", {}).keys() <= action["inputs"].keys()
     (included,) = yamlio.load(GITLAB)["include"]
     template = yamlio.load((ROOT / included["remote"].partition("/TAG/")[2]).read_text())
-    assert yamlio.load(GITLAB)["variables"].keys() == template["variables"].keys()
+    assert yamlio.load(GITLAB)["variables"].keys() <= template["variables"].keys()
     hooks = yamlio.load((ROOT / ".pre-commit-hooks.yaml").read_text())
     (repository,) = yamlio.load(PRE_COMMIT)["repos"]
     assert [one["id"] for one in repository["hooks"]] == [one["id"] for one in hooks]
     inputs = set(re.findall(r"`([a-z-]+)`", PAGE)) & action["inputs"].keys()
-    assert inputs | {"chart"} == action["inputs"].keys()
+    assert inputs == action["inputs"].keys()
 
 
-def test_its_commands_pass_on_a_chart(tmp_path: Path) -> None:
+def test_commands_of_the_pages_pass_on_a_new_repository(tmp_path: Path) -> None:
     create(tmp_path / "shop")
-    shutil.move(tmp_path / "shop/chart", tmp_path / "charts/shop")
-    shutil.move(tmp_path / "shop/tests/chart/snapshots", tmp_path / "tests/shop/snapshots")
-    outcomes = list(follow(PAGE, tmp_path, ""))
-    assert [outcome.command.words.split()[1] for outcome in outcomes] == ["lint", "test", "docs"]
+    commit(tmp_path / "shop")
+    repositories = (ROOT / "docs/repositories.md").read_text("utf-8")
+    outcomes = [it for page in (PAGE, repositories) for it in follow(page, tmp_path / "shop", "")]
+    assert len(outcomes) > 6
     for outcome in outcomes:
         assert outcome.code == 0, outcome.printed

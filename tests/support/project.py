@@ -7,8 +7,7 @@ from pathlib import Path
 import helm_python  # noqa: F401 - can't be imported twice, so keep pytester from unloading it
 import pytest
 
-import chartproof.testing.snapshots.collect
-import chartproof.testing.snapshots.explain  # noqa: F401 - the same
+import chartproof.testing.snapshots.collect  # noqa: F401 - the same
 
 DEPLOYMENT = """\
 apiVersion: apps/v1

@@ -1,20 +1,19 @@
-"""The rooms of chartproof in layers: `python -m tests.tools.layers` draws them, as Mermaid."""
+"""The packages of chartproof in layers: `python -m tests.tools.layers` draws them, as Mermaid."""
 
 import ast
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 SOURCE = Path(__file__).parents[2] / "tools" / "chartproof"
-LAYERS = ("tools", "chart", "kubernetes", "lint", "testing", "docs", "publish", "diff", "cli")
-"""Each room imports only from those before it. `tools` are the modules that stand alone."""
-_OTHERS = {
-    **dict.fromkeys(("options", "release", "render", "values"), "chart"),  # what users import
-    **dict.fromkeys(("plugin", "__main__"), "cli"),
-}
+COMMANDS = ("lint", "testing", "docs", "publish", "diff")
+"""These never import one another."""
+LAYERS = ("tools", "chart", "kubernetes", *COMMANDS, "cli")
+"""Each package imports only from those before it. `tools` are the modules that stand alone."""
+_OTHERS = dict.fromkeys(("", "plugin", "__main__"), "cli")
 
 
-def room_of(module: str) -> str:
-    """Return the room that a module is in."""
+def package_of(module: str) -> str:
+    """Return the package that a module is in."""
     top = f"{module}.".split(".")[1]
     return _OTHERS.get(top) or (top if top in LAYERS else "tools")
 
@@ -41,15 +40,15 @@ def _imported(file: Path, modules: Mapping[str, Path]) -> Iterator[str]:
 
 
 def graph() -> str:
-    """Draw which room imports which, without the arrows that others imply."""
-    direct: dict[str, set[str]] = {room: set() for room in LAYERS}
+    """Draw which package imports which, without the arrows that others imply."""
+    direct: dict[str, set[str]] = {package: set() for package in LAYERS}
     for module, imported in imports().items():
-        direct[room_of(module)] |= {room_of(one) for one in imported} - {room_of(module)}
+        direct[package_of(module)] |= {package_of(one) for one in imported} - {package_of(module)}
     lines, reached = ["flowchart BT"], dict[str, set[str]]()
-    for room, above in direct.items():
+    for package, above in direct.items():
         implied = {further for one in above for further in reached[one]}
-        reached[room] = above | implied
-        lines += [f"    {room} --> {one}" for one in LAYERS if one in above - implied]
+        reached[package] = above | implied
+        lines += [f"    {package} --> {one}" for one in LAYERS if one in above - implied]
     return "\n".join(lines)
 
 

@@ -7,7 +7,8 @@ from rich.console import Console
 
 from chartproof.chart.findings import Finding
 from chartproof.errors import ChartproofError
-from chartproof.lint.report_text import print_report
+from chartproof.lint.report_text import TextReport
+from chartproof.lint.run import Report
 from chartproof.terminal import legible
 
 CLEAR = "\x1b[2J"
@@ -29,7 +30,9 @@ def test_what_a_terminal_would_obey_is_shown(text: str, shown: str) -> None:
 def test_a_finding_cannot_wipe_the_terminal() -> None:
     out = StringIO()
     finding = Finding(CLEAR, rule=CLEAR, object=CLEAR, field=CLEAR, template=CLEAR, hint=CLEAR)
-    print_report([finding], [CLEAR], console=Console(file=out, soft_wrap=True))
+    text = TextReport(console=Console(file=out, soft_wrap=True))
+    text.add(None, [CLEAR], Report([finding], []))
+    text.finish()
     assert "\x1b" not in out.getvalue()
 
 

@@ -1,7 +1,8 @@
 """User-facing errors and "did you mean" suggestions."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from difflib import get_close_matches
 
 from chartproof.terminal import legible
@@ -26,6 +27,18 @@ class InputError(ChartproofError):
     """Invalid usage or input, such as a missing file or a malformed option."""
 
     exit_code = 2
+
+
+@contextmanager
+def user_errors() -> Iterator[None]:
+    """Turn the exceptions that any input can cause into errors with a message for the user."""
+    try:
+        yield
+    except RecursionError as error:
+        raise InputError("the chart's values or objects are nested too deeply") from error
+    except OSError as error:
+        message = f"{error.filename}: {error.strerror}" if error.filename else str(error)
+        raise ChartproofError(message) from error
 
 
 def nearest(name: str, known: Iterable[str]) -> str | None:

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from chartproof.chart.config import FILE
+from chartproof.terminal import legible
 from chartproof.testing.snapshots import settings
 
 if TYPE_CHECKING:
@@ -29,7 +29,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     """Add the charts' cases to `testpaths`."""
-    settings.check(config)
     if config.args_source is config.ArgsSource.TESTPATHS:
         testpaths = [Path(path).absolute() for path in config.args]
         for chart in settings.charts(config):
@@ -40,11 +39,13 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     """Skip the snapshot folders, which can contain thousands of files."""
-    charts = settings.charts(config)
-    return collection_path in [settings.snapshots(config, chart) for chart in charts] or None
+    if not (settings.charts(config) and collection_path.is_dir()):
+        return None
+    from chartproof.testing.snapshots.collect import is_snapshot_folder
+
+    return is_snapshot_folder(collection_path, config) or None
 
 
-@pytest.hookimpl(tryfirst=True)  # before the hook in untrusted.py
 def pytest_collect_directory(path: Path, parent: pytest.Collector) -> pytest.Directory | None:
     """Collect the cases in a configured chart's ci/ folder."""
     if path.name != settings.CASES or path.parent not in settings.charts(parent.config):
@@ -56,9 +57,9 @@ def pytest_collect_directory(path: Path, parent: pytest.Collector) -> pytest.Dir
 
 @pytest.hookimpl(trylast=True)
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CaseFile | None:
-    """Collect the cases in a configured chart's chartproof.yaml."""
+    """Collect a configured chart's cases outside ci/."""
     chart = file_path.parent
-    if file_path.name != FILE or chart not in settings.charts(parent.config):
+    if file_path.name not in settings.CASE_FILES or chart not in settings.charts(parent.config):
         return None
     from chartproof.testing.snapshots.collect import CaseFile
 
@@ -68,12 +69,15 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CaseFile |
 @pytest.hookimpl(trylast=True)  # below syrupy's own summary
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     """Report matching and unused snapshots, which syrupy doesn't see."""
-    if settings.charts(terminalreporter.config):
-        from chartproof.testing.snapshots.session import summary
+    if not settings.charts(terminalreporter.config):
+        return
+    from chartproof.testing.snapshots.items import results_of
+    from chartproof.testing.snapshots.summary import summary
 
-        reports = terminalreporter.getreports("passed") + terminalreporter.getreports("failed")
-        for line in summary(reports):
-            terminalreporter.line(line)
+    reports = terminalreporter.getreports("passed") + terminalreporter.getreports("failed")
+    results = results_of(reports)
+    for line in summary(results) if results else ():
+        terminalreporter.line(legible(line))
 
 
 @pytest.fixture(scope="session")

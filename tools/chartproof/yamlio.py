@@ -23,6 +23,8 @@ _PLAIN = {
 }
 _Read = TypeVar("_Read")
 _ENDLESS = 10**9
+_UNLIMITED = -1
+"""The line width with which libyaml wraps nothing."""
 TOO_DEEP = "is nested too deeply"
 _REPLACED = {*_PLAIN, "tag:yaml.org,2002:timestamp", "tag:yaml.org,2002:value"}
 
@@ -132,16 +134,16 @@ def compose(text: str) -> tuple[Node | None, Any]:
     return _with_loader(read)
 
 
-def dump(body: Any) -> str:
+def dump(body: Any, *, wraps: bool = True) -> str:
     """Serialize one document, keeping the order of keys."""
-    text: str = yaml.dump(body, Dumper=_Dumper, sort_keys=False, allow_unicode=True)
+    width = None if wraps else _UNLIMITED
+    text: str = yaml.dump(body, Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=width)
     return text
 
 
 def dump_sorted(body: Any) -> str:
     """Serialize one document reproducibly, with sorted keys and no line wrapping."""
-    without_limit = -1  # libyaml's value for unlimited
-    text: str = yaml.dump(body, Dumper=_Dumper, allow_unicode=True, width=without_limit)
+    text: str = yaml.dump(body, Dumper=_Dumper, allow_unicode=True, width=_UNLIMITED)
     return text
 
 
@@ -222,7 +224,19 @@ def text_of(file: Path) -> str:
 
     Raises InputError.
     """
-    return re.sub("\r\n?", "\n", exact_text_of(file).removeprefix("\ufeff"))
+    return _normalized(exact_text_of(file))
+
+
+def decode(content: bytes, file: Path) -> str:
+    """Decode what was read from `file`, like `text_of`. Raises InputError."""
+    try:
+        return _normalized(content.decode())
+    except UnicodeDecodeError as error:
+        raise InputError(f"{file}: not UTF-8 text") from error
+
+
+def _normalized(text: str) -> str:
+    return re.sub("\r\n?", "\n", text.removeprefix("\ufeff"))
 
 
 def exact_text_of(file: Path) -> str:

@@ -18,6 +18,7 @@ Read = Callable[[str], dict[str, Case]]
 @pytest.fixture
 def read(tmp_path: Path) -> Read:
     """Give a function that reads a chartproof.yaml beside the cases `ha` and `tls` of ci/."""
+    (tmp_path / "Chart.yaml").touch()
     (tmp_path / "ci").mkdir()
     (tmp_path / "ci" / "ha-values.yaml").write_text("replicas: 3\nimage: {tag: one}\n")
     (tmp_path / "ci" / "tls-values.yaml").write_text("tls: true\n")

@@ -269,7 +269,7 @@ def test_rules_of_whole_releases_exist() -> None:
 def test_coverage_counts_a_test_that_another_template_refuses(tmp_path: Path) -> None:
     suite = pod_suite({"needsHost": True, "affinity": {"a": 1}})
     chart = write_chart(tmp_path, {**TEMPLATES, SUITE: suite})
-    coverage = measure(chart, [Case("defaults"), *suite_cases(tmp_path)])
+    coverage = measure(chart, [Case("defaults"), *suite_cases(tmp_path)])[tmp_path]
     added = [branch.file for branch, case in coverage.taken.items() if case == "pod/test"]
     assert added == [f"{chart.name}/templates/pod.yaml"]
 
@@ -278,7 +278,7 @@ def test_failed_template_counts_for_coverage_and_is_no_lint_finding(tmp_path: Pa
     suite = "tests: [{it: fails, set: {needsHost: true}, asserts: [{failedTemplate: {}}]}]"
     chart = write_chart(tmp_path, {**TEMPLATES, SUITE: suite})
     cases = [Case("defaults"), *suite_cases(tmp_path)]
-    assert "pod/fails" in measure(chart, cases).taken.values()
+    assert "pod/fails" in measure(chart, cases)[tmp_path].taken.values()
     assert lint(chart, cases) == lint(chart, cases[:1])
 
 

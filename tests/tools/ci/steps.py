@@ -13,7 +13,7 @@ from pathlib import Path
 from chartproof import yamlio
 
 _EXPRESSION = re.compile(r"\$\{\{\s*inputs\.([\w-]+)\s*\}\}")
-_CONDITION = re.compile(r"inputs\.([\w-]+) == '(\w+)'")
+_CONDITION = re.compile(r"(?:always\(\) && )?inputs\.([\w-]+) == '(\w+)'")
 
 
 @dataclass(frozen=True)
@@ -101,6 +101,8 @@ class Machine:
             "PIP_DISABLE_PIP_VERSION_CHECK": "1",
             "NO_COLOR": "1",
             "GITHUB_ACTION_PATH": str(self.clone / "tools/ci/github"),
+            "GITHUB_STEP_SUMMARY": str(self.folder / "summary.md"),
+            "RUNNER_TEMP": str(self.folder),
         }
 
     def run(self, step: Step, work: Path) -> subprocess.CompletedProcess[str]:

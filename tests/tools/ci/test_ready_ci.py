@@ -1,6 +1,7 @@
 """The CI templates work in other repositories. Installing is slow, so each test checks a lot."""
 
 import json
+import os
 import shlex
 import shutil
 import subprocess
@@ -62,7 +63,8 @@ def plant_faults(chart: Path) -> None:
 def test_the_workflows_find_what_is_wrong_and_nothing_in_a_new_chart(
     machine: Machine, shop: Path
 ) -> None:
-    install, *checks = action_steps(ACTION, {"chart": "my charts/chart"})
+    install, check = action_steps(ACTION, {"changed-since": "HEAD"})
+    (shop / "pip.py").write_text("open('harmed', 'w').close()")
     # The origin of this checkout may be on the internet.
     (shop / "requirements.txt").write_text(f"chartproof @ {machine.clone.as_uri()}\n")
     for step in (install, *workflow_steps(shop / WORKFLOW)):
@@ -71,16 +73,18 @@ def test_the_workflows_find_what_is_wrong_and_nothing_in_a_new_chart(
 
     (shop / "my charts").mkdir()
     shutil.move(shop / "chart", shop / "my charts/chart")
+    shutil.move(shop / "tests/chart", shop / "tests/my charts/chart")
+    commit(shop)
+    assert machine.run(check, shop).returncode == 0
     plant_faults(shop / "my charts/chart")
-    found = {step.name: machine.run(step, shop) for step in checks}
-    assert {name: it.returncode for name, it in found.items()} == {
-        "Lint": 1,
-        "Test": 1,
-        "Documentation": 1,
-    }
-    assert "::error file=my charts/chart/templates/service.yaml,line=" in found["Lint"].stdout
-    fewer = action_steps(ACTION, {"lint": "false"})
-    assert [step.name for step in fewer] == ["Install chartproof", "Test", "Documentation"]
+    found = machine.run(check, shop)
+    assert found.returncode == 1
+    assert found.stdout.endswith("chartproof failed in: lint test docs\n")
+    assert "::error file=my charts/chart/templates/service.yaml,line=" in found.stdout
+    assert '+ "web"' in (machine.folder / "summary.md").read_text()
+    inputs = {"charts": "my charts/chart\n", "changed-since": "", "lint": "false"}
+    _, fewer = action_steps(ACTION, inputs)
+    assert machine.run(fewer, shop).stdout.endswith("chartproof failed in: test docs\n")
 
     install, jobs = gitlab_jobs(TEMPLATE, {"CHART": "my charts/chart", "CHARTPROOF": "chartproof"})
     assert machine.run(install, shop).returncode == 0
@@ -89,12 +93,33 @@ def test_the_workflows_find_what_is_wrong_and_nothing_in_a_new_chart(
         "chartproof test": 1,
         "chartproof docs": 1,
     }
+    assert not (shop / "harmed").exists()
     assert "<testsuite" in (shop / "chartproof-lint.xml").read_text()
 
     shutil.copytree(CHARTS / "cases", machine.folder / "cases")
     ran = machine.run(Step("all", f"python -c {shlex.quote(COMMANDS)}"), machine.folder)
     assert ran.returncode == 0, ran.stderr
     assert ran.stdout.splitlines()[-1].startswith(str(machine.folder / "python"))
+
+
+@pytest.mark.parametrize(
+    ("earlier", "request_"),
+    [("", "POST repos/a/b/issues/7/comments"), ("9", "PATCH repos/a/b/issues/comments/9")],
+)
+def test_comment_is_posted_once_and_then_updated(
+    tmp_path: Path, earlier: str, request_: str
+) -> None:
+    # GitHub can't be reached from a test, so this checks the requests only.
+    gh = tmp_path / "gh"
+    gh.write_text(f'#!/bin/sh\nif [ "$2" = --paginate ]; then echo {earlier}; else echo "$@"; fi\n')
+    gh.chmod(0o755)
+    (tmp_path / "chartproof-diff.md").write_text("### shop\n")
+    variables = {"RUNNER_TEMP": str(tmp_path), "PULL_REQUEST": "7", "GITHUB_REPOSITORY": "a/b"}
+    variables["PATH"] = f"{tmp_path}:{os.environ['PATH']}"
+    script = ACTION.with_name("comment.sh")
+    assert request_ in subprocess.check_output(["bash", script], env=variables, text=True)
+    body = (tmp_path / "chartproof-comment.md").read_text()
+    assert body == "<!-- chartproof action -->\n### shop\n"
 
 
 @pytest.mark.slow

@@ -1,5 +1,6 @@
 """The command line starts fast, and reports errors with a message and an exit code."""
 
+import re
 import shutil
 import subprocess
 import sys
@@ -218,3 +219,13 @@ def test_help_lists_every_command(run: Run) -> None:
     out = run("--help").out
     for command in ("render", "lint", "graph", "test", "diff", "publish"):
         assert f" {command} " in out
+
+
+def test_help_groups_the_commands_and_gives_flags_no_type(run: Run) -> None:
+    overview = run("-h").out
+    assert overview.index(" Check ") < overview.index(" lint ") < overview.index(" Publish ")
+    assert "bool" not in overview + run("lint", "-h").out
+
+
+def test_version_names_chartproof_and_its_helm(run: Run) -> None:
+    assert re.fullmatch(r"chartproof \d\S+, with Helm 4\.\S+\n", run("--version").out)

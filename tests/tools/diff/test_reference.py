@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from chartproof.chart import helm_sdk
+from chartproof.chart.dependencies import download_missing
 from chartproof.diff.reference import Source, both
 from chartproof.errors import InputError
 from tests.support.archives import packed
@@ -176,8 +177,21 @@ def test_subcharts_that_git_does_not_hold_are_fetched(published: str, repository
     assert not (chart / "charts").exists()
     (chart / "Chart.yaml").write_text(f"{asks}    version: 9.0.0\n    repository: {published}\n")
     commit(repository)
-    with pytest.raises(InputError, match=r"HEAD:.*: cannot fetch the subcharts shop: .*9"):
+    with pytest.raises(
+        InputError, match=r"^HEAD:charts/shop: cannot fetch the subcharts shop: .*9"
+    ):
         colors("HEAD:charts/shop", "v1.0.0:charts/shop")
+
+
+@pytest.mark.needs("web")
+def test_missing_subchart_is_downloaded_once_in_its_locked_version(
+    published: str, tmp_path: Path
+) -> None:
+    dependency = f"dependencies: [{{name: shop, version: '%s', repository: '{published}'}}]"
+    files = {"Chart.yaml": PAINT + dependency % ">=1.0.0", "Chart.lock": dependency % "1.0.0"}
+    write_chart(tmp_path / "mall", files)
+    assert [*download_missing(tmp_path / "mall")] == [tmp_path / "mall/charts/shop-1.0.0.tgz"]
+    assert [*download_missing(tmp_path / "mall")] == []
 
 
 @pytest.mark.needs("web")

@@ -35,6 +35,7 @@ FILES = {
     "charts/part/Chart.yaml": CHART_YAML.replace("shop", "part"),
     "charts/part/templates/none.yaml": "# nothing\n",
     "chartproof.yaml": "waivers: [{rule: helm-lint, reason: an icon is no use here}]\n",
+    "../chartproof.yaml": "",
     "../more.yaml": "port: 82\n",
     "../object.yaml": "{apiVersion: v1, kind: Secret, metadata: {name: x}}",
 }
@@ -149,7 +150,7 @@ def test_what_cannot_be_linted_is_not_cached(run: Run) -> None:
 
 def test_a_chart_that_is_edited_during_the_run_is_not_cached(run: Run, linted: Mock) -> None:
     def edit(*_: object, **__: object) -> object:
-        write("values.yaml", "port: 80\n")
+        write("ci/other-values.yaml", "port: 80\n")
         return DEFAULT
 
     linted.side_effect = edit

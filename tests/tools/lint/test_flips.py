@@ -10,6 +10,7 @@ from chartproof.chart.cases import Case
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.values import assignments, load_values
 from chartproof.lint.flips import check_flips
+from chartproof.lint.options import LintOptions
 from chartproof.lint.run import lint, lint_with_waivers
 from chartproof.lint.switches import format_flip
 from tests.support.inline import write_chart
@@ -159,7 +160,7 @@ def test_flip_that_the_defaults_refuse_is_tried_in_the_next_case(tmp_path: Path)
 def test_error_that_a_case_reports_is_not_repeated(tmp_path: Path) -> None:
     files = {"values.yaml": "a: false", "templates/a.yaml": when(".Values.a", BAD_MOUNT)}
     cases = [DEFAULTS, Case("on", sets=("a=true",))]
-    findings = lint(write_chart(tmp_path, files), cases, deep=True)
+    findings = lint(write_chart(tmp_path, files), cases, LintOptions(deep=True))
     assert [it.cases for it in findings if it.severity is Severity.ERROR] == [("on",)]
 
 
@@ -172,7 +173,9 @@ def test_waiver_for_a_flip_applies_with_deep_and_is_not_unused_without(
         "templates/a.yaml": when(".Values.a", BAD_MOUNT),
         "chartproof.yaml": "waivers: [{rule: mount-names-a-volume, case: --set a=*, reason: old}]",
     }
-    kept, waived = lint_with_waivers(write_chart(tmp_path, files), [DEFAULTS], deep=deep)
+    kept, waived, _ = lint_with_waivers(
+        write_chart(tmp_path, files), [DEFAULTS], LintOptions(deep=deep)
+    )
     assert {finding.severity for finding in kept} == {Severity.NOTE}
     assert len(waived) == deep
 

@@ -13,8 +13,8 @@ from chartproof.chart.cases import Case
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.options import RenderOptions
 from chartproof.errors import InputError
-from chartproof.lint.report_text import print_report
-from chartproof.lint.run import lint
+from chartproof.lint.report_text import TextReport
+from chartproof.lint.run import Report, lint
 from chartproof.lint.waivers import Waived
 from tests.support.charts import CHARTS, chart
 from tests.support.inline import write_chart
@@ -155,7 +155,9 @@ def report(findings: list[Finding], *cases: str, terminal: bool = False) -> str:
     """Return what is printed on a console 40 columns wide."""
     stream = io.StringIO()
     console = Console(file=stream, width=40, soft_wrap=True, force_terminal=terminal)
-    print_report(findings, cases, console=console)
+    text = TextReport(console=console)
+    text.add(Path("chart"), cases, Report(findings, []))
+    text.finish()
     return stream.getvalue()
 
 
@@ -184,7 +186,9 @@ def test_a_report_is_plain_unwrapped_text_where_there_is_no_terminal() -> None:
 def test_a_report_counts_what_is_waived() -> None:
     stream = io.StringIO()
     waived = [Waived(FINDING, "not ours"), Waived(FINDING, "nor this")]
-    print_report([], ["ha"], waived, Console(file=stream, width=40, soft_wrap=True))
+    text = TextReport(console=Console(file=stream, width=40, soft_wrap=True))
+    text.add(Path("chart"), ["ha"], Report([], waived))
+    text.finish()
     assert stream.getvalue() == "0 errors, 0 warnings, 0 notes, 2 waived in 1 case: ha\n"
 
 

@@ -13,7 +13,7 @@ from chartproof.chart.cases import Case
 from chartproof.chart.findings import Finding, Severity
 from chartproof.errors import InputError
 from chartproof.lint.run import lint_with_waivers
-from chartproof.lint.waivers import Judged, Waived, Waiver, apply, check_rules, stale, waivers_of
+from chartproof.lint.waivers import Triage, Waived, Waiver, apply, check_rules, stale, waivers_of
 from tests.support.charts import CHARTS
 
 KEY = "reference-names-a-key"
@@ -47,7 +47,7 @@ def waiver(**patterns: Any) -> Waiver:
 )
 def test_a_waiver_is_about_what_all_its_patterns_fit(patterns: dict[str, str]) -> None:
     judged = apply([IMAGE], [waiver(**patterns)])
-    assert judged == Judged([], [Waived(IMAGE, "known")], [])
+    assert judged == Triage([], [Waived(IMAGE, "known")], [])
 
 
 @pytest.mark.parametrize(
@@ -64,12 +64,12 @@ def test_a_waiver_is_about_what_all_its_patterns_fit(patterns: dict[str, str]) -
 )
 def test_a_waiver_with_a_pattern_that_does_not_fit_is_unused(patterns: dict[str, str]) -> None:
     one = waiver(**patterns)
-    assert apply([IMAGE], [one]) == Judged([IMAGE], [], [one])
+    assert apply([IMAGE], [one]) == Triage([IMAGE], [], [one])
 
 
 def test_a_waiver_of_another_rule_is_unused() -> None:
     other = Waiver("value-is-read", "known")
-    assert apply([IMAGE], [other]) == Judged([IMAGE], [], [other])
+    assert apply([IMAGE], [other]) == Triage([IMAGE], [], [other])
 
 
 def test_a_finding_waived_in_one_case_stays_for_the_others() -> None:

@@ -138,7 +138,7 @@ def test_a_link_publishes_nothing_that_is_not_the_charts(
         (chart / "values.schema.json").unlink()
         (chart.parent / ".git").rename(tmp_path / "no-git")
     for allow_dirty in (False, True):
-        with pytest.raises(InputError, match=r"chart/logo: (links|leads) to .*; expected a file"):
+        with pytest.raises(InputError, match=r"chart/logo: leads to .*; expected a file"):
             package(chart, tmp_path / "out", allow_dirty=allow_dirty)
 
 
@@ -146,9 +146,8 @@ def test_links_in_a_circle_are_refused(chart: Path, tmp_path: Path) -> None:
     for name, other in (("one", "two"), ("two", "one")):
         write(chart / name / "file", "")
         (chart / name / "link").symlink_to(f"../{other}")
-    write(chart / ".helmignore", "link\n")  # or Helm would refuse them itself
     commit(chart.parent)
-    with pytest.raises(InputError, match="link: links to"):
+    with pytest.raises(InputError, match=r"link: leads to .*: links in a circle"):
         package(chart, tmp_path)
 
 
@@ -214,7 +213,7 @@ def test_a_chart_beside_it_is_packed_with_it(chart: Path, tmp_path: Path) -> Non
 
 def test_a_circular_dependency_is_refused(chart: Path, tmp_path: Path) -> None:
     depending(chart, "file://../chart")
-    with pytest.raises(InputError, match=r"below: file://\.\./chart is a circular dependency"):
+    with pytest.raises(InputError, match=r"below: .*/chart is a circular dependency"):
         package(chart, tmp_path, allow_dirty=True)
 
 

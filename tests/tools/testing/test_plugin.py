@@ -1,6 +1,7 @@
 """The pytest plugin, seen from a project that uses it: what is collected, said and written."""
 
 import os
+import shutil
 from pathlib import Path
 
 import pytest
@@ -103,7 +104,7 @@ def test_a_case_without_snapshots_fails_until_an_update_writes_them(
             "no snapshot yet: web-deployment.yaml, from templates/deployment.yaml",
             "no snapshot yet: notes.txt, from NOTES.txt",
             "If the chart is right, run: pytest chart/ci/ha-values.yaml --snapshot-update",
-            "*3 snapshots failed.*",
+            "chartproof: 1 case, 1 failed, 0 snapshots unchanged",
             "FAILED chart/ci/ha-values.yaml::snapshot - Failed: 3 without a snapshot*",
         ],
         consecutive=False,
@@ -113,11 +114,10 @@ def test_a_case_without_snapshots_fails_until_an_update_writes_them(
 
     written = pytester.runpytest("--snapshot-update")
     written.assert_outcomes(passed=3)
-    written.stdout.fnmatch_lines(["6 snapshots generated."])
+    written.stdout.fnmatch_lines(["chartproof: 2 cases, * 4 written"])
     assert sorted(path.name for path in (SNAPSHOTS / "ha").iterdir()) == [
-        "notes.txt",
+        "same-as-default.txt",
         "web-deployment.yaml",
-        "web-service.yaml",
     ]
     assert (SNAPSHOTS / "ha" / "web-deployment.yaml").read_text() == (
         "apiVersion: apps/v1\n"
@@ -156,24 +156,21 @@ def test_a_changed_value_fails_with_its_path_and_old_and_new(pytester: pytest.Py
 
 def test_only_the_change_is_written_by_an_update(pytester: pytest.Pytester) -> None:
     approve(pytester)
-    service = SNAPSHOTS / "ha" / "web-service.yaml"
+    service = SNAPSHOTS / "default" / "web-service.yaml"
     long_ago = 1_000_000_000
     os.utime(service, (long_ago, long_ago))
     write("chart/ci/ha-values.yaml", "replicas: 5")
-    write("conftest.py", "def pytest_configure(config): config.option.no_colors = False")
-    coloured = pytester.runpytest("chart", "--snapshot-update-new-only")
-    coloured.stdout.fnmatch_lines(["  \x1b[[]*+   replicas: 5\x1b[[]0m"])
-    Path("conftest.py").unlink()
+    coloured = pytester.runpytest("chart", "--snapshot-update-new-only", "--color=yes")
+    coloured.stdout.fnmatch_lines(["*\x1b[[]32m  +   replicas: 5\x1b[[]0m*"])
     result = pytester.runpytest("--snapshot-update")
-    result.stdout.fnmatch_lines(
-        ["1 snapshot updated.", "chartproof: 1 case, 3 snapshots unchanged"]
-    )
+    result.stdout.fnmatch_lines(["chartproof: 2 cases, 5 snapshots unchanged, 1 written"])
     assert service.stat().st_mtime == long_ago
 
 
 def test_an_object_that_vanishes_fails_until_an_update_deletes_its_snapshot(
     pytester: pytest.Pytester,
 ) -> None:
+    write("chart/ci/default-values.yaml", "service: false")
     approve(pytester)
     write("chart/ci/ha-values.yaml", "{replicas: 3, service: false}")
     write(f"{SNAPSHOTS}/ha/README.md", "Why these values.")
@@ -194,10 +191,10 @@ def test_an_object_that_vanishes_fails_until_an_update_deletes_its_snapshot(
         kept.stdout.fnmatch_lines([unused])
     mended = pytester.runpytest("-n2", "--snapshot-update")
     mended.assert_outcomes(passed=3)
-    mended.stdout.fnmatch_lines([f"deleted {unused}", "chartproof: 1 case, 3 snapshots unchanged"])
+    mended.stdout.fnmatch_lines([f"deleted {unused}", "chartproof: 2 cases, 4 snapshots unchanged"])
     assert sorted(path.name for path in (SNAPSHOTS / "ha").iterdir()) == [
         "README.md",
-        "notes.txt",
+        "same-as-default.txt",
         "web-deployment.yaml",
     ]
 
@@ -210,7 +207,7 @@ def test_nothing_is_written_or_deleted_through_a_link(
     Path(link).parent.mkdir(parents=True, exist_ok=True)
     Path(link).symlink_to(Path("elsewhere").absolute())
     result = pytester.runpytest("--snapshot-update")
-    result.stdout.fnmatch_lines([f"{link}: expected a folder, found a link"])
+    result.stdout.fnmatch_lines([f"*{link}: expected a folder, found a link"])
     assert [file.name for file in Path("elsewhere").iterdir()] == ["kept.yaml"]
 
 
@@ -220,7 +217,7 @@ def test_a_snapshot_that_links_elsewhere_is_not_printed(pytester: pytest.Pyteste
     (SNAPSHOTS / "ha/notes.txt").symlink_to(Path("private").absolute())
     result = pytester.runpytest()
     result.stdout.no_fnmatch_line("*swordfish*")
-    result.stdout.fnmatch_lines(["*/ha/notes.txt: leads to *"])
+    result.stdout.fnmatch_lines(["*/ha/notes.txt: expected a snapshot, found a link*"])
 
 
 def test_the_snapshots_of_a_case_that_has_gone_fail_until_an_update(
@@ -233,7 +230,7 @@ def test_the_snapshots_of_a_case_that_has_gone_fail_until_an_update(
     result.stdout.fnmatch_lines(
         [
             "3 no longer rendered in tests/chart/snapshots/ha",
-            "If the chart is right, run: pytest chart/ci --snapshot-update",
+            "If the chart is right, run: pytest chart --snapshot-update",
             "FAILED tests/chart/snapshots/ha::snapshot*",
         ]
     )
@@ -281,9 +278,8 @@ def test_a_broken_case_is_one_message_and_leaves_the_snapshots(pytester: pytest.
 # Settings and fixtures
 
 
-def test_snapshots_go_where_the_ini_file_says(pytester: pytest.Pytester) -> None:
-    ini = Path("tox.ini").read_text()
-    Path("tox.ini").write_text(ini + "\nchartproof_snapshots = approved/{chart}\n")
+def test_snapshots_go_where_the_repository_says(pytester: pytest.Pytester) -> None:
+    write("chartproof.yaml", "snapshots: {folder: 'approved/{chart}'}")
     approve(pytester)
     assert Path("approved/chart/ha/web-deployment.yaml").is_file()
 
@@ -295,26 +291,17 @@ def test_a_chart_without_a_chart_yaml_is_a_usage_error(pytester: pytest.Pytester
     result.stderr.fnmatch_lines(["ERROR: chartproof_charts: no chart in */chart, *Chart.yaml"])
 
 
-def test_a_chart_without_cases_is_a_usage_error(pytester: pytest.Pytester) -> None:
-    for case in Path("chart/ci").iterdir():
-        case.unlink()
-    result = pytester.runpytest()
-    assert result.ret == pytest.ExitCode.USAGE_ERROR
-    result.stderr.fnmatch_lines(["ERROR: chartproof_charts: */chart has no case to test; *"])
+def test_chart_without_cases_is_tested_with_its_defaults(pytester: pytest.Pytester) -> None:
+    shutil.rmtree("chart/ci")
+    assert node_ids(pytester, "chart") == ["chart/Chart.yaml::default"]
 
 
-def test_charts_that_would_share_their_snapshots_are_a_usage_error(
-    pytester: pytest.Pytester,
-) -> None:
-    write("more/chart/Chart.yaml", "{apiVersion: v2, name: other, version: 1.0.0}")
-    write("more/chart/ci/default-values.yaml", "")
+def test_charts_with_the_same_folder_name_get_a_folder_each(pytester: pytest.Pytester) -> None:
+    shutil.copytree("chart", "more/chart")
     ini = Path("tox.ini").read_text().replace("charts = chart", "charts = chart more/chart")
     Path("tox.ini").write_text(ini)
-    result = pytester.runpytest()
-    assert result.ret == pytest.ExitCode.USAGE_ERROR
-    result.stderr.fnmatch_lines(
-        ["ERROR: chartproof_snapshots: *would share */tests/chart/snapshots"]
-    )
+    pytester.runpytest("--snapshot-update").assert_outcomes(passed=5)
+    assert Path("tests/more/chart/snapshots/ha/web-deployment.yaml").is_file()
 
 
 def test_fixtures_give_the_chart_and_what_it_renders(pytester: pytest.Pytester) -> None:

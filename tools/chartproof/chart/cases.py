@@ -10,7 +10,7 @@ from typing import Any
 
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.values import Given, load_values, merge
-from chartproof.files import check_inside
+from chartproof.workspace import Workspace
 
 _SUFFIX = "-values.yaml"
 
@@ -49,6 +49,7 @@ class Case:
     is_partial: bool = False
     templates: tuple[str, ...] = ()
     excluded_templates: tuple[str, ...] = ()
+    object_files: tuple[Path, ...] = ()
 
     @cached_property
     def values(self) -> dict[str, Any]:
@@ -75,8 +76,9 @@ class Case:
 
 def ci_cases(folder: Path) -> dict[str, Case]:
     """Return a case for each ci/<name>-values.yaml of the chart in `folder`."""
-    files = sorted(folder.glob(f"ci/*{_SUFFIX}"))
-    check_inside(folder, (file.relative_to(folder) for file in files))
-    return {
-        (name := file.name.removesuffix(_SUFFIX)): Case(name, (file,), home=file) for file in files
-    }
+    workspace = Workspace(folder)
+    cases = {}
+    for file in filter(workspace.find, sorted(folder.glob(f"ci/*{_SUFFIX}"))):
+        name = file.name.removesuffix(_SUFFIX)
+        cases[name] = Case(name, (file,), home=file)
+    return cases

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart import helm_sdk
+from chartproof.chart import helm_sdk, loader
 from chartproof.chart.archive import Files, is_schema, packed, unpacked
 from chartproof.chart.cases import Case
 from chartproof.chart.config.file import case_of, cases_of
@@ -19,14 +20,8 @@ from chartproof.chart.template import with_actions
 from chartproof.chart.values import parse
 from chartproof.chart.values_schema import ExternalRef, closed
 from chartproof.errors import InputError
-from chartproof.files import below, check_inside
 from chartproof.paths import fields
-
-_PARSED = (
-    *("Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock"),
-    *("values.yaml", "values.schema.json", ".helmignore"),
-)
-"""Files that are read even if .helmignore lists them, or that a load error could quote."""
+from chartproof.workspace import is_chart
 
 
 @dataclass(frozen=True)
@@ -37,7 +32,9 @@ class Chart:
     archive: bytes = field(repr=False)
     metadata: dict[str, Any] = field(repr=False, compare=False)
     """The fields of Chart.yaml."""
-    sources: Mapping[str, str] | None = field(default=None, repr=False, compare=False)
+    source: loader.Source | None = field(default=None, repr=False, compare=False)
+    """Its folder as it was read, or None for an archive."""
+    originals: Mapping[str, str] | None = field(default=None, repr=False, compare=False)
     """The original files, if the archive contains modified ones."""
     external_refs: Mapping[str, list[ExternalRef]] = field(
         default_factory=dict, repr=False, compare=False
@@ -51,16 +48,12 @@ class Chart:
         External schema references are never fetched: see `values_schema.closed`.
         """
         check(path)
-        check_inside(path, _PARSED)
-        check_inside(path, below(path, "charts"))  # the archive renames these
         try:
-            archive = helm_sdk.pack(path)
-            chart = cls(path, archive, helm_sdk.metadata(archive))
+            source = loader.load(path) if path.is_dir() else None
+            archive = source.archive if source else helm_sdk.pack(path)
+            return _closed(cls(path, archive, helm_sdk.metadata(archive), source))
         except helm_sdk.SdkError as error:
-            raise InputError(_unreadable(path, str(error))) from error
-        # Only Helm knows which other files it ignores.
-        check_inside(path, (name.partition("/")[2] for name in chart.contents))
-        return _closed(chart)
+            raise InputError(f"{path}: {error}") from error
 
     @property
     def name(self) -> str:
@@ -78,7 +71,8 @@ class Chart:
         try:
             return helm_sdk.merge_values(self.archive, {})
         except helm_sdk.SdkError as error:
-            raise InputError(_unreadable(self.path, str(error))) from error
+            files = self.source.files if self.source else {}
+            raise InputError(loader.explain_unreadable(self.path, files, str(error))) from error
 
     @cached_property
     def own_values(self) -> dict[str, Any]:
@@ -111,8 +105,8 @@ class Chart:
     @cached_property
     def files(self) -> Mapping[str, str]:
         """The same files as text, unmodified."""
-        if self.sources is not None:
-            return self.sources
+        if self.originals is not None:
+            return self.originals
         return {name: it.decode("utf-8-sig", "replace") for name, it in self.contents.items()}
 
     @cached_property
@@ -139,11 +133,31 @@ class Chart:
             files[name] = text.encode(errors="surrogateescape")
         if files == self.contents:
             return self
-        return replace(self, archive=packed(files.items()), sources=self.files)
+        return replace(self, archive=packed(files.items()), originals=self.files)
 
     def locate(self, name: str) -> Path:
         """Convert Helm's name for a file, `<chart name>/templates/...`, to its path on disk."""
-        return self.path / self.stored(name).partition("/")[2]
+        folder, source = self.path, self.source
+        parts = self.stored(name).split("/")[1:]
+        while source and len(parts) > 2 and parts[0] == "charts":
+            source = source.dependencies.get(parts[1])
+            if source:
+                folder, parts = source.folder, parts[2:]
+        return folder.joinpath(*parts)
+
+    @cached_property
+    def local_charts(self) -> list[str]:
+        """Helm's names for this chart's folder and those of its `file://` dependencies."""
+        return [*_folders(self.name, self.source)]
+
+    @contextmanager
+    def on_disk(self) -> Iterator[Path]:
+        """Yield the archive's path, or a temporary folder with the files that were read."""
+        if self.source is None:
+            yield self.path
+            return
+        with loader.staged(self.source.files) as folder:
+            yield folder
 
     def stored(self, name: str) -> str:
         """Convert Helm's name for a file to its key in `files`, resolving subchart aliases."""
@@ -184,6 +198,12 @@ class Chart:
         return case_of(self.path, name)
 
 
+def _folders(name: str, source: loader.Source | None) -> Iterator[str]:
+    yield name
+    for inner, dependency in source.dependencies.items() if source else ():
+        yield from _folders(f"{name}/charts/{inner}", dependency)
+
+
 def _closed(chart: Chart) -> Chart:
     """Remove external references from a chart's schemas. Raises InputError."""
     files, refs = dict(chart.contents), dict[str, list[ExternalRef]]()
@@ -206,19 +226,5 @@ def check(path: Path) -> None:
     """Raise InputError if `path` doesn't exist or is a folder without Chart.yaml."""
     if not path.exists():
         raise InputError(f"{path}: no such chart folder")
-    if path.is_dir() and not (path / "Chart.yaml").is_file():
+    if path.is_dir() and not is_chart(path):
         raise InputError(f"{path}: not a chart, it has no Chart.yaml")
-
-
-def _unreadable(path: Path, reason: str) -> str:
-    """Explain why a chart can't be loaded, with file and line if possible."""
-    for file in filter(Path.is_file, (path / "Chart.yaml", path / "values.yaml")):
-        text = yamlio.text_of(file)
-        if fault := yamlio.fault(text):
-            return fault.told(file, text)
-    ignore = path / ".helmignore"
-    if ignore.is_file() and ("pattern" in reason or "double-star" in reason):
-        lines = yamlio.text_of(ignore).splitlines()
-        line = next((number for number, it in enumerate(lines, 1) if "**" in it), None)
-        return f"{ignore}:{line}: {reason}" if line else f"{ignore}: {reason}"
-    return f"{path}: {reason}"

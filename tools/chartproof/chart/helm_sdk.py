@@ -404,10 +404,7 @@ def expand(archive: Path, destination: Path) -> None:
         helm.expand(destination, archive)
 
 
-def build_dependencies(chart: Path) -> None:
-    """Download the dependencies into charts/, using Chart.lock if it exists."""
+def update_dependencies(chart: Path) -> None:
+    """Download the dependencies into charts/, as `helm dependency update` does."""
     with _quiet_sdk() as helm:
-        if (chart / "Chart.lock").is_file():
-            helm.dependency_build(chart)
-        else:
-            helm.dependency_update(chart)
+        helm.dependency_update(chart)

@@ -22,8 +22,8 @@ from chartproof.chart.config.node import Node
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.values import assign, merge, parse
 from chartproof.errors import InputError, did_you_mean
-from chartproof.files import check_inside
 from chartproof.paths import FieldPath
+from chartproof.workspace import Workspace
 
 _FOLDERS = ("*[Tt]est*", "ci", "templates/tests")
 _TESTS = re.compile(r"^tests:", re.MULTILINE)
@@ -65,21 +65,24 @@ def find_case(folder: Path, name: str) -> Case:
     return cases[name]
 
 
-def _read(folder: Path, file: Path) -> str:
+def _read(workspace: Workspace, file: Path) -> str:
     """Read a file of the chart's project. Raises InputError."""
-    check_inside(folder, [file.absolute()])
+    workspace.resolve(file)
     return yamlio.text_of(file)
 
 
 def _all_cases(folder: Path) -> Iterator[Case]:
+    workspace = Workspace(folder)
     for file in _yaml_files(folder):
-        for suite in _suites(folder, file):
+        if workspace.is_ignored(workspace.folder / file.relative_to(folder)):
+            continue
+        for suite in _suites(workspace, file):
             if "tests" not in suite or _is_skipped(suite):
                 continue
             for node in suite["tests"].items():
                 test = _fields(node)
                 if test and not _is_skipped(test):
-                    yield _case(folder, file, suite, test)
+                    yield _case(workspace, file, suite, test)
 
 
 def _yaml_files(folder: Path) -> list[Path]:
@@ -95,10 +98,10 @@ def _yaml_files(folder: Path) -> list[Path]:
     return sorted(filter(Path.is_file, files))
 
 
-def _suites(folder: Path, file: Path) -> Iterator[Fields]:
+def _suites(workspace: Workspace, file: Path) -> Iterator[Fields]:
     """Yield the fields of each document in a file, or nothing if it isn't a suite."""
     try:
-        text = _read(folder, file)
+        text = _read(workspace, file)
     except InputError:
         if _SUFFIX.search(file.stem):
             raise
@@ -135,10 +138,10 @@ def _is_skipped(fields: Fields) -> bool:
     return reason is not None and reason.value != ""
 
 
-def _case(folder: Path, file: Path, suite: Fields, test: Fields) -> Case:
+def _case(workspace: Workspace, file: Path, suite: Fields, test: Fields) -> Case:
     values: dict[str, Any] = {}
     for node in (*_items(suite, "values"), *_items(test, "values")):
-        values = merge(values, _file_values(folder, node))
+        values = merge(values, _file_values(workspace, node))
     for level in (suite, test):
         values = merge(values, _set_values(level.get("set")))
     title = _slug(str(test["it"].value) if "it" in test else "")
@@ -154,11 +157,11 @@ def _case(folder: Path, file: Path, suite: Fields, test: Fields) -> Case:
     )
 
 
-def _file_values(folder: Path, node: Node) -> dict[str, Any]:
+def _file_values(workspace: Workspace, node: Node) -> dict[str, Any]:
     file = node.file.parent / node.word()
     if not os.path.isfile(file):  # noqa: PTH113 - Path.is_file raises for a name that is too long
         raise node.fault(f"no such file: {file}; expected a path relative to the suite")
-    text = _read(folder, file)
+    text = _read(workspace, file)
     if fault := yamlio.fault(text):
         raise InputError(fault.told(file, text))
     try:

@@ -1,12 +1,21 @@
 """`chartproof coverage`."""
 
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
 from enum import StrEnum
-from typing import Annotated
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from chartproof.cli.options import CaseNames, Chart
+from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
 from chartproof.terminal import say
+
+if TYPE_CHECKING:
+    from chartproof.testing.coverage import Coverage
 
 
 class Format(StrEnum):
@@ -19,28 +28,54 @@ Output = Annotated[Format, typer.Option("--output", "-o", help="Report format.")
 FailUnder = Annotated[
     float,
     typer.Option(
-        "--fail-under", metavar="PERCENT", min=0, max=100, help="Exit with 1 if coverage is lower."
+        "--fail-under", metavar="PERCENT", min=0, max=100, help="Exit with 1 if a chart has less."
     ),
 ]
 
 
 def coverage(
-    chart: Chart,
+    charts: Charts = None,
     cases: CaseNames = None,
     output: Output = Format.TEXT,
     fail_under: FailUnder = 0,
+    changed_since: ChangedSince = None,
+    jobs: Jobs = None,
 ) -> None:
     """Show the template branches that neither the defaults nor any case covers."""
-    from chartproof.chart.cases import Case
-    from chartproof.chart.chart import Chart as Loaded
+    from chartproof.cli.selection import select
+
+    selection = select(charts, changed_since, jobs)
+    coverages: dict[Path, Coverage] = {}
+    for _, measured in selection.run(partial(_measure, cases or (), selection.libraries)):
+        for chart, found in measured.items():
+            coverages[chart] = coverages.get(chart, found).merged(found)
+    say(_format(coverages, output, is_single=selection.is_single), nl=False)
+    below = [str(chart) for chart, found in coverages.items() if found.percent < fail_under]
+    if below:
+        where = "" if selection.is_single else f" in {', '.join(below)}"
+        say(f"coverage is below --fail-under {fail_under:g}{where}", err=True)
+    selection.finish(has_failed=bool(below))
+
+
+def _measure(names: Sequence[str], libraries: Sequence[Path], path: Path) -> dict[Path, Coverage]:
+    from chartproof.chart.chart import Chart
+    from chartproof.chart.config.file import base_case
     from chartproof.chart.unittest_suites import find_case, suite_cases
     from chartproof.testing.coverage import measure
-    from chartproof.testing.coverage.report import FORMATS
 
-    loaded = Loaded.load(chart)
-    named = [find_case(chart, name) for name in cases or ()]
-    measured = measure(loaded, named or [Case("defaults"), *loaded.cases(), *suite_cases(chart)])
-    say(FORMATS[output](measured), nl=False)
-    if measured.percent < fail_under:
-        say(f"coverage is below --fail-under {fail_under:g}", err=True)
-        raise typer.Exit(1)
+    chart = Chart.load(path)
+    cases = [find_case(path, name) for name in names]
+    return measure(chart, cases or [base_case(path), *chart.cases(), *suite_cases(path)], libraries)
+
+
+def _format(coverages: Mapping[Path, Coverage], output: Format, *, is_single: bool) -> str:
+    from chartproof.testing.coverage import report
+
+    if output is Format.LCOV:
+        return "".join(map(report.lcov, coverages.values()))
+    if output is Format.JSON:
+        objects = [*map(report.as_object, coverages.values())]
+        return json.dumps(objects[0] if is_single else objects, indent=2) + "\n"
+    if is_single:
+        return report.text(*coverages.values())
+    return report.text_of_charts({str(chart): found for chart, found in coverages.items()})

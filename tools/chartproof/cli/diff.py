@@ -5,8 +5,7 @@ from typing import Annotated
 
 import typer
 
-from chartproof.cli.options import CaseNames, Files, PlainHttp, Sets
-from chartproof.terminal import say
+from chartproof.cli.options import CaseNames, ChangedSince, Files, Jobs, PlainHttp, Sets
 
 
 class Report(StrEnum):
@@ -15,8 +14,14 @@ class Report(StrEnum):
     MARKDOWN = "markdown"
 
 
-Old = Annotated[str, typer.Argument(help="The currently installed chart.", show_default=False)]
-New = Annotated[str, typer.Argument(help="The chart to upgrade to.", show_default=False)]
+References = Annotated[
+    list[str] | None,
+    typer.Argument(
+        metavar="OLD NEW...",
+        help="The installed chart, and the chart to upgrade to.",
+        show_default=False,
+    ),
+]
 Repo = Annotated[
     str | None,
     typer.Option("--repo", metavar="URL", help="The repository of a chart given as NAME@VERSION."),
@@ -32,8 +37,7 @@ Strict = Annotated[bool, typer.Option("--strict", help="Fail if NEW's version bu
 
 
 def diff(
-    old: Old,
-    new: New,
+    references: References = None,
     cases: CaseNames = None,
     files: Files = None,
     sets: Sets = None,
@@ -44,23 +48,27 @@ def diff(
     password: Password = None,
     output: Output = Report.TEXT,
     strict: Strict = False,
+    changed_since: ChangedSince = None,
+    jobs: Jobs = None,
 ) -> None:
     """Show what an upgrade does to a running release, and which version bump it needs.
 
     OLD and NEW are a folder, an archive, REVISION:PATH, git:REVISION, oci://..., a URL, or
-    NAME@VERSION with --repo.
+    NAME@VERSION with --repo. For several charts, give git:REVISION and their folders, or
+    --changed-since in place of OLD.
     """
+    from chartproof.cli.diff_run import diff_repository, is_one_pair, print_one
     from chartproof.diff import Wanted, compare_charts
     from chartproof.diff.reference import Source, both
-    from chartproof.diff.reports import json_of, markdown_of, print_verdict
 
-    source = Source(repo, version, plain_http, username, password)
-    with both(old, new, source) as (before, after):
-        verdict = compare_charts(before, after, Wanted(cases or (), files or (), sets or ()))
-        if output is Report.TEXT:
-            print_verdict(verdict)
-        else:
-            write = json_of if output is Report.JSON else markdown_of
-            say(write(verdict), nl=output is Report.JSON)
+    references = references or []
+    wanted = Wanted(cases or (), files or (), sets or ())
+    if changed_since or not is_one_pair(references):
+        diff_repository(references, wanted, output, changed_since, jobs, strict=strict)
+        return
+    old, new = references
+    with both(old, new, Source(repo, version, plain_http, username, password)) as (before, after):
+        verdict = compare_charts(before, after, wanted)
+        print_one(verdict, output)
     if strict and not verdict.is_bump_enough:
         raise typer.Exit(1)

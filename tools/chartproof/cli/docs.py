@@ -1,12 +1,15 @@
 """`chartproof docs`."""
 
+import shlex
+from functools import partial
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
-from chartproof.cli.options import ChartFolder
-from chartproof.terminal import say
+from chartproof.cli.options import ChangedSince, Charts, Jobs
+from chartproof.errors import InputError
+from chartproof.terminal import counted, say
 
 Pages = Annotated[
     list[Path] | None,
@@ -19,31 +22,44 @@ Strict = Annotated[bool, typer.Option("--strict", help="Also fail on undocumente
 
 
 def docs(
-    chart: ChartFolder,
+    charts: Charts = None,
     pages: Pages = None,
     check: Check = False,
     strict: Strict = False,
+    changed_since: ChangedSince = None,
+    jobs: Jobs = None,
 ) -> None:
-    """Update README.md and values.schema.json from the comments in values.yaml."""
-    import shlex
+    """Update README.md and values.schema.json from the comments in values.yaml.
 
-    from chartproof.docs.tables import document
+    A search skips the charts whose README has no table yet. Name a chart to add one.
+    """
+    from chartproof.cli.selection import select
+    from chartproof.docs.tables import document, uses_tables
 
-    made = document(chart, pages or ())
-    for warning in made.warnings:
-        say(f"warning: {warning}", err=True)
-    for edit in made.edits:
-        if check:
-            say(edit.difference(), nl=False)
-        else:
-            edit.write()
-            say(edit.file)
-    if check and made.edits:
+    selection = select(charts, changed_since, jobs, renders=False)
+    if pages and not selection.is_single:
+        raise InputError("--page: expected one chart, found several; name the page's chart")
+    found = selection.charts
+    selection.charts = [chart for chart in found if chart in (charts or ()) or uses_tables(chart)]
+    outdated, has_warnings = [], False
+    for chart, documentation in selection.run(partial(document, pages=pages or ())):
+        for warning in documentation.warnings:
+            say(f"warning: {warning}", err=True)
+            has_warnings = True
+        for edit in documentation.edits:
+            if check:
+                say(edit.difference(), nl=False)
+            else:
+                edit.write()
+                say(edit.file)
+        if not documentation.edits:
+            say(f"{chart}: {len(documentation.values)} values, docs up to date")
+        elif check:
+            outdated.append(str(chart))
+    if skipped := len(found) - len(selection.charts):
+        say(f"skipped {counted(skipped, 'chart')} without a table; name a chart to add one")
+    if outdated:
         options = [word for page in pages or () for word in ("--page", str(page))]
-        command = shlex.join(["chartproof", "docs", str(chart), *options])
+        command = shlex.join(["chartproof", "docs", *outdated, *options])
         say(f"the docs are out of date; run: {command}", err=True)
-        raise typer.Exit(1)
-    if not made.edits:
-        say(f"{chart}: {len(made.values)} values, docs up to date")
-    if strict and made.warnings:
-        raise typer.Exit(1)
+    selection.finish(has_failed=bool(outdated) or (strict and has_warnings))

@@ -5,6 +5,7 @@ from typing import Annotated
 
 import typer
 
+from chartproof.cli import options
 from chartproof.cli.request import Request, requesting
 from chartproof.terminal import say
 
@@ -19,11 +20,12 @@ Output = Annotated[Drawing, typer.Option("--output", "-o", help="Output format."
 
 
 @requesting
-def graph(asked: Request, output: Output = Drawing.MERMAID) -> None:
+def graph(chart: options.Chart, request: Request, output: Output = Drawing.MERMAID) -> None:
     """Draw how a release's objects connect, with lint errors in red.
 
     If the chart rejects its defaults, the first valid case is drawn.
     """
+    from chartproof.chart.chart import Chart
     from chartproof.chart.render import ValuesError
     from chartproof.chart.render import render as render_chart
     from chartproof.docs.graph.build import graph_of
@@ -31,10 +33,11 @@ def graph(asked: Request, output: Output = Drawing.MERMAID) -> None:
     from chartproof.docs.graph.mermaid import mermaid
     from chartproof.lint.rules import RULES
 
+    cases, loaded = request.cases(chart), Chart.load(chart)
     refusals = []
-    for case in asked.cases():
+    for case in cases:
         try:
-            release = render_chart(asked.chart, case.values, case.options)
+            release = render_chart(loaded, case.values, case.options)
             break
         except ValuesError as error:
             refusals.append(error)

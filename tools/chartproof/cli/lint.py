@@ -6,6 +6,7 @@ from typing import Annotated
 
 import typer
 
+from chartproof.cli.options import ChangedSince, Charts, Jobs
 from chartproof.cli.request import Request, requesting
 from chartproof.errors import InputError, nearest
 from chartproof.terminal import say
@@ -65,36 +66,52 @@ All = Annotated[bool, typer.Option("--all", help="List every warning and note, n
 Strict = Annotated[bool, typer.Option("--strict", help="Fail on warnings too.")]
 
 
+UpdateBaseline = Annotated[
+    bool,
+    typer.Option(
+        "--update-baseline", help="Accept today's findings, so that only new ones fail from now on."
+    ),
+]
+
+
 @requesting
 def lint(
-    asked: Request,
+    charts: Charts = None,
+    *,
+    request: Request,
     deep: Deep = False,
     crds: Crds = None,
     server: Server = None,
     output: Output = OutputFormat.TEXT,
     strict: Strict = False,
     show_all: All = False,
+    update_baseline: UpdateBaseline = False,
+    changed_since: ChangedSince = None,
+    jobs: Jobs = None,
     no_cache: NoCache = False,
     explain: Explain = None,  # noqa: ARG001 - handled by its callback
 ) -> None:
-    """Lint a chart with the given values, or with its defaults and every case."""
+    """Lint charts with the given values, or with their defaults and every case."""
     from chartproof.chart.findings import Severity
-    from chartproof.lint.cache import cached_lint
+    from chartproof.cli.lint_run import LintRun
+    from chartproof.cli.selection import select
     from chartproof.lint.options import LintOptions
-    from chartproof.lint.report_formats import FORMATS
-    from chartproof.lint.report_text import print_report
-    from chartproof.lint.run import lint_with_waivers
 
-    cases = asked.cases()
-    check = lint_with_waivers if no_cache else cached_lint
-    options = LintOptions(deep, tuple(crds or ()), server)
-    findings, waived, unchecked = check(asked.chart, cases, options, is_whole=not asked.has_values)
+    if update_baseline and request.has_values:
+        raise InputError("--update-baseline: expected all cases; leave out --case and the values")
+    selection = select(charts, changed_since, jobs)
+    if len(selection.charts) > 1 and not all(file.is_file() for file in request.files):
+        raise InputError("--values: several charts need files, which can be read more than once")
     failing = {Severity.ERROR, Severity.WARNING} if strict else {Severity.ERROR}
+    run = LintRun(
+        selection,
+        request,
+        LintOptions(deep, tuple(crds or ()), server),
+        uses_cache=not no_cache,
+        updates_baseline=update_baseline,
+    )
     if output is OutputFormat.TEXT:
-        in_full = set(Severity) if show_all else failing
-        names = [case.name for case in cases]
-        print_report(findings, names, waived, in_full=in_full, unchecked_kinds=unchecked)
+        run.print_text(in_full=set(Severity) if show_all else failing)
     else:
-        say(FORMATS[output](findings, waived))
-    if any(finding.severity in failing for finding in findings):
-        raise typer.Exit(1)
+        run.print_as(output)
+    selection.finish(has_failed=any(finding.severity in failing for finding in run.findings))

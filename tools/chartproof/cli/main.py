@@ -4,10 +4,14 @@ Commands only parse options and print. They import the rest lazily, to keep `--h
 """
 
 import sys
+from collections.abc import Callable, Mapping, Sequence
+from typing import Annotated, Any
 
 import typer
+from typer.core import TyperCommand, TyperGroup, TyperOption
 
 from chartproof.cli.coverage import coverage
+from chartproof.cli.dependencies import dependencies
 from chartproof.cli.diff import diff
 from chartproof.cli.docs import docs
 from chartproof.cli.graph import graph
@@ -20,45 +24,73 @@ from chartproof.cli.render import render
 from chartproof.cli.sign import sign
 from chartproof.cli.test import test
 from chartproof.cli.verify import verify
-from chartproof.errors import ChartproofError
+from chartproof.errors import ChartproofError, user_errors
 from chartproof.terminal import say
 
-COMMANDS = (
-    render,
-    lint,
-    graph,
-    test,
-    coverage,
-    docs,
-    new,
-    diff,
-    release,
-    package,
-    sign,
-    verify,
-    publish,
-)
+COMMANDS: Mapping[str, Sequence[Callable[..., None]]] = {
+    "Check": (lint, test, coverage, diff),
+    "Develop": (new, dependencies, render, graph, docs),
+    "Publish": (release, package, sign, verify, publish),
+}
+
+
+def _without_flag_types(parameters: list[Any]) -> list[Any]:
+    """Keep the help from printing `<bool>` after each flag."""
+    for parameter in parameters:
+        if isinstance(parameter, TyperOption) and parameter.is_flag:
+            parameter.metavar = " "
+    return parameters
+
+
+class _Command(TyperCommand):
+    def get_params(self, ctx: Any) -> list[Any]:
+        return _without_flag_types(super().get_params(ctx))
+
+
+class _Group(TyperGroup):
+    def get_params(self, ctx: Any) -> list[Any]:
+        return _without_flag_types(super().get_params(ctx))
+
 
 app = typer.Typer(
     name="chartproof",
+    cls=_Group,
     help="Lint, test, compare and publish Helm charts.",
     no_args_is_help=True,
     pretty_exceptions_enable=False,
+    context_settings={"help_option_names": ["--help", "-h"]},
 )
-for command in COMMANDS:
-    app.command()(command)
+for group, commands in COMMANDS.items():
+    for command in commands:
+        app.command(cls=_Command, rich_help_panel=group)(command)
+
+
+def _print_version(is_given: bool) -> None:
+    if is_given:
+        from importlib.metadata import version
+
+        from chartproof.chart.helm_sdk import helm_version
+
+        say(f"chartproof {version('chartproof')}, with Helm {helm_version()}")
+        raise typer.Exit
+
+
+Version = Annotated[
+    bool,
+    typer.Option("--version", is_eager=True, callback=_print_version, help="Show the version."),
+]
+
+
+@app.callback()
+def _options(version: Version = False) -> None:
+    """Declare the options that come before a command."""
 
 
 def main() -> None:
     """Run the command line. On an error, print its message to stderr and exit with its code."""
     try:
-        app()
+        with user_errors():
+            app()
     except ChartproofError as error:
         say(error, err=True)
         sys.exit(error.exit_code)
-    except RecursionError:
-        say("the chart's values or objects are nested too deeply", err=True)
-        sys.exit(2)
-    except OSError as error:
-        say(f"{error.filename}: {error.strerror}" if error.filename else error, err=True)
-        sys.exit(1)

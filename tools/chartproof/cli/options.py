@@ -15,6 +15,26 @@ def _listed(given: list[Path] | None) -> list[Path]:
 
 Chart = Annotated[Path, typer.Argument(help="The chart's folder or .tgz.", show_default=False)]
 ChartFolder = Annotated[Path, typer.Argument(help="The chart's folder.", show_default=False)]
+Charts = Annotated[
+    list[Path] | None,
+    typer.Argument(
+        metavar="[CHART]...",
+        help="Charts, or folders to search for charts; default: the current folder.",
+        show_default=False,
+    ),
+]
+ChangedSince = Annotated[
+    str | None,
+    typer.Option(
+        "--changed-since",
+        metavar="REVISION",
+        help="Only the charts that changed since this git revision, and their dependents.",
+    ),
+]
+Jobs = Annotated[
+    int | None,
+    typer.Option("--jobs", "-j", metavar="N", min=1, help="How many charts to work on at once."),
+]
 CaseNames = Annotated[
     list[str] | None,
     typer.Option("--case", metavar="CASE", help="Only this case; may be repeated."),
@@ -22,7 +42,8 @@ CaseNames = Annotated[
 Files = Annotated[
     list[Path] | None,
     typer.Option(
-        *("--values", "-f"),
+        "--values",
+        "-f",
         metavar="FILE",
         callback=_listed,
         help="Comma-separated values files, or - for standard input; may be repeated.",

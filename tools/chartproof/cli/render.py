@@ -4,6 +4,7 @@ from typing import Annotated
 
 import typer
 
+from chartproof.cli import options
 from chartproof.cli.request import Request, requesting
 
 SkipSchema = Annotated[
@@ -12,11 +13,16 @@ SkipSchema = Annotated[
 
 
 @requesting
-def render(asked: Request, skip_schema_validation: SkipSchema = False) -> None:
+def render(
+    chart: options.Chart, request: Request, skip_schema_validation: SkipSchema = False
+) -> None:
     """Print the manifests in install order, as `helm template` does."""
+    from chartproof.chart.chart import Chart
     from chartproof.chart.render import render as render_chart
 
-    chart = asked.chart.without_schema if skip_schema_validation else asked.chart
-    release = render_chart(chart, asked.case.values, asked.case.options)
+    case, loaded = request.case(chart), Chart.load(chart)
+    if skip_schema_validation:
+        loaded = loaded.without_schema
+    release = render_chart(loaded, case.values, case.options)
     release.parse()
     typer.echo(str(release), nl=False)

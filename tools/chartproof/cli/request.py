@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property, wraps
+from functools import wraps
 from inspect import signature
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
@@ -16,7 +16,7 @@ from chartproof.cli import options
 
 if TYPE_CHECKING:
     from chartproof.chart.cases import Case
-    from chartproof.chart.chart import Chart
+    from chartproof.chart.values import Given
 
 CaseName = Annotated[
     str | None,
@@ -41,7 +41,8 @@ Release = Annotated[
 Namespace = Annotated[
     str | None,
     typer.Option(
-        *("--namespace", "-n"),
+        "--namespace",
+        "-n",
         metavar="NAME",
         help=f"Release namespace; default: {RenderOptions.namespace}.",
     ),
@@ -50,32 +51,44 @@ Namespace = Annotated[
 
 @dataclass(frozen=True)
 class Request:
-    """A chart and the case that the command line describes.
+    """The values and render options of the command line, which apply to any chart.
 
-    `given` holds the render options from the command line, which override those of any case.
+    `given` holds the render options, which override those of any case.
     """
 
-    path: Path
-    case: Case
-    has_values: bool
+    case_name: str | None
+    files: Sequence[Path]
+    sets: Sequence[Given]
     given: Mapping[str, Any]
 
-    @cached_property
-    def chart(self) -> Chart:
-        """The chart, loaded on first use. Raises InputError."""
-        from chartproof.chart.chart import Chart
+    @property
+    def has_values(self) -> bool:
+        """Whether it describes one case, instead of a chart's own."""
+        return bool(self.case_name or self.files or self.sets)
 
-        return Chart.load(self.path)
+    def case(self, chart: Path) -> Case:
+        """Return the case that the command line describes. Raises InputError."""
+        from chartproof.chart.chart import check
+        from chartproof.chart.config.file import base_case
+        from chartproof.chart.unittest_suites import find_case
 
-    def cases(self) -> list[Case]:
+        check(chart)
+        if self.case_name:
+            base = find_case(chart, self.case_name)
+        else:
+            base = base_case(chart, "given values" if self.has_values else "defaults")
+        return with_options(base.with_values(self.files, self.sets), self.given)
+
+    def cases(self, chart: Path) -> list[Case]:
         """Return the case, plus the chart's cases if no values were given. Raises InputError."""
         from chartproof.chart.config.file import cases_of
         from chartproof.chart.unittest_suites import suite_cases
 
+        first = self.case(chart)
         if self.has_values:
-            return [self.case]
-        cases = [*cases_of(self.path), *suite_cases(self.path)]
-        return [self.case, *(with_options(case, self.given) for case in cases)]
+            return [first]
+        others = [*cases_of(chart), *suite_cases(chart)]
+        return [first, *(with_options(case, self.given) for case in others)]
 
 
 def with_options(case: Case, given: Mapping[str, Any]) -> Case:
@@ -84,7 +97,6 @@ def with_options(case: Case, given: Mapping[str, Any]) -> Case:
 
 
 def request(
-    chart: options.Chart,
     files: options.Files = None,
     sets: options.Sets = None,
     set_strings: options.SetStrings = None,
@@ -96,15 +108,8 @@ def request(
     namespace: Namespace = None,
 ) -> Request:
     """Build a request from the command-line options."""
-    from chartproof.chart.cases import Case
-    from chartproof.chart.chart import check
-    from chartproof.chart.unittest_suites import find_case
     from chartproof.chart.values import assignments
 
-    check(chart)
-    assigned = assignments(sets, set_strings, set_files)
-    has_values = bool(case or files or assigned)
-    base = find_case(chart, case) if case else Case("given values" if has_values else "defaults")
     apis = tuple(api for given in api_versions or () for api in given.split(","))
     given = {
         "release": release,
@@ -113,21 +118,21 @@ def request(
         "api_versions": apis,
     }
     set_options = {name: value for name, value in given.items() if value}
-    asked = base.with_values(files or (), assigned)
-    return Request(chart, with_options(asked, set_options), has_values, set_options)
+    return Request(case, files or (), assignments(sets, set_strings, set_files), set_options)
 
 
 def requesting(run: Callable[..., None]) -> Callable[..., None]:
-    """Turn `run` into a command that takes the options of `request` as well as its own."""
-    asked = signature(request, eval_str=True)
-    own = list(signature(run, eval_str=True).parameters.values())[1:]
+    """Turn `run(charts, request, ...)` into a command that also takes the options of `request`."""
+    shared = signature(request, eval_str=True)
+    charts, _, *own = signature(run, eval_str=True).parameters.values()
+    own = [option.replace(kind=charts.kind) for option in own]
 
     @wraps(run)
     def command(**options: Any) -> None:
-        extra = {option.name: options.pop(option.name) for option in own}
-        run(request(**options), **extra)
+        given = {name: options.pop(name) for name in shared.parameters}
+        run(**options, request=request(**given))
 
-    parameters = [*asked.parameters.values(), *own]
-    command.__dict__["__signature__"] = asked.replace(parameters=parameters)
+    parameters = [charts, *shared.parameters.values(), *own]
+    command.__dict__["__signature__"] = shared.replace(parameters=parameters)
     command.__annotations__ = {option.name: option.annotation for option in parameters}
     return command

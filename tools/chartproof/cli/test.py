@@ -1,32 +1,58 @@
 """`chartproof test`."""
 
+import shlex
+from functools import partial
 from typing import Annotated
 
 import typer
 
-from chartproof.cli.options import CaseNames, ChartFolder
+from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
+from chartproof.errors import InputError
+from chartproof.terminal import legible, say
 
 Update = Annotated[bool, typer.Option("--update", "-u", help="Update the snapshots.")]
 Snapshots = Annotated[
     str | None,
     typer.Option(
-        "--snapshots", metavar="FOLDER", help="Snapshot folder; default: tests/CHART/snapshots."
+        "--snapshots", metavar="FOLDER", help="Snapshot folder; default: tests/{chart}/snapshots."
     ),
-]
-Workers = Annotated[
-    str | None,
-    typer.Option("--workers", metavar="N", help="Number of parallel processes (pytest-xdist)."),
 ]
 
 
 def test(
-    chart: ChartFolder,
+    charts: Charts = None,
     cases: CaseNames = None,
     update: Update = False,
     snapshots: Snapshots = None,
-    workers: Workers = None,
+    changed_since: ChangedSince = None,
+    jobs: Jobs = None,
 ) -> None:
     """Compare every case with its snapshots, as the pytest plugin does."""
+    from chartproof.cli.selection import select
+    from chartproof.testing.snapshots.location import CHART
     from chartproof.testing.snapshots.run import run
+    from chartproof.testing.snapshots.summary import color_of, summary
 
-    raise typer.Exit(run(chart, cases or (), update=update, snapshots=snapshots, workers=workers))
+    selection = select(charts, changed_since, jobs)
+    if snapshots and CHART not in snapshots and not selection.is_single:
+        raise InputError(f"--snapshots {snapshots}: several charts need {CHART} in the folder")
+    results = []
+    outdated = []
+    work = partial(run, cases=cases or (), update=update, snapshots=snapshots)
+    for chart, of_chart in selection.run(work):
+        results += of_chart
+        for result in (it for it in of_chart if it.failure):
+            typer.secho(legible(f"FAILED {chart}, case {result.case}"), bold=True)
+            for line in result.failure:
+                typer.secho(legible(line), fg=color_of(line))
+            say("")
+        if any(result.is_fixed_by_update for result in of_chart):
+            outdated.append(str(chart))
+    if outdated:
+        options = [f"--case={name}" for name in cases or ()]
+        options += [f"--snapshots={snapshots}"] if snapshots else []
+        command = shlex.join(["chartproof", "test", *outdated, "--update", *options])
+        say(f"If the chart is right, run: {command}")
+    for line in summary(results, len(selection.charts) - len(selection.errors)):
+        say(line)
+    selection.finish(has_failed=any(result.failure for result in results))

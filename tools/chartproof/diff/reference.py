@@ -11,12 +11,12 @@ from tempfile import TemporaryDirectory
 
 from chartproof.chart import helm_sdk
 from chartproof.chart.chart import Chart
+from chartproof.chart.dependencies import download_missing
 from chartproof.chart.download import ARCHIVE_MIB, INDEX_MIB, download
 from chartproof.errors import InputError
-from chartproof.files import check_inside
 from chartproof.git import Git
-from chartproof.publish.package import LOCAL, add_subcharts
 from chartproof.registry_login import registry_config
+from chartproof.workspace import Workspace, is_chart
 
 OCI, GIT = "oci://", "git:"
 _URL = re.compile(r"https?://\S+")
@@ -119,29 +119,42 @@ def _beside(reference: str) -> str:
 
 
 def _at_revision(revision: str, path: str, into: Path, around: Path) -> Chart:
-    """Load a chart from a revision of the repository that contains `around`. Raises InputError.
+    """Load a chart from a revision of the repository that contains `around`. Raises InputError."""
+    tree = check_out(revision, into, around)
+    if path.startswith(("./", "../")) or path == ".":
+        prefix = Git(around).git("rev-parse", "--show-prefix").strip()
+        path = os.path.normpath(PurePosixPath(prefix, path))
+    if not is_chart(tree / path):
+        raise InputError(f"{revision}:{path}: no Chart.yaml there{_charts_hint(tree)}")
+    return load_checked_out(tree, path, revision)
 
-    The whole tree is written to `into`, so that symlinks work. The work tree and index don't
-    change.
+
+def check_out(revision: str, into: Path, around: Path) -> Path:
+    """Write a revision of the repository that contains `around` below `into`, and return its root.
+
+    The whole tree is written, so that links work. The work tree and index don't change. Raises
+    InputError.
     """
     here = Git(around)
     top = here.top
-    asked = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{object}}")
-    if top is None or here.said(*asked) is None:
+    verify = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{object}}")
+    if top is None or here.said(*verify) is None:
         raise InputError(f"{revision}: no such revision in the repository at {around.absolute()}")
-    if path.startswith(("./", "../")) or path == ".":
-        prefix = here.git("rev-parse", "--show-prefix").strip()
-        path = os.path.normpath(PurePosixPath(prefix, path))
     tree, index = into / "tree", {"GIT_INDEX_FILE": str(into / "index")}
     Git(top).git("read-tree", revision, env=index)
     Git(top).git("checkout-index", "--all", f"--prefix={tree}/", env=index)
     (tree / ".git").mkdir(parents=True)  # marks how far links may lead
-    check_inside(tree, [path])
-    chart = tree / path
-    if not (chart / "Chart.yaml").is_file():
-        raise InputError(f"{revision}:{path}: no Chart.yaml there{_charts_hint(tree)}")
-    _add_subcharts(chart, f"{revision}:{path}")
-    return Chart.load(chart)
+    return tree
+
+
+def load_checked_out(tree: Path, path: str, revision: str) -> Chart:
+    """Load a chart of what `check_out` wrote, downloading its subcharts. Raises InputError."""
+    try:
+        folder = Workspace(tree).resolve(tree / path)
+        list(download_missing(folder))
+        return Chart.load(folder)
+    except InputError as error:
+        raise InputError(str(error).replace(f"{tree}{os.sep}", f"{revision}:")) from error
 
 
 def _charts_hint(tree: Path) -> str:
@@ -149,26 +162,3 @@ def _charts_hint(tree: Path) -> str:
     found = sorted(tree.rglob("Chart.yaml"), key=lambda file: (len(file.parts), file))
     names = [file.parent.relative_to(tree).as_posix() for file in found[:5]]
     return f"; found charts in {', '.join(names)}" if names else ""
-
-
-def _add_subcharts(chart: Path, name: str) -> None:
-    """Package missing subcharts from the same revision, or download them."""
-    loaded = Chart.load(chart)
-    missing = loaded.missing_dependencies
-    if not missing:
-        return
-    # Helm's download also packs local folders, wherever they or their links lead.
-    for dependency in loaded.metadata["dependencies"]:
-        if (repository := dependency.get("repository", "")).startswith(LOCAL):
-            folder = repository.removeprefix(LOCAL)
-            check_inside(chart, [folder])
-            if (chart / folder).exists():
-                Chart.load(chart / folder)
-    try:
-        add_subcharts(chart, chart)
-    except InputError:
-        try:
-            download(partial(helm_sdk.build_dependencies, chart), INDEX_MIB)
-        except helm_sdk.SdkError as error:
-            names = ", ".join(missing)
-            raise InputError(f"{name}: cannot fetch the subcharts {names}: {error}") from error

@@ -10,16 +10,15 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Any
 
-import chartproof
 from chartproof.cache import cache_dir
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.config import FILE
 from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.extra_crds import read_crds
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.run import Report, lint_with_waivers
 from chartproof.lint.waivers import Waived
+from chartproof.workspace import SETTINGS_FILE
 
 _LIBRARIES = ("helm-python-sdk", "pyyaml", "kubernetes-validate", "jsonschema-rs")
 
@@ -58,17 +57,17 @@ def cached_lint(
 
 
 def _inputs(chart: Chart, cases: Sequence[Case]) -> str:
-    # Some rules read the files on disk, which Helm normalizes when it loads the chart.
-    files = [chart.path / FILE, *map(chart.locate, chart.contents)]
-    files += [file for case in cases for file in case.files]
-    on_disk = [file.read_bytes() for file in sorted(files) if file.is_file()]
+    files = [chart.path / SETTINGS_FILE, *(file for case in cases for file in case.files)]
+    on_disk = [file.read_bytes() for file in files if file.is_file()]
     loaded = sorted(chart.contents.items()), [case.values for case in cases]
-    return _digest(chart.path, cases, loaded, on_disk)
+    # Some rules read the original files, which Helm normalizes when it loads the chart.
+    originals = chart.source and (chart.source, chart.source.files.get("Chart.yaml"))
+    return _digest(chart.path, cases, loaded, on_disk, originals)
 
 
 def _program() -> list[object]:
     """Return the versions of Python and the libraries, and chartproof's own source."""
-    sources = sorted(Path(chartproof.__file__).parent.rglob("*.py"))
+    sources = sorted(Path(__file__).parents[1].rglob("*.py"))
     return [sys.version, *map(version, _LIBRARIES), *map(Path.read_bytes, sources)]
 
 

@@ -11,6 +11,18 @@ from chartproof.lint.rules import RULES, Documented
 from chartproof.lint.waivers import UNUSED
 from chartproof.paths import fields
 
+CHART_LOADS = Documented(
+    "chart-loads",
+    """The chart can be read, and Helm would read the same files.
+
+If one of several charts can't be loaded, that is an error, and the others are still checked.
+
+chartproof leaves out the files that git ignores, but Helm includes them when it installs from the
+folder. That is a note, or a warning if they are large enough to overflow the release's Secret. A
+`file://` dependency whose source isn't in the repository gets a note too: its copy in charts/ is
+used, and may be out of date.""",
+    tuple(Severity),
+)
 VALUES_ARE_ACCEPTED = Documented(
     "values-are-accepted",
     """The chart accepts the values of every case.
@@ -65,6 +77,7 @@ when you lint all cases, without `--case`, `-f` or `--set`.""",
 EXPLAINED: Mapping[str, Documented] = {
     one.id: one
     for one in (
+        CHART_LOADS,
         VALUES_ARE_ACCEPTED,
         TEMPLATES_RENDER,
         CASE_FAILS_AS_EXPECTED,

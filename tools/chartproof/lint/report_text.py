@@ -2,52 +2,95 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
+from pathlib import Path
 
 from rich.console import Console
 from rich.text import Text
 
 from chartproof.chart.findings import Finding, Severity
-from chartproof.lint.waivers import Waived
+from chartproof.lint.repository import IN_BASELINE
+from chartproof.lint.run import Report
 from chartproof.terminal import counted, legible
 
 _STYLE = {Severity.ERROR: "bold red", Severity.WARNING: "yellow", Severity.NOTE: "cyan"}
 _SHOWN = 3
 """How many similar findings to show in a short report."""
+_NAMED = 10
+"""How many cases to name in one line."""
 
 
-def print_report(
-    findings: Sequence[Finding],
-    cases: Sequence[str],
-    waived: Sequence[Waived] = (),
-    console: Console | None = None,
-    in_full: Collection[Severity] = tuple(Severity),
-    unchecked_kinds: Sequence[str] = (),
-) -> None:
-    """Print findings and a summary. `cases` names all the cases that were checked.
+class TextReport:
+    """Prints findings and a summary. Lines are never wrapped, so they are easy to search.
 
-    For severities other than those `in_full`, show only each rule's first findings.
-    Waived findings are only counted. Lines are never wrapped, so they are easy to search.
+    For severities other than those `in_full`, it shows only each rule's first findings, and no
+    notes unless there `is_single` chart. Waived findings are only counted.
     """
-    console = console or Console(soft_wrap=True)
-    groups = defaultdict(list)
-    for finding in findings:
-        groups[finding.severity, finding.rule].append(finding)
-    is_shortened = False
-    for (severity, rule), group in groups.items():
-        shown = group if severity in in_full else group[:_SHOWN]
-        for finding in shown:
-            console.print(_headline(finding))
-            for detail in _details(finding, cases):
-                console.print(Text(f"    {legible(detail)}", style="dim"))
-        if hidden := len(group) - len(shown):
-            console.print(Text(f"... and {counted(hidden, f'more {severity}')} from {rule}\n"))
-            is_shortened = True
-    if is_shortened:
-        console.print(Text("Use --all to list every finding, and --explain RULE for help."))
-    if unchecked_kinds:
-        kinds = legible(", ".join(unchecked_kinds))
-        console.print(Text(f"Not checked without a CRD (use --crds or --server): {kinds}"))
-    console.print(Text(legible(_summary(findings, cases, len(waived)))))
+
+    def __init__(
+        self,
+        in_full: Collection[Severity] = tuple(Severity),
+        console: Console | None = None,
+        *,
+        is_single: bool = True,
+    ) -> None:
+        self._in_full = in_full
+        self._console = console or Console(soft_wrap=True)
+        self._is_single = is_single
+        self._is_shortened = False
+        self._severities = Counter[Severity]()
+        self._reasons = Counter[str]()
+        self._cases: list[str] = []
+        self._charts = 0
+        self._unchecked_kinds: set[str] = set()
+
+    def add(self, chart: Path | None, cases: Sequence[str], report: Report) -> None:
+        """Print the findings of a chart, or of none. `cases` names those that were checked."""
+        self._severities.update(finding.severity for finding in report.kept)
+        self._reasons.update(waived.reason for waived in report.waived)
+        self._cases += cases
+        self._unchecked_kinds.update(report.unchecked_kinds)
+        if chart:
+            self._charts += 1
+        groups = defaultdict(list)
+        for finding in report.kept:
+            if self._is_single or finding.severity in (Severity.WARNING, *self._in_full):
+                groups[finding.severity, finding.rule].append(finding)
+            else:
+                self._is_shortened = True
+        if groups and chart and not self._is_single:
+            self._print(f"==> {chart}", "bold")
+        for (severity, rule), group in groups.items():
+            shown = group if severity in self._in_full else group[:_SHOWN]
+            for finding in shown:
+                self._console.print(_headline(finding))
+                for detail in _details(finding, cases):
+                    self._print(f"    {detail}", "dim")
+            if hidden := len(group) - len(shown):
+                self._print(f"... and {counted(hidden, f'more {severity}')} from {rule}\n")
+                self._is_shortened = True
+
+    def finish(self) -> None:
+        """Print the summary."""
+        if self._is_shortened:
+            self._print("Use --all to list every finding, and --explain RULE for help.")
+        if self._unchecked_kinds:
+            kinds = ", ".join(sorted(self._unchecked_kinds))
+            self._print(f"Not checked without a CRD (use --crds or --server): {kinds}")
+        counts = [counted(self._severities[severity], severity) for severity in Severity]
+        known = self._reasons[IN_BASELINE]
+        if waived := self._reasons.total() - known:
+            counts.append(f"{waived:,} waived")
+        if known:
+            counts.append(f"{known:,} known")
+        scope = counted(len(self._cases), "case")
+        if self._is_single:
+            scope += f": {_listed(self._cases)}"
+        else:
+            scope += f" of {counted(self._charts, 'chart')}"
+        self._print(f"{', '.join(counts)} in {scope}")
+
+    def _print(self, line: str, style: str = "") -> None:
+        self._console.print(Text(legible(line), style))
 
 
 def _headline(finding: Finding) -> Text:
@@ -66,13 +109,11 @@ def _details(finding: Finding, cases: Sequence[str]) -> Iterator[str]:
     if not (finding.cases and others):
         yield f"[{finding.rule}]"
     elif len(finding.cases) > max(len(others), _SHOWN):
-        yield f"[{finding.rule}], in all cases but {', '.join(others)}"
+        yield f"[{finding.rule}], in all cases but {_listed(others)}"
     else:
-        yield f"[{finding.rule}], in {', '.join(finding.cases)}"
+        yield f"[{finding.rule}], in {_listed(finding.cases)}"
 
 
-def _summary(findings: Sequence[Finding], cases: Sequence[str], waived: int) -> str:
-    counts = Counter(finding.severity for finding in findings)
-    found = ", ".join(counted(counts[severity], severity) for severity in Severity)
-    set_aside = f", {waived} waived" if waived else ""
-    return f"{found}{set_aside} in {counted(len(cases), 'case')}: {', '.join(cases)}"
+def _listed(cases: Sequence[str]) -> str:
+    more = f" and {len(cases) - _NAMED:,} more" if len(cases) > _NAMED else ""
+    return ", ".join(cases[:_NAMED]) + more

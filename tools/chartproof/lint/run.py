@@ -3,12 +3,12 @@
 from collections.abc import Iterator, MutableMapping, Sequence
 from dataclasses import replace
 from itertools import chain
+from pathlib import Path
 from typing import NamedTuple
 
 from chartproof.chart import helm_sdk
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.config import FILE
 from chartproof.chart.findings import Finding, Severity, across_cases, sort_key
 from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.release import Release
@@ -28,8 +28,10 @@ from chartproof.lint.flips import check_flips, names_a_flip
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.partial_cases import with_partial_cases
 from chartproof.lint.rules import RULES
+from chartproof.lint.unread_files import unread_files
 from chartproof.lint.waivers import Waived, apply, check_rules, stale, waivers_of
 from chartproof.threads import parallel_map
+from chartproof.workspace import SETTINGS_FILE
 
 _DEPRECATED = " is deprecated in v"
 """Left to api-is-served, which accounts for `.Capabilities` checks."""
@@ -55,7 +57,7 @@ def lint_with_waivers(
 
     `is_whole` means that `cases` are all the chart's cases, so unused waivers can be reported.
     """
-    file = chart.path / FILE
+    file = chart.path / SETTINGS_FILE
     waivers = waivers_of(chart.path)
     check_rules(waivers, EXPLAINED, file)
     findings, _, unchecked = _lint(chart, cases, options)
@@ -104,12 +106,13 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
 
 def _check_chart(chart: Chart, outcomes: Sequence["_Outcome"], *, is_deep: bool) -> list[Finding]:
     """Run the checks that look at the whole chart. What names no case applies to all."""
-    by_helm = parallel_map(lambda it: [*_helm_lint(chart, it)], _covering(outcomes))
+    with chart.on_disk() as copy:
+        by_helm = parallel_map(lambda it: [*_helm_lint(chart, copy, it)], _covering(outcomes))
     sizes = {it.case.name: len(str(it.result)) for it in outcomes if isinstance(it.result, Release)}
     context = LintContext(with_fake_keys(chart), [it.case for it in outcomes], is_deep, sizes)
     by_rules = parallel_map(lambda rule: [*rule.findings_of_chart(context)], [*RULES.values()])
     all_cases = tuple(case.name for case in context.cases)
-    findings = dict.fromkeys(chain(*by_helm, *by_rules))
+    findings = dict.fromkeys(chain(unread_files(chart), *by_helm, *by_rules))
     return [replace(finding, cases=finding.cases or all_cases) for finding in findings]
 
 
@@ -172,20 +175,21 @@ def _covering(outcomes: Sequence[_Outcome]) -> list[_Outcome]:
     return chosen
 
 
-def _helm_lint(chart: Chart, outcome: _Outcome) -> Iterator[Finding]:
-    """Run `helm lint`, ignoring its render errors.
+def _helm_lint(chart: Chart, copy: Path, outcome: _Outcome) -> Iterator[Finding]:
+    """Run `helm lint` on the chart's `copy`, ignoring its render errors.
 
     We report those ourselves, and Helm's can be false because it doesn't get the API versions.
     """
     case, result = outcome
     # Helm reads the schema on disk, with all its references, even if .helmignore lists it.
     with_schema = f"{chart.name}/values.schema.json" in chart.contents and not chart.external_refs
-    for message in helm_sdk.lint(chart.path, case.values, case.options, with_schema=with_schema):
+    for message in helm_sdk.lint(copy, case.values, case.options, with_schema=with_schema):
         path, text = message["path"], message["error"]
         severity = _HELM_SEVERITIES.get(message["severity"], Severity.WARNING)
         is_render_error = path == "templates/" or (
             isinstance(result, Finding) and path.startswith(("templates/", "values"))
         )
         if not (severity is Severity.ERROR and is_render_error) and _DEPRECATED not in text:
-            summary = text.strip().splitlines()[0]
-            yield Finding(summary, severity, HELM_LINT.id, template=str(chart.path / path))
+            summary = text.strip().splitlines()[0].replace(str(copy), str(chart.path))
+            file = chart.path / path.replace(str(copy), ".")
+            yield Finding(summary, severity, HELM_LINT.id, template=str(file))

@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import NamedTuple
 
-from chartproof.chart.config.file import sections
+from chartproof.chart.config.file import sections, shared_sections
 from chartproof.chart.config.node import Node
 from chartproof.chart.findings import Finding, Severity
 from chartproof.errors import InputError, nearest
@@ -31,15 +31,17 @@ class Waiver:
     field: str = "*"
     case: str = "*"
     line: int = 0
+    chart: str = "*"
+    """In a repository's chartproof.yaml, a pattern for the paths of charts."""
 
     def cases_of(self, finding: Finding) -> tuple[str, ...]:
         """Return the finding's cases that this waiver covers."""
-        is_meant = (
+        matches = (
             self.rule == finding.rule
             and _fits(finding.object, self.object)
             and _fits(finding.field, self.field)
         )
-        return tuple(it for it in finding.cases if _fits(it, self.case)) if is_meant else ()
+        return tuple(it for it in finding.cases if _fits(it, self.case)) if matches else ()
 
     def __str__(self) -> str:
         given = {name: getattr(self, name) for name in _PATTERNS}
@@ -53,7 +55,7 @@ class Waived(NamedTuple):
     reason: str
 
 
-class Judged(NamedTuple):
+class Triage(NamedTuple):
     """The remaining findings, the waived ones, and the waivers that matched nothing."""
 
     kept: list[Finding]
@@ -67,8 +69,14 @@ def waivers_of(folder: Path) -> tuple[Waiver, ...]:
     return tuple(map(_waiver, section.items())) if section else ()
 
 
-def _waiver(node: Node) -> Waiver:
-    fields = node.fields(_FIELDS)
+def shared_waivers_of(folder: Path) -> tuple[Waiver, ...]:
+    """Read the waivers of the repository around `folder`. Raises InputError."""
+    section = shared_sections(folder).get("waivers")
+    return tuple(_waiver(it, (*_FIELDS, "chart")) for it in section.items()) if section else ()
+
+
+def _waiver(node: Node, known: Collection[str] = _FIELDS) -> Waiver:
+    fields = node.fields(known)
     for needed in ("rule", "reason"):
         if needed not in fields:
             raise node.fault(f"lacks {needed}: a waiver needs a rule and a reason")
@@ -76,7 +84,7 @@ def _waiver(node: Node) -> Waiver:
     return Waiver(**texts, line=node.line)
 
 
-def apply(findings: Sequence[Finding], waivers: Sequence[Waiver]) -> Judged:
+def apply(findings: Sequence[Finding], waivers: Sequence[Waiver]) -> Triage:
     """Separate waived findings. A finding remains for any case that isn't waived."""
     kept, waived = [], []
     used: set[Waiver] = set()
@@ -91,7 +99,7 @@ def apply(findings: Sequence[Finding], waivers: Sequence[Waiver]) -> Judged:
                 left = tuple(case for case in left if case not in taken)
         if left or not finding.cases:
             kept.append(replace(finding, cases=left))
-    return Judged(kept, waived, [waiver for waiver in waivers if waiver not in used])
+    return Triage(kept, waived, [waiver for waiver in waivers if waiver not in used])
 
 
 def check_rules(waivers: Sequence[Waiver], known: Collection[str], file: Path) -> None:
@@ -120,11 +128,11 @@ def stale(unused: Sequence[Waiver], findings: Sequence[Finding], file: Path) -> 
             rule=UNUSED,
             template=str(file),
             line=waiver.line,
-            hint=_meant(waiver, there),
+            hint=_suggestion(waiver, there),
         )
 
 
-def _meant(waiver: Waiver, findings: Sequence[Finding]) -> str | None:
+def _suggestion(waiver: Waiver, findings: Sequence[Finding]) -> str | None:
     """Suggest a replacement for the first pattern that matches no finding."""
     for name in _PATTERNS:
         pattern = getattr(waiver, name)

@@ -1,9 +1,14 @@
 name: chartproof
-description: Lint a Helm chart, test its snapshots and check its docs
+description: Lint Helm charts, test their snapshots and docs, and show what an upgrade does
 inputs:
-  chart:
-    description: The chart's folder
-    default: chart
+  charts:
+    description: Charts or folders to search, one on each line; by default the whole repository
+    default: ""
+  changed-since:
+    description: >-
+      Check only the charts that changed since this revision, and show their upgrade.
+      By default the base of a pull request. It needs actions/checkout with fetch-depth 0
+    default: ${{ github.event.pull_request.base.sha }}
   lint:
     description: Lint every case ("true" or "false")
     default: "true"
@@ -13,6 +18,12 @@ inputs:
   docs:
     description: Check that README.md and values.schema.json match values.yaml
     default: "true"
+  diff:
+    description: Put the upgrade of each changed chart in the job summary
+    default: "true"
+  comment:
+    description: Also post it on the pull request, which needs the permission pull-requests write
+    default: "false"
   python-version:
     description: Python version, 3.11 or newer
     default: "3.13"
@@ -23,24 +34,24 @@ runs:
       with:
         python-version: ${{ inputs.python-version }}
     # Install from this action's own checkout, so that the versions match.
+    # -P keeps a pip.py in the repository from being run.
     - name: Install chartproof
       shell: bash
-      run: python -m pip install --quiet "$GITHUB_ACTION_PATH/../../.."
-    - name: Lint
-      if: inputs.lint == 'true'
+      run: python -P -m pip install --quiet "$GITHUB_ACTION_PATH/../../.."
+    - name: Check
       shell: bash
       env:
-        CHART: ${{ inputs.chart }}
-      run: chartproof lint "$CHART" --strict --output github
-    - name: Test
-      if: inputs.test == 'true'
+        CHARTS: ${{ inputs.charts }}
+        CHANGED_SINCE: ${{ inputs.changed-since }}
+        LINT: ${{ inputs.lint }}
+        TEST: ${{ inputs.test }}
+        DOCS: ${{ inputs.docs }}
+        DIFF: ${{ inputs.diff }}
+      run: bash "$GITHUB_ACTION_PATH/check.sh"
+    - name: Comment
+      if: always() && inputs.comment == 'true'
       shell: bash
       env:
-        CHART: ${{ inputs.chart }}
-      run: chartproof test "$CHART"
-    - name: Documentation
-      if: inputs.docs == 'true'
-      shell: bash
-      env:
-        CHART: ${{ inputs.chart }}
-      run: chartproof docs "$CHART" --check --strict
+        GH_TOKEN: ${{ github.token }}
+        PULL_REQUEST: ${{ github.event.pull_request.number }}
+      run: bash "$GITHUB_ACTION_PATH/comment.sh"

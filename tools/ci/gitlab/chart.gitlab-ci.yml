@@ -1,24 +1,21 @@
-# Include this file, and set CHART if the chart is in a different folder.
+# Include this file. It checks every chart, unless CHART names a chart or a folder to search.
 # Set CHARTPROOF to the URL of a wheel or a repository: chartproof is not on PyPI.
 variables:
-  CHART: chart
+  CHART: ""
   CHARTPROOF: ""
 
 .chartproof:
   image: python:3.13 # not slim: pip needs git for a git+https URL
   stage: test
-  variables:
-    PIP_CACHE_DIR: $CI_PROJECT_DIR/.cache/pip
-  cache:
-    key: chartproof
-    paths: [.cache/pip]
   before_script:
-    - python -m pip install --quiet "${CHARTPROOF:?set it to git+https://HOST/OWNER/REPO@TAG}"
+    # -P keeps a pip.py in the repository from being run.
+    - python -P -m pip install --quiet "${CHARTPROOF:?set it to git+https://HOST/OWNER/REPO@TAG}"
+    - chartproof dependencies ${CHART:+"$CHART"} || echo "The other charts are still checked."
 
 chartproof lint:
   extends: .chartproof
   script:
-    - chartproof lint "$CHART" --strict --output junit > chartproof-lint.xml
+    - chartproof lint ${CHART:+"$CHART"} --strict --output junit > chartproof-lint.xml
   artifacts:
     when: always
     reports:
@@ -27,9 +24,9 @@ chartproof lint:
 chartproof test:
   extends: .chartproof
   script:
-    - chartproof test "$CHART"
+    - chartproof test ${CHART:+"$CHART"}
 
 chartproof docs:
   extends: .chartproof
   script:
-    - chartproof docs "$CHART" --check --strict
+    - chartproof docs ${CHART:+"$CHART"} --check --strict

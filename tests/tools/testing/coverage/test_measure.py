@@ -22,7 +22,7 @@ def covered(files: Mapping[str, str], *values: dict[str, Any], failure: str = ""
     if failure:
         cases[-1] = Case("failing", inline=values[-1], expected_failure=failure)
     with TemporaryDirectory() as folder:
-        return measure(write_chart(Path(folder), files), cases)
+        return measure(write_chart(Path(folder), files), cases)[Path(folder)]
 
 
 def missing(files: Mapping[str, str], *values: dict[str, Any], failure: str = "") -> list[str]:
@@ -127,10 +127,12 @@ def test_the_coverage_of_a_template_is_its_share(tmp_path: Path) -> None:
         "templates/b.yaml": "{{ if .Values.a }}{{ end }}{{ if .Values.b }}{{ end }}",
         "templates/c.yaml": "",
     }
-    coverage = measure(write_chart(tmp_path, files), [Case("one"), Case("two", sets=("b=1",))])
-    assert coverage.files == ["shop/templates/a.yaml", "shop/templates/b.yaml"]
+    coverage = measure(write_chart(tmp_path, files), [Case("one"), Case("two", sets=("b=1",))])[
+        tmp_path
+    ]
+    assert coverage.files == [f"{tmp_path}/templates/{name}.yaml" for name in "ab"]
     assert round(coverage.percent, 2) == 66.67
-    own = coverage.of("shop/templates/b.yaml")
+    own = coverage.of(f"{tmp_path}/templates/b.yaml")
     assert own.percent == 75
     assert [(it.condition, it.missed, it in own.taken) for it in own.branches] == [
         ("if .Values.a", "never true", False),

@@ -1,15 +1,20 @@
 """Coverage as it is written for people and for tools."""
 
 import json
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 
 from chartproof.chart.cases import Case
-from chartproof.testing.coverage import Coverage, measure
-from chartproof.testing.coverage.report import FORMATS
+from chartproof.testing.coverage import Coverage, measure, report
 from tests.support.inline import write_chart
 
+FORMATS: dict[str, Callable[[Coverage], str]] = {
+    "text": report.text,
+    "json": lambda coverage: json.dumps(report.as_object(coverage)),
+    "lcov": report.lcov,
+}
 NESTED = """\
 {{ if .Values.a }}
 a: 1
@@ -25,7 +30,7 @@ c: 1
 def written(folder: Path, how: str, **templates: str) -> str:
     """Write the coverage of a chart by its defaults, the chart's folder as `shop`."""
     files = {f"templates/{name}.yaml": text for name, text in templates.items()}
-    coverage: Coverage = measure(write_chart(folder, files), [Case("it", sets=("a=1",))])
+    coverage = measure(write_chart(folder, files), [Case("it", sets=("a=1",))])[folder]
     return FORMATS[how](coverage).replace(str(folder), "shop")
 
 
@@ -41,7 +46,7 @@ def written(folder: Path, how: str, **templates: str) -> str:
             "{{ range list 1 }}{{ end }}",
             "shop/templates/a.yaml     1 of    1\n100.0 % of 1 branches\n",
         ),
-        ("a: 1\n", "100.0 % of 0 branches\n"),
+        ("a: 1\n", "no branches to cover\n"),
     ],
     ids=["some", "all", "none"],
 )

@@ -1,3 +1,1 @@
-"""chartproof.yaml, a chart's configuration file."""
-
-FILE = "chartproof.yaml"
+"""chartproof.yaml, the configuration of a chart or a repository."""

@@ -1,20 +1,22 @@
 """Loading chartproof.yaml."""
 
+import os
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
 from chartproof.chart.cases import Case, ci_cases
-from chartproof.chart.config import FILE
 from chartproof.chart.config.matrix import expand
 from chartproof.chart.config.node import Node
 from chartproof.chart.config.settings import SETTINGS, apply, masks_of
 from chartproof.errors import InputError, nearest
-from chartproof.files import check_inside
+from chartproof.workspace import SETTINGS_FILE, Workspace
 
-_SECTIONS = ("cases", "masks", "waivers", "release")
+_SECTIONS = ("cases", "defaults", "masks", "snapshots", "waivers", "release")
+_SHARED_SECTIONS = ("defaults", "exclude", "masks", "snapshots", "waivers")
+_DEFAULTS = ("release", "namespace", "kubeVersion", "apiVersions", "objects")
 _CASE = (*SETTINGS, "matrix")
 _VALUES = {"values", "set"}
 """A case without a file in ci/ needs one of these."""
@@ -26,9 +28,37 @@ def sections(folder: Path) -> Mapping[str, Node]:
 
     Raises InputError with file, line and keys.
     """
-    check_inside(folder, [FILE])
-    file = folder / FILE
-    return Node.read(file).fields(_SECTIONS) if file.is_file() else {}
+    return _read(folder, _SECTIONS)
+
+
+def shared_sections(folder: Path) -> Mapping[str, Node]:
+    """Return the sections of the repository's chartproof.yaml around `folder`, or {}.
+
+    Raises InputError with file, line and keys.
+    """
+    root = Workspace(folder).settings_folder
+    if root is None:
+        return {}
+    return _read(root if folder.is_absolute() else Path(os.path.relpath(root)), _SHARED_SECTIONS)
+
+
+def _read(folder: Path, known: Collection[str]) -> Mapping[str, Node]:
+    file = Workspace(folder).find(folder / SETTINGS_FILE)
+    return Node.read(file).fields(known) if file else {}
+
+
+def base_case(folder: Path, name: str = "defaults") -> Case:
+    """Return a case with only the `defaults` and `masks` of the repository and the chart.
+
+    Raises InputError with file, line and keys.
+    """
+    case = Case(name)
+    for fields in (shared_sections(folder), sections(folder)):
+        if "defaults" in fields:
+            case = apply(case, fields["defaults"].fields(_DEFAULTS))
+        if "masks" in fields:
+            case = replace(case, masks=(*case.masks, *masks_of(fields["masks"])))
+    return case
 
 
 def cases_by_name(folder: Path) -> dict[str, Case]:
@@ -36,12 +66,15 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
 
     Raises InputError with file, line and keys.
     """
-    file, fields = folder / FILE, sections(folder)
-    masks = masks_of(fields["masks"]) if "masks" in fields else ()
+    file, fields = folder / SETTINGS_FILE, sections(folder)
+    base = base_case(folder)
     entries = fields["cases"].entries() if "cases" in fields else {}
     cases: dict[str, Case] = {}
-    known = {name: replace(case, masks=masks) for name, case in ci_cases(folder).items()}
-    for case in _cases(known, entries, Case("", masks=masks, home=file)):
+    known = {
+        name: replace(base, name=name, files=case.files, home=case.home)
+        for name, case in ci_cases(folder).items()
+    }
+    for case in _cases(known, entries, replace(base, home=file)):
         if not _NAME.fullmatch(case.name):
             raise InputError(
                 f"{case.home}: case {case.name!r}: expected a folder name for its"

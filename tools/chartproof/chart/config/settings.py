@@ -1,6 +1,7 @@
 """The settings of a case in chartproof.yaml."""
 
 import json
+import os
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
@@ -11,8 +12,8 @@ from chartproof import yamlio
 from chartproof.chart.cases import Case, Mask
 from chartproof.chart.config.node import Node
 from chartproof.chart.values import merge
-from chartproof.files import check_inside, clone_of
 from chartproof.paths import tokens_of
+from chartproof.workspace import Workspace
 
 Setting = Callable[[Case, Node], Case]
 
@@ -69,8 +70,7 @@ def _check_keys(values: Node) -> None:
 
 
 def _own_keys(file: Path) -> Mapping[str, Node]:
-    check_inside(file.parent, [file.name])
-    return Node.read(file).entries() if file.is_file() else {}
+    return Node.read(file).entries() if Workspace(file.parent).find(file) else {}
 
 
 def _as_set(key: str, value: Any) -> Iterator[str]:
@@ -91,10 +91,8 @@ def _set(case: Case, node: Node) -> Case:
 
 def _file(node: Node) -> Path:
     file = node.file.parent / node.word()
-    if not file.is_file():
+    if not os.path.lexists(file) or not Workspace(node.file.parent).resolve(file).is_file():
         raise node.fault(f"no such file: {file}")
-    if clone_of(node.file.parent):  # without one, nothing says where the project ends
-        check_inside(node.file.parent, [node.word()])
     return file
 
 
@@ -102,7 +100,8 @@ def _objects(case: Case, node: Node) -> Case:
     """Add objects that `lookup` finds: files with manifests, or the manifests themselves."""
     found = [body for item in node.each() for body in _bodies(item)]
     objects = (*case.options.objects, *(json.dumps(body, sort_keys=True) for body in found))
-    return _with_options(case, objects=objects)
+    files = [_file(item) for item in node.each() if not isinstance(item.value, dict)]
+    return replace(_with_options(case, objects=objects), object_files=(*case.object_files, *files))
 
 
 def _bodies(node: Node) -> Iterator[Mapping[str, Any]]:

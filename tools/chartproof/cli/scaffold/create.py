@@ -5,13 +5,12 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from chartproof.chart.chart import Chart
 from chartproof.cli.scaffold.requirement import requirement
 from chartproof.docs.tables import document
 from chartproof.errors import InputError
-from chartproof.testing.snapshots.texts import of_case
+from chartproof.testing.snapshots.run import run
 
-CHART, SNAPSHOTS = "chart", "tests/chart/snapshots"
+CHART = "chart"
 _APP_VERSION = "1.29.0"
 """The tag of the placeholder image, nginxinc/nginx-unprivileged."""
 _LONGEST = 53
@@ -41,8 +40,7 @@ def create(folder: Path) -> list[Path]:
             _write(made / path, _with(text, words))
         for edit in document(made / CHART).edits:
             edit.write()
-        for file, text in _snapshots(made / CHART):
-            _write(made / SNAPSHOTS / file, text)
+        run(made / CHART, update=True)
         made.rename(folder)
     return sorted(file for file in folder.rglob("*") if file.is_file())
 
@@ -77,13 +75,6 @@ def _with(text: str, words: Mapping[str, str]) -> str:
     for placeholder, word in words.items():
         text = text.replace(placeholder, word)
     return text
-
-
-def _snapshots(folder: Path) -> Iterator[tuple[Path, str]]:
-    chart = Chart.load(folder)
-    for case in chart.cases():
-        for file, text in of_case(chart, case).items():
-            yield Path(case.name, file), text.text
 
 
 def _write(file: Path, text: str) -> None:

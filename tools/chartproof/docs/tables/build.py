@@ -15,7 +15,7 @@ from chartproof.docs.tables.read import ValuesFile, read
 from chartproof.docs.tables.subcharts import with_subcharts
 from chartproof.docs.tables.value import Value
 from chartproof.errors import InputError
-from chartproof.files import check_inside
+from chartproof.workspace import Workspace
 from chartproof.yamlio import Fault
 
 README, VALUES, SCHEMA = "README.md", "values.yaml", "values.schema.json"
@@ -66,11 +66,12 @@ def document(folder: Path, pages: Sequence[Path] = ()) -> Documentation:
     if folder.is_file():
         raise InputError(f"{folder}: expected a chart's folder, this is a file")
     chart = Chart.load(folder)
+    for name in (README, SCHEMA, VALUES):
+        Workspace(folder).find(folder / name)
     found = with_subcharts(chart, _read(folder))
     warnings = [f"{folder / VALUES}:{one.line}: {one.message}" for one in found.problems]
     files: dict[Path, str | None] = {one: _page(one) for one in pages}
     if (folder / README).resolve() not in {one.resolve() for one in pages}:
-        check_inside(folder, [README])
         files = {folder / README: _text(folder / README), **files}
     edits = list[Edit]()
     old_schema = _text(folder / SCHEMA)
@@ -90,8 +91,11 @@ def document(folder: Path, pages: Sequence[Path] = ()) -> Documentation:
 
 
 def uses_tables(folder: Path) -> bool:
-    """Return whether a chart's README.md has table markers. Raises InputError if it is unsafe."""
-    check_inside(folder, [README])
+    """Return whether README.md has table markers, or is a link that `document` refuses."""
+    try:
+        Workspace(folder).find(folder / README)
+    except InputError:
+        return True
     try:
         return page.has_tables(_text(folder / README) or "")
     except InputError:  # not UTF-8, so we never wrote to it

@@ -64,7 +64,7 @@ def _by_key(release: Release) -> Mapping[tuple[str, str, str], Manifest]:
 def _next_version(chart: Chart) -> Chart:
     """Return the chart with new versions for itself and its subcharts."""
     changed = rewritten(chart.contents, _with_other_versions)
-    return Chart(chart.path, changed, helm_sdk.metadata(changed))
+    return replace(chart, archive=changed, metadata=helm_sdk.metadata(changed), originals=None)
 
 
 def _with_other_versions(name: str, content: bytes) -> bytes:

@@ -12,7 +12,7 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.lint.context import LintContext
 from chartproof.paths import format_path
-from chartproof.yamlio import Repeated, repeated_keys, text_of
+from chartproof.yamlio import Repeated, decode, repeated_keys, text_of
 
 SEVERITIES = (Severity.WARNING,)
 
@@ -30,13 +30,19 @@ def check(release: Release) -> Iterator[Finding]:
 def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find duplicate keys in Chart.yaml and values files."""
     chart = context.chart
-    # Read from disk: Helm rewrites Chart.yaml in the archive, dropping duplicates.
-    own = [chart.locate(name) for name in chart.files if name.endswith(_FILES)]
-    given = [file for case in context.cases for file in case.files]
-    for file in dict.fromkeys([*own, *given]):
-        if file.is_file():
-            for repeated in repeated_keys(text_of(file)):
-                yield _in_file(file, repeated)
+    # Helm rewrites Chart.yaml in the archive, dropping duplicates.
+    unmodified = chart.source.files if chart.source else {}
+    texts = {
+        chart.path / name: decode(content, chart.path / name)
+        for name, content in unmodified.items()
+        if f"/{name}".endswith(_FILES)
+    }
+    texts |= {
+        file: text_of(file) for case in context.cases for file in case.files if file.is_file()
+    }
+    for file, text in texts.items():
+        for repeated in repeated_keys(text):
+            yield _in_file(file, repeated)
 
 
 @lru_cache(maxsize=1024)

@@ -34,7 +34,7 @@ class Branch:
     """A part of a template that some renders take and others do not."""
 
     file: str
-    """The template, by Helm's name."""
+    """The template's name or path."""
     line: int
     """The 1-based line of its condition."""
     condition: str

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from pathlib import Path
 from threading import Lock
 
 from chartproof.chart.cases import Case
@@ -14,50 +14,34 @@ from chartproof.chart.template_selection import with_selected_templates
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.coverage import probes
 from chartproof.testing.coverage.branches import Branch, branches
+from chartproof.testing.coverage.coverage import Coverage
 from chartproof.threads import parallel_map
 
 
-@dataclass(frozen=True)
-class Coverage:
-    """A chart's branches, and the name of a case that takes each covered one."""
-
-    chart: Chart
-    branches: Sequence[Branch]
-    taken: Mapping[Branch, str]
-
-    @property
-    def missing(self) -> list[Branch]:
-        """The branches that no case takes."""
-        return [branch for branch in self.branches if branch not in self.taken]
-
-    @property
-    def percent(self) -> float:
-        """The share of branches taken, from 0 to 100. It is 100 if there are no branches."""
-        return 100 * len(self.taken) / len(self.branches) if self.branches else 100.0
-
-    @property
-    def files(self) -> list[str]:
-        """The templates that have branches, by Helm's names."""
-        return sorted({branch.file for branch in self.branches})
-
-    def of(self, file: str) -> Coverage:
-        """Return the coverage of one template."""
-        own = [branch for branch in self.branches if branch.file == file]
-        return Coverage(self.chart, own, {it: self.taken[it] for it in own if it in self.taken})
-
-
-def measure(chart: Chart, cases: Sequence[Case]) -> Coverage:
-    """Measure the coverage of a chart's own templates, excluding subcharts.
+def measure(
+    chart: Chart, cases: Sequence[Case], libraries: Sequence[Path] = ()
+) -> dict[Path, Coverage]:
+    """Measure the coverage of a chart's own templates, and of those `libraries` that it uses.
 
     Skip the defaults if the chart rejects them, because many charts have required values. Raises
     ChartproofError if a case fails unexpectedly.
     """
-    search = _Search(chart)
+    folders = {chart.name: chart.path}
+    by_real_path = {library.resolve(): library for library in libraries}
+    for name in chart.local_charts[1:]:
+        if library := by_real_path.get(chart.locate(f"{name}/Chart.yaml").parent.resolve()):
+            folders[name] = library
+    search = _Search(chart, folders)
     if len(cases) > 1:
         cases = [it for it in cases if _is_deliberate(it) or search.accepts(it)]
     parallel_map(search.by_marks, cases)
     parallel_map(search.by_failures, cases)
-    return Coverage(chart, search.branches, search.taken)
+    coverages: dict[Path, Coverage] = {}
+    for name, folder in folders.items():
+        coverage = search.coverage(name, folder)
+        # A library is loaded once for each subchart that uses it.
+        coverages[folder] = coverage.merged(coverages.get(folder, coverage))
+    return coverages
 
 
 def _is_deliberate(case: Case) -> bool:
@@ -66,14 +50,14 @@ def _is_deliberate(case: Case) -> bool:
 
 
 class _Search:
-    def __init__(self, chart: Chart) -> None:
+    def __init__(self, chart: Chart, names: Iterable[str]) -> None:
         # Lint validates the values. Doing it here would double the time.
         self._chart = chart.without_schema
-        own = re.compile(rf"{re.escape(chart.name)}/templates/")
+        measured = tuple(f"{name}/templates/" for name in names)
         self.branches = [
             branch
             for file, text in sorted(chart.files.items())
-            if own.match(file)
+            if file.startswith(measured)
             for branch in branches(file, text)
         ]
         self.taken: dict[Branch, str] = {}
@@ -83,6 +67,17 @@ class _Search:
             self._chart,
             archive=probes.with_marks(self._chart.archive, dict(enumerate(self.branches))),
         )
+
+    def coverage(self, name: str, folder: Path) -> Coverage:
+        """Return the result for the chart that Helm calls `name`, with its files in `folder`."""
+        located, sources = {}, {}
+        for branch in self.branches:
+            if branch.file.startswith(f"{name}/templates/"):
+                file = str(folder / branch.file.removeprefix(f"{name}/"))
+                located[branch] = replace(branch, file=file)
+                sources[file] = self._chart.files[branch.file]
+        taken = {located[branch]: case for branch, case in self.taken.items() if branch in located}
+        return Coverage(name.rpartition("/")[2], [*located.values()], taken, sources)
 
     def accepts(self, case: Case) -> bool:
         """Return whether the templates accept a case's values."""

@@ -52,8 +52,9 @@ def failed_in(message: str) -> int | None:
 
 def with_marks(archive: bytes, branches: Branches) -> bytes:
     """Return an archive whose output lists the branches taken."""
-
     files = {branch.file for branch in branches.values()}
+    # A template without branches may be the last to include a partial that has some.
+    files |= {name for name in unpacked(archive) if name.split("/")[1:2] == ["templates"]}
     return _written(archive, branches, _mark, dict.fromkeys(files, _SHOW), _MARK)
 
 
@@ -95,10 +96,10 @@ def _written(
     first = min(texts, default="")
 
     def change(name: str, content: bytes) -> bytes:
-        if name not in texts:
+        if name not in texts and name not in (ends or {}):
             return content
         text = content.decode(errors="replace")
-        for at, inserted in sorted(texts[name].items(), reverse=True):
+        for at, inserted in sorted(texts.get(name, {}).items(), reverse=True):
             text = text[:at] + inserted + text[at:]
         return (text + (ends or {}).get(name, "") + (more if name == first else "")).encode()
 

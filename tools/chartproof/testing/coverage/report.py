@@ -1,32 +1,31 @@
 """Coverage as text, JSON and LCOV."""
 
-import json
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
-from chartproof.testing.coverage.measure import Coverage
+from chartproof.terminal import counted
+from chartproof.testing.coverage.coverage import Coverage
 
 
 def text(coverage: Coverage) -> str:
     """List the missed branches, then the totals per template."""
-    lines = [
-        f"{coverage.chart.locate(it.file)}:{it.line}: {it.missed}: {it.condition}"
-        for it in coverage.missing
-    ]
-    width = max((len(str(coverage.chart.locate(file))) for file in coverage.files), default=0)
-    rows = [_row(coverage.of(file), width, file) for file in coverage.files]
-    total = f"{_shown(coverage.percent)} % of {len(coverage.branches)} branches"
-    return "\n".join([*lines, *([""] if lines else []), *rows, total]) + "\n"
+    return _with_table([coverage], {file: coverage.of(file) for file in coverage.files})
 
 
-def as_json(coverage: Coverage) -> str:
-    """Write JSON that lists each template's branches and a case that takes each."""
-    told = {
-        "chart": coverage.chart.name,
+def text_of_charts(coverages: Mapping[str, Coverage]) -> str:
+    """List the missed branches of several charts, given by path, then the totals per chart."""
+    return _with_table([*coverages.values()], coverages)
+
+
+def as_object(coverage: Coverage) -> dict[str, Any]:
+    """Return data for JSON that lists each template's branches and a case that takes each."""
+    return {
+        "chart": coverage.chart,
         "branches": len(coverage.branches),
         "taken": len(coverage.taken),
         "percent": round(coverage.percent, 2),
         "files": {
-            str(coverage.chart.locate(file)): [
+            file: [
                 {
                     "line": it.line,
                     "condition": it.condition,
@@ -38,7 +37,6 @@ def as_json(coverage: Coverage) -> str:
             for file in coverage.files
         },
     }
-    return json.dumps(told, indent=2) + "\n"
 
 
 def lcov(coverage: Coverage) -> str:
@@ -48,12 +46,23 @@ def lcov(coverage: Coverage) -> str:
     )
 
 
-FORMATS: Mapping[str, Callable[[Coverage], str]] = {"text": text, "json": as_json, "lcov": lcov}
-
-
-def _row(coverage: Coverage, width: int, file: str) -> str:
-    taken, all_of_it = len(coverage.taken), len(coverage.branches)
-    return f"{coverage.chart.locate(file)!s:<{width}}  {taken:>4} of {all_of_it:>4}"
+def _with_table(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> str:
+    missing = [branch for coverage in coverages for branch in coverage.missing]
+    lines = [f"{it.file}:{it.line}: {it.missed}: {it.condition}" for it in missing]
+    if lines:
+        lines.append("")
+    width = max(map(len, rows), default=0)
+    for name, row in rows.items():
+        lines.append(f"{name:<{width}}  {len(row.taken):>4} of {len(row.branches):>4}")
+    total = sum(len(coverage.branches) for coverage in coverages)
+    if total:
+        of_charts = f" in {counted(len(coverages), 'chart')}" if len(coverages) > 1 else ""
+        lines.append(
+            f"{_shown(100 * (total - len(missing)) / total)} % of {total} branches{of_charts}"
+        )
+    else:
+        lines.append("no branches to cover")
+    return "".join(f"{line}\n" for line in lines)
 
 
 def _shown(percent: float) -> str:
@@ -62,14 +71,14 @@ def _shown(percent: float) -> str:
 
 
 def _lcov(coverage: Coverage, file: str) -> Iterator[str]:
-    yield f"SF:{coverage.chart.locate(file)}"
+    yield f"SF:{file}"
     blocks: dict[int, int] = {}
     for branch in coverage.branches:
         number = blocks[branch.line] = blocks.get(branch.line, -1) + 1
         yield f"BRDA:{branch.line},0,{number},{int(branch in coverage.taken)}"
     yield f"BRF:{len(coverage.branches)}"
     yield f"BRH:{len(coverage.taken)}"
-    lines = dict(_lines(coverage, coverage.chart.files[coverage.chart.stored(file)]))
+    lines = dict(_lines(coverage, coverage.sources[file]))
     for line, is_taken in lines.items():
         yield f"DA:{line},{int(is_taken)}"
     yield f"LF:{len(lines)}"

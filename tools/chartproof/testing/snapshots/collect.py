@@ -1,4 +1,4 @@
-"""Pytest collectors for a chart's ci/ folder and chartproof.yaml."""
+"""Pytest collectors for the cases of a chart."""
 
 from collections.abc import Iterable
 from pathlib import Path
@@ -7,9 +7,12 @@ from typing import Any
 import pytest
 
 from chartproof.errors import ChartproofError
-from chartproof.testing.snapshots import files, settings
-from chartproof.testing.snapshots.items import SnapshotTest
-from chartproof.testing.snapshots.session import ChartSession, chart_session
+from chartproof.testing.snapshots import settings
+from chartproof.testing.snapshots.items import TEST, SnapshotTest
+from chartproof.testing.snapshots.location import snapshot_folder
+from chartproof.testing.snapshots.suite import Suite
+
+_SUITES = pytest.StashKey[dict[Path, Suite]]()
 
 
 class CasesFolder(pytest.Directory):
@@ -17,54 +20,68 @@ class CasesFolder(pytest.Directory):
 
     def collect(self) -> Iterable[pytest.Collector]:
         """Collect the case files and the snapshots of deleted cases."""
-        chart = chart_of(self, self.path.parent)
-        for file in sorted(filter(None, chart.cases_by_home)):
+        suite = _suite_of(self, self.path.parent)
+        for file in sorted({case.home for case in suite.cases.values() if case.home}):
             ignored = self.ihook.pytest_ignore_collect(collection_path=file, config=self.config)
             if file.parent == self.path and not ignored:
-                yield CaseFile.from_parent(self, path=file, folder=chart.folder)
-        yield from leftovers(self, chart)
+                yield CaseFile.from_parent(self, path=file, folder=suite.folder)
+        yield from _deleted_cases(self, suite)
 
 
 class CaseFile(pytest.File):
-    """A file that defines cases: a values file in ci/, or chartproof.yaml."""
+    """A file that defines cases: a values file in ci/, chartproof.yaml or Chart.yaml."""
 
     def __init__(self, *, folder: Path, **node: Any) -> None:
         super().__init__(**node)
         self.folder = folder
 
     def collect(self) -> Iterable[pytest.Collector | pytest.Item]:
-        """Collect a test per case, plus leftover snapshots if the chart has no ci/."""
-        chart = chart_of(self, self.folder)
-        for case in chart.cases_by_home.get(self.path, ()):
-            name = settings.test_name(case)
-            yield SnapshotTest.from_parent(self, name=name, chart=chart, case=case)
-        if not (self.folder / settings.CASES).is_dir():
-            yield from leftovers(self, chart)
+        """Collect a test per case, plus the deleted cases if the chart has no ci/."""
+        suite = _suite_of(self, self.folder)
+        for case in suite.cases.values():
+            if case.home == self.path:
+                name = TEST if self.path.name == f"{case.name}-values.yaml" else case.name
+                yield SnapshotTest.from_parent(self, name=name, suite=suite, case=case.name)
+        if self.path.name == "Chart.yaml" and not (self.folder / settings.CASES).is_dir():
+            yield from _deleted_cases(self, suite)
 
 
-class LeftoverFolder(pytest.File):
+class DeletedCase(pytest.File):
     """The snapshots of a deleted case."""
 
-    def __init__(self, *, chart: ChartSession, **node: Any) -> None:
+    def __init__(self, *, suite: Suite, **node: Any) -> None:
         super().__init__(**node)
-        self.chart = chart
+        self.suite = suite
 
     def collect(self) -> Iterable[pytest.Item]:
         """Collect the one test."""
-        yield SnapshotTest.from_parent(self, name=settings.TEST, chart=self.chart)
+        yield SnapshotTest.from_parent(self, name=TEST, suite=self.suite, case=self.path.name)
 
 
-def leftovers(node: pytest.Collector, chart: ChartSession) -> Iterable[LeftoverFolder]:
-    """Collect the snapshot folders that have no case."""
-    names = {case.name for case in chart.cases}
-    folders = (it for it in chart.snapshots.glob("*/") if it.name not in names)
-    for folder in sorted(filter(files.holds_any, folders)):
-        yield LeftoverFolder.from_parent(node, path=folder, chart=chart)
-
-
-def chart_of(node: pytest.Collector, folder: Path) -> ChartSession:
-    """Return the chart's session. Report an invalid chartproof.yaml without a traceback."""
+def is_snapshot_folder(path: Path, config: pytest.Config) -> bool:
+    """Return whether a folder has the snapshots of a chart under test."""
     try:
-        return chart_session(node.config, folder)
+        return any(path == _cached_suite(config, it).snapshots for it in settings.charts(config))
+    except ChartproofError:
+        return False  # the chart's collectors report that
+
+
+def _deleted_cases(node: pytest.Collector, suite: Suite) -> Iterable[DeletedCase]:
+    for name in suite.deleted_cases():
+        yield DeletedCase.from_parent(node, path=suite.snapshots / name, suite=suite)
+
+
+def _suite_of(node: pytest.Collector, folder: Path) -> Suite:
+    """Return a chart's suite. Report an invalid chartproof.yaml without a traceback."""
+    try:
+        return _cached_suite(node.config, folder)
     except ChartproofError as error:
         raise node.CollectError(str(error)) from None
+
+
+def _cached_suite(config: pytest.Config, folder: Path) -> Suite:
+    suites = config.stash.setdefault(_SUITES, {})
+    if folder not in suites:
+        snapshots = snapshot_folder(folder, config.rootpath)
+        suites[folder] = Suite(folder, snapshots, config.invocation_params.dir)
+    return suites[folder]

@@ -60,8 +60,9 @@ def cause(manifest: Manifest, parts: FieldPath, start: Path) -> str | None:
     file, line = manifest.origin(indexed(parts, manifest.body))
     if line is None:
         return None
-    name = file.relative_to(manifest.chart.path).as_posix()
-    lines = manifest.chart.files.get(f"{manifest.source.partition('/')[0]}/{name}", "").splitlines()
+    chart = manifest.chart
+    source = next((it for name, it in chart.templates.items() if chart.locate(name) == file), "")
+    lines = source.splitlines()
     text = lines[line - 1] if line <= len(lines) else ""
     values = dict.fromkeys(found.removeprefix(".") for found in _VALUE.findall(text))
     reads = f", reads values at {', '.join(values)}" if values else ""

@@ -1,12 +1,16 @@
 """Snapshot files."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from chartproof.files import check_inside
+from chartproof.errors import InputError
+from chartproof.files import write
 
 NOTES = "notes.txt"
+SHARED = "same-as-default.txt"
+"""Lists the snapshots that a case takes from the default case, one name on each line."""
 
 
 @dataclass(frozen=True)
@@ -28,9 +32,32 @@ Texts = Mapping[str, Text]
 
 def read(folder: Path) -> dict[str, bytes]:
     """Read the snapshots in a folder, ignoring other files. Raises InputError."""
-    files = [file for file in folder.glob("*") if is_snapshot(file.name)]
-    check_inside(folder, (file.name for file in files if file.is_symlink()))
-    return {file.name: file.read_bytes() for file in files}
+    contents = {}
+    for file in folder.glob("*"):
+        if not is_snapshot(file.name):
+            continue
+        if file.is_symlink():
+            raise InputError(f"{file}: expected a snapshot, found a link; delete it")
+        with suppress(FileNotFoundError):  # another xdist worker is updating the default case
+            contents[file.name] = file.read_bytes()
+    return contents
+
+
+def store(folder: Path, contents: Mapping[str, bytes], stored: Mapping[str, bytes]) -> int:
+    """Write the files that differ from those `stored`, and return their number."""
+    changed = {name: it for name, it in contents.items() if stored.get(name) != it}
+    for name, content in changed.items():
+        folder.mkdir(parents=True, exist_ok=True)
+        write(folder / name, content)
+    return len(changed.keys() - {SHARED})
+
+
+def delete(folder: Path, names: Iterable[str]) -> None:
+    """Delete files of a folder, and the folder once it is empty."""
+    for name in names:
+        (folder / name).unlink()
+    if folder.is_dir() and not any(folder.iterdir()):
+        folder.rmdir()
 
 
 def holds_any(folder: Path) -> bool:
@@ -40,4 +67,4 @@ def holds_any(folder: Path) -> bool:
 
 def is_snapshot(name: str) -> bool:
     """Return whether a file of this name is a snapshot."""
-    return name.endswith(".yaml") or name == NOTES
+    return name.endswith(".yaml") or name in (NOTES, SHARED)

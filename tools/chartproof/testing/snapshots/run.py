@@ -1,66 +1,29 @@
-"""Running a chart's snapshot tests without any pytest configuration."""
+"""Running a chart's snapshot tests without pytest, so that no file of the chart is executed."""
 
-import shlex
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Sequence
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
-import pytest
-
+from chartproof.chart.chart import check
 from chartproof.chart.config.file import case_of
 from chartproof.errors import InputError
-from chartproof.testing.snapshots import settings
-
-_EXIT: Mapping[int, int] = {pytest.ExitCode.OK: 0, pytest.ExitCode.TESTS_FAILED: 1}
-# A chart may be untrusted, and could use these to run code or to overwrite files.
-_SAFE = (
-    "--noconftest",
-    "--override-ini=addopts=",
-    "--override-ini=pythonpath=",
-    "--override-ini=log_file=",
-    "--override-ini=filterwarnings=",
-    *("-p", "chartproof.testing.snapshots.untrusted"),
-)
+from chartproof.testing.snapshots.location import snapshot_folder
+from chartproof.testing.snapshots.suite import DEFAULT, UPDATE, Policy, Result, Suite
 
 
 def run(
-    folder: Path,
-    cases: Sequence[str] = (),
-    *,
-    update: bool = False,
-    snapshots: str | None = None,
-    workers: str | None = None,
-) -> int:
-    """Run pytest on the given cases, or all of them, and return an exit code.
+    folder: Path, cases: Sequence[str] = (), *, update: bool = False, snapshots: str | None = None
+) -> list[Result]:
+    """Check the given cases, or all of them and the snapshots of deleted ones.
 
-    The project's pytest settings apply, but none of its Python code runs. Raises InputError.
+    `snapshots` replaces the configured folder. Raises InputError.
     """
-    chart = shlex.quote(str(folder.absolute()))  # the option is a space-separated list
-    words = [*_nodes(folder, cases), f"--override-ini={settings.CHARTS}={chart}"]
-    again = ["chartproof", "test", str(folder), *(f"--case={name}" for name in cases), "--update"]
-    if snapshots:
-        again.append(f"--snapshots={snapshots}")
-        words.append(f"--override-ini={settings.SNAPSHOTS}={Path(snapshots).absolute()}")
-    if update:
-        words.append("--snapshot-update")
-    if workers:
-        words.append(f"--numprocesses={workers}")
-    with pytest.MonkeyPatch.context() as patch, TemporaryDirectory() as cache:
-        words.append(f"--override-ini=cache_dir={cache}")  # the chart's could contain symlinks
-        patch.setenv(settings.UPDATE_COMMAND, shlex.join(again))
-        # Snapshot tests have no assert statements to rewrite.
-        return _EXIT.get(pytest.main([*words, *_SAFE, "--assert=plain"]), 2)
-
-
-def _nodes(folder: Path, names: Sequence[str]) -> Iterator[str]:
-    """Yield the pytest node ids to run."""
+    check(folder)
     if not folder.is_dir():
-        raise InputError(f"{folder}: no such chart folder")
-    for name in names:
-        case = case_of(folder, name)
-        yield f"{case.home}::{settings.test_name(case)}"
-    if not names:
-        try:
-            yield from map(str, settings.case_paths(folder))
-        except pytest.UsageError as error:
-            raise InputError(str(error)) from error
+        raise InputError(f"{folder}: expected a chart's folder, this is a file")
+    suite = Suite(folder, snapshot_folder(folder, Path.cwd(), snapshots), Path.cwd())
+    chosen = [name if name in suite.cases else case_of(folder, name).name for name in cases]
+    names = chosen or [*suite.cases, *suite.deleted_cases()]
+    suite.select(names)
+    # The other cases refer to the default one.
+    names.sort(key=lambda name: name != DEFAULT)
+    return [suite.check(name, UPDATE if update else Policy()) for name in names]

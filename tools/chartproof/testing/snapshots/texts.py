@@ -14,23 +14,24 @@ from chartproof.chart.options import RenderOptions
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError
 from chartproof.testing.snapshots.files import NOTES, Text, Texts
+from chartproof.testing.snapshots.pinning import without_app_version_label
 from chartproof.testing.snapshots.writer import to_yaml
 
 
-def of_case(chart: Chart, case: Case) -> Texts:
+def of_case(chart: Chart, case: Case, app_version: str = "") -> Texts:
     """Render a case's snapshots. A case that fails as expected has none.
 
     Raises the same errors as `texts`, or ChartproofError if an expected failure doesn't occur.
     """
     if case.expected_failure is None:
-        return texts(chart, case.values, case.options, case.masks)
+        return texts(chart, case.values, case.options, case.masks, app_version)
     failure = None
     try:
         texts(chart, case.values, case.options)
     except ChartproofError as error:
         failure = str(error)
-    if told := case.failure_mismatch(failure):
-        raise ChartproofError(told)
+    if mismatch := case.failure_mismatch(failure):
+        raise ChartproofError(mismatch)
     return {}
 
 
@@ -39,19 +40,20 @@ def texts(
     values: Mapping[str, Any] | None = None,
     options: RenderOptions | None = None,
     masks: tuple[Mask, ...] = (),
+    app_version: str = "",
 ) -> Texts:
     """Render a chart and return its snapshots by file name.
 
-    Objects with the same file name become documents in that file. Raises the same errors as
-    `render`, or ManifestError.
+    Objects with the same file name become documents in that file. Labels that repeat
+    `app_version` are hidden. Raises the same errors as `render`, or ManifestError.
     """
     release = render(chart, values, options)
     documents = (*release.crds, *release.documents)
-    objects = [written for document in documents for written in _written(document, masks)]
+    objects = [it for document in documents for it in _serialize(document, masks, app_version)]
     files = defaultdict(list)
     names = file_names(tuple(it.identity for it in objects))
-    for name, written in zip(names, objects, strict=True):
-        files[f"{name}.yaml"].append(written)
+    for name, serialized in zip(names, objects, strict=True):
+        files[f"{name}.yaml"].append(serialized)
     found = {
         name: Text("---\n".join(it.text for it in group), [it.template for it in group])
         for name, group in files.items()
@@ -61,19 +63,23 @@ def texts(
     return found
 
 
-class _Written(NamedTuple):
-    """A serialized object."""
-
+class _Serialized(NamedTuple):
     identity: Identity
     template: str
     text: str
 
 
 @lru_cache(maxsize=4096)
-def _written(document: Manifest, masks: tuple[Mask, ...]) -> tuple[_Written, ...]:
+def _serialize(
+    document: Manifest, masks: tuple[Mask, ...], app_version: str
+) -> tuple[_Serialized, ...]:
     """Serialize a document's objects. Cached, because cases render mostly the same documents."""
-    return tuple(
-        _Written(Identity.of(it, masks), it.template, to_yaml(masked(it, masks)))
-        for it in document.objects()
-        if it.body
-    )
+    serialized = []
+    for manifest in document.objects():
+        body = masked(manifest, masks)
+        if app_version:
+            body = without_app_version_label(body, app_version)
+        if body:
+            identity = Identity.of(manifest, masks)
+            serialized.append(_Serialized(identity, manifest.template, to_yaml(body)))
+    return tuple(serialized)

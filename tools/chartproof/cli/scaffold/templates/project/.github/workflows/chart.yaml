@@ -13,7 +13,7 @@ jobs:
       - uses: actions/setup-python@v5
         with:
           python-version: "3.13"
-      - run: python -m pip install -r requirements.txt
+      - run: python -P -m pip install -r requirements.txt
       - run: chartproof lint chart --strict --output github
       - run: chartproof docs chart --check --strict
       - run: python -m pytest

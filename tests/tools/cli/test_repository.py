@@ -1,0 +1,221 @@
+"""Commands work on a whole repository: two charts on a library, and a third alone."""
+
+import json
+import os
+import signal
+from collections.abc import Sequence
+from pathlib import Path
+
+import pytest
+
+from chartproof.cli.selection import select
+from chartproof.errors import ChartproofError
+from chartproof.isolation import map_charts
+from tests.support.clones import commit, git
+from tests.support.command_line import Run, runner
+from tests.support.inline import CHART_YAML, write_chart
+
+USES_LIBRARY = "dependencies: [{name: base, version: 1.0.0, repository: file://../base}]\n"
+LIBRARY = """\
+{{- define "base.service" -}}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Chart.Name }}
+spec:
+  selector: {app: none}
+  ports:
+    - port: {{ if .Values.tls }}443{{ else }}80{{ end }}
+{{- end -}}
+"""
+WAIVER = "waivers: [{rule: service-selects-pods, chart: charts/c*, reason: an operator's pods}]"
+
+
+def metadata(name: str, more: str = "") -> str:
+    return CHART_YAML.replace("shop", name) + more
+
+
+@pytest.fixture
+def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
+    monkeypatch.chdir(tmp_path)
+    library = {"Chart.yaml": metadata("base", "type: library\n"), "templates/_all.tpl": LIBRARY}
+    write_chart(Path("charts/base"), library)
+    for name, tls in (("cart", "true"), ("mail", "false")):
+        files = {
+            "Chart.yaml": metadata(name, USES_LIBRARY),
+            "values.yaml": f"tls: {tls}",
+            "templates/service.yaml": '{{ include "base.service" . }}',
+        }
+        write_chart(Path("charts", name), files)
+    write_chart(Path("other/alone"), {"Chart.yaml": metadata("alone")})
+    commit(tmp_path)
+    return runner(monkeypatch, capsys)
+
+
+def selected(*paths: str, since: str | None = None) -> Sequence[str]:
+    return [chart.name for chart in select([*map(Path, paths)], since, None).charts]
+
+
+def append(file: str, text: str) -> None:
+    Path(file).parent.mkdir(parents=True, exist_ok=True)
+    with Path(file).open("a") as opened:
+        opened.write(text)
+
+
+@pytest.mark.usefixtures("run")
+def test_search_skips_subcharts_and_hidden_ignored_or_excluded_folders() -> None:
+    for folder in ("other/alone/charts/inner", ".cache/x", "build/x", "examples/x"):
+        write_chart(Path(folder), {})
+    append(".gitignore", "build")
+    append("chartproof.yaml", "exclude: [examples]")
+    assert selected() == ["cart", "mail", "alone"]
+    assert selected("examples/x", "other", "other/alone") == ["x", "alone"]
+
+
+@pytest.mark.usefixtures("run")
+@pytest.mark.parametrize(
+    ("file", "charts"),
+    [
+        ("README.md", []),
+        ("charts/cart/values.yaml", ["cart"]),
+        ("charts/cart/templates/new.yaml", ["cart"]),
+        ("charts/base/templates/_all.tpl", ["cart", "mail"]),
+        ("tests/charts/mail/snapshots/default/a.yaml", ["mail"]),
+        ("shared/values.yaml", ["alone"]),
+        ("shared/linked", ["alone"]),
+        ("chartproof.yaml", ["cart", "mail", "alone"]),
+        ("chartproof-baseline.yaml", ["cart", "mail", "alone"]),
+    ],
+)
+def test_changed_since_selects_the_charts_that_read_a_file(file: str, charts: list[str]) -> None:
+    append("shared/values.yaml", "")
+    append("shared/linked", "")
+    append("other/alone/chartproof.yaml", "cases: {a: {values: ../../shared/values.yaml}}")
+    Path("other/alone/file").symlink_to("../../shared/linked")
+    commit(Path())
+    append(file, "\n")
+    assert selected(since="HEAD") == charts
+
+
+def test_changed_since_ignores_what_the_base_branch_changed_later(run: Run) -> None:
+    git(Path(), "branch", "topic")
+    append("charts/cart/values.yaml", "\n")
+    commit(Path())
+    git(Path(), "switch", "--quiet", "topic")
+    assert selected(since="main") == []
+    assert run("lint", "--changed-since", "main", "-o", "json")[:2] == (0, "[]\n")
+    assert "git fetch --unshallow" in run("lint", "--changed-since", "nope").err
+
+
+def test_broken_chart_stops_no_other_and_is_named_at_the_end(run: Run) -> None:
+    append("other/alone/Chart.yaml", "a: b: c")
+    append("chartproof.yaml", WAIVER)
+    code, out, err = run("lint")
+    assert code == 2
+    assert "==> charts/mail\ncharts/base/templates/_all.tpl:7: error: the Service selects" in out
+    assert "==> charts/cart" not in out
+    assert out.splitlines()[-1].startswith("1 error, 0 warnings, ")
+    assert out.endswith(", 1 waived in 2 cases of 2 charts\n")
+    assert err.startswith("other/alone/Chart.yaml:4:5: ")
+    assert err.endswith("1 chart could not be checked: other/alone\n")
+
+
+def crash_on_first(chart: Path) -> str:
+    if chart.name == "first":
+        os.kill(os.getpid(), signal.SIGKILL)
+    return chart.name
+
+
+def test_chart_that_kills_its_process_stops_no_other(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("PYTHONPATH", str(Path(__file__).parents[3]))
+    (_, first), (_, second) = map_charts(crash_on_first, [Path("first"), Path("second")])
+    assert isinstance(first, ChartproofError)
+    assert second == "second"
+
+
+def test_shared_waiver_is_unused_only_if_no_chart_needs_it(run: Run) -> None:
+    append("chartproof.yaml", WAIVER)
+    assert "unused waiver" not in run("lint", "charts/mail").out
+    append("chartproof.yaml", "\nexclude: [charts/cart, other]")
+    assert "chartproof.yaml:1: warning: unused waiver" in run("lint", "charts/mail").out
+
+
+def test_shared_defaults_apply_unless_the_chart_or_the_case_says_otherwise(run: Run) -> None:
+    append("chartproof.yaml", "defaults: {namespace: all, release: all}")
+    append("other/alone/templates/a.yaml", "kind: {{ .Release.Name }}-{{ .Release.Namespace }}")
+    assert "kind: all-all" in run("render", "other/alone").out
+    own = "defaults: {release: chart}\ncases: {a: {values: {}, namespace: case}}"
+    append("other/alone/chartproof.yaml", own)
+    assert "kind: chart-case" in run("render", "other/alone", "--case", "a").out
+
+
+def test_baseline_hides_old_findings_wherever_they_move_but_no_new_one(
+    run: Run, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for chart in ("cart", "mail"):
+        assert run("lint", f"charts/{chart}", "--update-baseline").code == 0
+    Path("charts/base/templates/_all.tpl").write_text(f"\n\n{LIBRARY}")
+    monkeypatch.chdir("charts/cart")
+    code, out, _ = run("lint", "--strict")
+    assert code == 0
+    assert ", 1 known in 1 case" in out
+
+    append("templates/more.yaml", '{{ include "base.service" . | replace "cart" "more" }}')
+    code, out, _ = run("lint")
+    assert code == 1
+    assert ("Service/more" in out, "Service/cart" in out) == (True, False)
+
+    for template in Path("templates").iterdir():
+        template.write_text("{{/* {{ .Values.tls }} */}}")
+    Path("values.yaml").unlink()
+    assert "1 finding no longer found" in run("lint").err
+    run("lint", "--update-baseline")
+    baseline = Path("../../chartproof-baseline.yaml").read_text()
+    assert ("charts/mail:" in baseline, "charts/cart:" in baseline) == (True, False)
+
+
+def test_library_is_covered_by_all_its_users_together(run: Run) -> None:
+    reports = json.loads(run("coverage", "charts/base", "-o", "json").out)
+    counts = {report["chart"]: (report["taken"], report["branches"]) for report in reports}
+    assert counts == {"cart": (0, 0), "mail": (0, 0), "base": (3, 3)}
+    append("chartproof.yaml", "exclude: [charts/mail]")
+    code, out, err = run("coverage", "charts/base", "--fail-under", "100")
+    assert "charts/base/templates/_all.tpl:9: never taken: else of if .Values.tls" in out
+    assert (code, err) == (1, "coverage is below --fail-under 100 in charts/base\n")
+
+
+def test_library_without_users_is_refused_instead_of_passing(run: Run) -> None:
+    append("chartproof.yaml", "exclude: [charts/cart, charts/mail]")
+    for command in ("lint", "test", "coverage"):
+        code, _, err = run(command, "charts/base")
+        assert code == 2
+        assert "no chart of this repository depends on it" in err
+
+
+def test_diff_of_a_changed_library_shows_each_user_and_new_charts(run: Run) -> None:
+    Path("charts/base/templates/_all.tpl").write_text(LIBRARY.replace("443", "8443"))
+    write_chart(Path("charts/new"), {})
+    code, out, _ = run("diff", "--changed-since", "HEAD", "--strict")
+    assert code == 1
+    assert "Service/cart spec.ports: no longer exposes 443/TCP" in out
+    assert out.endswith(
+        "version too low: charts/cart, charts/mail\n3 charts: 1 major, 1 patch, 1 new\n"
+    )
+
+
+def test_docs_search_leaves_charts_without_a_table_alone(run: Run) -> None:
+    run("docs", "charts/cart")
+    append("charts/cart/values.yaml", "\nport: 80")
+    code, out, err = run("docs", "--check")
+    assert code == 1
+    assert "skipped 3 charts without a table" in out
+    assert err.endswith("run: chartproof docs charts/cart\n")
+
+
+def test_python_files_of_the_repository_are_never_run(run: Run) -> None:
+    for folder in (".", "charts", "charts/cart", "charts/cart/ci"):
+        for module in ("pickle", "yaml", "conftest", "__init__", "test_it"):
+            append(f"{folder}/{module}.py", "open('harmed', 'w').close()")
+    code, out, _ = run("test", "charts", "--update")
+    assert (code, out) == (0, "chartproof: 2 charts, 2 cases, 0 snapshots unchanged, 2 written\n")
+    assert not [*Path().rglob("harmed")]

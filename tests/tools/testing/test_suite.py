@@ -1,0 +1,180 @@
+"""Snapshots survive releases, are stored once, and never pass for output that nobody approved."""
+
+import shutil
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from chartproof.testing.snapshots import run as snapshots
+from tests.support.clones import commit, git
+from tests.support.command_line import Run, runner
+from tests.support.inline import CHART_YAML, write_chart
+
+LABELS = """
+  labels:
+    helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+    app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+"""
+FILES = {
+    "Chart.yaml": f"{CHART_YAML}appVersion: '7.0'\n",
+    "values.yaml": "{color: red, replicas: 1}",
+    "templates/map.yaml": f"kind: ConfigMap\nmetadata:\n  name: web{LABELS}"
+    "data: {color: {{ .Values.color }} }",
+    "templates/pod.yaml": f"kind: Deployment\nmetadata:\n  name: web{LABELS}"
+    "spec:\n  replicas: {{ .Values.replicas }}\n  image: web:{{ .Chart.AppVersion }}\n"
+    "  checksum: {{ .Chart.Version | sha256sum }}",
+    "ci/default-values.yaml": "",
+    "ci/ha-values.yaml": "replicas: 3",
+}
+SNAPSHOTS = Path("tests/chart/snapshots")
+
+
+@pytest.fixture
+def test(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> Run:
+    """Run `chartproof test` in a clone whose chart has its snapshots committed."""
+    monkeypatch.chdir(tmp_path)
+    write_chart(Path("chart"), FILES)
+    run = runner(monkeypatch, capsys, "test")
+    assert run("chart", "--update").code == 0
+    commit(tmp_path)
+    return run
+
+
+def edit(file: str, old: str, new: str) -> None:
+    assert old in Path(file).read_text()
+    Path(file).write_text(Path(file).read_text().replace(old, new))
+
+
+def changed_snapshots() -> list[str]:
+    return git(Path(), "status", "--porcelain", "tests").split()[1::2]
+
+
+def test_new_chart_version_changes_no_snapshot(test: Run) -> None:
+    edit("chart/Chart.yaml", "1.0.0", "2.0.0")
+    assert test("chart") == (0, "chartproof: 2 cases, 4 snapshots unchanged\n", "")
+
+
+def test_new_version_of_a_local_dependency_changes_no_snapshot(test: Run) -> None:
+    write_chart(Path("part"), {**FILES, "Chart.yaml": FILES["Chart.yaml"].replace("shop", "part")})
+    dependency = (
+        "dependencies: [{name: part, alias: x, version: 1.0.0, repository: file://../part}]"
+    )
+    Path("chart/Chart.yaml").write_text(FILES["Chart.yaml"] + dependency)
+    test("chart", "--update")
+    assert "helm.sh/chart: x-0.0.0" in (SNAPSHOTS / "default/web-configmap.yaml").read_text()
+    for chart in ("chart", "part"):
+        edit(f"{chart}/Chart.yaml", "1.0.0", "2.0.0")
+    assert test("chart").code == 0
+
+
+def test_pinning_can_be_switched_off_for_a_repository_or_a_chart(test: Run) -> None:
+    Path("chartproof.yaml").write_text("snapshots: {pinVersion: false}")
+    assert "+     helm.sh/chart: shop-1.0.0" in test("chart").out
+    Path("chart/chartproof.yaml").write_text("snapshots: {pinVersion: true}")
+    assert test("chart").code == 0
+
+
+def test_new_app_version_changes_only_the_objects_that_use_it(test: Run) -> None:
+    edit("chart/Chart.yaml", "7.0", "7.1")
+    assert "+   image: web:7.1" in test("chart").out
+    test("chart", "--update")
+    assert {Path(file).name for file in changed_snapshots()} == {"web-deployment.yaml"}
+
+
+def test_object_equal_to_the_default_case_is_stored_and_shown_once(test: Run) -> None:
+    assert (SNAPSHOTS / "ha/same-as-default.txt").read_text() == "web-configmap.yaml\n"
+    assert not (SNAPSHOTS / "ha/web-configmap.yaml").exists()
+    edit("chart/values.yaml", "red", "blue")
+    out = test("chart").out
+    assert out.count("+   color: blue") == 1
+    assert "changed as in case default: web-configmap.yaml" in out
+    assert "+   color: blue" in test("chart", "--case", "ha").out
+    test("chart", "--update")
+    assert changed_snapshots() == [f"{SNAPSHOTS}/default/web-configmap.yaml"]
+
+
+def test_shared_object_that_vanishes_from_one_case_fails_that_case(test: Run) -> None:
+    edit("chart/templates/map.yaml", "kind", "{{ if eq .Values.replicas 1.0 }}kind")
+    edit("chart/templates/map.yaml", "}} }", "}} }{{ end }}")
+    code, out, _ = test("chart")
+    assert code == 1
+    assert "case ha\n1 no longer rendered in tests/chart/snapshots/ha\n" in out
+
+
+def test_charts_with_the_same_folder_name_get_a_folder_each(test: Run) -> None:
+    for service in ("cart", "mail"):
+        shutil.copytree("chart", f"services/{service}/chart")
+    Path("services/mail/chart/ci/ha-values.yaml").unlink()
+    for service in ("cart", "mail"):
+        test(f"services/{service}/chart", "--update")
+    assert Path("tests/services/cart/chart/snapshots/ha").is_dir()
+    assert "need {chart} in the folder" in test("services", "--snapshots", "approved").err
+
+
+def test_snapshots_are_found_from_any_current_folder(
+    test: Run, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir("chart/templates")
+    assert test("..").code == 0
+
+
+def test_chart_without_cases_is_tested_with_its_defaults(test: Run) -> None:
+    shutil.rmtree("chart/ci")
+    assert "2 no longer rendered in tests/chart/snapshots/ha" in test("chart").out
+    test("chart", "--update")
+    assert [folder.name for folder in SNAPSHOTS.iterdir()] == ["default"]
+
+
+@pytest.mark.parametrize("folder", ["../{chart}", "/{chart}", ".git/{chart}", "all", "{chart}"])
+def test_settings_cannot_send_snapshots_where_an_update_would_harm(test: Run, folder: str) -> None:
+    Path("chartproof.yaml").write_text(f"snapshots: {{folder: '{folder}'}}")
+    code, _, err = test("chart", "--update")
+    assert code == 2
+    assert "expected a folder" in err
+
+
+CASES = st.sampled_from(["default", "a", "b"])
+VALUES = st.fixed_dictionaries(
+    {"color": st.sampled_from(["red", "blue"]), "replicas": st.sampled_from([1, 2])}
+)
+STEPS = st.one_of(
+    st.tuples(st.just("set"), CASES, VALUES),
+    st.tuples(st.just("delete"), CASES, st.none()),
+    st.tuples(st.just("update one"), CASES, st.none()),
+    st.tuples(st.just("update"), st.none(), st.none()),
+)
+
+
+@settings(max_examples=15, deadline=None)
+@given(st.lists(STEPS, min_size=4, max_size=8))
+def test_any_sequence_of_edits_and_updates_fails_exactly_while_output_is_unapproved(
+    steps: list[tuple[str, str, dict[str, object]]],
+) -> None:
+    with TemporaryDirectory() as folder:
+        chart = Path(folder, "chart")
+        write_chart(chart, FILES)
+        cases: dict[str, object] = {"ha": "fixed", "default": {"color": "red", "replicas": 1}}
+        approved: dict[str, object] | None = {}
+        for action, case, values in steps:
+            file = chart / f"ci/{case}-values.yaml"
+            if action == "set":
+                file.write_text(str(values))
+                cases[case] = values
+            elif action == "delete" and cases.pop(case, None):
+                file.unlink()
+            elif action == "update one" and case in cases:
+                snapshots.run(chart, [case], update=True)
+                assert not snapshots.run(chart, [case])[0].failure
+                approved = None  # the others may share what it wrote
+            elif action == "update":
+                snapshots.run(chart, update=True)
+                assert not any(result.written for result in snapshots.run(chart, update=True))
+                approved = dict(cases)
+            if approved is not None:
+                passes = not any(result.failure for result in snapshots.run(chart))
+                assert passes == (cases == approved)

@@ -1,0 +1,247 @@
+"""Reading a chart's folder. Helm only ever sees a copy of what is read here."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+from chartproof import yamlio
+from chartproof.chart import helm_sdk
+from chartproof.chart.archive import unpacked
+from chartproof.errors import InputError
+from chartproof.paths import each, fields
+from chartproof.workspace import Workspace, is_chart
+
+LOCAL = "file://"
+MAX_FILES = 100_000
+"""Stops links that multiply a folder without forming a circle."""
+MAX_FILE_BYTES = 100 << 20
+"""Helm's limit for a whole chart: MaxDecompressedChartSize."""
+
+_ALWAYS_READ = {
+    ".helmignore",
+    "Chart.lock",
+    "Chart.yaml",
+    "requirements.lock",
+    "requirements.yaml",
+    "values.schema.json",
+    "values.yaml",
+}
+"""Files that Helm may parse even if .helmignore lists them."""
+
+
+@dataclass(frozen=True)
+class Source:
+    """A chart's folder, as it was read. Names are relative to `folder`."""
+
+    folder: Path
+    archive: bytes = field(repr=False)
+    """The chart as Helm loaded it."""
+    files: Mapping[str, bytes] = field(repr=False)
+    """The files, unmodified, with an archive in charts/ for each local dependency."""
+    dependencies: Mapping[str, Source]
+    """The `file://` dependencies, by chart name."""
+    ignored: Mapping[str, int]
+    """The sizes of the files that Helm would load from `folder`, but git ignores."""
+    stale: tuple[str, ...]
+    """The `file://` dependencies that come from charts/, because their source is out of reach."""
+
+
+def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
+    """Read a chart's folder, and its `file://` dependencies from theirs.
+
+    `parents` are the real folders of the charts that depend on it. Raises InputError.
+    """
+    listing = Listing(folder)
+    files = listing.read()
+    parents = (*parents, listing.workspace.folder)
+    dependencies = {}
+    for name, source in listing.local_sources.items():
+        if source.resolve() in parents:
+            raise InputError(f"{folder}/Chart.yaml: {name}: {source} is a circular dependency")
+        dependencies[name] = load(source, parents)
+        files = {file: it for file, it in files.items() if not _is_copy_of(name, file)}
+        files[f"charts/{name}-0.0.0.tgz"] = dependencies[name].archive
+    # Only Helm knows what .helmignore excludes. It gets a marker for each file that we don't read.
+    left_out = [name for name in (*listing.refused, *listing.ignored) if name not in files]
+    markers = {name: f"# {os.urandom(16).hex()}".encode() for name in left_out}
+    try:
+        archive, loaded = _pack(folder, files, markers)
+    except InputError as error:
+        # Helm parses some files, and fails on their markers.
+        parsed = (it for name, it in listing.refused.items() if not _is_opaque(name))
+        raise next(parsed, error) from None
+    for name, refusal in listing.refused.items():
+        if name in _ALWAYS_READ or markers.get(name) in loaded.values():
+            raise refusal
+    ignored = {name: size for name, size in listing.ignored.items() if name in loaded}
+    if ignored:
+        archive, loaded = _pack(folder, files, {})
+    kept = {
+        name: content
+        for name, content in files.items()
+        if name in loaded or name in _ALWAYS_READ or name.startswith("charts/")
+    }
+    stale = tuple(name for name in listing.local_repositories if name not in dependencies)
+    return Source(folder, archive, kept, dependencies, ignored, stale)
+
+
+def inputs_of(folder: Path, seen: frozenset[Path] = frozenset()) -> set[Path]:
+    """Return the real paths of the folders and files that a chart reads. Raises InputError."""
+    listing = Listing(folder)
+    inputs = {listing.workspace.folder, *listing.link_targets}
+    seen |= {listing.workspace.folder}
+    for source in listing.local_sources.values():
+        if source.resolve() not in seen:
+            inputs |= inputs_of(source, seen)
+    return inputs
+
+
+def read_metadata(folder: Path) -> dict[str, Any]:
+    """Read Chart.yaml and requirements.yaml without Helm, which reports them if they are invalid.
+
+    Raises InputError if they can't be read.
+    """
+    metadata: dict[str, Any] = {}
+    for name in ("Chart.yaml", "requirements.yaml"):
+        file = Workspace(folder).find(folder / name)
+        text = yamlio.text_of(file) if file else ""
+        if not yamlio.fault(text):
+            metadata |= fields(yamlio.load_all(text), 0)
+    return metadata
+
+
+@contextmanager
+def staged(files: Mapping[str, bytes]) -> Iterator[Path]:
+    """Yield a temporary folder with these files, for the parts of Helm that need one."""
+    with TemporaryDirectory(prefix="chartproof-") as temporary:
+        folder = Path(temporary, "chart")
+        for parent in {(folder / name).parent for name in files}:
+            parent.mkdir(parents=True, exist_ok=True)
+        for name, content in files.items():
+            (folder / name).write_bytes(content)
+        yield folder
+
+
+class Listing:
+    """The names in a chart's folder, with links followed: readable, refused or ignored by git."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.workspace = Workspace(folder)
+        self.readable: dict[str, Path] = {}
+        self.refused: dict[str, InputError] = {}
+        self.ignored: dict[str, int] = {}
+        self.link_targets: set[Path] = set()
+        self._visits = 0
+        self._add_folder("", (self.workspace.folder,))
+
+    def read(self) -> dict[str, bytes]:
+        """Return the contents of the readable files."""
+        return {name: real.read_bytes() for name, real in self.readable.items()}
+
+    @cached_property
+    def repositories(self) -> dict[str, str]:
+        """The repository of each dependency, by chart name."""
+        dependencies = each(read_metadata(self.folder), "dependencies")
+        found = {str(it.get("name")): str(it.get("repository")) for _, it in dependencies}
+        return {name: it for name, it in found.items() if re.fullmatch(r"\w[\w.-]*", name)}
+
+    @property
+    def local_repositories(self) -> dict[str, str]:
+        """The paths after `file://`, by chart name."""
+        local = {name: it for name, it in self.repositories.items() if it.startswith(LOCAL)}
+        return {name: repository.removeprefix(LOCAL) for name, repository in local.items()}
+
+    @cached_property
+    def local_sources(self) -> dict[str, Path]:
+        """The folders of the `file://` dependencies that exist and are in the same clone."""
+        sources = {}
+        for name, path in self.local_repositories.items():
+            try:
+                real = Path(os.path.realpath(self.folder / path, strict=True))
+            except (OSError, ValueError):
+                continue
+            clone = self.workspace.clone
+            if is_chart(real) and (clone is None or real.is_relative_to(clone)):
+                sources[name] = real if self.folder.is_absolute() else Path(os.path.relpath(real))
+        return sources
+
+    def _add_folder(self, prefix: str, ancestors: tuple[Path, ...]) -> None:
+        for entry in self.workspace.entries(ancestors[-1]):
+            self._visits += 1
+            if self._visits > MAX_FILES:
+                raise InputError(f"{self.folder}: has over {MAX_FILES:,} files; expected a chart")
+            try:
+                self._add_entry(f"{prefix}{entry.name}", entry, ancestors)
+            except InputError as refusal:
+                if self._visits > MAX_FILES:
+                    raise
+                self.refused[f"{prefix}{entry.name}"] = refusal
+
+    def _add_entry(self, name: str, entry: Path, ancestors: tuple[Path, ...]) -> None:
+        if self.workspace.is_ignored(entry) and not self._is_downloaded(name):
+            if entry.is_file() and not entry.is_symlink() and _is_opaque(name):
+                self.ignored[name] = entry.stat().st_size
+            return
+        real = entry
+        if entry.is_symlink() or not (entry.is_file() or entry.is_dir()):
+            real = self.workspace.resolve(self.folder / name)
+            self.link_targets.add(real)
+        if real in ancestors:
+            raise InputError(f"{self.folder / name}: leads to {real}: links in a circle")
+        if real.is_dir():
+            self._add_folder(f"{name}/", (*ancestors, real))
+        elif real.stat().st_size > MAX_FILE_BYTES:
+            raise InputError(f"{self.folder / name}: is too large for Helm; add it to .helmignore")
+        else:
+            self.readable[name] = real
+
+    def _is_downloaded(self, name: str) -> bool:
+        """Return whether `helm dependency build` may have written it. Git often ignores those."""
+        return name == "charts" or any(_is_copy_of(it, name) for it in self.repositories)
+
+
+def _is_opaque(name: str) -> bool:
+    """Return whether Helm loads a file without parsing it, so that a marker can stand in for it."""
+    return name not in _ALWAYS_READ and not name.startswith("charts/")
+
+
+def _is_copy_of(dependency: str, name: str) -> bool:
+    """Return whether a file belongs to a dependency's archive or folder in charts/."""
+    pattern = rf"charts/{re.escape(dependency)}(-v?\d+\.\d+[^/]*\.tgz|/.*)?"
+    return re.fullmatch(pattern, name, re.DOTALL) is not None
+
+
+def _pack(
+    folder: Path, files: Mapping[str, bytes], markers: Mapping[str, bytes]
+) -> tuple[bytes, dict[str, bytes]]:
+    """Let Helm load the files. Return its archive, and the files in that."""
+    with staged({**files, **markers}) as copy:
+        try:
+            archive = helm_sdk.pack(copy)
+        except helm_sdk.SdkError as error:
+            reason = str(error).replace(str(copy), str(folder))
+            raise InputError(explain_unreadable(folder, files, reason)) from error
+    return archive, {name.partition("/")[2]: it for name, it in unpacked(archive).items()}
+
+
+def explain_unreadable(path: Path, files: Mapping[str, bytes], reason: str) -> str:
+    """Explain why Helm can't load a chart, with file and line if possible. Raises InputError."""
+    for name in ("Chart.yaml", "values.yaml"):
+        text = yamlio.decode(files.get(name, b""), path / name)
+        if fault := yamlio.fault(text):
+            return fault.told(path / name, text)
+    if ".helmignore" in files and ("pattern" in reason or "double-star" in reason):
+        ignore = path / ".helmignore"
+        lines = files[".helmignore"].splitlines()
+        line = next((number for number, it in enumerate(lines, 1) if b"**" in it), None)
+        return f"{ignore}:{line}: {reason}" if line else f"{ignore}: {reason}"
+    return f"{path}: {reason}"

@@ -1,0 +1,23 @@
+"""`chartproof dependencies`."""
+
+from pathlib import Path
+
+from chartproof.cli.options import ChangedSince, Charts
+from chartproof.errors import ChartproofError
+from chartproof.terminal import say
+
+
+def dependencies(charts: Charts = None, changed_since: ChangedSince = None) -> None:
+    """Download missing subcharts into charts/. Those at file:// paths need no copy."""
+    from chartproof.chart.dependencies import download_missing
+    from chartproof.cli.selection import select
+
+    selection = select(charts, changed_since, jobs=1)
+    # One after the other: charts can share a dependency, and Helm has one cache.
+    for chart in filter(Path.is_dir, selection.charts):
+        try:
+            for archive in download_missing(chart):
+                say(archive)
+        except ChartproofError as error:
+            selection.report(chart, error)
+    selection.finish(has_failed=False)

@@ -1,0 +1,129 @@
+"""Printing the upgrade of one chart, or of every chart in a repository."""
+
+import json
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import partial
+from io import StringIO
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from rich.console import Console
+
+from chartproof.chart.chart import Chart
+from chartproof.chart.repository import fork_point, is_library
+from chartproof.cli.selection import Selection, select
+from chartproof.diff import Level, Verdict, Wanted, compare_charts
+from chartproof.diff.reference import GIT, check_out, load_checked_out
+from chartproof.diff.reports import COMMENT_LIMIT, json_of, markdown_of, print_verdict
+from chartproof.errors import InputError
+from chartproof.terminal import counted, say
+from chartproof.workspace import clone_of, is_chart
+
+
+@dataclass(frozen=True)
+class _Upgrade:
+    """What a child process reports about one chart."""
+
+    text: str
+    level: Level
+    is_bump_enough: bool
+
+
+def is_one_pair(references: Sequence[str]) -> bool:
+    """Return whether the arguments are OLD and NEW of one chart."""
+    if len(references) != 2:
+        return False
+    old, new = references[0], Path(references[1])
+    is_search = new.is_dir() and (not is_chart(new) or is_library(new))
+    return not (old.startswith(GIT) and is_search)
+
+
+def print_one(verdict: Verdict, output: str) -> None:
+    """Print the verdict on one chart."""
+    if output == "text":
+        print_verdict(verdict)
+    else:
+        say(_format(verdict, output, COMMENT_LIMIT).rstrip("\n"))
+
+
+def diff_repository(
+    references: Sequence[str],
+    wanted: Wanted,
+    output: str,
+    changed_since: str | None,
+    jobs: int | None,
+    *,
+    strict: bool,
+) -> None:
+    """Compare charts with their earlier selves, print one report, and exit. Raises InputError."""
+    has_old = bool(references) and references[0].startswith(GIT)
+    if not (has_old or changed_since):
+        raise InputError(
+            "expected OLD and NEW; for several charts, git:REVISION or --changed-since"
+        )
+    if not all(file.is_file() for file in wanted.files):
+        raise InputError("--values: several charts need files, which can be read more than once")
+    paths = [Path(path) for path in (references[1:] if has_old else references)] or [Path()]
+    clone = clone_of(paths[0])
+    if clone is None or any(clone_of(path) != clone for path in paths):
+        raise InputError(f"{paths[0]}: expected folders of one git repository")
+    selection = select(paths, changed_since, jobs)
+    old = references[0].removeprefix(GIT) if has_old else fork_point(clone, str(changed_since))
+    with TemporaryDirectory(prefix="chartproof-") as folder:
+        tree = check_out(old, Path(folder), clone)
+        new = [it for it in selection.charts if not is_chart(tree / _path_in(clone, it))]
+        selection.charts = [chart for chart in selection.charts if chart not in new]
+        limit = COMMENT_LIMIT // max(len(selection.charts), 1)
+        upgrades = dict(selection.run(partial(_compare, clone, tree, old, wanted, output, limit)))
+    _print_all(upgrades, [*_summary(upgrades, new, selection)], output)
+    selection.finish(has_failed=strict and not all(it.is_bump_enough for it in upgrades.values()))
+
+
+def _compare(
+    clone: Path, tree: Path, revision: str, wanted: Wanted, output: str, limit: int, chart: Path
+) -> _Upgrade:
+    old = load_checked_out(tree, _path_in(clone, chart), revision)
+    verdict = compare_charts(old, Chart.load(chart), wanted)
+    return _Upgrade(_format(verdict, output, limit), verdict.level, verdict.is_bump_enough)
+
+
+def _path_in(clone: Path, chart: Path) -> str:
+    return chart.resolve().relative_to(clone).as_posix()
+
+
+def _format(verdict: Verdict, output: str, limit: int) -> str:
+    if output == "json":
+        return json_of(verdict)
+    if output == "markdown":
+        return markdown_of(verdict, limit)
+    text = StringIO()
+    print_verdict(verdict, Console(file=text, soft_wrap=True))
+    return text.getvalue()
+
+
+def _print_all(upgrades: dict[Path, _Upgrade], summary: Sequence[str], output: str) -> None:
+    if output == "json":
+        objects = [{"path": str(chart), **json.loads(it.text)} for chart, it in upgrades.items()]
+        say(json.dumps(objects, indent=2, ensure_ascii=False))
+        return
+    for upgrade in upgrades.values():
+        if upgrade.level > Level.NONE:
+            say(upgrade.text)
+    for line in summary:
+        # A folder's name must not become markup.
+        say(f"    {' '.join(line.splitlines())}" if output == "markdown" else line)
+
+
+def _summary(
+    upgrades: dict[Path, _Upgrade], new: Sequence[Path], selection: Selection
+) -> Iterator[str]:
+    if too_low := [str(chart) for chart, it in upgrades.items() if not it.is_bump_enough]:
+        yield f"version too low: {', '.join(too_low)}"
+    levels = [upgrade.level for upgrade in upgrades.values()]
+    counts = {str(level): levels.count(level) for level in (Level.MAJOR, Level.MINOR, Level.PATCH)}
+    counts["unchanged"] = levels.count(Level.NONE)
+    counts["new"] = len(new)
+    counts["not compared"] = len(selection.errors)
+    listed = ", ".join(f"{count} {what}" for what, count in counts.items() if count)
+    yield counted(sum(counts.values()), "chart") + (f": {listed}" if listed else "")

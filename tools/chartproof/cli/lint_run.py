@@ -1,0 +1,89 @@
+"""Linting the selected charts, and printing one report."""
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, field
+from functools import partial
+from pathlib import Path
+
+from chartproof.chart.chart import Chart
+from chartproof.chart.findings import Finding, Severity
+from chartproof.cli.request import Request
+from chartproof.cli.selection import Selection
+from chartproof.lint.cache import cached_lint
+from chartproof.lint.explanations import CHART_LOADS
+from chartproof.lint.options import LintOptions
+from chartproof.lint.report_formats import FORMATS
+from chartproof.lint.report_text import TextReport
+from chartproof.lint.repository import Repository
+from chartproof.lint.run import Report, lint_with_waivers
+from chartproof.lint.waivers import Waived
+from chartproof.terminal import counted, say
+from chartproof.workspace import Workspace
+
+
+@dataclass
+class LintRun:
+    """One `chartproof lint`. `findings` and `waived` fill up as it prints."""
+
+    selection: Selection
+    request: Request
+    options: LintOptions
+    uses_cache: bool
+    updates_baseline: bool
+    findings: list[Finding] = field(default_factory=list)
+    waived: list[Waived] = field(default_factory=list)
+
+    def print_text(self, in_full: Collection[Severity]) -> None:
+        """Print each chart's findings as they arrive, and then one summary."""
+        text = TextReport(in_full, is_single=self.selection.is_single)
+        for chart, cases, report in self._reports():
+            text.add(chart, cases, report)
+        text.finish()
+
+    def print_as(self, output: str) -> None:
+        """Print all findings as one document in one of `FORMATS`."""
+        for _ in self._reports():
+            pass
+        broken = [
+            Finding(str(error), rule=CHART_LOADS.id, template=str(chart / "Chart.yaml"))
+            for chart, error in self.selection.errors.items()
+        ]
+        say(FORMATS[output]([*broken, *self.findings], self.waived))
+
+    def _reports(self) -> Iterator[tuple[Path | None, list[str], Report]]:
+        """Yield each chart with its cases and report, and then the repository's own findings."""
+        roots = {it: Workspace(it).repository_root(Path.cwd()) for it in self.selection.charts}
+        repositories = {root: Repository(root) for root in set(roots.values())}
+        work = partial(_lint, self.request, self.options, self.uses_cache)
+        for chart, (cases, unfiltered) in self.selection.run(work):
+            repository = repositories[roots[chart]]
+            report = repository.filter(chart, unfiltered, updates_baseline=self.updates_baseline)
+            yield chart, cases, self._record(report)
+        for repository in repositories.values() if not self.request.has_values else ():
+            unused = [*repository.unused_waivers(is_deep=self.options.deep)]
+            yield None, [], self._record(Report(unused, []))
+            self._finish_baseline(repository)
+
+    def _record(self, report: Report) -> Report:
+        self.findings += report.kept
+        self.waived += report.waived
+        return report
+
+    def _finish_baseline(self, repository: Repository) -> None:
+        file = repository.baseline.file
+        if self.updates_baseline:
+            repository.baseline.save()
+            say(f"wrote {file}" if file.exists() else "no finding needs a baseline", err=True)
+        elif repository.fixed:
+            fixed = counted(repository.fixed, "finding")
+            say(f"{file}: {fixed} no longer found; remove them with --update-baseline", err=True)
+
+
+def _lint(
+    request: Request, options: LintOptions, uses_cache: bool, path: Path
+) -> tuple[list[str], Report]:
+    """Return the names of a chart's cases, and its report."""
+    cases = request.cases(path)
+    check = cached_lint if uses_cache else lint_with_waivers
+    report = check(Chart.load(path), cases, options, is_whole=not request.has_values)
+    return [case.name for case in cases], report

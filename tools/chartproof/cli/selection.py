@@ -1,0 +1,93 @@
+"""The charts that a command works on, and those among them that it couldn't."""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import TypeVar
+
+import typer
+
+from chartproof.chart import repository
+from chartproof.errors import ChartproofError, InputError
+from chartproof.isolation import map_charts
+from chartproof.terminal import counted, say
+from chartproof.workspace import Workspace
+
+Result = TypeVar("Result")
+
+
+@dataclass
+class Selection:
+    """Charts by their paths. `is_single` means that the user named exactly one, and no search."""
+
+    charts: list[Path]
+    is_single: bool
+    jobs: int | None = None
+    libraries: list[Path] = field(default_factory=list)
+    """The library charts, which `charts` use."""
+    errors: dict[Path, ChartproofError] = field(default_factory=dict)
+
+    def run(self, work: Callable[[Path], Result]) -> Iterator[tuple[Path, Result]]:
+        """Yield each chart with its result. Errors go to `report`."""
+        for chart, result in map_charts(work, self.charts, self.jobs):
+            if isinstance(result, ChartproofError):
+                self.report(chart, result)
+            else:
+                yield chart, result
+
+    def report(self, chart: Path, error: ChartproofError) -> None:
+        """Print a chart's error, or raise it if that is the only chart."""
+        if self.is_single:
+            raise error
+        self.errors[chart] = error
+        has_path = str(error).startswith(str(chart))
+        say(error if has_path else f"{chart}: {error}", err=True)
+
+    def finish(self, *, has_failed: bool) -> None:
+        """Name the charts that had errors, and exit with the highest code."""
+        if self.errors:
+            names = ", ".join(map(str, self.errors))
+            say(f"{counted(len(self.errors), 'chart')} could not be checked: {names}", err=True)
+        codes = [error.exit_code for error in self.errors.values()]
+        raise typer.Exit(max([int(has_failed), *codes]))
+
+
+def select(
+    paths: Sequence[Path] | None,
+    changed_since: str | None,
+    jobs: int | None,
+    *,
+    renders: bool = True,
+) -> Selection:
+    """Find the charts for a command. If it `renders`, a library's users take the library's place.
+
+    Raises InputError.
+    """
+    paths = paths or [Path()]
+    charts = repository.find_charts(paths)
+    is_single = charts == [*paths] and len(charts) == 1 and not changed_since
+    libraries = [*filter(repository.is_library, charts)] if renders else []
+    if libraries:
+        charts = [it for it in repository.with_library_users(charts) if it not in libraries]
+        if not charts:
+            raise InputError(
+                f"{libraries[0]}: a library chart renders only inside another chart, and no chart"
+                " of this repository depends on it by file://; add one that uses it"
+            )
+    if changed_since:
+        # A library that has changed selects all its users. The others would look badly covered.
+        changed = repository.changed_since(changed_since, [*charts, *libraries], _expectations)
+        charts = [chart for chart in charts if chart in changed]
+        libraries = [library for library in libraries if library in changed]
+        if not charts:
+            say(f"no chart has changed since {changed_since}", err=True)
+    return Selection(charts, is_single and not libraries, jobs, libraries)
+
+
+def _expectations(chart: Path) -> Iterator[Path]:
+    """Yield the paths that say what a chart's checks should find."""
+    from chartproof.lint.baseline import BASELINE_FILE
+    from chartproof.testing.snapshots.location import snapshot_folder
+
+    yield snapshot_folder(chart, Path.cwd())
+    yield Workspace(chart).repository_root(Path.cwd()) / BASELINE_FILE

@@ -1,0 +1,92 @@
+"""The baseline: known findings that don't fail a run."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from chartproof import yamlio
+from chartproof.chart.config.node import Node
+from chartproof.chart.findings import Finding, Severity
+from chartproof.files import write
+from chartproof.workspace import Workspace
+
+BASELINE_FILE = "chartproof-baseline.yaml"
+_HEADER = "# Known findings, by chart. Written by: chartproof lint --update-baseline\n"
+_LOCATION = re.compile(r"\S+/(?P<name>[^/\s:]+):\d+(?::\d+)?")
+_VOLATILE = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*\b")
+"""Line numbers, versions and checksums."""
+
+
+class Entry(NamedTuple):
+    """What identifies a finding while lines move and versions change."""
+
+    rule: str
+    file: str
+    object: str
+    field: str
+    message: str
+
+
+class Baseline:
+    """The baseline in a repository's `root`. Raises InputError if the file is invalid."""
+
+    def __init__(self, root: Path) -> None:
+        self._root = root
+        self.file = Path(os.path.relpath(root / BASELINE_FILE))
+        charts = Node.read(self.file).entries() if Workspace(root).find(self.file) else {}
+        self._entries = {chart: [*map(_read_entry, it.items())] for chart, it in charts.items()}
+
+    def split(
+        self, chart: Path, findings: Iterable[Finding]
+    ) -> tuple[list[Finding], list[Finding]]:
+        """Return a chart's new findings and its known ones. An entry covers one finding."""
+        unmatched = Counter(self._entries.get(self._name(chart), ()))
+        new, known = list[Finding](), list[Finding]()
+        for finding in findings:
+            entry = self._entry(finding)
+            if finding.severity is not Severity.NOTE and unmatched[entry]:
+                unmatched[entry] -= 1
+                known.append(finding)
+            else:
+                new.append(finding)
+        return new, known
+
+    def count(self, chart: Path) -> int:
+        """Return the number of a chart's entries."""
+        return len(self._entries.get(self._name(chart), ()))
+
+    def record(self, chart: Path, findings: Sequence[Finding]) -> None:
+        """Make a chart's errors and warnings its only entries."""
+        failing = (finding for finding in findings if finding.severity is not Severity.NOTE)
+        self._entries[self._name(chart)] = sorted(map(self._entry, failing))
+
+    def save(self) -> None:
+        """Write the file without the charts that are gone, or delete it if nothing is left."""
+        body = {
+            chart: [{key: it for key, it in entry._asdict().items() if it} for entry in entries]
+            for chart, entries in sorted(self._entries.items())
+            if entries and (self._root / chart).exists()
+        }
+        if body:
+            write(self.file, (_HEADER + yamlio.dump(body, wraps=False)).encode())
+        else:
+            self.file.unlink(missing_ok=True)
+
+    def _name(self, path: Path) -> str:
+        return Path(os.path.relpath(path.resolve(), self._root)).as_posix()
+
+    def _entry(self, finding: Finding) -> Entry:
+        file = self._name(Path(finding.template)) if finding.template else ""
+        message = _LOCATION.sub(r"\g<name>", finding.message.partition("\n")[0])
+        stable = (_VOLATILE.sub("N", text) for text in (finding.object, finding.field, message))
+        return Entry(finding.rule, file, *stable)
+
+
+def _read_entry(node: Node) -> Entry:
+    fields = node.fields(Entry._fields)
+    return Entry(*(fields[name].word() if name in fields else "" for name in Entry._fields))

@@ -1,0 +1,46 @@
+"""The result of measuring a chart."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from chartproof.testing.coverage.branches import Branch
+
+
+@dataclass(frozen=True)
+class Coverage:
+    """A chart's branches, and the name of a case that takes each covered one.
+
+    Files are named by their paths. `sources` has the text of each.
+    """
+
+    chart: str
+    branches: Sequence[Branch]
+    taken: Mapping[Branch, str]
+    sources: Mapping[str, str]
+
+    @property
+    def missing(self) -> list[Branch]:
+        """The branches that no case takes."""
+        return [branch for branch in self.branches if branch not in self.taken]
+
+    @property
+    def percent(self) -> float:
+        """The share of branches taken, from 0 to 100. It is 100 if there are no branches."""
+        return 100 * len(self.taken) / len(self.branches) if self.branches else 100.0
+
+    @property
+    def files(self) -> list[str]:
+        """The templates that have branches."""
+        return sorted({branch.file for branch in self.branches})
+
+    def of(self, file: str) -> Coverage:
+        """Return the coverage of one template."""
+        own = [branch for branch in self.branches if branch.file == file]
+        taken = {branch: self.taken[branch] for branch in own if branch in self.taken}
+        return replace(self, branches=own, taken=taken)
+
+    def merged(self, other: Coverage) -> Coverage:
+        """Add the branches that another measurement of the same chart has taken."""
+        return replace(self, taken={**other.taken, **self.taken})

@@ -1,0 +1,59 @@
+"""The `snapshots` section of chartproof.yaml: where a chart's snapshots are, and what they pin."""
+
+from pathlib import Path, PurePosixPath
+
+from chartproof.chart.config.file import sections, shared_sections
+from chartproof.chart.config.node import Node
+from chartproof.errors import InputError
+from chartproof.workspace import Workspace, is_chart
+
+CHART = "{chart}"
+"""Stands for a chart's path in the repository, so no two charts share a folder."""
+_DEFAULT = f"tests/{CHART}/snapshots"
+
+
+def snapshot_folder(chart: Path, start: Path, pattern: str | None = None) -> Path:
+    """Return the absolute folder that has a subfolder for each of a chart's cases.
+
+    `start` is the root if nothing else marks one. A `pattern` from the command line replaces the
+    configured one, and is relative to `start`. Raises InputError.
+    """
+    workspace = Workspace(chart)
+    root = workspace.repository_root(start)
+    chart_path = workspace.folder.relative_to(root).as_posix()
+    if pattern:
+        folder = (start / pattern.replace(CHART, chart_path)).resolve()
+    else:
+        folder = root / _configured_pattern(chart).replace(CHART, chart_path)
+    # An update deletes files there.
+    for place in (folder, *folder.parents):
+        if place.is_symlink():
+            raise InputError(f"{place}: expected a folder, found a link")
+    if is_chart(folder):
+        raise InputError(f"{folder}: expected a folder for snapshots, found a chart")
+    return folder
+
+
+def pins_version(chart: Path) -> bool:
+    """Return whether a chart's snapshots hide its version. Raises InputError."""
+    settings = {**_shared_settings(chart)}
+    if own := sections(chart).get("snapshots"):
+        settings |= own.fields(("pinVersion",))
+    return settings["pinVersion"].flag() if "pinVersion" in settings else True
+
+
+def _shared_settings(chart: Path) -> dict[str, Node]:
+    section = shared_sections(chart).get("snapshots")
+    return section.fields(("folder", "pinVersion")) if section else {}
+
+
+def _configured_pattern(chart: Path) -> str:
+    node = _shared_settings(chart).get("folder")
+    if node is None:
+        return _DEFAULT
+    pattern = PurePosixPath(node.word())
+    leaves_root = pattern.is_absolute() or {"..", ".git"} & {it.lower() for it in pattern.parts}
+    if leaves_root or CHART not in pattern.parts:
+        expected = f"expected a folder in the repository with {CHART} in its path"
+        raise node.fault(f"{expected}, such as {_DEFAULT}, found {pattern}")
+    return str(pattern)

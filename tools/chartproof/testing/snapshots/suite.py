@@ -1,0 +1,188 @@
+"""A chart's snapshot tests. `chartproof test` and the pytest plugin both run these."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import dataclass, replace
+from functools import cached_property
+from pathlib import Path
+
+from chartproof.chart.chart import Chart
+from chartproof.chart.config.file import base_case, cases_of
+from chartproof.chart.nondeterminism import proposal
+from chartproof.errors import ChartproofError, InputError
+from chartproof.testing.snapshots import files
+from chartproof.testing.snapshots.compare import Comparison, compare, shared_names
+from chartproof.testing.snapshots.explain import Explanation
+from chartproof.testing.snapshots.files import SHARED, Texts
+from chartproof.testing.snapshots.location import pins_version
+from chartproof.testing.snapshots.pinning import with_pinned_version
+from chartproof.testing.snapshots.texts import of_case
+from chartproof.text_diff import difference
+from chartproof.threads import THREADS
+from chartproof.workspace import SETTINGS_FILE
+
+DEFAULT = "default"
+
+
+@dataclass(frozen=True)
+class Policy:
+    """What to do about mismatches, instead of failing."""
+
+    writes_missing: bool = False
+    writes_changed: bool = False
+    keeps_unused: bool = False
+
+
+UPDATE = Policy(writes_missing=True, writes_changed=True)
+
+
+@dataclass(frozen=True)
+class Result:
+    """A case's result. `failure` has the lines of the message, and is empty if the case passes."""
+
+    case: str
+    failure: Sequence[str] = ()
+    is_fixed_by_update: bool = False
+    unchanged: int = 0
+    written: int = 0
+    deleted: Sequence[str] = ()
+    kept_unused: Sequence[str] = ()
+
+
+class Suite:
+    """The cases of the chart in `folder`, with their `snapshots` folder.
+
+    Messages show paths relative to `start`. Raises InputError for an invalid chartproof.yaml.
+    """
+
+    def __init__(self, folder: Path, snapshots: Path, start: Path) -> None:
+        self.folder = folder
+        self.snapshots = snapshots
+        self._start = start
+        cases = cases_of(folder) or [
+            replace(base_case(folder, DEFAULT), home=folder / "Chart.yaml")
+        ]
+        self.cases = {case.name: case for case in cases}
+        self._pins_version = pins_version(folder)
+        self._renders: dict[str, Future[Texts]] = {}
+        self._selected: set[str] = set()
+        self._explanation: Explanation | None = None
+
+    def deleted_cases(self) -> list[str]:
+        """Return the names of the snapshot folders that have no case."""
+        folders = (it for it in self.snapshots.glob("*/") if it.name not in self.cases)
+        return sorted(folder.name for folder in folders if files.holds_any(folder))
+
+    def select(self, names: Iterable[str]) -> None:
+        """Name the cases that will be checked, so that they can be rendered together."""
+        self._selected = self.cases.keys() & set(names)
+
+    def check(self, name: str, policy: Policy) -> Result:
+        """Compare a case, or a deleted one, with its snapshots, and update those as allowed."""
+        try:
+            return self._check(name, policy)
+        except ChartproofError as error:
+            return Result(name, str(error).replace(f"{self._start}{os.sep}", "").splitlines())
+
+    def _check(self, name: str, policy: Policy) -> Result:
+        stored = self._stored(name)
+        rendered = self._rendered(name) if name in self.cases else {}
+        of_default = self._stored(DEFAULT) if SHARED in stored else {}
+        found = compare(rendered, stored, of_default)
+        if rendered and found and (masks := self._explain(name).random_values):
+            return Result(name, [*proposal(masks, self._shown(self.folder / SETTINGS_FILE))])
+        result = Result(name, unchanged=len(rendered) - len(found.changed) - len(found.missing))
+        unused = [self._shown(self.snapshots / name / file) for file in found.unused]
+        if policy.keeps_unused:
+            result = replace(result, kept_unused=unused)
+        if policy.writes_changed or (policy.writes_missing and not found.changed):
+            kept = found.unused if policy.keeps_unused else ()
+            written = self._update(name, rendered, stored, kept)
+            return replace(result, written=written, deleted=() if policy.keeps_unused else unused)
+        if policy.keeps_unused:
+            found = replace(found, unused=())
+        if not found:
+            return result
+        failure = [*self._describe(name, found, rendered, shared_names(stored))]
+        return replace(result, failure=failure, is_fixed_by_update=True)
+
+    @cached_property
+    def _chart(self) -> Chart:
+        chart = Chart.load(self.folder)
+        return with_pinned_version(chart) if self._pins_version else chart
+
+    def _rendered(self, name: str) -> Texts:
+        """Return a case's snapshots. The first call renders all selected cases in parallel."""
+        if name not in self._renders:
+            app_version = self._chart.metadata.get("appVersion", "") if self._pins_version else ""
+            # Wait for all: a background render would redirect stderr during another test.
+            with ThreadPoolExecutor(THREADS) as pool:
+                for other in {name, *self._selected} - self._renders.keys():
+                    case = self.cases[other]
+                    self._renders[other] = pool.submit(of_case, self._chart, case, app_version)
+        return self._renders[name].result()
+
+    def _explain(self, name: str) -> Explanation:
+        if self._explanation is None or self._explanation.case.name != name:
+            self._explanation = Explanation(self._chart, self.cases[name])
+        return self._explanation
+
+    def _stored(self, name: str) -> dict[str, bytes]:
+        folder = self.snapshots / name
+        if folder.is_symlink():
+            raise InputError(f"{folder}: expected a folder, found a link")
+        return files.read(folder)
+
+    def _same_as_default(self, name: str, rendered: Texts) -> list[str]:
+        """Return the names of the snapshots that the default case renders as well."""
+        if name == DEFAULT or DEFAULT not in self.cases or not rendered:
+            return []
+        try:
+            of_default = self._rendered(DEFAULT)
+        except ChartproofError:
+            return []  # its own test reports that
+        both = rendered.keys() & of_default.keys()
+        return sorted(file for file in both if rendered[file].text == of_default[file].text)
+
+    def _update(
+        self, name: str, rendered: Texts, stored: Mapping[str, bytes], kept: Iterable[str]
+    ) -> int:
+        """Store a case's snapshots, and return how many were written."""
+        own = {file: text.text.encode() for file, text in rendered.items()}
+        shared = {file: own.pop(file) for file in self._same_as_default(name, rendered)}
+        written = 0
+        if shared:
+            # The default case may not be selected, or may run later.
+            written += files.store(self.snapshots / DEFAULT, shared, self._stored(DEFAULT))
+            own[SHARED] = "".join(f"{file}\n" for file in shared).encode()
+        written += files.store(self.snapshots / name, own, stored)
+        files.delete(self.snapshots / name, stored.keys() - own.keys() - set(kept))
+        return written
+
+    def _describe(
+        self, name: str, found: Comparison, rendered: Texts, shared: Iterable[str]
+    ) -> Iterator[str]:
+        """Yield the lines of a failure: each mismatched file, its changes and their templates."""
+        yield f"{found} in {self._shown(self.snapshots / name)}"
+        shown_elsewhere = set[str]()
+        if DEFAULT in self._selected:
+            shown_elsewhere = set(shared).intersection(self._same_as_default(name, rendered))
+        if repeated := sorted(found.changed.keys() & shown_elsewhere):
+            yield f"changed as in case {DEFAULT}: {', '.join(repeated)}"
+        for file, approved in found.changed.items():
+            if file not in repeated:
+                text = rendered[file].text
+                causes = self._explain(name).causes(file, approved, text, self._start)
+                yield f"changed: {file}, from {rendered[file].origin}"
+                yield from (f"  {line}" for line in difference(approved, text))
+                yield from (f"  {cause}" for cause in causes)
+        for file in found.missing:
+            yield f"no snapshot yet: {file}, from {rendered[file].origin}"
+        for file in found.unused:
+            yield f"no longer rendered: {file}"
+
+    def _shown(self, path: Path) -> str:
+        return os.path.relpath(path, self._start)

@@ -1,0 +1,29 @@
+"""The last lines of a run of snapshot tests, and the colors of a failure."""
+
+from collections.abc import Iterator, Sequence
+
+from chartproof.terminal import counted
+from chartproof.testing.snapshots.suite import Result
+from chartproof.text_diff import NEW, OLD
+
+_COLORS = {f"  {OLD}": "red", f"  {NEW}": "green"}
+
+
+def color_of(line: str) -> str | None:
+    """Return the color of a line of a failure, or None."""
+    return _COLORS.get(line[:3])
+
+
+def summary(results: Sequence[Result], charts: int = 1) -> Iterator[str]:
+    """List the unused snapshots, then count the cases and the other snapshots."""
+    for result in results:
+        yield from (f"deleted unused snapshot: {file}" for file in result.deleted)
+        yield from (f"unused snapshot: {file}" for file in result.kept_unused)
+    counts = [counted(charts, "chart")] if charts > 1 else []
+    counts.append(counted(len(results), "case"))
+    if failed := sum(bool(result.failure) for result in results):
+        counts.append(f"{failed:,} failed")
+    counts.append(f"{counted(sum(it.unchanged for it in results), 'snapshot')} unchanged")
+    if written := sum(result.written for result in results):
+        counts.append(f"{written:,} written")
+    yield f"chartproof: {', '.join(counts)}"

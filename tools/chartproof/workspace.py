@@ -1,0 +1,141 @@
+"""The one place that decides which files a chart may make us read. See SECURITY.md."""
+
+from __future__ import annotations
+
+import errno
+import os
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from chartproof.errors import ChartproofError, InputError
+from chartproof.git import Git
+
+SETTINGS_FILE = "chartproof.yaml"
+
+
+def clone_of(folder: Path) -> Path | None:
+    """Return the root of the clone around a folder, or None.
+
+    Git isn't asked: it may be missing, and a clone's `core.worktree` can name any folder.
+    """
+    real = Path(os.path.realpath(folder))
+    return next((it for it in (real, *real.parents) if (it / ".git").exists()), None)
+
+
+def is_chart(folder: Path) -> bool:
+    """Return whether a folder has a Chart.yaml."""
+    return os.path.lexists(folder / "Chart.yaml")
+
+
+class Workspace:
+    """The files around a folder that belong to its project.
+
+    A file belongs if it is under `root`, isn't in `.git`, and git doesn't ignore it. Links count as
+    their targets. Methods take paths as the user would type them, and use them in messages.
+    """
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = Path(os.path.realpath(folder))
+        self.clone = clone_of(self.folder)
+        self.settings_folder = self._find_settings_folder()
+        """The closest folder that has a chartproof.yaml and is not a chart, or None."""
+        self.root = self.clone or self.settings_folder or self.folder
+        self._ignored: dict[Path, set[Path]] = {}
+
+    def repository_root(self, start: Path) -> Path:
+        """Return the folder that holds the snapshots and the baseline.
+
+        Without a shared chartproof.yaml or a clone, that is `start`, if our folder is in it.
+        """
+        if root := self.settings_folder or self.clone:
+            return root
+        start = start.resolve()
+        return start if self.folder.is_relative_to(start) else self.folder.parent
+
+    def find(self, file: Path) -> Path | None:
+        """Return an optional file with a name of our choice, or None. Raises InputError."""
+        if not os.path.lexists(file):
+            return None
+        real = self._real_path(file)
+        # A plain file of that name is no secret, so spare the call to git.
+        is_plain = real.name == file.name and not file.is_symlink()
+        if not (is_plain and real.is_relative_to(self.folder)):
+            self.resolve(file)
+        return file if real.is_file() else None
+
+    def resolve(self, path: Path) -> Path:
+        """Return the file or folder that a path leads to. Raises InputError unless it belongs."""
+        real = self._real_path(path)
+        if not real.is_relative_to(self.root):
+            wider = "" if self.clone else ", or keep both in one git repository"
+            raise InputError(
+                f"{path}: leads to {real}; expected a file of the project in {self.root}."
+                f" Copy it there{wider}"
+            )
+        if _is_in_git_folder(real.relative_to(self.root)):
+            raise InputError(f"{path}: leads to {real}; expected a file outside .git")
+        if self.is_ignored(real):
+            raise InputError(f"{path}: leads to {real}; expected a file that git doesn't ignore")
+        if not (real.is_file() or real.is_dir()):
+            raise InputError(f"{path}: leads to {real}; expected a file or a folder")
+        return real
+
+    def entries(self, real_folder: Path) -> Iterator[Path]:
+        """Yield what a resolved folder contains, in order, without `.git`."""
+        for entry in sorted(real_folder.iterdir()):
+            if not _is_in_git_folder(Path(entry.name)):
+                yield entry
+
+    def is_ignored(self, real: Path) -> bool:
+        """Return whether git ignores a path. Ignoring our whole folder hides nothing."""
+        if self._is_listed(self.folder):
+            return not real.is_relative_to(self.folder) and self._is_listed(real)
+        return self._is_listed(real)
+
+    def _is_listed(self, real: Path) -> bool:
+        clone = self.clone
+        if clone is None or not real.is_relative_to(clone):
+            return False
+        place = clone
+        for name in real.relative_to(clone).parts:
+            if place not in self._ignored:
+                is_clone = os.path.lexists(place / ".git")  # or a submodule
+                inherited = self._ignored.get(place.parent, set())
+                self._ignored[place] = _ignored_by_git(place) if is_clone else inherited
+            if place / name in self._ignored[place]:
+                return True
+            place /= name
+        return False
+
+    def _real_path(self, path: Path) -> Path:
+        # Without `strict`, a step that can't be examined is taken for a plain folder.
+        try:
+            return Path(os.path.realpath(path, strict=True))
+        except ValueError as error:
+            raise InputError(f"{path}: not a valid path") from error
+        except OSError as error:
+            problem = "links in a circle" if error.errno == errno.ELOOP else error.strerror
+            raise InputError(f"{path}: leads to no file: {problem}") from error
+
+    def _find_settings_folder(self) -> Path | None:
+        for folder in (self.folder, *self.folder.parents):
+            if os.path.lexists(folder / SETTINGS_FILE) and not is_chart(folder):
+                return folder
+            if folder == self.clone:
+                break
+        return None
+
+
+def _is_in_git_folder(relative: Path) -> bool:
+    # Some file systems ignore case.
+    return any(part.lower() == ".git" for part in relative.parts)
+
+
+def _ignored_by_git(clone: Path) -> set[Path]:
+    """Return a clone's ignored files and folders, or none if git can't be asked."""
+    options = ("-z", "--others", "--ignored", "--exclude-standard", "--directory")
+    with suppress(ChartproofError):
+        listed = Git(clone).read("ls-files", *options, env={"GIT_DIR": str(clone / ".git")})
+        return {clone / os.fsdecode(name) for name in listed.split(b"\0") if name}
+    return set()

@@ -1,0 +1,31 @@
+#!/bin/bash
+# Runs every check that action.yml enables, even if an earlier one fails.
+set -euo pipefail
+
+selection=()
+if [[ $CHANGED_SINCE ]]; then
+  selection+=(--changed-since "$CHANGED_SINCE")
+fi
+selection+=(--)
+while read -r chart; do
+  [[ -z $chart ]] || selection+=("$chart")
+done <<<"$CHARTS"
+
+failed=()
+check() { # command, options
+  chartproof "$@" "${selection[@]}" || failed+=("$1")
+}
+
+check dependencies
+[[ $LINT != true ]] || check lint --strict --output github
+[[ $TEST != true ]] || check test
+[[ $DOCS != true ]] || check docs --check --strict
+if [[ $DIFF == true && $CHANGED_SINCE ]]; then
+  check diff --output markdown >"$RUNNER_TEMP/chartproof-diff.md"
+  cat "$RUNNER_TEMP/chartproof-diff.md" >>"$GITHUB_STEP_SUMMARY"
+fi
+
+if ((${#failed[@]} > 0)); then
+  echo "chartproof failed in: ${failed[*]}"
+  exit 1
+fi
