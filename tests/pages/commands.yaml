@@ -53,9 +53,9 @@ excused:
 run:
   workers run shop:app: tests/apps/app/test_service.py::test_each_queue_has_its_own_handler_options_and_metrics
   chartproof lint --explain ID: tests/tools/cli/test_cli.py::test_lint_explains_a_rule_without_a_chart
-  chartproof graph chart --case default --output svg > docs/images/graph.svg: tests/tools/docs/graph/test_command.py::test_the_pictures_of_the_documentation_show_what_the_command_draws
-  chartproof graph tests/tools/charts/broken-wiring --output svg > docs/images/graph-broken.svg: tests/tools/docs/graph/test_command.py::test_the_pictures_of_the_documentation_show_what_the_command_draws
-  chartproof graph chart --output dot | dot -Tpng > wiring.png: tests/tools/docs/graph/test_dot.py::test_graphviz_takes_a_large_chart
+  chartproof graph chart --case default --output svg > docs/images/graph.svg: tests/tools/docs/graph/test_command.py::test_documented_pictures_match_the_graph_output
+  chartproof graph tests/tools/charts/broken-wiring --output svg > docs/images/graph-broken.svg: tests/tools/docs/graph/test_command.py::test_documented_pictures_match_the_graph_output
+  chartproof graph chart --output dot | dot -Tpng > wiring.png: tests/tools/docs/graph/test_dot.py::test_graphviz_accepts_a_large_chart
   pytest chart/ci: tests/pages/test_snapshots_page.py::test_its_commands_find_all_as_approved
   pytest chart/ci/<case>-values.yaml: tests/pages/test_snapshots_page.py::test_its_commands_find_all_as_approved
   pytest chart/chartproof.yaml: tests/pages/test_snapshots_page.py::test_its_commands_find_all_as_approved

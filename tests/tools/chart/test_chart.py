@@ -13,7 +13,7 @@ from tests.support.charts import CHARTS, chart
 from tests.support.inline import write_chart
 
 
-def test_a_chart_knows_its_name_version_values_and_schema() -> None:
+def test_chart_exposes_name_version_values_and_schema() -> None:
     strict = chart("strict-schema")
     assert (strict.name, strict.version) == ("strict-schema", "0.1.0")
     assert strict.values["broker"]["replicas"] == 1
@@ -29,7 +29,7 @@ def test_a_packed_chart_renders_like_its_folder(tmp_path: Path) -> None:
     assert str(render(Chart.load(packed))) == str(render(folder))
 
 
-def test_the_cases_of_a_chart_are_its_values_files_by_name() -> None:
+def test_values_files_in_ci_are_cases_sorted_by_name() -> None:
     cases = chart("cases").cases()
     assert [(case.name, case.values) for case in cases] == [
         ("one", {"kept": "one"}),
@@ -37,14 +37,14 @@ def test_the_cases_of_a_chart_are_its_values_files_by_name() -> None:
     ]
 
 
-def test_a_case_that_is_not_there_is_reported_with_the_nearest_one() -> None:
+def test_unknown_case_is_reported_with_a_suggestion() -> None:
     with pytest.raises(InputError, match=r"cases/ci: no case 'tow', did you mean two\?$"):
         chart("cases").case("tow")
     with pytest.raises(InputError, match=r"notes/ci: no case 'any': it has none$"):
         chart("notes").case("any")
 
 
-def test_what_is_no_chart_is_refused(tmp_path: Path) -> None:
+def test_path_that_is_not_a_chart_is_refused(tmp_path: Path) -> None:
     with pytest.raises(InputError, match=r"nowhere: no such chart folder$"):
         Chart.load(tmp_path / "nowhere")
     with pytest.raises(InputError, match=r"not a chart, it has no Chart\.yaml$"):
@@ -77,7 +77,7 @@ def test_a_chart_without_a_version_is_refused(tmp_path: Path) -> None:
         Chart.load(tmp_path)
 
 
-def test_a_dependency_that_is_not_in_charts_is_missed(tmp_path: Path) -> None:
+def test_dependency_absent_from_charts_is_reported_as_missing(tmp_path: Path) -> None:
     lacking = shutil.copytree(CHARTS / "library-chart", tmp_path / "chart")
     shutil.rmtree(lacking / "charts")
     with pytest.raises(InputError) as caught:
@@ -88,7 +88,7 @@ def test_a_dependency_that_is_not_in_charts_is_missed(tmp_path: Path) -> None:
     )
 
 
-def test_a_file_of_a_subchart_under_an_alias_is_found_in_the_subcharts_own_folder() -> None:
+def test_aliased_subchart_file_is_located_in_the_subchart_folder() -> None:
     aliased = Chart.load(Path(__file__).parents[1] / "lint/rules/planted/clinic")
     located = aliased.locate("clinic/charts/visits/templates/all.yaml")
     assert located == aliased.path / "charts/ledger/templates/all.yaml"
@@ -102,7 +102,7 @@ def test_a_file_of_a_subchart_under_an_alias_is_found_in_the_subcharts_own_folde
         (".helmignore", b"a\n**/b", r"odd/\.helmignore:2: double-star"),
     ],
 )
-def test_the_file_that_keeps_a_chart_from_being_read_is_named(
+def test_load_error_names_the_unreadable_file(
     tmp_path: Path, name: str, content: bytes, said: str
 ) -> None:
     write_chart(tmp_path / "odd", {})
@@ -112,7 +112,7 @@ def test_the_file_that_keeps_a_chart_from_being_read_is_named(
 
 
 @pytest.mark.parametrize("file", ["values.yaml", "values.schema.json"])
-def test_what_is_nested_endlessly_is_refused_by_its_file(tmp_path: Path, file: str) -> None:
+def test_excessive_nesting_is_refused_with_the_file_name(tmp_path: Path, file: str) -> None:
     nested = '{"a":' * 5000 + "1" + "}" * 5000
     with pytest.raises(InputError, match=rf"{file}.* nest"):
         assert write_chart(tmp_path / "odd", {file: nested}).values

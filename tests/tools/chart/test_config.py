@@ -35,18 +35,18 @@ def case(read: Read, text: str, name: str) -> Case:
     return read(text)[name]
 
 
-def test_without_the_file_the_cases_are_those_of_ci(tmp_path: Path) -> None:
+def test_chart_without_config_has_only_the_cases_in_ci(tmp_path: Path) -> None:
     (tmp_path / "ci").mkdir()
     file = tmp_path / "ci" / "ha-values.yaml"
     file.write_text("replicas: 3\n")
     assert cases_by_name(tmp_path) == {"ha": Case("ha", (file,), home=file)}
 
 
-def test_an_empty_file_changes_nothing(read: Read) -> None:
+def test_empty_config_changes_no_case(read: Read) -> None:
     assert list(read("")) == ["ha", "tls"]
 
 
-def test_a_case_can_say_how_it_is_rendered(read: Read) -> None:
+def test_case_settings_become_render_options(read: Read) -> None:
     text = """
 cases:
   ha:
@@ -62,12 +62,12 @@ cases:
     assert case(read, text, "tls").options == RenderOptions()
 
 
-def test_values_go_over_the_file_of_ci_and_set_over_them(read: Read) -> None:
+def test_set_overrides_values_which_override_the_ci_file(read: Read) -> None:
     text = "cases: {ha: {values: [ci/tls-values.yaml, {image: {tag: two}}], set: replicas=5}}"
     assert case(read, text, "ha").values == {"replicas": 5, "image": {"tag": "two"}, "tls": True}
 
 
-def test_a_case_of_its_own_names_its_values(read: Read, tmp_path: Path) -> None:
+def test_case_without_ci_file_uses_its_configured_values(read: Read, tmp_path: Path) -> None:
     text = (
         "cases: {defaults: {values: {}}, both: {values: [ci/ha-values.yaml, ci/tls-values.yaml]}}"
     )
@@ -78,7 +78,7 @@ def test_a_case_of_its_own_names_its_values(read: Read, tmp_path: Path) -> None:
     assert cases["both"].values == {"replicas": 3, "image": {"tag": "one"}, "tls": True}
 
 
-def test_a_case_with_set_alone_goes_over_the_defaults(read: Read, tmp_path: Path) -> None:
+def test_case_with_only_set_overrides_the_defaults(read: Read, tmp_path: Path) -> None:
     text = "cases: {three: {set: replicas=3}, size: {matrix: {set: {one: replicas=1}}}}"
     cases = read(text)
     assert cases["three"].values == {"replicas": 3}
@@ -86,16 +86,14 @@ def test_a_case_with_set_alone_goes_over_the_defaults(read: Read, tmp_path: Path
     assert cases["size-one"].values == {"replicas": 1}
 
 
-def test_a_key_with_a_dot_is_one_where_the_chart_has_it_or_further_down(
-    read: Read, tmp_path: Path
-) -> None:
+def test_dotted_key_is_accepted_if_nested_or_in_the_defaults(read: Read, tmp_path: Path) -> None:
     (tmp_path / "values.yaml").write_text("app.yaml: one\n")
     values = {"app.yaml": "two", "labels": {"example.com/a": "b"}}
     text = f"cases: {{ha: {{values: {json.dumps(values)}}}}}"
     assert case(read, text, "ha").inline == values
 
 
-def test_a_matrix_is_every_combination_with_its_name(read: Read) -> None:
+def test_matrix_expands_to_a_named_case_per_combination(read: Read) -> None:
     text = """
 cases:
   ha:
@@ -112,7 +110,7 @@ cases:
     }
 
 
-def test_an_axis_of_values_goes_by_the_names_of_files_or_by_labels(read: Read) -> None:
+def test_values_axis_is_named_by_files_or_labels(read: Read) -> None:
     text = """
 cases:
   size:
@@ -127,7 +125,7 @@ cases:
     ]
 
 
-def test_a_pattern_is_for_every_case_of_ci_it_fits_and_an_exact_name_goes_over_it(
+def test_pattern_applies_to_matching_ci_cases_and_exact_name_overrides_it(
     read: Read,
 ) -> None:
     text = """
@@ -143,13 +141,13 @@ cases:
     }
 
 
-def test_the_file_of_ci_stays_the_home_of_its_cases(read: Read, tmp_path: Path) -> None:
+def test_configured_ci_case_keeps_its_values_file_as_home(read: Read, tmp_path: Path) -> None:
     cases = read("cases: {ha: {matrix: {upgrade: [false, true]}}}")
     homes = {one.home for name, one in cases.items() if name.startswith("ha")}
     assert homes == {tmp_path / "ci" / "ha-values.yaml"}
 
 
-def test_masks_are_for_all_cases_but_those_that_have_their_own(read: Read) -> None:
+def test_top_level_masks_apply_unless_a_case_has_its_own(read: Read) -> None:
     text = """
 masks: [{object: "Secret/*", paths: /data/password}]
 cases:
@@ -166,9 +164,7 @@ cases:
     }
 
 
-def test_objects_that_lookup_finds_are_manifests_or_files_of_them(
-    read: Read, tmp_path: Path
-) -> None:
+def test_lookup_objects_come_from_manifests_or_files(read: Read, tmp_path: Path) -> None:
     config_map = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "one"}}
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "two"}}
     (tmp_path / "there.yaml").write_text(f"---\n{json.dumps(secret)}\n---\n# no more\n")
@@ -177,7 +173,7 @@ def test_objects_that_lookup_finds_are_manifests_or_files_of_them(
     assert [json.loads(it) for it in objects] == [config_map, secret]
 
 
-def test_a_failure_can_be_what_a_case_expects(read: Read) -> None:
+def test_expect_failure_sets_the_expected_message(read: Read) -> None:
     text = "cases: {even: {values: {replicas: 2}, expectFailure: use 1 or 3}}"
     assert case(read, text, "even").expected_failure == "use 1 or 3"
 
@@ -186,7 +182,7 @@ MISTAKES = yamlio.load(Path(__file__).with_name("config_mistakes.yaml").read_tex
 
 
 @pytest.mark.parametrize("mistake", MISTAKES, ids=lambda mistake: mistake["said"])
-def test_a_mistake_is_reported_by_line_and_keys(
+def test_config_mistake_is_reported_by_line_and_keys(
     read: Read, tmp_path: Path, mistake: dict[str, str]
 ) -> None:
     with pytest.raises(InputError) as caught:
@@ -196,12 +192,12 @@ def test_a_mistake_is_reported_by_line_and_keys(
 
 
 @pytest.mark.parametrize("name", ["/home/x/project", "../up", "..", "a\\b", "a\0b"])
-def test_a_case_is_named_as_a_folder_is(read: Read, name: str) -> None:
+def test_case_name_must_be_a_valid_folder_name(read: Read, name: str) -> None:
     with pytest.raises(InputError, match="expected a folder name"):
         read(f"cases: {{{json.dumps(name)}: {{values: {{}}}}}}")
 
 
-def test_two_cases_of_one_name_are_refused(read: Read) -> None:
+def test_duplicate_case_names_are_refused(read: Read) -> None:
     text = "cases: {t: {matrix: {values: {ls: {}, ls2: {}}}}, t-ls: {values: {}}}"
     with pytest.raises(InputError, match=r"chartproof.yaml: two cases have the name t-ls$"):
         read(text)

@@ -30,12 +30,12 @@ def shown(tmp_path: Path, expression: str, given: RenderOptions) -> Any:
     return document.body["seen"]
 
 
-def test_a_template_that_keeps_what_is_there_keeps_it() -> None:
+def test_lookup_lets_a_template_keep_an_existing_value() -> None:
     kept = render(chart("lookup"), {}, options(secret("kept", password="b2xk")))
     assert kept.get("Secret", "kept").body["stringData"] == {"password": "b2xk"}
 
 
-def test_what_is_not_there_is_empty_as_without_a_cluster() -> None:
+def test_lookup_of_a_missing_object_is_empty() -> None:
     other = render(chart("lookup"), {}, options(secret("other", password="b2xk")))
     assert other.get("Secret", "kept").body["stringData"] == {"password": "new"}
 
@@ -70,19 +70,19 @@ def test_objects_are_found_by_kind_namespace_and_name(
     assert shown(tmp_path, expression, given) == found
 
 
-def test_an_object_without_a_namespace_stands_in_that_of_the_release(tmp_path: Path) -> None:
+def test_object_without_namespace_is_in_the_release_namespace(tmp_path: Path) -> None:
     given = options(secret("a", k="1"), namespace="prod")
     expression = '(lookup "v1" "Secret" .Release.Namespace "a").data'
     assert shown(tmp_path, expression, given) == {"k": "1"}
 
 
-def test_the_other_options_hold_with_objects_too(tmp_path: Path) -> None:
+def test_render_options_still_apply_with_lookup_objects(tmp_path: Path) -> None:
     given = options(secret("a"), kube_version="1.30", is_upgrade=True, release="shop")
     expression = "list .Capabilities.KubeVersion.Minor .Release.IsUpgrade .Release.Name"
     assert shown(tmp_path, expression, given) == ["30", True, "shop"]
 
 
-def test_an_api_that_the_cluster_does_not_have_fails_as_it_would_there(tmp_path: Path) -> None:
+def test_lookup_of_an_unserved_api_fails(tmp_path: Path) -> None:
     expression = 'lookup (printf "%s" "example.com/v1") "Queue" "default" "a"'
     with pytest.raises(TemplateError, match=r"example\.com/v1, Kind=Queue"):
         shown(tmp_path, expression, options(secret("a")))

@@ -61,13 +61,13 @@ def chart(tmp_path: Path) -> Iterator[Path]:
     assert Asked.paths == []
 
 
-def test_a_render_holds_values_against_what_the_schema_itself_says(chart: Path) -> None:
+def test_render_validates_against_the_local_part_of_a_schema(chart: Path) -> None:
     render(Chart.load(chart), {"far": 2})
     with pytest.raises(ValuesError, match="values at near: got number, want string"):
         render(Chart.load(chart), {"near": 2})
 
 
-def test_lint_tries_values_all_the_same(chart: Path) -> None:
+def test_lint_probes_values_despite_external_references(chart: Path) -> None:
     lint(Chart.load(chart), [Case("one"), Case("two", inline={"far": None})])
 
 
@@ -94,7 +94,7 @@ def test_a_diff_compares_folders_and_archives(chart: Path, tmp_path: Path) -> No
         '{"properties": {"a": {"type": [{}]}}}',
     ],
 )
-def test_a_schema_of_any_shape_is_read_to_an_end(tmp_path: Path, schema: str) -> None:
+def test_schema_of_any_shape_is_read_without_hanging(tmp_path: Path, schema: str) -> None:
     files = {"values.yaml": "a: 1", "values.schema.json": schema}
     assert lint(write_chart(tmp_path / "chart", files), [Case("one")])
 
@@ -106,7 +106,7 @@ def test_a_schema_of_any_shape_is_read_to_an_end(tmp_path: Path, schema: str) ->
         b'"title": "caf\xe9", "$ref"',
     ],
 )
-def test_no_spelling_of_a_reference_reads_a_file(tmp_path: Path, start: bytes) -> None:
+def test_file_reference_is_never_read_however_it_is_spelled(tmp_path: Path, start: bytes) -> None:
     write_chart(tmp_path, {"never.json": "false"})
     (tmp_path / "values.schema.json").write_bytes(
         b'{%b: "file://%b/never.json"}' % (start, bytes(tmp_path))

@@ -27,7 +27,9 @@ def restarts(
     return calls
 
 
-def test_the_same_words_are_run_with_the_settings(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_process_restarts_with_same_arguments_and_go_settings(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     ((words, env),) = restarts(monkeypatch, LINT, LINT, {"HOME": "/home"})
     assert words == [sys.executable, *LINT]
     assert env == {"HOME": "/home", **go_runtime.TUNING}
@@ -45,7 +47,7 @@ def test_the_same_words_are_run_with_the_settings(monkeypatch: pytest.MonkeyPatc
     ],
     ids=["started so", "own settings", "pytest", "called by pytest", "another command", "none"],
 )
-def test_everything_else_goes_on(
+def test_process_does_not_restart_in_other_situations(
     monkeypatch: pytest.MonkeyPatch,
     started_as: Sequence[str],
     argv: Sequence[str],

@@ -22,7 +22,7 @@ def test_the_private_call_still_takes_the_capabilities() -> None:
     assert seen["data"]["hasQueues"] == "true"
 
 
-def test_a_subchart_that_was_disabled_comes_back() -> None:
+def test_disabled_subchart_is_rendered_again_when_enabled() -> None:
     archive = chart("subcharts-by-condition").archive
     enabled = helm_sdk.render(archive, {}, RenderOptions())
     disabled = helm_sdk.render(archive, {"cache": {"enabled": False}}, RenderOptions())
@@ -57,14 +57,14 @@ def test_helms_own_log_lines_do_not_reach_stderr(capfd: pytest.CaptureFixture[st
     assert capfd.readouterr() == ("", "")
 
 
-def test_stderr_is_back_after_a_failed_render(capfd: pytest.CaptureFixture[str]) -> None:
+def test_stderr_is_restored_after_a_failed_render(capfd: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(helm_sdk.TemplateFailedError):
         helm_sdk.render(chart("failing-templates").archive, {"fault": "nil"}, RenderOptions())
     os.write(2, b"heard")
     assert capfd.readouterr().err == "heard"
 
 
-def test_threads_can_render_side_by_side() -> None:
+def test_threads_render_concurrently() -> None:
     archive = chart("values-seen").archive
 
     def seen(number: int) -> str:
@@ -88,9 +88,7 @@ def test_threads_can_render_side_by_side() -> None:
         ("1.28.x || >=1.30", "1.29.1", False),
     ],
 )
-def test_version_constraints_mean_what_helm_means(
-    constraint: str, version: str, allowed: bool
-) -> None:
+def test_version_constraints_match_helm(constraint: str, version: str, allowed: bool) -> None:
     assert allows(constraint, resolved(version)) is allowed
 
 

@@ -27,12 +27,12 @@ def left(*paths: str, object: str = "Secret/broker") -> Mapping[str, Any]:  # no
     return masked(MANIFEST, [Mask(object, paths)])
 
 
-def test_a_mask_replaces_the_value_it_points_at_and_nothing_else() -> None:
+def test_mask_replaces_only_the_value_at_its_path() -> None:
     assert left("/data/password") == {**BODY, "data": {"password": MASKED, "user": "y"}}
     assert MANIFEST.body == BODY
 
 
-def test_a_star_stands_for_any_key_or_index() -> None:
+def test_star_matches_any_key_or_index() -> None:
     assert left("/data/*")["data"] == {"password": MASKED, "user": MASKED}
     assert left("/list/*/one")["list"] == [{"one": MASKED, "two": 2}, {"one": MASKED}]
     assert left("/list/1")["list"] == [{"one": 1, "two": 2}, MASKED]
@@ -45,21 +45,21 @@ def test_slashes_and_tildes_in_keys_are_escaped() -> None:
 
 
 @pytest.mark.parametrize("pattern", ["Secret/demo-broker", "Secret/broker", "*/bro*", "Secret/*"])
-def test_an_object_goes_by_its_full_or_its_short_name(pattern: str) -> None:
+def test_mask_matches_full_or_short_object_name(pattern: str) -> None:
     assert left("/data/user", object=pattern)["data"]["user"] == MASKED
 
 
 @pytest.mark.parametrize("pattern", ["ConfigMap/*", "secret/broker", "Secret/demo", "broker"])
-def test_other_objects_stay_as_they_are(pattern: str) -> None:
+def test_mask_leaves_other_objects_unchanged(pattern: str) -> None:
     assert left("/data/user", object=pattern) == BODY
 
 
 @pytest.mark.parametrize("path", ["/data/nothing", "/list/7", "/data/password/deeper", "/kind/a"])
-def test_a_path_that_leads_nowhere_changes_nothing(path: str) -> None:
+def test_mask_with_missing_path_changes_nothing(path: str) -> None:
     assert left(path) == BODY
 
 
 @pytest.mark.parametrize("path", ["", "/", "data/password", "/data/~2", "/a" * 50 + "~"])
-def test_what_is_no_pointer_into_an_object_is_refused(path: str) -> None:
+def test_invalid_json_pointer_is_refused(path: str) -> None:
     with pytest.raises(ValueError, match=f"^{path}$"):
         tokens_of(path)

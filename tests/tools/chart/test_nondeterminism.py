@@ -56,13 +56,13 @@ def test_each_random_value_gets_its_mask(random_chart: Chart) -> None:
     assert missing(random_chart) == [LOGIN, WEB]
 
 
-def test_what_is_the_same_twice_is_not_parsed(tmp_path: Path) -> None:
+def test_identical_renders_are_not_parsed(tmp_path: Path) -> None:
     write_chart(tmp_path, {"templates/a.yaml": "kind: Secret\nmetadata: {name: a"})
     chart = Chart.load(tmp_path)
     assert random_values(render(chart), render(chart), []) == []
 
 
-def test_what_is_masked_is_not_proposed_again(random_chart: Chart) -> None:
+def test_masked_field_is_not_proposed_again(random_chart: Chart) -> None:
     assert missing(random_chart, LOGIN) == [WEB]
     assert missing(random_chart, LOGIN, WEB) == []
 
@@ -75,7 +75,7 @@ def test_an_object_with_a_random_name_cannot_be_masked(random_chart: Chart) -> N
     assert "its name is random" in "\n".join(proposal(found, "chartproof.yaml"))
 
 
-def test_a_name_with_a_random_end_is_masked_and_names_its_file(random_chart: Chart) -> None:
+def test_name_with_random_suffix_is_masked_in_object_and_file_name(random_chart: Chart) -> None:
     template = random_chart.path / "templates" / "all.yaml"
     random = "{{ randNumeric 18 }}"
     template.write_text(f"kind: Job\nmetadata: {{name: 'a-{random}'}}\nspec: '{random}'\n")
@@ -99,13 +99,13 @@ def test_a_name_with_a_random_end_is_masked_and_names_its_file(random_chart: Cha
         ({"a": {"x": 1}}, {"a": [1]}, [("a",)]),
     ],
 )  # fmt: skip
-def test_a_difference_is_as_deep_as_the_shapes_are_alike(
+def test_difference_is_reported_at_the_deepest_common_path(
     one: object, other: object, paths: list[tuple[str | int, ...]]
 ) -> None:
     assert list(differing(one, other)) == paths
 
 
-def test_the_proposal_is_what_has_to_be_written() -> None:
+def test_proposed_masks_are_valid_configuration() -> None:
     assert list(proposal([LOGIN], "chart/chartproof.yaml"))[2:] == [
         "masks:",
         "- object: Secret/login",

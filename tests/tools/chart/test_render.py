@@ -49,7 +49,7 @@ def names(manifests: list[Manifest] | tuple[Manifest, ...]) -> list[str]:
 
 @pytest.mark.needs("helm4")
 @pytest.mark.parametrize("name", SHAPES)
-def test_every_shape_of_chart_renders_as_the_helm_cli_prints_it(name: str) -> None:
+def test_fixture_charts_render_as_with_the_helm_cli(name: str) -> None:
     command: Words = [HELM4.path(), "template", "--kube-version", "1.37.0", CHARTS / name]
     theirs = subprocess.run(command, check=True, capture_output=True, text=True).stdout
     assert documents(str(render(chart(name), options=NEWEST))) == documents(theirs)
@@ -65,7 +65,7 @@ def test_options_reach_the_templates_as_the_helm_cli_passes_them() -> None:
     assert str(render(chart("capabilities"), options=options)) == theirs
 
 
-def test_hooks_come_last_and_those_for_unknown_events_not_at_all() -> None:
+def test_hooks_come_last_and_unknown_events_are_dropped() -> None:
     release = render(chart("hooks"), options=RenderOptions(release="r"))
     assert names(release.manifests) == [
         "ConfigMap/r-installed",
@@ -82,7 +82,7 @@ def test_kinds_that_helm_does_not_know_come_last_by_name() -> None:
     assert [manifest.kind for manifest in release.manifests] == ["Service", "Binding", "Queue"]
 
 
-def test_crds_stand_apart_from_what_templates_render() -> None:
+def test_crds_are_separate_from_rendered_templates() -> None:
     release = render(chart("crds"))
     assert [crd.name for crd in release.crds] == ["queues.example.com", "exchanges.example.com"]
     assert "CustomResourceDefinition" not in str(release)
@@ -94,7 +94,7 @@ def test_notes_are_reported_but_not_printed() -> None:
     assert release.notes not in str(release)
 
 
-def test_comments_and_blanks_are_no_objects() -> None:
+def test_comment_only_and_blank_documents_are_not_objects() -> None:
     release = render(chart("empty-files"))
     assert names(release.manifests) == ["ConfigMap/release-name"]
     assert "# Nothing but words." in str(release)
@@ -111,7 +111,7 @@ def test_the_items_of_a_list_are_objects() -> None:
     assert str(release).count("kind: List") == 1
 
 
-def test_documents_that_several_renders_have_are_parsed_once() -> None:
+def test_documents_shared_by_renders_are_parsed_once() -> None:
     known: dict[Manifest, Manifest] = {}
     first, second = (render(chart("notes")).sharing(known) for _ in range(2))
     assert first.documents == render(chart("notes")).documents
@@ -120,7 +120,7 @@ def test_documents_that_several_renders_have_are_parsed_once() -> None:
     assert {it.name for it in other.manifests}.isdisjoint(it.name for it in first.manifests)
 
 
-def test_equal_documents_of_one_render_stay_two() -> None:
+def test_equal_documents_in_one_render_stay_distinct() -> None:
     known: dict[Manifest, Manifest] = {}
     plain = render(chart("notes"))
     twice = replace(plain, documents=(*plain.documents, *map(replace, plain.documents)))
@@ -130,7 +130,7 @@ def test_equal_documents_of_one_render_stay_two() -> None:
         assert len({*map(id, shared)}) == len(shared)
 
 
-def test_a_subchart_is_there_only_when_its_condition_holds() -> None:
+def test_subchart_renders_only_if_its_condition_is_true() -> None:
     parent = chart("subcharts-by-condition")
     both = render(parent, {"secondCache": {"enabled": True}})
     assert [manifest.short_name for manifest in both.of_kind("ConfigMap")] == [
@@ -164,7 +164,7 @@ def test_the_short_name_leaves_out_release_chart_and_override() -> None:
     assert given.manifests[-1].short_name == "by-condition"
 
 
-def test_an_object_that_is_not_there_is_reported_with_a_list_of_those_that_are() -> None:
+def test_missing_object_error_lists_the_existing_objects() -> None:
     release = render(chart("hooks"))
     with pytest.raises(LookupError) as caught:
         release.get("Job", "migrat")
@@ -194,7 +194,9 @@ def test_manifests_know_their_template_and_namespace() -> None:
         ("library-chart/charts/library", RenderOptions(), "a library chart renders only"),
     ],
 )
-def test_what_the_helm_cli_refuses_is_refused(name: str, options: RenderOptions, said: str) -> None:
+def test_render_refuses_what_the_helm_cli_refuses(
+    name: str, options: RenderOptions, said: str
+) -> None:
     with pytest.raises(InputError) as caught:
         render(chart(name), options=options)
     assert said in str(caught.value)
@@ -240,7 +242,7 @@ def test_a_template_that_fails_is_reported_by_file_line_and_value(fault: str) ->
     )
 
 
-def test_a_template_that_cannot_be_parsed_is_reported_by_the_line_that_opens_it() -> None:
+def test_template_syntax_error_is_reported_at_the_opening_line() -> None:
     with pytest.raises(TemplateError) as caught:
         render(chart("unclosed-action"))
     first, quoted = str(caught.value).splitlines()
@@ -255,12 +257,12 @@ def test_a_template_that_cannot_be_parsed_is_reported_by_the_line_that_opens_it(
         ("required", "19:12: password is needed"),
     ],
 )
-def test_what_a_chart_refuses_is_a_fault_of_the_values(fault: str, said: str) -> None:
+def test_fail_and_required_raise_values_error(fault: str, said: str) -> None:
     with pytest.raises(ValuesError, match=f"templates/all.yaml:{said}"):
         render(chart("failing-templates"), {"fault": fault})
 
 
-def test_output_that_is_no_yaml_is_reported_by_template_and_line() -> None:
+def test_invalid_yaml_output_is_reported_by_template_and_line() -> None:
     failing = chart("failing-templates")
     with pytest.raises(ManifestError) as caught:
         render(failing, {"fault": "yaml"}).parse()
@@ -270,7 +272,7 @@ def test_output_that_is_no_yaml_is_reported_by_template_and_line() -> None:
     )
 
 
-def test_output_that_lacks_a_bracket_is_reported_what_was_expected(tmp_path: Path) -> None:
+def test_unclosed_bracket_error_says_what_was_expected(tmp_path: Path) -> None:
     broken = write_chart(tmp_path, {"templates/all.yaml": "a: {b: 1\n"})
     with pytest.raises(ManifestError, match="',' or '}'"):
         render(broken).parse()
@@ -278,7 +280,7 @@ def test_output_that_lacks_a_bracket_is_reported_what_was_expected(tmp_path: Pat
 
 @pytest.mark.parametrize("password", ["s3cr: et", "!s3cret", "!s3cr'et", "- s3cret", "*s3cret"])
 @pytest.mark.parametrize("before", ["kind: Secret\nstringData:\n  password: ", "- "])
-def test_output_that_cannot_be_read_is_reported_without_the_password_in_it(
+def test_invalid_output_error_omits_the_password(
     tmp_path: Path, before: str, password: str
 ) -> None:
     template = before + "{{ .Values.password }}"
@@ -288,7 +290,7 @@ def test_output_that_cannot_be_read_is_reported_without_the_password_in_it(
     assert "s3cr" not in str(caught.value)
 
 
-def test_output_that_is_no_object_is_reported_by_template() -> None:
+def test_non_mapping_output_is_reported_by_template() -> None:
     failing = chart("failing-templates")
     with pytest.raises(ManifestError) as caught:
         render(failing, {"fault": "list"}).parse()
@@ -348,7 +350,7 @@ dependencies:
 
 
 @pytest.mark.parametrize("api_version", ["v1", "v2"])
-def test_subcharts_that_are_off_are_off_in_a_chart_of_any_age(
+def test_disabled_subcharts_are_skipped_in_every_chart_api_version(
     tmp_path: Path, api_version: str
 ) -> None:
     files = {
@@ -360,7 +362,7 @@ def test_subcharts_that_are_off_are_off_in_a_chart_of_any_age(
     assert render(write_chart(tmp_path / "top", files)).manifests == ()
 
 
-def test_two_versions_of_a_subchart_stay_two(tmp_path: Path) -> None:
+def test_two_versions_of_a_subchart_render_separately(tmp_path: Path) -> None:
     files = {
         "Chart.yaml": "apiVersion: v2\nname: top\nversion: 1.0.0\ndependencies:\n"
         "- {name: sub, version: 1.0.0}\n- {name: sub, version: 2.0.0, alias: new}",
@@ -371,7 +373,7 @@ def test_two_versions_of_a_subchart_stay_two(tmp_path: Path) -> None:
     assert kinds == {"Of1", "Of2"}
 
 
-def test_a_dependency_that_is_missing_is_reported_an_old_chart_too(tmp_path: Path) -> None:
+def test_missing_dependency_is_reported_for_old_charts_too(tmp_path: Path) -> None:
     files = {"Chart.yaml": f"apiVersion: v1\nname: top\nversion: 1.0.0{ASKED}"}
     chart = write_chart(tmp_path / "top", files)
     with pytest.raises(InputError, match=r"lacks sub, sub, .* run .helm dependency build"):
@@ -388,7 +390,7 @@ def test_a_dependency_that_is_missing_is_reported_an_old_chart_too(tmp_path: Pat
         ("global.k=3", ".Values.global.k"),
     ],
 )
-def test_a_whole_number_of_set_is_one_to_templates(
+def test_integer_from_set_reaches_templates_as_integer(
     tmp_path: Path, expression: str, read: str
 ) -> None:
     kind = f"kind: {{{{ kindOf ({read}) | title }}}}-{{{{ {read} }}}}"

@@ -271,7 +271,7 @@ def test_coverage_counts_a_test_that_another_template_refuses(tmp_path: Path) ->
     chart = write_chart(tmp_path, {**TEMPLATES, SUITE: suite})
     coverage = measure(chart, [Case("defaults"), *suite_cases(tmp_path)])[tmp_path]
     added = [branch.file for branch, case in coverage.taken.items() if case == "pod/test"]
-    assert added == [f"{chart.name}/templates/pod.yaml"]
+    assert added == [f"{tmp_path}/templates/pod.yaml"]
 
 
 def test_failed_template_counts_for_coverage_and_is_no_lint_finding(tmp_path: Path) -> None:

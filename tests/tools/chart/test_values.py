@@ -54,7 +54,7 @@ def below(tmp_path: Path) -> Path:
 
 @pytest.mark.needs("helm4")
 @pytest.mark.parametrize("expression", SETS)
-def test_set_over_a_file_gives_what_the_helm_cli_gives(below: Path, expression: str) -> None:
+def test_set_over_a_file_matches_the_helm_cli(below: Path, expression: str) -> None:
     command: Words = [HELM4.path(), "template", CHARTS / "values-seen", "-f", below]
     command += ["--set", expression]
     theirs = subprocess.run(command, check=True, capture_output=True, text=True).stdout
@@ -72,7 +72,7 @@ LISTS = st.lists(SCALARS, min_size=1, max_size=3).map(lambda items: "{" + ",".jo
 
 
 @given(path=PATHS, value=st.one_of(SCALARS, LISTS))
-def test_set_alone_gives_what_helms_parser_gives(path: str, value: str) -> None:
+def test_set_alone_matches_helms_parser(path: str, value: str) -> None:
     # Helm loses an empty value that ends the expression when it stands in a list's item.
     assume(value or "]." not in path)
     expression = f"{path}={value}"
@@ -85,7 +85,7 @@ def test_set_alone_gives_what_helms_parser_gives(path: str, value: str) -> None:
     ),
     above=st.dictionaries(st.sampled_from("abc"), st.one_of(st.integers(), st.just({"x": 1}))),
 )
-def test_merging_never_changes_what_it_merges(below: dict[str, Any], above: dict[str, Any]) -> None:
+def test_merge_does_not_modify_its_arguments(below: dict[str, Any], above: dict[str, Any]) -> None:
     before = json.dumps([below, above])
     merged = merge(below, above)
     assert json.dumps([below, above]) == before
@@ -119,7 +119,7 @@ def test_later_files_win_and_null_removes_a_default(tmp_path: Path) -> None:
         ),
     ],
 )
-def test_a_fault_in_a_file_is_reported_by_line_and_column(
+def test_invalid_values_file_is_reported_by_line_and_column(
     tmp_path: Path, text: str, said: str
 ) -> None:
     file = tmp_path / "values.yaml"
@@ -129,18 +129,18 @@ def test_a_fault_in_a_file_is_reported_by_line_and_column(
     assert str(caught.value) == f"{file}{said}"
 
 
-def test_a_missing_file_is_named(tmp_path: Path) -> None:
+def test_missing_values_file_is_named_in_the_error(tmp_path: Path) -> None:
     with pytest.raises(InputError, match=r"nowhere\.yaml: No such file or directory$"):
         load_values([tmp_path / "nowhere.yaml"])
 
 
-def test_several_documents_are_laid_over_each_other(tmp_path: Path) -> None:
+def test_later_documents_override_earlier_ones(tmp_path: Path) -> None:
     text = "\ufeff# first\na: {b: 1, c: 1}\n--- # second\na: {c: 2}\ntext: |\n  ---\n---\n"
     (tmp_path / "values.yaml").write_text(text)
     assert load_values([tmp_path / "values.yaml"]) == {"a": {"b": 1, "c": 2}, "text": "---\n"}
 
 
-def test_a_file_that_is_no_text_is_refused(tmp_path: Path) -> None:
+def test_binary_values_file_is_refused(tmp_path: Path) -> None:
     (tmp_path / "values.yaml").write_bytes(b"\xff\xfe\x00")
     with pytest.raises(InputError, match=r"values\.yaml: not UTF-8 text$"):
         load_values([tmp_path / "values.yaml"])
@@ -155,29 +155,29 @@ def test_a_file_that_is_no_text_is_refused(tmp_path: Path) -> None:
         ("map[0]=1", "--set map[0]=1: [0] needs a list, found {'a': 1, 'b': {'c': 2}}"),
     ],
 )
-def test_a_set_that_cannot_be_is_refused(below: Path, expression: str, said: str) -> None:
+def test_invalid_set_expression_is_refused(below: Path, expression: str, said: str) -> None:
     with pytest.raises(InputError) as caught:
         load_values([below], [expression])
     assert str(caught.value) == said
 
 
-def test_texts_and_files_go_over_all_others(tmp_path: Path) -> None:
+def test_set_string_and_set_file_override_other_values(tmp_path: Path) -> None:
     (tmp_path / "a.py").write_text("a = {1, 2}\n")
     options = assignments(["a.b=1,c=x"], ["a.b=2,a.n=3"], [f"c={tmp_path / 'a.py'}"])
     assert load_values((), options) == {"a": {"b": "2", "n": "3"}, "c": "a = {1, 2}\n"}
 
 
-def test_a_file_s_text_is_given_as_it_is(tmp_path: Path) -> None:
+def test_set_file_passes_the_text_unchanged(tmp_path: Path) -> None:
     (tmp_path / "a.txt").write_bytes(b"\xef\xbb\xbfa\r\nb\r")
     options = assignments((), (), [f"a={tmp_path / 'a.txt'}"])
     assert load_values((), options) == {"a": "\ufeffa\r\nb\r"}
 
 
-def test_a_file_without_a_key_is_refused() -> None:
+def test_set_file_without_a_key_is_refused() -> None:
     with pytest.raises(InputError, match=r'^--set-file s: key "s" has no value$'):
         assignments((), (), ["s"])
 
 
-def test_a_file_that_is_not_there_is_named() -> None:
+def test_missing_set_file_is_named_in_the_error() -> None:
     with pytest.raises(InputError, match="nowhere: No such file"):
         assignments((), (), ["a=nowhere"])

@@ -57,13 +57,13 @@ def test_render_passes_on_capabilities_and_namespace(run: Run) -> None:
         assert line in out
 
 
-def test_a_case_can_be_rendered_with_values_over_it(run: Run) -> None:
+def test_render_applies_values_over_a_case(run: Run) -> None:
     assert r"\"kept\":\"two\"" in run("render", CHARTS / "cases", "--case", "two").out
     over = run("render", CHARTS / "cases", "--case", "two", "--set", "kept=over").out
     assert r"\"kept\":\"over\"" in over
 
 
-def test_a_case_is_rendered_as_it_says_and_options_go_over_that(run: Run) -> None:
+def test_command_line_options_override_those_of_a_case(run: Run) -> None:
     chart = CHARTS / "cases-with-options"
     as_it_says = run("render", chart, "--case", "plain").out
     for line in ("name: shop", "namespace: prod", "kubeVersion: v1.30", 'hasQueues: "true"'):
@@ -73,7 +73,7 @@ def test_a_case_is_rendered_as_it_says_and_options_go_over_that(run: Run) -> Non
     assert "namespace: prod" in over
 
 
-def test_a_values_file_goes_over_the_values_of_a_case(run: Run, tmp_path: Path) -> None:
+def test_values_file_overrides_the_values_of_a_case(run: Run, tmp_path: Path) -> None:
     values = tmp_path / "values.yaml"
     values.write_text("kept: file\n")
     for case in ("plain", "upgrade"):
@@ -109,7 +109,7 @@ def test_lint_tries_only_the_values_it_is_given(run: Run) -> None:
     assert run("lint", CHARTS / "cases", "--set", "a=1").out.endswith("in 1 case: given values\n")
 
 
-def test_lint_tries_more_values_when_it_may_take_longer(run: Run, tmp_path: Path) -> None:
+def test_lint_deep_probes_more_values(run: Run, tmp_path: Path) -> None:
     large = shutil.copytree(CHARTS / "rules/null-is-handled/bad", tmp_path / "chart")
     with (large / "templates/all.yaml").open("a") as template:
         template.write("{{/* " + "large " * 700_000 + "*/}}")
@@ -123,7 +123,7 @@ def test_lint_fails_on_errors_but_not_on_warnings(run: Run) -> None:
     assert run("lint", CHARTS / "rules/schema-describes-the-values/bad").code == 0
 
 
-def test_lint_writes_for_other_programs_and_still_fails(run: Run) -> None:
+def test_lint_with_machine_readable_output_still_fails_on_errors(run: Run) -> None:
     ended = run("lint", CHARTS / "rules/reference-names-a-key/bad", "--output", "github")
     assert ended.code == 1
     assert ended.out.startswith("::error file=")
@@ -175,7 +175,7 @@ def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:
         (["render", CHARTS / "failing-templates", "--set", "fault=fail"], 2, "this cannot be"),
     ],
 )
-def test_what_goes_wrong_is_one_message_on_stderr(
+def test_input_error_is_one_message_on_stderr(
     run: Run, words: list[object], code: int, said: str
 ) -> None:
     ended = run(*words)
@@ -183,9 +183,7 @@ def test_what_goes_wrong_is_one_message_on_stderr(
     assert said in ended.err
 
 
-def test_a_fault_of_the_machine_is_one_message_too(
-    run: Run, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_os_error_is_one_message_on_stderr(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     def denied(*_: object) -> None:
         raise PermissionError(13, "Permission denied", "chart/values.yaml")
 
@@ -193,7 +191,7 @@ def test_a_fault_of_the_machine_is_one_message_too(
     assert run("render", NOTES) == (1, "", "chart/values.yaml: Permission denied\n")
 
 
-def test_ctrl_c_ends_with_130(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ctrl_c_exits_with_130(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     def interrupted(*_: object) -> None:
         raise KeyboardInterrupt
 

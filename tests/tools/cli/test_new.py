@@ -39,7 +39,7 @@ def run(*words: str | Path, cwd: Path | None = None) -> subprocess.CompletedProc
     return subprocess.run(typed, cwd=cwd, capture_output=True, text=True, check=False)
 
 
-def test_it_passes_every_check_in_every_case(project: Path) -> None:
+def test_new_chart_passes_every_check_in_every_case(project: Path) -> None:
     chart = Chart.load(project / "chart")
     found, waived, _ = lint_with_waivers(chart, [Case("defaults"), *chart.cases()])
     assert found == []
@@ -56,7 +56,7 @@ def test_it_passes_every_check_in_every_case(project: Path) -> None:
         assert placeholder not in texts
 
 
-def test_all_its_tests_pass_and_no_snapshot_is_missing_or_unused(project: Path) -> None:
+def test_new_project_passes_its_tests_with_exact_snapshots(project: Path) -> None:
     done = run(sys.executable, "-B", "-m", "pytest", "-p", "no:cacheprovider", cwd=project)
     assert done.returncode == 0, done.stdout
 
@@ -83,8 +83,14 @@ def test_kubeconform_accepts_every_object_of_every_case(project: Path, version: 
     rendered = [render(chart, case.values) for case in rendering_cases(chart.path)]
     done = subprocess.run(
         [
-            *(KUBECONFORM.path(), "-strict", "-summary", "-output=json"),
-            *("-kubernetes-version", version, "-schema-location", str(schema)),
+            KUBECONFORM.path(),
+            "-strict",
+            "-summary",
+            "-output=json",
+            "-kubernetes-version",
+            version,
+            "-schema-location",
+            str(schema),
         ],
         input="\n---\n".join(map(str, rendered)),
         capture_output=True,
@@ -119,18 +125,22 @@ def test_every_key_is_guarded_by_the_schema(project: Path) -> None:
             render(chart, values)
 
 
-def test_its_package_holds_what_an_install_needs_and_no_more(project: Path, tmp_path: Path) -> None:
+def test_new_chart_packages_only_what_an_install_needs(project: Path, tmp_path: Path) -> None:
     packed = package(project / "chart", tmp_path / "packed")
     with tarfile.open(packed.path) as archive:
         files = {Path(name).relative_to("my-shop") for name in archive.getnames()}
     top = {path.parts[0] for path in files}
     assert top == {
-        *(".helmignore", "Chart.yaml", "README.md"),
-        *("templates", "values.schema.json", "values.yaml"),
+        ".helmignore",
+        "Chart.yaml",
+        "README.md",
+        "templates",
+        "values.schema.json",
+        "values.yaml",
     }
 
 
-def test_the_longest_name_fits_everywhere(tmp_path: Path) -> None:
+def test_longest_chart_name_passes_lint(tmp_path: Path) -> None:
     folder = tmp_path / ("a" * 53)
     create(folder)
     chart = Chart.load(folder / "chart")
@@ -148,7 +158,7 @@ def test_the_longest_name_fits_everywhere(tmp_path: Path) -> None:
         ("a" * 54, "has 54 characters, but the limit is 53; did you mean aaa"),
     ],
 )
-def test_a_name_that_no_chart_may_have_is_refused_with_the_nearest(
+def test_invalid_chart_name_is_refused_with_a_suggestion(
     tmp_path: Path, name: str, said: str
 ) -> None:
     with pytest.raises(InputError) as refused:
@@ -157,7 +167,7 @@ def test_a_name_that_no_chart_may_have_is_refused_with_the_nearest(
     assert not list(tmp_path.iterdir())
 
 
-def test_what_is_there_is_never_touched(tmp_path: Path) -> None:
+def test_existing_path_is_never_overwritten(tmp_path: Path) -> None:
     (tmp_path / "shop").mkdir()
     (tmp_path / "file").write_text("mine")
     (tmp_path / "link").symlink_to("nowhere")
@@ -167,9 +177,7 @@ def test_what_is_there_is_never_touched(tmp_path: Path) -> None:
     assert sorted(path.name for path in tmp_path.rglob("*")) == ["file", "link", "shop"]
 
 
-def test_a_chart_that_cannot_be_made_whole_leaves_nothing(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_failed_creation_leaves_no_files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def fail(*_: object) -> None:
         raise InputError("no")
 

@@ -23,7 +23,7 @@ def record(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return folder / "direct_url.json"
 
 
-def test_an_index_or_a_git_url_is_pinned(record: Path) -> None:
+def test_requirement_from_index_or_git_url_is_pinned(record: Path) -> None:
     assert requirement() == "chartproof==1.2.3"
     record.write_text(json.dumps({"url": URL, "vcs_info": {"vcs": "git", "commit_id": "abc"}}))
     assert requirement() == f"chartproof @ git+{URL}@abc"
@@ -32,7 +32,7 @@ def test_an_index_or_a_git_url_is_pinned(record: Path) -> None:
 @pytest.mark.parametrize(
     "remote", ["https://me:secret@example.com/owner/repo", "git@example.com:owner/repo"]
 )
-def test_a_clone_gives_its_last_pushed_commit_and_no_login(
+def test_requirement_from_clone_has_last_pushed_commit_and_no_credentials(
     record: Path, tmp_path: Path, remote: str
 ) -> None:
     commit(tmp_path)
@@ -44,7 +44,7 @@ def test_a_clone_gives_its_last_pushed_commit_and_no_login(
     assert requirement() == f"chartproof @ git+{URL}@{pushed}"
 
 
-def test_a_local_source_comes_with_a_warning(record: Path, tmp_path: Path) -> None:
+def test_requirement_from_local_path_gives_a_warning(record: Path, tmp_path: Path) -> None:
     record.write_text(json.dumps({"url": tmp_path.as_uri(), "dir_info": {}}))
     assert "CI cannot reach" in CliRunner().invoke(app, ["new", str(tmp_path / "shop")]).stdout
     assert f"chartproof @ {tmp_path.as_uri()}\n" in (tmp_path / "shop/requirements.txt").read_text()

@@ -30,7 +30,7 @@ def docs(*words: str | Path) -> Result:
     return CliRunner().invoke(app, ["docs", *map(str, words)])
 
 
-def test_it_writes_the_readme_and_the_schema_once(folder: Path) -> None:
+def test_docs_writes_readme_and_schema_idempotently(folder: Path) -> None:
     first = docs(folder)
     assert first.exit_code == 0
     assert first.stdout.split() == [str(folder / "values.schema.json"), str(folder / "README.md")]
@@ -70,7 +70,7 @@ def test_strict_fails_on_a_value_without_a_description(folder: Path) -> None:
     assert docs(folder, "--strict").exit_code == 0
 
 
-def test_other_pages_have_tables_too(folder: Path, tmp_path: Path) -> None:
+def test_page_option_updates_other_pages(folder: Path, tmp_path: Path) -> None:
     page = tmp_path / "values.md"
     page.write_text("# Values\n<!-- chartproof:values replicas -->\n<!-- chartproof:end -->\n")
     shown = docs(folder, "--page", page, "--check")
@@ -81,7 +81,7 @@ def test_other_pages_have_tables_too(folder: Path, tmp_path: Path) -> None:
     assert "port" not in page.read_text()
 
 
-def test_what_no_table_of_the_readme_shows_is_reported(folder: Path) -> None:
+def test_value_missing_from_every_table_gives_a_warning(folder: Path) -> None:
     text = "<!-- chartproof:values replicas -->\n<!-- chartproof:end -->\n"
     (folder / "README.md").write_text(text)
     warnings = document(folder).warnings
@@ -96,7 +96,7 @@ def test_a_chart_without_values_has_an_empty_table(tmp_path: Path) -> None:
     ]
 
 
-def test_what_cannot_be_read_is_reported(folder: Path, tmp_path: Path) -> None:
+def test_unreadable_input_is_reported(folder: Path, tmp_path: Path) -> None:
     with pytest.raises(InputError, match="none: no such chart folder"):
         document(tmp_path / "none")
     with pytest.raises(InputError, match=r"none\.md: no such page"):
@@ -116,14 +116,14 @@ def test_what_cannot_be_read_is_reported(folder: Path, tmp_path: Path) -> None:
             document(folder)
 
 
-def test_the_charts_own_tables_and_schema_are_as_its_values_say() -> None:
+def test_own_chart_docs_are_up_to_date() -> None:
     made = document(CHART)
     assert [edit.difference() for edit in made.edits] == []
     assert made.warnings == []
     assert len(made.values) > 200
 
 
-def test_nothing_is_written_through_a_link_unless_its_end_is_named(folder: Path) -> None:
+def test_symlink_is_not_written_unless_its_target_is_given(folder: Path) -> None:
     folder.with_name(".git").mkdir()
     elsewhere = folder.with_name("profile")
     elsewhere.write_text("PATH=/bin")

@@ -24,7 +24,7 @@ def test_a_row_has_an_anchor_to_link_to() -> None:
     )
 
 
-def test_sections_have_headings_texts_and_the_rest_comes_last() -> None:
+def test_sections_get_headings_and_intros_with_other_values_last() -> None:
     values = [value("a"), value("b", section="One"), value("c", section="Two"), value("d")]
     written = tables(values, {"One": "What one is."}, 4)
     assert re.findall(r"^#.*|^What.*|`[a-d]`", written, re.MULTILINE) == [
@@ -45,7 +45,7 @@ def test_sections_have_headings_texts_and_the_rest_comes_last() -> None:
         ("``<a` b`` <c>", "``<a` b`` &lt;c>"),
     ],
 )
-def test_a_description_stays_in_its_cell_and_loses_nothing(words: str, written: str) -> None:
+def test_description_is_escaped_for_its_cell(words: str, written: str) -> None:
     assert text(words) == written
 
 
@@ -59,24 +59,22 @@ def test_a_description_stays_in_its_cell_and_loses_nothing(words: str, written: 
         ("a|b", "`a\\|b`"),
     ],
 )
-def test_code_is_shown_as_it_is(words: str, written: str) -> None:
+def test_code_span_keeps_its_content(words: str, written: str) -> None:
     assert code(words) == written
 
 
-def test_a_long_default_is_cut() -> None:
+def test_long_default_is_truncated() -> None:
     assert shown_default(value("a", "x" * (LONGEST - 2))) == f'`"{"x" * (LONGEST - 2)}"`'
     assert shown_default(value("a", "x" * (LONGEST - 1))) == f'`"{"x" * (LONGEST - 2)}`…'
 
 
-def test_a_text_of_several_lines_is_one_line() -> None:
+def test_multiline_text_becomes_one_line() -> None:
     assert shown_default(value("a", "one\n\ttwo | three\n")) == '`"one\\n\\ttwo \\| three\\n"`'
 
 
 @given(st.text(), st.text(st.characters(exclude_characters="\r")))
 @example("a\\|b`c", "d\\\\|`e")
-def test_whatever_is_in_it_a_reader_of_markdown_finds_one_row_of_four_cells(
-    default: str, description: str
-) -> None:
+def test_any_value_parses_as_one_row_of_four_cells(default: str, description: str) -> None:
     written = tables([value("a", default, description)], {}, 2)
     tokens = MarkdownIt("commonmark").enable("table").parse(written)
     assert [token.type for token in tokens].count("tr_open") == 2

@@ -19,7 +19,7 @@ def keys(page: str) -> list[str]:
     return re.findall(r"</a>`(.*?)`", filled(page, FILE, READ)[0])
 
 
-def test_a_table_takes_the_place_of_what_is_between_the_marks() -> None:
+def test_table_replaces_the_text_between_markers() -> None:
     page = f"# Shop\n\nbefore\n{BEGIN}\nold | table\n{END}\nafter\n"
     made, _ = filled(page, FILE, READ)
     assert made.startswith(f"# Shop\n\nbefore\n{BEGIN}\n\n| Key |")
@@ -29,7 +29,7 @@ def test_a_table_takes_the_place_of_what_is_between_the_marks() -> None:
     assert filled(made, FILE, READ) == (made, [])
 
 
-def test_a_mark_with_paths_takes_what_is_at_and_below_them_and_one_without_the_rest() -> None:
+def test_marker_selects_its_paths_and_plain_marker_gets_the_rest() -> None:
     page = f"{BEGIN}\n{END}\n<!-- chartproof:values image.tag, image.name -->\n{END}\n"
     assert keys(page) == ["replicas", "image.tag", "image.name"]
     below = f"<!-- chartproof:values image -->\n{END}\n"
@@ -38,37 +38,37 @@ def test_a_mark_with_paths_takes_what_is_at_and_below_them_and_one_without_the_r
     assert filled(page, FILE, READ)[1] == []
 
 
-def test_headings_of_sections_are_below_the_heading_above() -> None:
+def test_section_headings_nest_under_the_preceding_heading() -> None:
     found = read("# -- Pods\n# @section -- Size\nreplicas: 1\n")
     assert "\n#### Size\n" in filled(f"### Values\n{BEGIN}\n{END}\n", FILE, found)[0]
     assert "\n###### Size\n" in filled(f"###### Values\n{BEGIN}\n{END}\n", FILE, found)[0]
 
 
-def test_marks_in_a_block_of_code_are_only_shown() -> None:
+def test_markers_in_code_blocks_are_ignored() -> None:
     page = f"```markdown\n{BEGIN}\n{END}\n```\n\n{BEGIN}\n{END}\n"
     made, _ = filled(page, FILE, READ)
     assert made.startswith(f"```markdown\n{BEGIN}\n{END}\n```\n")
     assert made.count(ROW) == 1
 
 
-def test_line_ends_stay_those_of_the_page() -> None:
+def test_line_endings_are_preserved() -> None:
     made, _ = filled(f"# Shop\r\n{BEGIN}\r\n{END}\r\n", FILE, READ)
     assert made.count("\n") == made.count("\r\n") > 5
 
 
-def test_what_only_python_takes_for_a_line_end_stays(tmp_path: Path) -> None:
+def test_form_feed_is_not_a_line_ending(tmp_path: Path) -> None:
     page = f"a\x0cb\u2028c\x85d\n{BEGIN}\n{END}\n"
     assert filled(page, tmp_path, READ)[0].startswith("a\x0cb\u2028c\x85d\n")
 
 
-def test_a_page_without_marks_gets_them_at_its_end() -> None:
+def test_markers_are_appended_to_a_page_without_any() -> None:
     assert with_marks("", FILE, "# shop") == f"# shop\n\n## Values\n\n{BEGIN}\n{END}\n"
     assert with_marks("# A\n\ntext\n", FILE, "# shop").startswith("# A\n\ntext\n\n## Values\n\n")
     marked = f"# A\n{BEGIN}\n{END}\n"
     assert with_marks(marked, FILE, "# shop") == marked
 
 
-def test_a_table_of_another_tool_is_not_doubled() -> None:
+def test_table_of_another_tool_is_not_duplicated() -> None:
     with pytest.raises(InputError) as refused:
         with_marks("# A\n\n## Parameters\n\n| Name |\n", FILE, "# shop")
     assert str(refused.value) == (
@@ -93,7 +93,7 @@ def test_a_table_of_another_tool_is_not_doubled() -> None:
         ),
     ],
 )
-def test_marks_that_make_no_sense_are_reported_by_line(page: str, said: str) -> None:
+def test_invalid_markers_are_reported_by_line(page: str, said: str) -> None:
     with pytest.raises(InputError) as refused:
         filled(page, FILE, READ)
     assert str(refused.value) == said

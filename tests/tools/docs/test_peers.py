@@ -25,7 +25,7 @@ def values_of(chart: Path) -> list[Value]:
 
 @pytest.mark.needs("go")
 @pytest.mark.parametrize("chart", [CHARTS / "comments-of-helm-docs", OURS], ids=lambda it: it.name)
-def test_helm_docs_says_the_same_of_its_comments(chart: Path, tmp_path: Path) -> None:
+def test_rows_match_helm_docs(chart: Path, tmp_path: Path) -> None:
     theirs = by_helm_docs(chart, tmp_path)
     ours = {bitnami_name(value.path): as_helm_docs(value) for value in values_of(chart)}
     assert len(theirs) > 15
@@ -36,7 +36,7 @@ def test_helm_docs_says_the_same_of_its_comments(chart: Path, tmp_path: Path) ->
 
 
 @pytest.mark.needs("node")
-def test_readme_generator_says_the_same_of_its_comments(tmp_path: Path) -> None:
+def test_rows_match_readme_generator(tmp_path: Path) -> None:
     chart = CHARTS / "comments-of-bitnami"
     theirs = by_readme_generator(chart, tmp_path)
     ours = {bitnami_name(value.path): as_readme_generator(value) for value in values_of(chart)}

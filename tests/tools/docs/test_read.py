@@ -13,7 +13,7 @@ def read(text: str) -> ValuesFile:
     return read_text(dedent(text))
 
 
-def told(text: str) -> dict[str, str]:
+def descriptions(text: str) -> dict[str, str]:
     """Return each value's description."""
     return {value.name: value.description for value in read(text).values}
 
@@ -23,18 +23,18 @@ def problems(text: str) -> list[str]:
     return [f"{one.line}: {one.message}" for one in read(text).problems]
 
 
-def test_a_comment_is_about_the_key_right_below_it() -> None:
+def test_comment_describes_the_key_directly_below() -> None:
     text = """\
         # -- Pods
         replicas: 1
         # no description
         port: 80
         """
-    assert told(text) == {"replicas": "Pods", "port": ""}
+    assert descriptions(text) == {"replicas": "Pods", "port": ""}
     assert problems(text) == ["4: port has no description"]
 
 
-def test_lines_go_on_until_the_key_and_an_empty_one_ends_the_comment() -> None:
+def test_description_continues_to_the_key_unless_a_blank_line_ends_it() -> None:
     text = """\
         # -- Pods,
         # as many as
@@ -44,14 +44,14 @@ def test_lines_go_on_until_the_key_and_an_empty_one_ends_the_comment() -> None:
 
         port: 80
         """
-    assert told(text) == {"replicas": "Pods, as many as you like", "port": ""}
+    assert descriptions(text) == {"replicas": "Pods, as many as you like", "port": ""}
     assert problems(text) == [
         "5: this description is not above a value: Lost",
         "7: port has no description",
     ]
 
 
-def test_a_deeper_comment_belongs_to_what_is_before_it() -> None:
+def test_deeper_comment_belongs_to_the_previous_key() -> None:
     text = """\
         image:
           # -- Tag
@@ -60,10 +60,10 @@ def test_a_deeper_comment_belongs_to_what_is_before_it() -> None:
           # digest: ""
         port: 80 # -- not in this place
         """
-    assert told(text) == {"image.tag": "Tag", "port": ""}
+    assert descriptions(text) == {"image.tag": "Tag", "port": ""}
 
 
-def test_a_comment_that_is_only_ill_indented_belongs_to_the_key_below_it() -> None:
+def test_misindented_comment_belongs_to_the_key_below() -> None:
     text = """\
         web:
           tolerations: []
@@ -81,7 +81,7 @@ def test_a_comment_that_is_only_ill_indented_belongs_to_the_key_below_it() -> No
         "web.context": "",
         "web.size": "Size",
     }
-    assert told(text) == said
+    assert descriptions(text) == said
 
 
 def test_a_comment_in_a_list_item_does_not_belong_to_the_next_item() -> None:
@@ -93,20 +93,20 @@ def test_a_comment_in_a_list_item_does_not_belong_to_the_next_item() -> None:
           # -- Second
           - path: /b
         """
-    assert told(text) == {"paths[0].path": "", "paths[1]": "Second"}
+    assert descriptions(text) == {"paths[0].path": "", "paths[1]": "Second"}
 
 
-def test_of_several_descriptions_above_a_key_the_last_counts() -> None:
+def test_last_of_several_descriptions_wins() -> None:
     text = """\
         # -- Commented out
         # other: 1
         # -- Pods -- not one
         replicas: 1
         """
-    assert told(text) == {"replicas": "Pods -- not one"}
+    assert descriptions(text) == {"replicas": "Pods -- not one"}
 
 
-def test_a_described_map_is_one_row_and_so_are_described_values_in_it() -> None:
+def test_described_map_and_its_described_children_get_one_row_each() -> None:
     text = """\
         # -- Requests and limits
         resources:
@@ -121,9 +121,9 @@ def test_a_described_map_is_one_row_and_so_are_described_values_in_it() -> None:
     assert problems(text) == []
 
 
-def test_keys_on_the_line_of_their_map_have_no_comment_of_their_own() -> None:
-    assert told("# -- Image\nimage: {tag: one, digest: two}\n") == {"image": "Image"}
-    assert told("# Image\nimage: {tag: one}\n") == {"image.tag": ""}
+def test_keys_of_a_flow_map_have_no_comments() -> None:
+    assert descriptions("# -- Image\nimage: {tag: one, digest: two}\n") == {"image": "Image"}
+    assert descriptions("# Image\nimage: {tag: one}\n") == {"image.tag": ""}
 
 
 def test_a_list_is_one_row_unless_something_in_it_is_described() -> None:
@@ -138,7 +138,7 @@ def test_a_list_is_one_row_unless_something_in_it_is_described() -> None:
             path: /
           - name: b
         """
-    assert told(text) == {
+    assert descriptions(text) == {
         "plain": "",
         "hosts[0]": "First host",
         "hosts[0].path": "Its path",
@@ -156,14 +156,14 @@ def test_keys_with_dots_are_quoted_and_can_be_named_either_way() -> None:
           # -- By its place
           "example.com/c": three
         """
-    assert told(text) == {
+    assert descriptions(text) == {
         'annotations."example.com/a"': "By its quoted path",
         'annotations."example.com/b"': "By its plain path",
         'annotations."example.com/c"': "By its place",
     }
 
 
-def test_an_alias_is_told_of_by_the_comments_of_its_anchor() -> None:
+def test_alias_gets_the_descriptions_of_its_anchor() -> None:
     text = """\
         # -- First
         one: &one
@@ -173,7 +173,7 @@ def test_an_alias_is_told_of_by_the_comments_of_its_anchor() -> None:
         two: *one
         three: *one
         """
-    assert told(text) == {
+    assert descriptions(text) == {
         "one": "First",
         "one.timeout": "Seconds",
         "two": "Second",
@@ -182,7 +182,7 @@ def test_an_alias_is_told_of_by_the_comments_of_its_anchor() -> None:
     }
 
 
-def test_a_merged_map_is_told_of_as_if_it_stood_there() -> None:
+def test_merged_map_keeps_its_descriptions() -> None:
     text = """\
         base: &base
           # -- Seconds
@@ -204,9 +204,9 @@ def test_a_merged_map_is_told_of_as_if_it_stood_there() -> None:
     ["text: |\n  a\n  # -- in the text\n", 'text: "a\n\n  # -- in the text\n  b"\n'],
     ids=["block", "quoted"],
 )
-def test_what_looks_like_a_comment_inside_of_a_text_is_none(before: str) -> None:
+def test_hash_inside_a_scalar_is_not_a_comment(before: str) -> None:
     text = f"# -- Text\n{before}# -- Port\nport: 1\n"
-    assert told(text) == {"text": "Text", "port": "Port"}
+    assert descriptions(text) == {"text": "Text", "port": "Port"}
     assert problems(text) == []
 
 
@@ -231,7 +231,7 @@ def test_types_and_defaults_come_from_the_value_or_from_the_comment() -> None:
     ]
 
 
-def test_tags_apart_from_their_description_do_not_part_it_from_its_key() -> None:
+def test_detached_tags_do_not_separate_description_and_key() -> None:
     text = """\
         # -- A file
         # of any length
@@ -249,7 +249,7 @@ def test_tags_apart_from_their_description_do_not_part_it_from_its_key() -> None
     assert values == [("A file of any length", "see values.yaml"), ("", None)]
 
 
-def test_what_is_for_helm_schema_is_no_part_of_a_description() -> None:
+def test_helm_schema_comments_are_not_descriptions() -> None:
     text = """\
         # @schema
         # type: integer
@@ -266,10 +266,10 @@ def test_what_is_for_helm_schema_is_no_part_of_a_description() -> None:
         # @schema
         mode: a
         """
-    assert told(text) == {"replicas": "Pods", "mode": "How to render"}
+    assert descriptions(text) == {"replicas": "Pods", "mode": "How to render"}
 
 
-def test_raw_keeps_the_lines_that_follow_it() -> None:
+def test_raw_tag_keeps_line_breaks() -> None:
     text = """\
         # -- One of
         # @raw
@@ -277,10 +277,10 @@ def test_raw_keeps_the_lines_that_follow_it() -> None:
         #   - b
         kind: a
         """
-    assert told(text) == {"kind": "One of\n- a\n  - b"}
+    assert descriptions(text) == {"kind": "One of\n- a\n  - b"}
 
 
-def test_what_is_ignored_is_not_told_of_nor_missed() -> None:
+def test_ignored_value_has_no_row_and_no_warning() -> None:
     text = """\
         # @ignored
         internal:
@@ -294,11 +294,11 @@ def test_what_is_ignored_is_not_told_of_nor_missed() -> None:
         # -- Port
         port: 80
         """
-    assert told(text) == {"port": "Port"}
+    assert descriptions(text) == {"port": "Port"}
     assert problems(text) == []
 
 
-def test_a_section_holds_for_what_is_in_its_map() -> None:
+def test_section_is_inherited_by_children() -> None:
     text = """\
         # @section -- Image
         image:
@@ -314,7 +314,7 @@ def test_a_section_holds_for_what_is_in_its_map() -> None:
     assert sections == {"image.tag": "Image", "image.pullPolicy": "Rare", "port": ""}
 
 
-def test_what_bitnami_comments_say_of_no_value_is_reported_with_the_nearest() -> None:
+def test_bitnami_tag_for_unknown_value_is_reported_with_a_suggestion() -> None:
     text = """\
         ## @param image.tga Tag
         ## @param image.digest [strnig] Digest
@@ -330,10 +330,10 @@ def test_what_bitnami_comments_say_of_no_value_is_reported_with_the_nearest() ->
         "3: @param needs a value path",
         "6: image.tag has no description",
     ]
-    assert told(text)["sidecars"] == "What runs beside it"
+    assert descriptions(text)["sidecars"] == "What runs beside it"
 
 
-def test_a_tag_with_a_default_of_its_own_may_be_about_what_is_not_set() -> None:
+def test_tag_with_default_may_describe_an_unset_value() -> None:
     (value,) = read("## @param probe.httpGet [object] Path and port\nprobe: {}\n").values[1:]
     assert (value.name, value.description) == ("probe.httpGet", "Path and port")
     assert (value.type, value.shown_default, value.is_given) == ("object", "`{}`", False)
@@ -342,16 +342,16 @@ def test_a_tag_with_a_default_of_its_own_may_be_about_what_is_not_set() -> None:
     ]
 
 
-def test_the_comment_above_a_key_counts_more_than_one_elsewhere() -> None:
+def test_comment_above_a_key_overrides_a_named_comment() -> None:
     text = """\
         ## @param replicas From afar
         # -- From above
         replicas: 1
         """
-    assert told(text) == {"replicas": "From above"}
+    assert descriptions(text) == {"replicas": "From above"}
 
 
-def test_tags_above_a_key_go_with_a_description_elsewhere() -> None:
+def test_tags_above_a_key_combine_with_a_named_comment() -> None:
     text = """\
         ## @param port Port
         # @default -- chosen by the cluster
@@ -362,16 +362,16 @@ def test_tags_above_a_key_go_with_a_description_elsewhere() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "# -- Nothing\n", "{}\n", "---\n"])
-def test_values_that_are_none_are_none(text: str) -> None:
-    assert told(text) == {}
+def test_empty_file_has_no_values(text: str) -> None:
+    assert descriptions(text) == {}
 
 
-def test_keys_that_are_no_text_have_the_name_they_are_written_by() -> None:
-    assert told("ports:\n  # -- HTTP\n  8080: 80\n  # -- On\n  on: 1\n") == {
+def test_non_string_keys_keep_their_spelling() -> None:
+    assert descriptions("ports:\n  # -- HTTP\n  8080: 80\n  # -- On\n  on: 1\n") == {
         "ports.8080": "HTTP",
         "ports.on": "On",
     }
 
 
-def test_lines_may_end_as_on_windows() -> None:
-    assert told("# -- Pods,\r\n# many\r\nreplicas: 1\r\n") == {"replicas": "Pods, many"}
+def test_crlf_line_endings_are_accepted() -> None:
+    assert descriptions("# -- Pods,\r\n# many\r\nreplicas: 1\r\n") == {"replicas": "Pods, many"}

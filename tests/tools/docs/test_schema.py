@@ -21,7 +21,7 @@ def fill(schema: str, values: str) -> tuple[str, list[str]]:
     return filled(schema, FILE, read(values).values)
 
 
-def test_a_property_gets_a_description_and_the_default_in_its_own_layout() -> None:
+def test_property_gets_description_and_default_in_existing_layout() -> None:
     schema = """{
   "type": "object",
   "properties": {
@@ -54,26 +54,26 @@ def test_a_property_gets_a_description_and_the_default_in_its_own_layout() -> No
     )
 
 
-def test_what_is_there_is_replaced_where_it_stands() -> None:
+def test_existing_fields_are_replaced_in_place() -> None:
     schema = '{"properties": {"a": {"type": "string", "default": 1, "description": "old"}}}'
     assert fill(schema, "# -- New\na: x\n")[0] == (
         '{"properties": {"a": {"type": "string", "default": "x", "description": "New"}}}'
     )
 
 
-def test_what_says_the_same_already_is_not_touched() -> None:
+def test_up_to_date_schema_is_unchanged() -> None:
     schema = r'{"properties": {"a": {"description": "\u00e9", "default" :1 }}}'
     assert fill(schema, "# -- é\na: 1\n")[0] == schema
 
 
-def test_no_property_and_no_type_is_invented() -> None:
+def test_properties_and_types_are_never_added() -> None:
     schema = '{"properties": {"a": {"properties": {"b": true}}, "c": {"type": "array"}}}'
     assert fill(schema, "a:\n  # -- B\n  b: 1\n# -- D\nd: 1\nc:\n  # -- Item\n  - 1\n")[0] == (
         schema
     )
 
 
-def test_a_map_that_the_schema_takes_apart_has_no_default_and_a_null_is_none() -> None:
+def test_map_with_properties_and_null_get_no_default() -> None:
     schema = '{"properties": {"a": {"properties": {"b": {}}}, "c": {}}}'
     assert fill(schema, "# -- A\na:\n  # -- B\n  b: 1\n# -- C\nc: null\n")[0] == (
         '{"properties": {"a": {"description": "A", "properties": {"b":'
@@ -81,14 +81,14 @@ def test_a_map_that_the_schema_takes_apart_has_no_default_and_a_null_is_none() -
     )
 
 
-def test_what_json_has_no_word_for_is_a_text() -> None:
+def test_default_without_json_type_becomes_a_string() -> None:
     schema = '{"properties": {"a": {}, "b": {}}}'
     made = json.loads(fill(schema, "# -- A\na: !!binary aGVsbG8=\n# -- B\nb: {1: 2}\n")[0])
     assert made["properties"]["a"]["default"] == "b'hello'"
     assert made["properties"]["b"]["default"] == {"1": 2}
 
 
-def test_what_several_values_refer_to_says_it_once_if_they_agree() -> None:
+def test_shared_definition_gets_the_description_if_values_agree() -> None:
     schema = '{"properties": {"a": {"$ref": "#/$defs/x"}, "b": {"$ref": "#/$defs/x"}}, "$defs": {"x": {"type": "integer"}}}'  # noqa: E501
     both = fill(schema, "# -- Seconds\na: 1\n# -- Seconds\nb: 1\n")
     assert '"x": {"description": "Seconds", "default": 1, "type"' in both[0]
@@ -100,7 +100,7 @@ def test_what_several_values_refer_to_says_it_once_if_they_agree() -> None:
     assert both[1] == other[1] == []
 
 
-def test_what_a_shared_part_cannot_say_for_all_is_reported() -> None:
+def test_conflict_in_a_shared_definition_is_reported() -> None:
     schema = """{
   "properties": {"a": {"$ref": "#/definitions/x"}, "b": {"$ref": "#/definitions/x"}},
   "definitions": {"x": {"properties": {"tag": {"description": "Old"}}}}
@@ -112,7 +112,7 @@ def test_what_a_shared_part_cannot_say_for_all_is_reported() -> None:
     )
 
 
-def test_defaults_may_differ_unless_one_of_them_is_reported() -> None:
+def test_differing_defaults_conflict_only_if_the_definition_has_one() -> None:
     template = '{"properties": {"a": {"$ref": "#/definitions/x"}, "b": {"$ref": "#/definitions/x"}}, "definitions": {"x": {"properties": {"tag": {%s}}}}}'  # noqa: E501
     values = "a:\n  # -- Tag\n  tag: 1\nb:\n  # -- Tag\n  tag: 2\n"
     silent = fill(template % '"description": "Tag"', values)
@@ -121,7 +121,7 @@ def test_defaults_may_differ_unless_one_of_them_is_reported() -> None:
     assert told[1] == ["values.schema.json:1: a.tag, b.tag share this but differ in default"]
 
 
-def test_references_that_lead_nowhere_or_round_and_round_are_left_alone() -> None:
+def test_dangling_and_circular_references_are_ignored() -> None:
     schema = '{"properties": {"a": {"$ref": "#/b"}, "c": {"$ref": "#/properties/c"}, "d": {"$ref": "x.json"}}}'  # noqa: E501
     made = json.loads(fill(schema, "# -- A\na: 1\n# -- C\nc: 1\n# -- D\nd: 1\n")[0])
     assert [made["properties"][key]["description"] for key in "acd"] == ["A", "C", "D"]
@@ -140,7 +140,7 @@ JSON = st.recursive(
 
 
 @given(JSON, st.sampled_from([None, 0, 1, 4, "\t"]), st.booleans(), st.text())
-def test_a_field_is_set_in_any_json_and_the_rest_means_the_same(
+def test_setting_a_field_preserves_the_rest_of_any_json(
     body: Any, indent: int | str | None, is_ascii: bool, word: str
 ) -> None:
     text = json.dumps({"in": body, "x": {"y": body}}, indent=indent, ensure_ascii=is_ascii)

@@ -32,7 +32,7 @@ def graph(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -
     return run
 
 
-def test_graph_prints_a_flowchart_and_with_output_dot_what_graphviz_reads(graph: Run) -> None:
+def test_graph_prints_mermaid_by_default_and_dot_on_request(graph: Run) -> None:
     assert graph(BROKEN).startswith("flowchart LR\n")
     assert graph(BROKEN, "-o", "dot").startswith('digraph "broken-wiring" {\n')
 
@@ -54,7 +54,7 @@ def test_graph_takes_the_options_of_render(graph: Run) -> None:
         ([CHARTS / "failing-templates", "--set", "fault=yaml"], 1, "is invalid YAML"),
     ],
 )
-def test_what_cannot_be_drawn_is_one_message(
+def test_graph_failure_is_one_message(
     graph: Run, words: list[object], code: int, said: str
 ) -> None:
     assert said in graph(*words, code=code)
@@ -62,9 +62,7 @@ def test_what_cannot_be_drawn_is_one_message(
 
 @pytest.mark.needs("graphviz")
 @pytest.mark.parametrize("name", PICTURES)
-def test_the_pictures_of_the_documentation_show_what_the_command_draws(
-    graph: Run, name: str
-) -> None:
+def test_documented_pictures_match_the_graph_output(graph: Run, name: str) -> None:
     installed("dot", "graphviz")
     words = PICTURES[name]
     command = f"chartproof graph {' '.join(words)} > docs/images/{name}"

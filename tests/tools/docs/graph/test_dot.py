@@ -14,7 +14,7 @@ BAD = sorted(folder.parent.name for folder in CHARTS.glob("rules/*/bad"))
 HOSTILE = '<b>&"\x1b]]>\\N'
 
 
-def test_a_component_is_a_cluster_and_a_fault_is_red() -> None:
+def test_dot_draws_components_as_clusters_and_errors_in_red() -> None:
     lines = [line.strip() for line in dot(graph("broken-wiring")).splitlines()]
     assert "graph [label=<web>, " in "\n".join(lines)
     (missing,) = (line for line in lines if "<b>web-setings</b>" in line)
@@ -26,28 +26,28 @@ def test_a_component_is_a_cluster_and_a_fault_is_red() -> None:
 
 
 @pytest.mark.parametrize("name", BAD)
-def test_every_fault_is_reported_where_it_is(name: str) -> None:
+def test_dot_shows_each_finding_on_its_node_or_edge(name: str) -> None:
     drawing = graph(f"rules/{name}/bad")
     written = dot(drawing)
     for fault in drawing.faults:
         assert not fault.object or f"{fault.severity}: {fault.rule}: {fault.object}" in written
 
 
-def test_without_graphviz_it_says_what_to_install(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_svg_without_graphviz_says_what_to_install(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "")
     with pytest.raises(ChartproofError, match="install the package graphviz"):
         svg(graph("notes"))
 
 
 @pytest.mark.needs("graphviz")
-def test_the_picture_says_when_pointed_at_what_lint_finds() -> None:
+def test_svg_tooltips_contain_the_findings() -> None:
     installed("dot", "graphviz")
     told = titles(svg(graph("broken-wiring")))
     assert any("error: reference-names-an-object: Deployment/" in title for title in told)
 
 
 @pytest.mark.needs("graphviz")
-def test_graphviz_takes_names_that_mean_something_to_it(tmp_path: Path) -> None:
+def test_graphviz_accepts_names_with_special_characters(tmp_path: Path) -> None:
     installed("dot", "graphviz")
     (title,) = titles(svg(drawn(tmp_path, config_map(HOSTILE, component=HOSTILE))))
     shown = HOSTILE.replace("\x1b", "\N{REPLACEMENT CHARACTER}").replace(
@@ -57,7 +57,7 @@ def test_graphviz_takes_names_that_mean_something_to_it(tmp_path: Path) -> None:
 
 
 @pytest.mark.needs("graphviz")
-def test_graphviz_takes_a_large_chart(tmp_path: Path) -> None:
+def test_graphviz_accepts_a_large_chart(tmp_path: Path) -> None:
     installed("dot", "graphviz")
     drawing = ring(tmp_path, 20, 7)
     assert len(titles(svg(drawing))) == len(drawing.nodes) + len(drawing.edges)

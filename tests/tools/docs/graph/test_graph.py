@@ -27,7 +27,7 @@ def names(part: Node | Edge) -> list[str]:
     return [finding.rule for finding in part.findings]
 
 
-def test_a_selector_that_fits_no_pod_leads_to_pods_that_are_not_there_in_red() -> None:
+def test_unmatched_selector_points_to_a_red_placeholder() -> None:
     broken = graph(BROKEN)
     missing = node(broken, "Pod/component=wbe")
     leads = edge(broken, "Service/web", "Pod/component=wbe")
@@ -37,7 +37,7 @@ def test_a_selector_that_fits_no_pod_leads_to_pods_that_are_not_there_in_red() -
     assert leads.labels == ("selects none",)
 
 
-def test_a_reference_to_what_is_not_rendered_is_red_with_its_target() -> None:
+def test_reference_to_missing_object_marks_edge_and_target() -> None:
     broken = graph(BROKEN)
     assert names(edge(broken, "Deployment/web", "ConfigMap/web-setings")) == [
         "reference-names-an-object"
@@ -46,13 +46,13 @@ def test_a_reference_to_what_is_not_rendered_is_red_with_its_target() -> None:
     assert node(broken, "Deployment/web").severity is None
 
 
-def test_an_optional_reference_is_there_without_a_fault() -> None:
+def test_optional_reference_is_drawn_without_a_finding() -> None:
     broken = graph(BROKEN)
     shared = node(broken, "Secret/shared-login")
     assert (shared.is_rendered, shared.severity) == (False, None)
 
 
-def test_a_missing_key_and_a_wrong_port_are_faults_of_the_edge_alone() -> None:
+def test_missing_key_and_wrong_port_mark_only_the_edge() -> None:
     broken = graph(BROKEN)
     key = edge(broken, "StatefulSet/database", "Secret/database")
     url = edge(broken, "Deployment/web", "Service/database")
@@ -62,7 +62,7 @@ def test_a_missing_key_and_a_wrong_port_are_faults_of_the_edge_alone() -> None:
     assert node(broken, "Service/database").severity is None
 
 
-def test_faults_that_no_edge_shows_are_faults_of_the_object() -> None:
+def test_finding_without_an_edge_marks_the_object() -> None:
     overlapping = graph("rules/selectors-do-not-overlap/bad")
     faulty = {part.kind for part in overlapping.nodes if part.severity}
     assert faulty == {"Deployment", "DaemonSet"}
@@ -72,14 +72,14 @@ def test_faults_that_no_edge_shows_are_faults_of_the_object() -> None:
 def test_a_note_colours_nothing() -> None:
     release = render(Chart.load(OWN), Chart.load(OWN).case("existing-secrets").values)
     given = linted_graph(release)
-    told = [finding for part in given.edges for finding in part.findings]
-    assert {finding.severity for finding in told} == {Severity.NOTE}
+    findings = [finding for part in given.edges for finding in part.findings]
+    assert {finding.severity for finding in findings} == {Severity.NOTE}
     assert not any(node.severity for node in given.nodes)
     assert not any(edge.severity for edge in given.edges)
     assert given.faults == ()
 
 
-def test_the_faults_are_those_of_lint_in_its_order() -> None:
+def test_graph_lists_errors_and_warnings_in_lint_order() -> None:
     broken = graph(BROKEN)
     assert [fault.rule for fault in broken.faults] == [
         "reference-names-a-key",
@@ -89,21 +89,21 @@ def test_the_faults_are_those_of_lint_in_its_order() -> None:
     ]
 
 
-def test_ports_are_shown_by_name_and_number_and_the_number_inside() -> None:
+def test_port_label_has_name_number_and_container_port() -> None:
     broken = graph(BROKEN)
     both = edge(broken, "Service/database", "StatefulSet/database")
     assert both.labels == ("sql 5432", "serviceName")
     assert both.is_mutual
 
 
-def test_the_number_inside_a_pod_is_shown_where_it_is_another(tmp_path: Path) -> None:
+def test_container_port_is_shown_only_if_it_differs(tmp_path: Path) -> None:
     moved = service("web")
     moved["spec"]["ports"] = [{"port": 8000, "targetPort": "http"}, {"name": "tls", "port": 80}]
     labels = edge(drawn(tmp_path, moved, deployment("web")), "Service/web", "Deployment/web").labels
     assert labels == ("8000 → 80", "tls 80")
 
 
-def test_policies_scalers_monitors_and_claims_lead_to_what_they_are_about() -> None:
+def test_policies_scalers_monitors_and_claims_point_to_their_targets() -> None:
     shop = graph("../lint/rules/planted/shop")
     labels = {(part.source[0], part.target[0]): part.labels for part in shop.edges}
     assert labels["PodDisruptionBudget", "Deployment"] == ("selects",)
@@ -117,7 +117,7 @@ def test_policies_scalers_monitors_and_claims_lead_to_what_they_are_about() -> N
     assert labels["Ingress", "Service"] == ("port http",)
 
 
-def test_a_gateway_leads_to_its_route_whichever_way_it_is_written(tmp_path: Path) -> None:
+def test_gateway_edge_points_to_its_route(tmp_path: Path) -> None:
     gateway = {
         "apiVersion": "gateway.networking.k8s.io/v1",
         "kind": "Gateway",
@@ -135,7 +135,7 @@ def test_a_gateway_leads_to_its_route_whichever_way_it_is_written(tmp_path: Path
     assert node(routed, "Gateway/shared").note == "in gateways"
 
 
-def test_a_host_elsewhere_is_shown_and_this_machine_is_not(tmp_path: Path) -> None:
+def test_external_host_is_drawn_but_localhost_is_not(tmp_path: Path) -> None:
     urls = ["amqp://mq.example.com:5671", "http://127.0.0.1:80", "http://[::1]", "http://localhost"]
     container = {
         "name": "main",
@@ -160,13 +160,13 @@ def test_objects_are_grouped_by_their_component() -> None:
     assert node(broken, "PersistentVolumeClaim/data").component == "database"
 
 
-def test_a_service_belongs_to_its_pods_whoever_else_calls_it(tmp_path: Path) -> None:
+def test_service_joins_the_component_of_its_pods(tmp_path: Path) -> None:
     callers = [deployment(name, URL="http://api:80") for name in ("one", "two")]
     shared = drawn(tmp_path, service("api"), deployment("api"), *callers)
     assert node(shared, "Service/api").component == "api"
 
 
-def test_a_label_that_every_object_carries_tells_no_component(tmp_path: Path) -> None:
+def test_label_shared_by_all_objects_is_not_a_component(tmp_path: Path) -> None:
     web = deployment("web", LOG_LEVEL="info")
     settings = config_map("settings", **{"app.kubernetes.io/name": "written"})
     source = {"configMapRef": {"name": "settings"}}
@@ -178,14 +178,14 @@ def test_subcharts_are_components_of_their_own() -> None:
     assert {"cache"} <= set(graph("subcharts-by-condition", cache={"enabled": True}).components())
 
 
-def test_hooks_tell_when_they_run() -> None:
+def test_hook_node_shows_its_event() -> None:
     notes = {part.note for part in graph("hooks").nodes}
     assert "test" in notes
     assert "" in notes
 
 
 @pytest.mark.parametrize(("count", "shown"), [(3, 3), (4, 1)])
-def test_many_objects_that_are_wired_the_same_are_shown_as_one(
+def test_objects_with_equal_connections_are_collapsed(
     tmp_path: Path, count: int, shown: int
 ) -> None:
     many = drawn(tmp_path, *(config_map(f"dashboard-{at}") for at in range(count)))
@@ -195,7 +195,7 @@ def test_many_objects_that_are_wired_the_same_are_shown_as_one(
         assert many.nodes[0].members == ("dashboard-0", "dashboard-1", "dashboard-2", "dashboard-3")
 
 
-def test_objects_of_other_components_or_with_faults_stay_apart(tmp_path: Path) -> None:
+def test_objects_with_findings_or_other_components_are_not_collapsed(tmp_path: Path) -> None:
     named = [config_map(f"file-{at}", component=f"part-{at % 2}") for at in range(6)]
     assert len(drawn(tmp_path / "components", *named).nodes) == 6
     faulty = config_map("file-9") | {"data": {"password": "open-to-all-4711"}}

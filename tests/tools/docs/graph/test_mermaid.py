@@ -14,7 +14,7 @@ HOSTILE = (
 )
 
 
-def test_a_flowchart_shows_components_edges_and_faults() -> None:
+def test_flowchart_shows_components_edges_and_findings() -> None:
     lines = [line.strip() for line in mermaid(graph("broken-wiring")).splitlines()]
     assert lines[0] == "flowchart LR"
     assert 'subgraph c1["web"]' in lines
@@ -30,7 +30,7 @@ def test_a_flowchart_shows_components_edges_and_faults() -> None:
 
 
 @pytest.mark.needs("node")
-def test_mermaid_takes_names_that_mean_something_to_it(tmp_path: Path) -> None:
+def test_mermaid_accepts_names_with_special_characters(tmp_path: Path) -> None:
     named = drawn(tmp_path, *(config_map(name, component=name) for name in HOSTILE))
     assert len(named.nodes) == len(HOSTILE)
     drawings = [mermaid(graph("broken-wiring")), mermaid(named), "flowchart LR\n  a -->"]

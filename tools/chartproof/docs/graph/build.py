@@ -15,39 +15,48 @@ from chartproof.paths import dig, fields
 from chartproof.terminal import counted
 
 _SCALED = {"Deployment", "StatefulSet", "ReplicaSet", "ReplicationController"}
-_MANY = 4
+_COLLAPSE_THRESHOLD = 4
 """Collapse this many objects or more if they have the same connections."""
 
 
 def graph_of(release: Release, findings: Iterable[Finding]) -> Graph:
     """Return a release's graph, marked with `findings`. Raises ManifestError for invalid YAML."""
     findings = list(dict.fromkeys(sorted(findings, key=sort_key)))
-    wired = list(wires(release))
-    edges, on_wires = _edges(wired, findings)
+    all_wires = list(wires(release))
+    edges, on_wires = _edges(all_wires, findings)
     shown = {edge_end for edge in edges for edge_end in (edge.source, edge.target)}
-    nodes = list(_nodes(release, wired, [one for one in findings if one not in on_wires]))
+    nodes = list(
+        _nodes(release, all_wires, [finding for finding in findings if finding not in on_wires])
+    )
     nodes = [node for node in nodes if node.is_rendered or node.key in shown]
     faults = tuple(finding for finding in findings if finding.severity is not Severity.NOTE)
-    return Graph(release.chart.name, *_collapsed(_blamed(nodes, edges), edges), faults)
+    return Graph(release.chart.name, *_collapsed(_with_edge_findings(nodes, edges), edges), faults)
 
 
-def _edges(wired: Sequence[Wire], findings: Sequence[Finding]) -> tuple[list[Edge], set[Finding]]:
+def _edges(
+    all_wires: Sequence[Wire], findings: Sequence[Finding]
+) -> tuple[list[Edge], set[Finding]]:
     """Merge the wires between each two objects into an edge. Also return the edges' findings."""
     bundles: dict[tuple[Key, Key], list[Wire]] = defaultdict(list)
-    for wire in wired:
+    for wire in all_wires:
         ends = (wire.source, wire.target)
         bundles[ends if ends[::-1] not in bundles else ends[::-1]].append(wire)
-    by_place = defaultdict(list)
+    by_location = defaultdict(list)
     for finding in findings:
-        by_place[finding.object, finding.field].append(finding)
+        by_location[finding.object, finding.field].append(finding)
     edges = []
     for (source, target), bundle in bundles.items():
-        found = [one for wire in bundle for place in _places(wire) for one in by_place[place]]
+        found = [
+            finding
+            for wire in bundle
+            for location in _locations(wire)
+            for finding in by_location[location]
+        ]
         edges.append(
             Edge(
                 source,
                 target,
-                tuple(dict.fromkeys(wire.how for wire in bundle)),
+                tuple(dict.fromkeys(wire.label for wire in bundle)),
                 is_mutual=len({wire.source for wire in bundle}) > 1,
                 findings=tuple(dict.fromkeys(found)),
             )
@@ -55,16 +64,18 @@ def _edges(wired: Sequence[Wire], findings: Sequence[Finding]) -> tuple[list[Edg
     return edges, {finding for edge in edges for finding in edge.findings}
 
 
-def _places(wire: Wire) -> Iterator[tuple[str, str]]:
+def _locations(wire: Wire) -> Iterator[tuple[str, str]]:
     """Yield the (object, field) pairs that findings about a wire would have."""
     manifest = wire.manifest
     for path in wire.paths:
         yield f"{manifest.kind}/{manifest.name}", manifest.field_name(path)
 
 
-def _nodes(release: Release, wired: Sequence[Wire], findings: Sequence[Finding]) -> Iterator[Node]:
+def _nodes(
+    release: Release, all_wires: Sequence[Wire], findings: Sequence[Finding]
+) -> Iterator[Node]:
     """Yield a node for each object, and for each wire target outside the release."""
-    component = components(release, wired)
+    component = components(release, all_wires)
     by_object = defaultdict(list)
     for finding in findings:
         by_object[finding.object].append(finding)
@@ -78,7 +89,7 @@ def _nodes(release: Release, wired: Sequence[Wire], findings: Sequence[Finding])
         found = tuple(by_object[f"{manifest.kind}/{manifest.name}"])
         label, note = manifest.shortened(key[2]) or "(no name)", _note(manifest)
         yield Node(key, label, note or where(key), component[key], findings=found)
-    for key, manifest in {wire.target: wire.manifest for wire in wired}.items():
+    for key, manifest in {wire.target: wire.manifest for wire in all_wires}.items():
         if key not in rendered:
             name = key[2].removesuffix(f"-{manifest.name}") if key[0] == CLAIM else key[2]
             label = manifest.shortened(name)
@@ -94,18 +105,18 @@ def _note(manifest: Manifest) -> str:
         replicas = dig(manifest.body, "spec", "replicas")
         return counted(replicas if isinstance(replicas, int) else 1, "pod")
     if manifest.kind in POLICIES:
-        is_of_all = is_empty(fields(manifest.body, "spec", POLICIES[manifest.kind]))
-        return "every pod" if is_of_all else ""
+        selects_all = is_empty(fields(manifest.body, "spec", POLICIES[manifest.kind]))
+        return "every pod" if selects_all else ""
     return "headless" if dig(manifest.body, "spec", "clusterIP") == "None" else ""
 
 
-def _blamed(nodes: Sequence[Node], edges: Sequence[Edge]) -> list[Node]:
+def _with_edge_findings(nodes: Sequence[Node], edges: Sequence[Edge]) -> list[Node]:
     """Copy each edge's findings to its target, if the target is missing."""
-    blame: Mapping[Key, dict[Finding, None]] = defaultdict(dict)
+    by_target: Mapping[Key, dict[Finding, None]] = defaultdict(dict)
     for edge in edges:
-        blame[edge.target].update(dict.fromkeys(edge.findings))
+        by_target[edge.target].update(dict.fromkeys(edge.findings))
     return [
-        node if node.is_rendered else replace(node, findings=tuple(blame[node.key]))
+        node if node.is_rendered else replace(node, findings=tuple(by_target[node.key]))
         for node in nodes
     ]
 
@@ -114,30 +125,32 @@ def _collapsed(
     nodes: Sequence[Node], edges: Sequence[Edge]
 ) -> tuple[tuple[Node, ...], tuple[Edge, ...]]:
     """Merge nodes with the same kind, component and neighbors, unless they have findings."""
-    alike: dict[tuple[object, ...], list[Node]] = defaultdict(list)
+    groups: dict[tuple[object, ...], list[Node]] = defaultdict(list)
     for node in nodes:
-        alike[_likeness(node, edges)].append(node)
-    standing = {node.key: node for node in nodes}
-    for group in alike.values():
-        if len(group) >= _MANY:
+        groups[_collapse_key(node, edges)].append(node)
+    representatives = {node.key: node for node in nodes}
+    for group in groups.values():
+        if len(group) >= _COLLAPSE_THRESHOLD:
             members = tuple(node.label for node in group)
             joined = replace(group[0], label=f"{len(group)} objects", members=members)
-            standing.update((node.key, joined) for node in group)
+            representatives.update((node.key, joined) for node in group)
     moved = [
-        replace(edge, source=standing[edge.source].key, target=standing[edge.target].key)
+        replace(
+            edge, source=representatives[edge.source].key, target=representatives[edge.target].key
+        )
         for edge in edges
     ]
-    return tuple(dict.fromkeys(standing.values())), tuple(dict.fromkeys(moved))
+    return tuple(dict.fromkeys(representatives.values())), tuple(dict.fromkeys(moved))
 
 
-def _likeness(node: Node, edges: Sequence[Edge]) -> tuple[object, ...]:
+def _collapse_key(node: Node, edges: Sequence[Edge]) -> tuple[object, ...]:
     """Return what has to be equal for two nodes to be shown as one."""
     own = [edge for edge in edges if node.key in (edge.source, edge.target)]
     if node.severity or any(edge.severity for edge in own):
         return node.key
-    leading = {edge: edge.source == node.key for edge in own}
-    around = frozenset(
-        (leads, edge.target if leads else edge.source, edge.labels, edge.is_mutual)
-        for edge, leads in leading.items()
+    directions = {edge: edge.source == node.key for edge in own}
+    neighbors = frozenset(
+        (is_outgoing, edge.target if is_outgoing else edge.source, edge.labels, edge.is_mutual)
+        for edge, is_outgoing in directions.items()
     )
-    return node.kind, node.component, node.is_rendered, node.note, around
+    return node.kind, node.component, node.is_rendered, node.note, neighbors

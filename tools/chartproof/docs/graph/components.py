@@ -15,16 +15,27 @@ _LABELS = ("app.kubernetes.io/component", "component", "app.kubernetes.io/name",
 """Labels that identify a component, best first. Older charts use the short ones."""
 OUTSIDE = "outside the release"
 """The component of external objects that several components use."""
-_BEFORE_PODS = {
-    *("Service", "Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"),
-    *("PodDisruptionBudget", "NetworkPolicy", "HorizontalPodAutoscaler", "ScaledObject"),
-    *("VerticalPodAutoscaler", "ServiceMonitor", "PodMonitor"),
+_POD_FRONTENDS = {
+    "Service",
+    "Ingress",
+    "HTTPRoute",
+    "GRPCRoute",
+    "TLSRoute",
+    "TCPRoute",
+    "UDPRoute",
+    "PodDisruptionBudget",
+    "NetworkPolicy",
+    "HorizontalPodAutoscaler",
+    "ScaledObject",
+    "VerticalPodAutoscaler",
+    "ServiceMonitor",
+    "PodMonitor",
 }
 """Kinds that belong to their target's component, no matter who refers to them."""
 _SUBCHART = re.compile(r"/charts/([^/]+)/")
 
 
-def components(release: Release, wired: Sequence[Wire]) -> dict[Key, str]:
+def components(release: Release, wires: Sequence[Wire]) -> dict[Key, str]:
     """Return the component of every object and wire target.
 
     It comes from the labels of the object or its pods. Failing that, it is the component of its
@@ -36,14 +47,14 @@ def components(release: Release, wired: Sequence[Wire]) -> dict[Key, str]:
         key = key_of(manifest)
         label = _label(fields(manifest.metadata, "labels")) or _label(workloads.get(key, {}))
         if key in workloads or label not in ("", *_charts(manifest)):
-            known[key] = _within(manifest, label or manifest.short_name) or release.chart.name
-    keys = [*map(key_of, release.manifests), *(wire.target for wire in wired)]
-    before = [wire for wire in wired if wire.manifest.kind in _BEFORE_PODS]
-    _spread(known, {wire.source for wire in before} - set(known), before)
-    _spread(known, set(keys) - set(known), wired)
+            known[key] = _qualified(manifest, label or manifest.short_name) or release.chart.name
+    keys = [*map(key_of, release.manifests), *(wire.target for wire in wires)]
+    frontend_wires = [wire for wire in wires if wire.manifest.kind in _POD_FRONTENDS]
+    _propagate(known, {wire.source for wire in frontend_wires} - set(known), frontend_wires)
+    _propagate(known, set(keys) - set(known), wires)
     for manifest in release.manifests:
-        known.setdefault(key_of(manifest), _within(manifest, "") or release.chart.name)
-    _spread(known, set(keys) - set(known), wired)
+        known.setdefault(key_of(manifest), _qualified(manifest, "") or release.chart.name)
+    _propagate(known, set(keys) - set(known), wires)
     return dict.fromkeys(keys, OUTSIDE) | known
 
 
@@ -51,10 +62,12 @@ def _label(labels: Mapping[str, Any]) -> str:
     return next((str(labels[label]) for label in _LABELS if labels.get(label)), "")
 
 
-def _within(manifest: Manifest, name: str) -> str:
+def _qualified(manifest: Manifest, name: str) -> str:
     """Prefix a component's name with its subcharts, without repeating a name."""
-    subcharts = _charts(manifest)[1:]
-    return " / ".join([*subcharts, *([name] if name and name not in subcharts else [])])
+    parts = _charts(manifest)[1:]
+    if name and name not in parts:
+        parts.append(name)
+    return " / ".join(parts)
 
 
 def _charts(manifest: Manifest) -> list[str]:
@@ -62,16 +75,16 @@ def _charts(manifest: Manifest) -> list[str]:
     return [manifest.chart.name, *_SUBCHART.findall(manifest.source)]
 
 
-def _spread(known: dict[Key, str], unknown: set[Key], wired: Sequence[Wire]) -> None:
+def _propagate(known: dict[Key, str], unknown: set[Key], wires: Sequence[Wire]) -> None:
     """Assign each unknown object to its neighbors' component, if they all share one."""
     while unknown:
-        around: dict[Key, set[str]] = {}
-        for wire in wired:
+        neighbors: dict[Key, set[str]] = {}
+        for wire in wires:
             for key, other in ((wire.source, wire.target), (wire.target, wire.source)):
                 if key in unknown and other in known:
-                    around.setdefault(key, set()).add(known[other])
-        joined = {key: found.pop() for key, found in around.items() if len(found) == 1}
-        if not joined:
+                    neighbors.setdefault(key, set()).add(known[other])
+        assigned = {key: found.pop() for key, found in neighbors.items() if len(found) == 1}
+        if not assigned:
             return
-        known.update(joined)
-        unknown -= set(joined)
+        known.update(assigned)
+        unknown -= set(assigned)

@@ -50,10 +50,9 @@ def _lines(graph: Graph) -> Iterator[str]:
 
 def _heading(graph: Graph) -> str:
     objects = sum(len(node.members) or 1 for node in graph.nodes if node.is_rendered)
-    faults = Counter(str(fault.severity) for fault in graph.faults)
-    counts = [
-        counted(count, noun) for noun, count in (("object", objects), *sorted(faults.items()))
-    ]
+    faults = Counter(str(finding.severity) for finding in graph.faults)
+    counts = [counted(objects, "object")]
+    counts += [counted(count, severity) for severity, count in sorted(faults.items())]
     return f"<b>{_text(graph.name)}</b>: {', '.join(counts)}"
 
 
@@ -61,26 +60,26 @@ def _node(node: Node) -> str:
     title = "\n".join(node.members) or _name(node.key)
     title += "" if node.is_rendered else " (not in the release)"
     absent = "" if node.is_rendered else 'style="rounded,filled,dashed", '
-    return f"label=<{node.text(_text)}>, {absent}{_look(node, title)}"
+    return f"label=<{node.text(_text)}>, {absent}{_style(node, title)}"
 
 
 def _edge(edge: Edge) -> str:
     title = f"{_name(edge.source)} → {_name(edge.target)}: {', '.join(edge.labels)}"
     mutual = "dir=both, " if edge.is_mutual else ""
-    return f"label=<{edge.text(_text)}>, {mutual}{_look(edge, title)}"
+    return f"label=<{edge.text(_text)}>, {mutual}{_style(edge, title)}"
 
 
-def _look(part: Node | Edge, title: str) -> str:
+def _style(part: Node | Edge, title: str) -> str:
     """Return the color and tooltip attributes of a node or edge."""
     colour = _COLOURS[part.severity]
-    told = _quoted("\n".join([title, *map(_sentence, part.findings)]))
-    return f'color="{colour}", fontcolor="{colour}", tooltip={told}, labeltooltip={told}'
+    tooltip = _quoted("\n".join([title, *map(_format_finding, part.findings)]))
+    return f'color="{colour}", fontcolor="{colour}", tooltip={tooltip}, labeltooltip={tooltip}'
 
 
-def _sentence(fault: Finding) -> str:
-    hint = f"; did you mean {fault.hint}?" if fault.hint else ""
-    place = f"{fault.object} {fault.field}".strip() or fault.template
-    return f"{fault.severity}: {fault.rule}: {place}: {fault.message}{hint}"
+def _format_finding(finding: Finding) -> str:
+    hint = f"; did you mean {finding.hint}?" if finding.hint else ""
+    location = f"{finding.object} {finding.field}".strip() or finding.template
+    return f"{finding.severity}: {finding.rule}: {location}: {finding.message}{hint}"
 
 
 def _name(key: Key) -> str:

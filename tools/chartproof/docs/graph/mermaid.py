@@ -29,11 +29,11 @@ def _lines(graph: Graph) -> Iterator[str]:
         arrow = "<-->" if edge.is_mutual else "-->"
         yield f'  {ids[edge.source]} {arrow}|"{edge.text(_text)}"| {ids[edge.target]}'
     for node in graph.nodes:
-        looks = [] if node.is_rendered else ["stroke-dasharray:4"]
+        styles = [] if node.is_rendered else ["stroke-dasharray:4"]
         if node.severity:
-            looks.append(f"stroke:{_COLOURS[node.severity]},stroke-width:3px")
-        if looks:
-            yield f"  style {ids[node.key]} {','.join(looks)}"
+            styles.append(f"stroke:{_COLOURS[node.severity]},stroke-width:3px")
+        if styles:
+            yield f"  style {ids[node.key]} {','.join(styles)}"
     for number, edge in enumerate(graph.edges):
         if edge.severity:
             colour = _COLOURS[edge.severity]

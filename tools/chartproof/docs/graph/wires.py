@@ -20,11 +20,20 @@ from chartproof.paths import FieldPath, dig, each, fields
 
 HOST, CLAIM = "Host", "PersistentVolumeClaim"
 """Kinds for targets that no template renders: external hosts and per-pod claims."""
-_TELLING = {
-    *("env", "envFrom", "volumes", "imagePullSecrets", "subjects", "tls", "tlsConfig"),
-    *("defaultBackend", "triggers", "listeners", "requestMirror"),
+_DESCRIPTIVE_FIELDS = {
+    "env",
+    "envFrom",
+    "volumes",
+    "imagePullSecrets",
+    "subjects",
+    "tls",
+    "tlsConfig",
+    "defaultBackend",
+    "triggers",
+    "listeners",
+    "requestMirror",
 }
-_CALLED = {"serviceAccountName": "runs as", "volumes": "volume", "triggers": "trigger"}
+_FIELD_LABELS = {"serviceAccountName": "runs as", "volumes": "volume", "triggers": "trigger"}
 
 
 @dataclass(frozen=True)
@@ -33,7 +42,7 @@ class Wire:
 
     manifest: Manifest
     target: Key
-    how: str
+    label: str
     paths: tuple[FieldPath, ...]
 
     @property
@@ -51,21 +60,21 @@ def wires(release: Release) -> Iterator[Wire]:
 
 def _of_reference(reference: Reference) -> Wire:
     paths = tuple(path for path in (reference.path, reference.key_path) if path)
-    how = _field(reference.path)
+    label = _field(reference.path)
     if is_backend(reference):
         at, port = backend_port(reference)
         paths = (*paths, at)
-        how = f"port {port}" if port is not None else how
-    return Wire(reference.manifest, reference.target, how, paths)
+        label = f"port {port}" if port is not None else label
+    return Wire(reference.manifest, reference.target, label, paths)
 
 
 def _field(path: FieldPath) -> str:
     """Return the field name that best describes a reference."""
     steps = [step for step in path if isinstance(step, str)]
-    telling = next((step for step in steps if step in _TELLING), None)
+    descriptive = next((step for step in steps if step in _DESCRIPTIVE_FIELDS), None)
     last = next((step for step in reversed(steps) if step != "name"), "")
-    field = telling or last
-    return _CALLED.get(field, field)
+    field = descriptive or last
+    return _FIELD_LABELS.get(field, field)
 
 
 def _of_routes(release: Release) -> Iterator[Wire]:
@@ -91,7 +100,7 @@ def _of_services(release: Release) -> Iterator[Wire]:
         for pod in found:
             yield from _to_pod(service, pod)
         if not found:
-            yield _to_nothing(service, ("spec", "selector"), selector)
+            yield _to_placeholder(service, ("spec", "selector"), selector)
 
 
 def _to_pod(service: Manifest, pod: Pod) -> Iterator[Wire]:
@@ -100,22 +109,24 @@ def _to_pod(service: Manifest, pod: Pod) -> Iterator[Wire]:
     by_name = {str(port.get("name")): port.get("containerPort") for port in pod.ports()}
     ports = list(each(service.body, "spec", "ports"))
     for at, port in ports:
-        number, asked = port.get("port"), port.get("targetPort", port.get("port"))
-        inside = by_name.get(str(asked), asked)
+        number, target_port = port.get("port"), port.get("targetPort", port.get("port"))
+        container_port = by_name.get(str(target_port), target_port)
         name = f"{port['name']} " if port.get("name") else ""
-        how = f"{name}{number}" if inside == number else f"{name}{number} → {inside}"
-        yield Wire(service, target, how, ((*at, "targetPort"), (*at, "port")))
+        label = (
+            f"{name}{number}" if container_port == number else f"{name}{number} → {container_port}"
+        )
+        yield Wire(service, target, label, ((*at, "targetPort"), (*at, "port")))
     if not ports:
         yield Wire(service, target, "selects", (("spec", "selector"),))
 
 
-def _to_nothing(
+def _to_placeholder(
     manifest: Manifest, path: FieldPath, selector: Mapping[str, Any], kind: str = "Pod"
 ) -> Wire:
     """Connect a selector that matches nothing to a placeholder."""
     # Drop label prefixes to keep the name short.
-    wanted = ", ".join(f"{str(key).rpartition('/')[2]}={selector[key]}" for key in selector)
-    return Wire(manifest, (kind, manifest.namespace, wanted), "selects none", (path,))
+    labels = ", ".join(f"{str(key).rpartition('/')[2]}={selector[key]}" for key in selector)
+    return Wire(manifest, (kind, manifest.namespace, labels), "selects none", (path,))
 
 
 def _of_policies(release: Release) -> Iterator[Wire]:
@@ -126,7 +137,7 @@ def _of_policies(release: Release) -> Iterator[Wire]:
         for pod in found:
             yield Wire(policy, key_of(pod.owner), "selects", (path,))
         if not found and not is_empty(selector):
-            yield _to_nothing(policy, path, fields(selector, "matchLabels"))
+            yield _to_placeholder(policy, path, fields(selector, "matchLabels"))
 
 
 def _of_monitors(release: Release) -> Iterator[Wire]:
@@ -139,8 +150,8 @@ def _of_monitors(release: Release) -> Iterator[Wire]:
                 paths = ((*at, "port"), (*at, "targetPort"))
                 yield Wire(monitor, key_of(target.manifest), f"scrapes {port}", paths)
         if not found and not fields(monitor.body, "spec", "namespaceSelector"):
-            wanted = fields(monitor.body, *path, "matchLabels")
-            yield _to_nothing(monitor, path, wanted, monitor.kind.removesuffix("Monitor"))
+            labels = fields(monitor.body, *path, "matchLabels")
+            yield _to_placeholder(monitor, path, labels, monitor.kind.removesuffix("Monitor"))
 
 
 def _of_claims(release: Release) -> Iterator[Wire]:
@@ -152,13 +163,13 @@ def _of_claims(release: Release) -> Iterator[Wire]:
 
 
 def _of_addresses(release: Release) -> Iterator[Wire]:
-    services = {(one.namespace, one.name) for one in release.of_kind(SERVICE)}
+    services = {(service.namespace, service.name) for service in release.of_kind(SERVICE)}
     for address in addresses(release):
         service = service_of(release, address)
         if service in services:
             key: Key = (SERVICE, *service)
         elif service is None:
-            if not _is_elsewhere(address):
+            if not _is_external(address):
                 continue
             key = HOST, "", address.host
         elif is_everywhere(SERVICE, *service):
@@ -168,11 +179,11 @@ def _of_addresses(release: Release) -> Iterator[Wire]:
         else:
             continue
         called = address.label if address.label.endswith("://") else "host"
-        how = f"{called} {address.port}" if address.port else called
-        yield Wire(address.manifest, key, how, (address.path,))
+        label = f"{called} {address.port}" if address.port else called
+        yield Wire(address.manifest, key, label, (address.path,))
 
 
-def _is_elsewhere(address: Address) -> bool:
+def _is_external(address: Address) -> bool:
     """Return whether an address is an external host."""
     if not address.is_certain or address.host == "localhost" or address.host.isdecimal():
         return False

@@ -14,8 +14,12 @@ from chartproof.errors import nearest
 _TAG = re.compile(
     r"^##\s*@(?P<tag>param|extra|skip|section|descriptionStart|descriptionEnd)\b(?P<rest>.*)$"
 )
-_ABOUT = re.compile(r"^\s*(?P<path>\S+)\s*(?:\[(?P<modifiers>.*?)\])?\s*(?P<text>.*)$")
-_SHOWN = {"array": ("list", "`[]`"), "object": ("object", "`{}`"), "string": ("string", '`""`')}
+_ARGUMENTS = re.compile(r"^\s*(?P<path>\S+)\s*(?:\[(?P<modifiers>.*?)\])?\s*(?P<text>.*)$")
+_TYPE_MODIFIERS = {
+    "array": ("list", "`[]`"),
+    "object": ("object", "`{}`"),
+    "string": ("string", '`""`'),
+}
 _NULLABLE, _DEFAULT = "nullable", "default:"
 
 
@@ -54,25 +58,25 @@ def tags_of(comments: Comments) -> Tags:
 
 
 def _add(tags: Tags, tag: str, rest: str, section: str, line: int) -> None:
-    about = _ABOUT.match(rest)
-    if about is None:
+    arguments = _ARGUMENTS.match(rest)
+    if arguments is None:
         tags.problems.append(Problem(line, f"@{tag} needs a value path"))
         return
     kind, default = "", ""
-    for given in (about["modifiers"] or "").split(","):
-        modifier = given.strip()
-        if modifier in _SHOWN:
-            kind, default = _SHOWN[modifier]
+    for raw_modifier in (arguments["modifiers"] or "").split(","):
+        modifier = raw_modifier.strip()
+        if modifier in _TYPE_MODIFIERS:
+            kind, default = _TYPE_MODIFIERS[modifier]
         elif modifier.startswith(_DEFAULT):
             default = f"`{modifier.removeprefix(_DEFAULT).strip()}`"
         elif modifier == _NULLABLE:
             default = ""  # Overrides earlier modifiers, and shows the real value.
         elif modifier:
-            near = nearest(modifier, [*_SHOWN, _NULLABLE, "default: TEXT"])
+            near = nearest(modifier, [*_TYPE_MODIFIERS, _NULLABLE, "default: TEXT"])
             hint = f"; did you mean {near}?" if near else ""
             tags.problems.append(Problem(line, f"unknown modifier {modifier!r}{hint}"))
-    tags.notes[about["path"]] = Note(
-        description=about["text"],
+    tags.notes[arguments["path"]] = Note(
+        description=arguments["text"],
         type=kind,
         default=default,
         section=section,

@@ -80,13 +80,13 @@ def document(folder: Path, pages: Sequence[Path] = ()) -> Documentation:
         edits.append(Edit(folder / SCHEMA, old_schema, filled))
         warnings += conflicts
         found.values = [_typed(value, old_schema) for value in found.values]
-    about = chart.metadata.get("description") or ""
-    head = f"# {chart.name}\n\n{about}".rstrip()
+    description = chart.metadata.get("description") or ""
+    head = f"# {chart.name}\n\n{description}".rstrip()
     for file, old in files.items():
-        text, left_out = page.filled(page.with_marks(old or "", file, head), file, found)
+        text, omitted = page.filled(page.with_marks(old or "", file, head), file, found)
         edits.append(Edit(file, old, text))
         if file == folder / README:
-            warnings += [f"{file}: no table shows {value.name}" for value in left_out]
+            warnings += [f"{file}: no table shows {value.name}" for value in omitted]
     return Documentation(found.values, [one for one in edits if one.new != one.old], warnings)
 
 

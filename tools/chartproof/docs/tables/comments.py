@@ -9,6 +9,8 @@ from dataclasses import dataclass, field
 from yaml.nodes import MappingNode, Node, ScalarNode, SequenceNode
 
 _COMMENT = re.compile(r"^(?P<indent>\s*)#")
+_NOT_A_COMMENT = 1_000_000
+"""The indentation of a line that isn't a comment, deeper than any real one."""
 
 
 @dataclass(frozen=True)
@@ -43,7 +45,7 @@ class Comments:
 
     lines: list[str]
     inside_scalars: set[int]
-    taken: set[int] = field(default_factory=set)
+    attached: set[int] = field(default_factory=set)
     """Comment lines that have been attached to a value."""
 
     @classmethod
@@ -67,7 +69,7 @@ class Comments:
         content = self._content_above(first)
         while first < line and column < self._indent(first) <= content:
             first += 1
-        self.taken.update(range(first, line))
+        self.attached.update(range(first, line))
         return [text.strip() for text in self.lines[first:line]]
 
     def before(self, line: int, column: int) -> list[str]:
@@ -78,12 +80,12 @@ class Comments:
         first = end
         while first > 0 and self._indent(first - 1) <= column:
             first -= 1
-        self.taken.update(range(first, end))
+        self.attached.update(range(first, end))
         return [text.strip() for text in self.lines[first:end]]
 
     def is_comment(self, line: int) -> bool:
         """Return whether a line contains only a comment."""
-        return self._indent(line) < _NEVER
+        return self._indent(line) < _NOT_A_COMMENT
 
     def blocks(self) -> Iterator[tuple[int, list[str]]]:
         """Yield the first line number and the lines of each comment block."""
@@ -100,33 +102,32 @@ class Comments:
     def _content_above(self, line: int) -> int:
         """Return the indentation of the last key or item above a line, or -1."""
         for index in range(line - 1, -1, -1):
-            words = self.lines[index].strip()
-            if words and not self.is_comment(index):
-                is_flow = words[0] in "{}[]"
+            content = self.lines[index].strip()
+            if content and not self.is_comment(index):
+                is_flow = content[0] in "{}[]"
                 indent = len(self.lines[index]) - len(self.lines[index].lstrip())
-                return -1 if is_flow else indent + (words.startswith("- ") and 2)
+                if is_flow:
+                    return -1
+                return indent + len("- ") if content.startswith("- ") else indent
         return -1
 
     def _indent(self, line: int) -> int:
         found = None if line in self.inside_scalars else _COMMENT.match(self.lines[line])
-        return len(found["indent"]) if found else _NEVER
-
-
-_NEVER = 1_000_000
+        return len(found["indent"]) if found else _NOT_A_COMMENT
 
 
 def _inner_lines(node: Node) -> Iterator[int]:
     """Yield the continuation lines of multi-line scalars."""
-    waiting, seen = [node], set[int]()
-    while waiting:
-        one = waiting.pop()
-        if id(one) in seen:  # an alias
+    pending, seen = [node], set[int]()
+    while pending:
+        current = pending.pop()
+        if id(current) in seen:  # an alias
             continue
-        seen.add(id(one))
-        if isinstance(one, ScalarNode):
-            end = one.end_mark.line + (one.end_mark.column > 0)
-            yield from range(one.start_mark.line + 1, end)
-        elif isinstance(one, MappingNode):
-            waiting += [part for pair in one.value for part in pair]
-        elif isinstance(one, SequenceNode):
-            waiting += one.value
+        seen.add(id(current))
+        if isinstance(current, ScalarNode):
+            end = current.end_mark.line + (current.end_mark.column > 0)
+            yield from range(current.start_mark.line + 1, end)
+        elif isinstance(current, MappingNode):
+            pending += [part for pair in current.value for part in pair]
+        elif isinstance(current, SequenceNode):
+            pending += current.value

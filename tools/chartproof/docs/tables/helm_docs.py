@@ -18,7 +18,7 @@ _ANY_TAG = re.compile(r"^#\s*@\w+")
 _SCHEMA = re.compile(r"^#\s*@schema\b\s*(?P<rest>.*)$")
 _RAW = re.compile(r"^#\s+@raw\b")
 _IGNORED = re.compile(r"^#\s*@ignored?\b")
-_REST = re.compile(r"^#(?!#\s*@)#* ?(?P<text>.*)$")
+_CONTINUATION = re.compile(r"^#(?!#\s*@)#* ?(?P<text>.*)$")
 """A continuation line, as opposed to a readme-generator tag."""
 
 
@@ -36,8 +36,8 @@ def note_of(block: Sequence[str], line: int) -> Note | None:
         note = _note(text, block[start + 1 :], line + start)
     else:
         note = replace(_note("", block, line), description="")
-    said = replace(note, is_ignored=is_ignored)
-    return said if said != Note(line=said.line) else None
+    note = replace(note, is_ignored=is_ignored)
+    return None if note == Note(line=note.line) else note
 
 
 def has_text(block: Sequence[str]) -> bool:
@@ -69,17 +69,19 @@ def named_notes(comments: Comments) -> Iterator[tuple[str, Note]]:
                 yield found["path"], _note(found["text"], block[start + 1 : end], line + start + 1)
 
 
-def _note(first: str, more: Sequence[str], line: int) -> Note:
+def _note(first: str, continuation: Sequence[str], line: int) -> Note:
     typed = _TYPE.match(first)
     kind, text = (typed["type"], typed["text"]) if typed else ("", first)
     tags = dict[str, str]()
     is_raw = False
-    for words in more:
-        if tag := _TAG.match(words):
+    for comment in continuation:
+        if tag := _TAG.match(comment):
             tags[tag["tag"]] = tag["text"].strip()
-        elif _RAW.match(words):
+        elif _RAW.match(comment):
             is_raw = True
-        elif not _IGNORED.match(words) and not _BEGIN.match(words) and (rest := _REST.match(words)):
+        elif _IGNORED.match(comment) or _BEGIN.match(comment):
+            continue
+        elif rest := _CONTINUATION.match(comment):
             text += ("\n" if is_raw else " ") + rest["text"]
     return Note(
         description=text.strip() if is_raw else " ".join(text.split()),

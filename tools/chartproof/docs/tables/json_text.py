@@ -47,12 +47,12 @@ def with_fields(text: str, node: Node, fields: Mapping[str, Any]) -> Iterator[Ch
     """Yield the changes that set an object's fields. New ones go first, with matching spacing."""
     new = list[str]()
     for name, value in fields.items():
-        word = json.dumps(value, ensure_ascii=False)
+        encoded = json.dumps(value, ensure_ascii=False)
         old = node.fields.get(name)
         if old is None:
-            new.append(f"{json.dumps(name)}: {word}")
+            new.append(f"{json.dumps(name)}: {encoded}")
         elif json.dumps(old.value) != json.dumps(value):
-            yield old.start, old.end, word
+            yield old.start, old.end, encoded
     inner = _after_space(text, node.start + 1)
     space = text[node.start + 1 : inner] or " "
     if new and node.fields:

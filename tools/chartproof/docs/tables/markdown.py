@@ -15,8 +15,30 @@ _CODE = re.compile(r"(`+)(?:.*?[^`])??\1(?!`)", re.DOTALL)
 _PIPE = re.compile(r"(?<!\\)((?:\\\\)*)\|")
 """An unescaped pipe: one after an even number of backslashes."""
 _HTML = (
-    *("a", "abbr", "b", "br", "code", "del", "details", "em", "i", "img", "ins", "kbd", "li", "ol"),
-    *("p", "pre", "s", "small", "span", "strong", "sub", "summary", "sup", "ul"),
+    "a",
+    "abbr",
+    "b",
+    "br",
+    "code",
+    "del",
+    "details",
+    "em",
+    "i",
+    "img",
+    "ins",
+    "kbd",
+    "li",
+    "ol",
+    "p",
+    "pre",
+    "s",
+    "small",
+    "span",
+    "strong",
+    "sub",
+    "summary",
+    "sup",
+    "ul",
 )
 _PLACEHOLDER = re.compile(
     rf"<(?!/?(?:{'|'.join(_HTML)})\b[^<>]*>|https?://|mailto:)", re.IGNORECASE
@@ -29,9 +51,11 @@ def tables(values: Sequence[Value], intros: Mapping[str, str], level: int) -> st
     if not sections:
         return _table(values)
     rest = [value for value in values if not value.section]
-    titled = [(title, [one for one in values if one.section == title]) for title in sections]
+    titled = [(title, [row for row in values if row.section == title]) for title in sections]
+    if rest:
+        titled.append((OTHERS, rest))
     parts = list[str]()
-    for title, rows in [*titled, *([(OTHERS, rest)] if rest else [])]:
+    for title, rows in titled:
         parts += [f"{'#' * level} {title}", intros.get(title, ""), _table(rows)]
     return "\n\n".join(filter(None, parts))
 
@@ -55,12 +79,12 @@ def shown_default(value: Value) -> str:
     return code(json) if len(json) <= LONGEST else f"{code(json[: LONGEST - 1])}…"
 
 
-def code(words: str) -> str:
+def code(content: str) -> str:
     """Format any text as code in a cell."""
-    runs = {len(run) for run in re.findall(r"`+", words)}
-    fence = "`" * next(size for size in range(1, len(words) + 2) if size not in runs)
-    space = " " if words.startswith("`") or words.endswith("`") else ""
-    return _cell(f"{fence}{space}{words}{space}{fence}")
+    runs = {len(run) for run in re.findall(r"`+", content)}
+    fence = "`" * next(size for size in range(1, len(content) + 2) if size not in runs)
+    space = " " if content.startswith("`") or content.endswith("`") else ""
+    return _cell(f"{fence}{space}{content}{space}{fence}")
 
 
 def text(description: str) -> str:
@@ -73,6 +97,6 @@ def text(description: str) -> str:
     return _cell("".join(parts))
 
 
-def _cell(words: str) -> str:
+def _cell(content: str) -> str:
     """Escape pipes and line breaks."""
-    return _PIPE.sub(r"\1\\|", words).strip().replace("\n", "<br>")
+    return _PIPE.sub(r"\1\\|", content).strip().replace("\n", "<br>")

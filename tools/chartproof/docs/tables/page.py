@@ -16,11 +16,11 @@ from chartproof.errors import InputError, nearest
 
 BEGIN, END = "<!-- chartproof:values -->", "<!-- chartproof:end -->"
 
-_MARK = re.compile(r"^\s*<!--\s*chartproof:(?P<word>\S+)(?P<paths>[^>]*?)\s*-->\s*$")
+_MARKER = re.compile(r"^\s*<!--\s*chartproof:(?P<word>\S+)(?P<paths>[^>]*?)\s*-->\s*$")
 _HEADING = re.compile(r"^(?P<level>#{1,6})\s")
 _VALUES_HEADING = re.compile(r"^#+\s+(?:values|parameters|configuration)\s*#*\s*$", re.IGNORECASE)
 _FENCE = re.compile(r"^\s{0,3}(?P<fence>`{3,}|~{3,})")
-_DEEPEST = 6
+_MAX_HEADING_LEVEL = 6
 _SUBCHARTS = "+subcharts"
 
 
@@ -36,30 +36,30 @@ class _Slot:
     has_subcharts: bool
 
 
-def filled(page: str, file: Path, read: ValuesFile) -> tuple[str, list[Value]]:
+def filled(page: str, file: Path, parsed: ValuesFile) -> tuple[str, list[Value]]:
     """Return the updated page and the values it omits. Raises InputError for invalid markers."""
     lines = _lines(page)
     slots = list(_slots(lines, file))
-    chosen = [_chosen(slot, _available(slot, read, file), file) for slot in slots]
-    named = {id(value) for values in chosen for value in values}
+    selected = [_selected(slot, _available(slot, parsed, file), file) for slot in slots]
+    named = {id(value) for values in selected for value in values}
 
     def remaining(values: Sequence[Value]) -> list[Value]:
         return [value for value in values if id(value) not in named]
 
     parts, end = list[str](), 0
-    for slot, values in zip(slots, chosen, strict=True):
-        shown = values if slot.paths else remaining(_available(slot, read, file))
-        body = ["", tables(shown, read.intros, slot.level), ""] if shown else []
+    for slot, values in zip(slots, selected, strict=True):
+        shown = values if slot.paths else remaining(_available(slot, parsed, file))
+        body = ["", tables(shown, parsed.intros, slot.level), ""] if shown else []
         parts += [*lines[end : slot.begin + 1], *body, lines[slot.end]]
         end = slot.end + 1
     text = "\n".join([*parts, *lines[end:]]) + "\n"
-    left_out = remaining(read.values) if all(slot.paths for slot in slots) else []
-    return text.replace("\n", "\r\n") if "\r\n" in page else text, left_out
+    omitted = remaining(parsed.values) if all(slot.paths for slot in slots) else []
+    return text.replace("\n", "\r\n") if "\r\n" in page else text, omitted
 
 
 def has_tables(page: str) -> bool:
     """Return whether a page has table markers outside its code blocks."""
-    return any(_MARK.match(line) for _, line in _outside_of_code(_lines(page)))
+    return any(_MARKER.match(line) for _, line in _outside_of_code(_lines(page)))
 
 
 def with_marks(page: str, file: Path, head: str) -> str:
@@ -90,22 +90,22 @@ def _slots(lines: Sequence[str], file: Path) -> Iterator[_Slot]:
     for number, line in _outside_of_code(lines):
         if opened is None and (heading := _HEADING.match(line)):
             level = len(heading["level"])
-        mark = _MARK.match(line)
-        if mark is None:
+        marker = _MARKER.match(line)
+        if marker is None:
             continue
-        here = f"{file}:{number + 1}"
-        if mark["word"] == "values" and opened is None:
-            opened = number, tuple(mark["paths"].replace(",", " ").split()), level + 1
-        elif mark["word"] == "end" and opened is not None:
+        location = f"{file}:{number + 1}"
+        if marker["word"] == "values" and opened is None:
+            opened = number, tuple(marker["paths"].replace(",", " ").split()), level + 1
+        elif marker["word"] == "end" and opened is not None:
             begin, words, inner = opened
             paths = tuple(word for word in words if word != _SUBCHARTS)
-            yield _Slot(begin, number, paths, min(inner, _DEEPEST), _SUBCHARTS in words)
+            yield _Slot(begin, number, paths, min(inner, _MAX_HEADING_LEVEL), _SUBCHARTS in words)
             opened = None
-        elif mark["word"] in ("values", "end"):
+        elif marker["word"] in ("values", "end"):
             expected = END if opened else BEGIN
-            raise InputError(f"{here}: found {line.strip()}, expected {expected} before it")
+            raise InputError(f"{location}: found {line.strip()}, expected {expected} before it")
         else:
-            raise InputError(f"{here}: found {line.strip()}, expected {BEGIN} or {END}")
+            raise InputError(f"{location}: found {line.strip()}, expected {BEGIN} or {END}")
     if opened is not None:
         raise InputError(f"{file}:{opened[0] + 1}: this table has no end, expected {END} below it")
 
@@ -123,19 +123,19 @@ def _outside_of_code(lines: Sequence[str]) -> Iterator[tuple[int, str]]:
             yield number, line
 
 
-def _available(slot: _Slot, read: ValuesFile, file: Path) -> list[Value]:
+def _available(slot: _Slot, parsed: ValuesFile, file: Path) -> list[Value]:
     """Return the values that a slot may show. Raises InputError if it needs a missing subchart."""
     if not slot.has_subcharts:
-        return read.values
-    if read.missing_subcharts:
+        return parsed.values
+    if parsed.missing_subcharts:
         raise InputError(
             f"{file}:{slot.begin + 1}: found {_SUBCHARTS}, but charts/ lacks"
-            f" {', '.join(read.missing_subcharts)}; run `helm dependency build`"
+            f" {', '.join(parsed.missing_subcharts)}; run `helm dependency build`"
         )
-    return [*read.values, *read.subchart_values]
+    return [*parsed.values, *parsed.subchart_values]
 
 
-def _chosen(slot: _Slot, values: Sequence[Value], file: Path) -> list[Value]:
+def _selected(slot: _Slot, values: Sequence[Value], file: Path) -> list[Value]:
     """Return the values that a slot selects. Raises InputError for an unknown path."""
     if not slot.paths:
         return []

@@ -13,7 +13,7 @@ from chartproof.docs.tables.value import Value, bitnami_name, helm_docs_name, ty
 from chartproof.errors import nearest
 from chartproof.paths import FieldPath
 
-_SHOWN = 60
+_PREVIEW_LENGTH = 60
 
 
 @dataclass
@@ -33,7 +33,7 @@ class ValuesFile:
 
 
 @dataclass(frozen=True)
-class _Place:
+class _Location:
     """A value in the file, with the 0-based position of its key."""
 
     path: FieldPath
@@ -48,7 +48,7 @@ def read(text: str) -> ValuesFile:
     root, value = yamlio.compose(text)
     reader = _Reader(Comments.of(text, root))
     if root is not None:
-        reader.walk(_Place((), root, value, 0, 0), is_told=False, section="")
+        reader.walk(_Location((), root, value, 0, 0), is_parent_described=False, section="")
     return replace(reader.result(), defaults=value or {})
 
 
@@ -64,106 +64,124 @@ class _Reader:
         self._comments = comments
         self._tags = bitnami.tags_of(comments)
         self._named = dict(helm_docs.named_notes(comments))
-        self._found: list[Value] = []
-        self._known: set[str] = set()
+        self._values: list[Value] = []
+        self._known_names: set[str] = set()
         self._problems = list(self._tags.problems)
 
-    def walk(self, place: _Place, *, is_told: bool, section: str) -> None:
-        """Collect the values at and below a place. `is_told` means that a parent is described."""
-        note = self._note(place) if place.path else Note()
+    def walk(self, location: _Location, *, is_parent_described: bool, section: str) -> None:
+        """Collect the values at and below a location."""
+        note = self._note(location) if location.path else Note()
         if note.is_ignored:
-            self._known.update(_names_below(place))
+            self._known_names.update(_descendant_names(location))
             return
         section = note.section or section
-        below = list(_below(place))
-        is_group = bool(below) and (
-            isinstance(place.node, MappingNode) or any(self._is_about(one) for one in below)
+        children = list(_children(location))
+        is_group = bool(children) and (
+            isinstance(location.node, MappingNode)
+            or any(self._has_description(child) for child in children)
         )
         is_described = bool(note.description)
-        if place.path and (is_described or (not is_group and not is_told)):
-            self._add(place, note, section)
-        if is_group or is_told or is_described:
-            for one in below:
-                is_told_there = is_told or (is_described and not note.is_extra)
-                self.walk(one, is_told=is_told_there, section=section)
+        is_undocumented_leaf = not is_group and not is_parent_described
+        if location.path and (is_described or is_undocumented_leaf):
+            self._add(location, note, section)
+        if is_group or is_parent_described or is_described:
+            for child in children:
+                describes_children = is_parent_described or (is_described and not note.is_extra)
+                self.walk(child, is_parent_described=describes_children, section=section)
 
     def result(self) -> ValuesFile:
         """Return the results, including comments about values that don't exist."""
         for path, note in self._tags.notes.items():
-            if path not in self._known and (note.is_extra or note.default):
+            if path not in self._known_names and (note.is_extra or note.default):
                 # Documented, but not set by default.
-                told = (note.description, note.type, note.default, note.section)
-                keys = tuple(path.split("."))
-                self._found.append(Value(keys, note.line, None, *told, is_given=False))
-            elif path not in self._known:
-                near = nearest(path, self._known)
+                self._values.append(_unset_value(path, note))
+            elif path not in self._known_names:
+                near = nearest(path, self._known_names)
                 hint = f"; did you mean {near}?" if near else ""
                 self._problems.append(Problem(note.line, f"there is no value {path}{hint}"))
-        self._problems += self._strays()
-        problems = sorted(self._problems, key=lambda one: one.line)
-        return ValuesFile(self._found, self._tags.intros, problems)
+        self._problems += self._orphaned_descriptions()
+        problems = sorted(self._problems, key=lambda problem: problem.line)
+        return ValuesFile(self._values, self._tags.intros, problems)
 
-    def _note(self, place: _Place) -> Note:
+    def _note(self, location: _Location) -> Note:
         """Return a value's note, from the comment above it or one that names it."""
-        self._known |= {bitnami_name(place.path), helm_docs_name(place.path)}
-        is_item = isinstance(place.path[-1], int)
-        block = self._comments.above(place.line, place.column, is_item=is_item)
+        self._known_names |= {bitnami_name(location.path), helm_docs_name(location.path)}
+        is_item = isinstance(location.path[-1], int)
+        block = self._comments.above(location.line, location.column, is_item=is_item)
         if block and not helm_docs.has_text(block):
-            block = [*self._comments.before(place.line - len(block), place.column), *block]
-        above = helm_docs.note_of(block, place.line - len(block) + 1)
-        named = self._named.get(helm_docs_name(place.path)) or self._tags.notes.get(
-            bitnami_name(place.path)
+            block = [*self._comments.before(location.line - len(block), location.column), *block]
+        above = helm_docs.note_of(block, location.line - len(block) + 1)
+        named = self._named.get(helm_docs_name(location.path)) or self._tags.notes.get(
+            bitnami_name(location.path)
         )
         if above and named and not above.description and not above.is_ignored:
-            said = {part: it for part, it in vars(named).items() if it}
-            return replace(above, **said)
+            named_parts = {part: it for part, it in vars(named).items() if it}
+            return replace(above, **named_parts)
         return above or named or Note()
 
-    def _is_about(self, place: _Place) -> bool:
+    def _has_description(self, location: _Location) -> bool:
         """Return whether a value or any of its children is described."""
-        return bool(self._note(place).description) or any(map(self._is_about, _below(place)))
+        return bool(self._note(location).description) or any(
+            map(self._has_description, _children(location))
+        )
 
-    def _add(self, place: _Place, note: Note, section: str) -> None:
-        default = "" if note.is_extra else note.default or None
+    def _add(self, location: _Location, note: Note, section: str) -> None:
+        default = note.default or None
+        if note.is_extra:
+            default = ""
         value = Value(
-            place.path,
-            line=place.line + 1,
-            default=place.value,
+            location.path,
+            line=location.line + 1,
+            default=location.value,
             description=note.description,
-            type=note.type or type_of(place.value),
+            type=note.type or type_of(location.value),
             shown_default=default,
             section=section,
         )
-        self._found.append(value)
+        self._values.append(value)
         if not note.description:
             self._problems.append(missing_description(value))
 
-    def _strays(self) -> Iterator[Problem]:
+    def _orphaned_descriptions(self) -> Iterator[Problem]:
         """Yield descriptions that aren't attached to a value."""
         for line, block in self._comments.blocks():
-            if line + len(block) - 1 in self._comments.taken:
+            if line + len(block) - 1 in self._comments.attached:
                 continue
             note = helm_docs.note_of(block, line + 1)
             if note and note.description:
-                shown = note.description[:_SHOWN]
-                yield Problem(note.line, f"this description is not above a value: {shown}")
+                preview = note.description[:_PREVIEW_LENGTH]
+                yield Problem(note.line, f"this description is not above a value: {preview}")
 
 
-def _below(place: _Place) -> Iterator[_Place]:
+def _unset_value(path: str, note: Note) -> Value:
+    return Value(
+        tuple(path.split(".")),
+        note.line,
+        description=note.description,
+        type=note.type,
+        shown_default=note.default,
+        section=note.section,
+        is_given=False,
+    )
+
+
+def _children(location: _Location) -> Iterator[_Location]:
     """Yield a value's children."""
-    if isinstance(place.node, MappingNode) and isinstance(place.value, Mapping):
+    if isinstance(location.node, MappingNode) and isinstance(location.value, Mapping):
         # Merged keys come first and the map's own override them, as in the parsed value.
-        nodes = {(key.tag, key.value): (key, node) for key, node in place.node.value}
-        for (key, node), value in zip(nodes.values(), place.value.values(), strict=False):
+        nodes = {(key.tag, key.value): (key, node) for key, node in location.node.value}
+        for (key, node), value in zip(nodes.values(), location.value.values(), strict=False):
             mark = key.start_mark
-            yield _Place((*place.path, key.value), node, value, mark.line, mark.column)
-    elif isinstance(place.node, SequenceNode) and isinstance(place.value, list):
-        for index, (node, value) in enumerate(zip(place.node.value, place.value, strict=True)):
+            yield _Location((*location.path, key.value), node, value, mark.line, mark.column)
+    elif isinstance(location.node, SequenceNode) and isinstance(location.value, list):
+        for index, (node, value) in enumerate(
+            zip(location.node.value, location.value, strict=True)
+        ):
             mark = node.start_mark
-            yield _Place((*place.path, index), node, value, mark.line, mark.column)
+            yield _Location((*location.path, index), node, value, mark.line, mark.column)
 
 
-def _names_below(place: _Place) -> Iterator[str]:
-    for one in _below(place):
-        yield from (bitnami_name(one.path), helm_docs_name(one.path))
-        yield from _names_below(one)
+def _descendant_names(location: _Location) -> Iterator[str]:
+    for child in _children(location):
+        yield from (bitnami_name(child.path), helm_docs_name(child.path))
+        yield from _descendant_names(child)

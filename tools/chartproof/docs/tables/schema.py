@@ -33,26 +33,27 @@ def filled(text: str, file: Path, values: Sequence[Value]) -> tuple[str, list[st
     except json.JSONDecodeError as error:
         raise InputError(f"{file}:{error.lineno}:{error.colno}: {error.msg}") from error
     matches = [match for value in values if value.is_given and (match := _match(root, value))]
-    said, conflicts = dict[Node, dict[str, Any]](), list[str]()
-    for name, say in ((_DESCRIPTION, _description), (_DEFAULT, _default)):
-        for place, told in _places(matches, name, say).items():
-            if _agree(told.values()):
-                said.setdefault(place, {})[name] = next(iter(told.values()))
+    updates: dict[Node, dict[str, Any]] = {}
+    conflicts: list[str] = []
+    for name, value_of in ((_DESCRIPTION, _description), (_DEFAULT, _default)):
+        for target, by_name in _targets(matches, name, value_of).items():
+            if _all_equal(by_name.values()):
+                updates.setdefault(target, {})[name] = next(iter(by_name.values()))
             # Different defaults only conflict if the shared definition states one.
-            elif name in place.fields or name == _DESCRIPTION:
-                line = text.count("\n", 0, place.start) + 1
+            elif name in target.fields or name == _DESCRIPTION:
+                line = text.count("\n", 0, target.start) + 1
                 conflicts.append(
-                    f"{file}:{line}: {', '.join(told)} share this but differ in {name}"
+                    f"{file}:{line}: {', '.join(by_name)} share this but differ in {name}"
                 )
-    changes = [change for place, one in said.items() for change in with_fields(text, place, one)]
+    changes = [change for node, new in updates.items() for change in with_fields(text, node, new)]
     return changed(text, changes), conflicts
 
 
 def types(text: str, value: Value) -> list[str]:
     """Return the non-null types that the schema declares for a value."""
     match = _match(parse(text), value)
-    named = match.shared.value.get("type") if match else None
-    found = named if isinstance(named, list) else [named]
+    declared = match.shared.value.get("type") if match else None
+    found = declared if isinstance(declared, list) else [declared]
     return [name for name in found if isinstance(name, str) and name != "null"]
 
 
@@ -63,11 +64,11 @@ def _match(root: Node, value: Value) -> _Match | None:
         found = properties.fields.get(str(step)) if properties else None
         if found is None or not isinstance(found.value, dict) or isinstance(step, int):
             return None
-        own, node = found, _referred(root, found)
+        own, node = found, _resolve_ref(root, found)
     return _Match(value, own, node)
 
 
-def _referred(root: Node, node: Node) -> Node:
+def _resolve_ref(root: Node, node: Node) -> Node:
     """Follow local `$ref` pointers."""
     seen = set[int]()
     while (ref := node.fields.get("$ref")) and id(node) not in seen:
@@ -84,22 +85,24 @@ def _referred(root: Node, node: Node) -> Node:
     return node
 
 
-def _places(
-    matches: Sequence[_Match], name: str, say: Callable[[_Match], Any]
+def _targets(
+    matches: Sequence[_Match], name: str, value_of: Callable[[_Match], Any]
 ) -> dict[Node, dict[str, Any]]:
     """Map each schema node to what it should contain, by value name."""
-    telling = [match for match in matches if say(match) is not None]
+    relevant = [match for match in matches if value_of(match) is not None]
     found = dict[Node, dict[str, Any]]()
-    for match in telling:
-        sharing = [other for other in telling if other.shared is match.shared]
-        is_beside = any(name in other.own.fields for other in sharing)
-        place = match.shared if _agree(map(say, sharing)) and not is_beside else match.own
-        found.setdefault(place, {})[match.value.name] = say(match)
+    for match in relevant:
+        sharing = [other for other in relevant if other.shared is match.shared]
+        is_beside_ref = any(name in other.own.fields for other in sharing)
+        target = (
+            match.shared if _all_equal(map(value_of, sharing)) and not is_beside_ref else match.own
+        )
+        found.setdefault(target, {})[match.value.name] = value_of(match)
     return found
 
 
-def _agree(told: Iterable[Any]) -> bool:
-    return len({json.dumps(one) for one in told}) == 1
+def _all_equal(values: Iterable[Any]) -> bool:
+    return len({json.dumps(value) for value in values}) == 1
 
 
 def _description(match: _Match) -> str | None:
@@ -108,5 +111,5 @@ def _description(match: _Match) -> str | None:
 
 def _default(match: _Match) -> Any:
     """Return the default, or None for a map whose properties have their own."""
-    is_apart = "properties" in match.shared.fields
-    return None if is_apart else json.loads(as_json(match.value.default))
+    has_properties = "properties" in match.shared.fields
+    return None if has_properties else json.loads(as_json(match.value.default))

@@ -41,8 +41,8 @@ class Value:
     @property
     def anchor(self) -> str:
         """The row's HTML id."""
-        words = ".".join(["values", *map(str, self.path)])
-        return "".join(it if it.isalnum() or it in "-_." else "-" for it in words)
+        dotted = ".".join(["values", *map(str, self.path)])
+        return "".join(it if it.isalnum() or it in "-_." else "-" for it in dotted)
 
 
 def helm_docs_name(path: FieldPath) -> str:
