@@ -23,11 +23,11 @@ def helm_docs_rows(chart: Path, folder: Path) -> list[dict[str, str]]:
     """Return the rows that helm-docs makes of a chart, in the order of the file."""
     copy = shutil.copytree(chart, folder / "chart")
     (copy / "README.md.gotmpl").write_text(_ROWS)
-    said = run(
+    result = run(
         [HELM_DOCS.path(), "--dry-run", "--skip-version-footer", "--sort-values-order", "file"],
         cwd=copy,
     )
-    return [json.loads(line) for line in said.stdout.splitlines() if line.startswith("{")]
+    return [json.loads(line) for line in result.stdout.splitlines() if line.startswith("{")]
 
 
 def readme_generator_tables(chart: Path, folder: Path) -> dict[str, list[tuple[str, str, str]]]:

@@ -106,13 +106,13 @@ def test_unreadable_input_is_reported(folder: Path, tmp_path: Path) -> None:
     (folder / "README.md").write_bytes(b"\xff\n")
     with pytest.raises(InputError, match=r"README\.md: not UTF-8 text"):
         document(folder)
-    for text, said in (
+    for text, message in (
         ("a: {\n", r"values\.yaml:1:5: "),
         ("- a\n", r"values\.yaml: expected a mapping, found a list"),
         ("a: 1\n---\nb: 2\n", r"values\.yaml:2: expected a single document .* another document"),
     ):
         (folder / "values.yaml").write_text(text)
-        with pytest.raises(InputError, match=said):
+        with pytest.raises(InputError, match=message):
             document(folder)
 
 

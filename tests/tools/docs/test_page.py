@@ -78,7 +78,7 @@ def test_table_of_another_tool_is_not_duplicated() -> None:
 
 
 @pytest.mark.parametrize(
-    ("page", "said"),
+    ("page", "message"),
     [
         (f"a\n{BEGIN}\n", f"README.md:2: this table has no end, expected {END} below it"),
         (f"{END}\n", f"README.md:1: found {END}, expected {BEGIN} before it"),
@@ -93,7 +93,7 @@ def test_table_of_another_tool_is_not_duplicated() -> None:
         ),
     ],
 )
-def test_invalid_markers_are_reported_by_line(page: str, said: str) -> None:
+def test_invalid_markers_are_reported_by_line(page: str, message: str) -> None:
     with pytest.raises(InputError) as refused:
         filled(page, FILE, READ)
-    assert str(refused.value) == said
+    assert str(refused.value) == message

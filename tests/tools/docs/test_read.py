@@ -75,13 +75,13 @@ def test_misindented_comment_belongs_to_the_key_below() -> None:
             # -- Size
           size: 1
         """
-    said = {
+    expected = {
         "web.tolerations": "",
         "web.protocol": "Protocol",
         "web.context": "",
         "web.size": "Size",
     }
-    assert descriptions(text) == said
+    assert descriptions(text) == expected
 
 
 def test_a_comment_in_a_list_item_does_not_belong_to_the_next_item() -> None:

@@ -117,8 +117,8 @@ def test_differing_defaults_conflict_only_if_the_definition_has_one() -> None:
     values = "a:\n  # -- Tag\n  tag: 1\nb:\n  # -- Tag\n  tag: 2\n"
     silent = fill(template % '"description": "Tag"', values)
     assert silent == (template % '"description": "Tag"', [])
-    told = fill(template % '"description": "Tag", "default": 1', values)
-    assert told[1] == ["values.schema.json:1: a.tag, b.tag share this but differ in default"]
+    result = fill(template % '"description": "Tag", "default": 1', values)
+    assert result[1] == ["values.schema.json:1: a.tag, b.tag share this but differ in default"]
 
 
 def test_dangling_and_circular_references_are_ignored() -> None:

@@ -95,7 +95,7 @@ def test_listing_a_missing_subchart_is_an_error(tmp_path: Path) -> None:
     [
         (None, False),
         (b"## Values\n\n| Key |\n", False),
-        (b"caf\xe9", False),
+        (b"\xff", False),
         (f"```\n{BEGIN}\n{END}\n```\n".encode(), False),
         (f"{BEGIN}\n{END}\n".encode(), True),
     ],

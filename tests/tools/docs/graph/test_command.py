@@ -46,7 +46,7 @@ def test_graph_takes_the_options_of_render(graph: Run) -> None:
 
 
 @pytest.mark.parametrize(
-    ("words", "code", "said"),
+    ("words", "code", "message"),
     [
         (["nowhere"], 2, "nowhere: no such chart folder\n"),
         ([BROKEN, "-o", "png"], 2, "'png' is not one of"),
@@ -55,9 +55,9 @@ def test_graph_takes_the_options_of_render(graph: Run) -> None:
     ],
 )
 def test_graph_failure_is_one_message(
-    graph: Run, words: list[object], code: int, said: str
+    graph: Run, words: list[object], code: int, message: str
 ) -> None:
-    assert said in graph(*words, code=code)
+    assert message in graph(*words, code=code)
 
 
 @pytest.mark.needs("graphviz")

@@ -42,8 +42,8 @@ def test_svg_without_graphviz_says_what_to_install(monkeypatch: pytest.MonkeyPat
 @pytest.mark.needs("graphviz")
 def test_svg_tooltips_contain_the_findings() -> None:
     installed("dot", "graphviz")
-    told = titles(svg(graph("broken-wiring")))
-    assert any("error: reference-names-an-object: Deployment/" in title for title in told)
+    tooltips = titles(svg(graph("broken-wiring")))
+    assert any("error: reference-names-an-object: Deployment/" in title for title in tooltips)
 
 
 @pytest.mark.needs("graphviz")

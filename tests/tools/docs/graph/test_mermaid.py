@@ -34,6 +34,6 @@ def test_mermaid_accepts_names_with_special_characters(tmp_path: Path) -> None:
     named = drawn(tmp_path, *(config_map(name, component=name) for name in HOSTILE))
     assert len(named.nodes) == len(HOSTILE)
     drawings = [mermaid(graph("broken-wiring")), mermaid(named), "flowchart LR\n  a -->"]
-    *said, refused = parsed(drawings, tmp_path)
-    assert said == ["flowchart-v2"] * 2
+    *types, refused = parsed(drawings, tmp_path)
+    assert types == ["flowchart-v2"] * 2
     assert refused != "flowchart-v2"
