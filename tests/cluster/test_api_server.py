@@ -120,10 +120,10 @@ def test_dry_run_reports_only_the_real_fault_and_changes_nothing(
     service.write_text(INSTALLABLE.split("---")[1].replace("port: 80", "port: 81"))
     kubectl("apply", "--filename", service)
 
-    error, note = lint_on_server(kubectl, chart, namespace)
+    error, *others = lint_on_server(kubectl, chart, namespace)
 
     assert (Path(error.template).name, error.line, error.field) == ("bad.yaml", 8, "spec.timeZone")
-    assert (note.object, note.severity) == ("Widget/widget", Severity.NOTE)
+    assert [(it.object, it.severity) for it in others] == [("Widget/widget", Severity.NOTE)]
     assert (
         yaml.safe_load(kubectl("get", "-f", service, "-o=yaml"))["spec"]["ports"][0]["port"] == 81
     )
@@ -133,7 +133,7 @@ def test_dry_run_reports_only_the_real_fault_and_changes_nothing(
     assert not [it for it in ("not-created-yet", "dry.", "/tester", "pod/") if it in names]
 
 
-def test_release_size_is_within_two_percent_of_helms(
+def test_release_size_estimate_is_at_most_four_percent_below_helms(
     kubectl: Kubectl, cluster: NodeCluster, tmp_path: Path
 ) -> None:
     source = Path(shell.__file__).parent
@@ -152,4 +152,4 @@ def test_release_size_is_within_two_percent_of_helms(
     helm(HELM4, cluster, NAMESPACE, "install", "sized", chart.path)
     secret = ["secret", "sh.helm.release.v1.sized.v1", f"--namespace={NAMESPACE}"]
     stored = base64.b64decode(kubectl("get", *secret, "--output=jsonpath={.data.release}"))
-    assert secret_size(render(chart)) == pytest.approx(len(stored), rel=0.02)
+    assert 0.96 < secret_size(render(chart)) / len(stored) < 1.01

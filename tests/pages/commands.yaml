@@ -52,6 +52,8 @@ excused:
 # Single commands. The test fills in placeholders such as NAME.
 run:
   workers run shop:app: tests/apps/app/test_service.py::test_each_queue_has_its_own_handler_options_and_metrics
+  chartproof lint chart --crds crds: tests/tools/lint/refusals/test_custom_resources.py::test_crds_option_checks_the_kind_and_follows_edits
+  chartproof lint chart --server staging: tests/cluster/test_api_server.py::test_dry_run_reports_only_the_real_fault_and_changes_nothing
   chartproof lint --explain ID: tests/tools/cli/test_cli.py::test_lint_explains_a_rule_without_a_chart
   chartproof graph chart --case default --output svg > docs/images/graph.svg: tests/tools/docs/graph/test_command.py::test_documented_pictures_match_the_graph_output
   chartproof graph tests/tools/charts/broken-wiring --output svg > docs/images/graph-broken.svg: tests/tools/docs/graph/test_command.py::test_documented_pictures_match_the_graph_output

@@ -26,6 +26,7 @@ from chartproof.paths import each, fields
 
 _TIMEOUT_S = 30
 _DRY_RUN = {"dryRun": "All", "fieldValidation": "Strict", "fieldManager": "chartproof"}
+_JSON = {"Content-Type": "application/json"}
 
 
 class Resource(NamedTuple):
@@ -64,7 +65,7 @@ class ApiServer:
     def discover(self, api_version: str) -> Response:
         """Return the list of an API's resources. The code is 404 if it isn't served."""
         if api_version not in self._discovered:
-            self._discovered[api_version] = self._request("GET", _api_path(api_version))
+            self._discovered[api_version] = self._request(_api_path(api_version))
         return self._discovered[api_version]
 
     def resource(self, api_version: str, kind: str) -> Resource | None:
@@ -74,28 +75,22 @@ class ApiServer:
                 return Resource(_api_path(api_version), served["name"], served["namespaced"])
         return None
 
+    def exists(self, path: str, name: str) -> bool:
+        """Return whether a collection has an object of this name."""
+        return self._request(f"{path}/{_segment(name)}").code == HTTPStatus.OK
+
     def dry_run_create(self, path: str, body: Mapping[str, Any]) -> Response:
         """Ask whether the server would create an object in a collection."""
-        return self._request("POST", path, body, "application/json")
+        return self._request(path, body)
 
-    def dry_run_apply(self, path: str, body: Mapping[str, Any]) -> Response:
-        """Ask whether the server would apply an object, which may exist already."""
-        name = _segment(str(fields(body, "metadata").get("name")))
-        return self._request("PATCH", f"{path}/{name}", body, "application/apply-patch+yaml")
-
-    def _request(
-        self, method: str, path: str, body: Mapping[str, Any] | None = None, media_type: str = ""
-    ) -> Response:
-        """Send a request. This is the only place that does, and all but GET are dry runs."""
-        query = {} if method == "GET" else dict(_DRY_RUN)
-        if method == "PATCH":
-            query["force"] = "true"
-        content = None if body is None else json.dumps(body, default=str)
-        headers = {"Content-Type": media_type} if media_type else {}
+    def _request(self, path: str, body: Mapping[str, Any] | None = None) -> Response:
+        """Send a GET or, with a body, a dry run. No other code sends requests."""
         try:
-            response = self._client.request(
-                method, path, params=query, content=content, headers=headers
-            )
+            if body is None:
+                response = self._client.get(path)
+            else:
+                content = json.dumps(body, default=str)
+                response = self._client.post(path, params=_DRY_RUN, content=content, headers=_JSON)
         except httpx.HTTPError as error:
             raise _unreachable(self.context, str(error)) from error
         try:

@@ -11,22 +11,27 @@ _SUFFIXES = {
     "": Decimal(1),
 }
 _QUANTITY = re.compile(
-    r"(?P<number>[+-]?\d*(?:\.\d*)?)(?:[eE](?P<exponent>[+-]?\d{1,4})|(?P<suffix>[A-Za-z]*))",
+    r"(?P<number>[+-]?(?:\d+(?:\.\d*)?|\.\d+))(?:[eE](?P<exponent>[+-]?\d{1,4})|(?P<suffix>[A-Za-z]*))",
     re.ASCII,
 )
 
 
 def quantity(text: Any) -> Decimal | None:
-    """Parse a quantity from a string or number, or return None if Kubernetes can't."""
+    """Parse a quantity from a string or number, or return None."""
     found = _QUANTITY.fullmatch(str(text).strip())
-    if found is None or not found[0]:
+    if found is None:
         return None
-    has_digits = found["number"].strip("+-.")
-    number = Decimal(found["number"] if has_digits else 0)  # Kubernetes reads "Mi" as zero
+    number = Decimal(found["number"])
     if found["exponent"]:
         return number.scaleb(int(found["exponent"]))
     factor = _SUFFIXES.get(found["suffix"])
     return None if factor is None else number * factor
+
+
+def is_quantity(text: str) -> bool:
+    """Return whether the API server parses a text. It reads a unit alone, such as `Mi`, as zero."""
+    stripped = text.strip()
+    return quantity(stripped) is not None or (bool(stripped) and stripped in _SUFFIXES)
 
 
 def corrected_quantity(text: str) -> str | None:

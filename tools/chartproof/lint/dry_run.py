@@ -12,13 +12,13 @@ from typing import Any
 
 from chartproof.chart.cases import Case
 from chartproof.chart.findings import Finding, Severity, across_cases
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.release import Release
 from chartproof.kubernetes.api_server import ApiServer, Resource, Response, connect
 from chartproof.kubernetes.crds import CRD, definition_in
 from chartproof.kubernetes.status import causes, without_secrets
 from chartproof.lint.explanations import SERVER_ACCEPTS_THE_OBJECT
-from chartproof.paths import dig, fields
+from chartproof.paths import dig, each, fields
 
 _FALLBACK_NAMESPACE = "default"
 _LOOKED_UP_FOR_PODS = {
@@ -52,7 +52,12 @@ class _DryRun:
 
     def findings(self, release: Release) -> Iterator[Finding]:
         """Check a release's CRDs, objects and hooks."""
-        for manifest in (*_installed_crds(release), *release.manifests):
+        try:
+            crds = [it for document in release.crds for it in document.objects() if it.body]
+        except ManifestError as error:
+            crds = []
+            yield Finding(str(error))
+        for manifest in (*crds, *release.manifests):
             if manifest.api_version and manifest.kind:  # api-is-served reports the others
                 yield from self._check(release, manifest)
 
@@ -87,8 +92,9 @@ class _DryRun:
         key = path, repr(body)
         if key not in self._responses:
             response = self._server.dry_run_create(path, body)
-            if "already allocated" in response.message:  # perhaps by this very Service
-                response = self._server.dry_run_apply(path, body)
+            name = str(dig(body, "metadata", "name"))
+            if "already allocated" in response.message and self._server.exists(path, name):
+                response = self._server.dry_run_create(path, _without_allocations(body))
             self._responses[key] = response
         return self._responses[key]
 
@@ -103,12 +109,6 @@ class _DryRun:
         return Finding.at(manifest, ("apiVersion",), message)
 
 
-def _installed_crds(release: Release) -> Iterator[Manifest]:
-    """Yield the objects in crds/. Raises ManifestError for invalid YAML."""
-    for document in release.crds:
-        yield from document.objects()
-
-
 def _body_to_send(release: Release, manifest: Manifest) -> dict[str, Any]:
     """Return the object without its namespace, and without what only an install provides."""
     body = copy.deepcopy(manifest.body)
@@ -119,6 +119,16 @@ def _body_to_send(release: Release, manifest: Manifest) -> dict[str, Any]:
             if spec.get(field) in [it.name for it in release.of_kind(kind)]:
                 del spec[field]
     return body
+
+
+def _without_allocations(service: dict[str, Any]) -> dict[str, Any]:
+    """Return a Service without the address and node ports that its installed copy holds."""
+    service = copy.deepcopy(service)
+    for field in ("clusterIP", "clusterIPs", "healthCheckNodePort"):
+        fields(service, "spec").pop(field, None)
+    for _, port in each(service, "spec", "ports"):
+        port.pop("nodePort", None)
+    return service
 
 
 def _lacks_namespace(response: Response) -> bool:

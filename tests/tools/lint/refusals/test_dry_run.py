@@ -83,10 +83,7 @@ def test_only_a_refusal_of_the_object_is_an_error(
 
 def test_hostile_names_cannot_escape_the_dry_run(lint: Lint, writes: list[httpx.Request]) -> None:
     lint(422, "provided port is already allocated")
-    assert [(it.method, it.url.raw_path.partition(b"?")[0]) for it in writes] == [
-        ("POST", b"/api/v1/namespaces/-/secrets"),
-        ("PATCH", b"/api/v1/namespaces/-/secrets/a%3Fb"),
-    ]
+    assert {it.url.path for it in writes} == {"/api/v1/namespaces/-/secrets"}
     assert [it.url.params.get_list("dryRun") for it in writes] == [["All"], ["All"]]
 
 

@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import Any
 
 from chartproof.errors import nearest
-from chartproof.kubernetes.quantities import corrected_quantity, quantity
+from chartproof.kubernetes.quantities import corrected_quantity, is_quantity, quantity
 from chartproof.kubernetes.schemas import Fault
 from chartproof.kubernetes.validation.nodes import Checks, Node
 from chartproof.paths import fields
@@ -15,7 +15,7 @@ _STANDARD = ("cpu", "memory", "ephemeral-storage")
 
 
 def _parses(node: Node) -> Iterator[Fault]:
-    if isinstance(node.value, str) and quantity(node.value) is None:
+    if isinstance(node.value, str) and not is_quantity(node.value):
         problem = f"is {node.value!r}; expected a quantity such as 500m, 2 or 128Mi"
         yield node.fault("", problem, corrected_quantity(node.value))
 

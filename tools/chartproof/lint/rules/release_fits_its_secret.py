@@ -17,26 +17,25 @@ from chartproof.kubernetes.validation.objects import MAX_DATA_BYTES
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
-_TOLERANCE = 0.03
-"""How far the estimate may be off: Go's gzip and zlib don't compress alike."""
+# Go's gzip compresses less than zlib: Helm's Secrets were 0.4 to 2.8% larger than the estimate.
+_SAFE_BYTES = MAX_DATA_BYTES * 0.96
+_TOO_MANY_BYTES = MAX_DATA_BYTES * 1.01
 _NAMED_FILES = 3
 
 
 def check(release: Release) -> Iterator[Finding]:
     """Report a release that is too large, with its largest files."""
-    safe_size = MAX_DATA_BYTES * (1 - _TOLERANCE)
-    if not may_exceed(release, safe_size):
+    if not may_exceed(release, _SAFE_BYTES):
         return
     size = secret_size(release)
-    if size <= safe_size:
+    if size <= _SAFE_BYTES:
         return
     largest = Counter(sizes_by_file(release)).most_common(_NAMED_FILES)
     shares = [(name, round(part / size * 100)) for name, part in largest]
     files = ", ".join(f"{name.partition('/')[2]} ({share}%)" for name, share in shares if share)
-    is_certain = size > MAX_DATA_BYTES * (1 + _TOLERANCE)
     yield Finding(
         f"the release takes about {size / MAX_DATA_BYTES:.1f} MiB, and Helm's Secret holds 1 MiB. "
         f"Shrink the largest files, or list them in .helmignore: {files or 'none stands out'}",
-        Severity.ERROR if is_certain else Severity.WARNING,
+        Severity.ERROR if size > _TOO_MANY_BYTES else Severity.WARNING,
         template=str(release.chart.locate(largest[0][0])),
     )
