@@ -114,7 +114,7 @@ def _figures(outcomes: Sequence[Outcome]) -> Iterator[tuple[str, Any]]:
     done = [outcome for outcome in outcomes if outcome.report]
     yield "pairs", len(outcomes)
     yield "failed", len(outcomes) - len(done)
-    yield "told by the version", sum(it.report["isToldByVersion"] for it in done if it.report)
+    yield "told by the version", sum(it.report["isBumpEnough"] for it in done if it.report)
     yield "steps", Counter(f"{outcome.taken}, found {outcome.found}" for outcome in done)
     yield "seconds", round(sum(outcome.seconds for outcome in outcomes), 1)
     yield "longest", round(max((outcome.seconds for outcome in outcomes), default=0), 1)

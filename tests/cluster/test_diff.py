@@ -68,7 +68,7 @@ def upgraded(
 def test_what_diff_says_fails_is_refused(
     tool: Program, cluster: NodeCluster, name: str, tmp_path: Path
 ) -> None:
-    assert planted(name).judged(tmp_path / "judged").is_refused
+    assert planted(name).compare(tmp_path / "judged").is_refused
     with upgraded(tool, cluster, name, tmp_path) as (done, _):
         assert done.returncode != 0
         assert any(word in done.stderr.lower() for word in WORDS), done.stderr
@@ -79,7 +79,7 @@ def test_what_diff_says_fails_is_refused(
 def test_what_diff_says_works_is_taken(
     tool: Program, cluster: NodeCluster, name: str, tmp_path: Path
 ) -> None:
-    assert not planted(name).judged(tmp_path / "judged").is_refused
+    assert not planted(name).compare(tmp_path / "judged").is_refused
     with upgraded(tool, cluster, name, tmp_path) as (done, _):
         assert done.returncode == 0, done.stderr
 

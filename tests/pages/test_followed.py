@@ -78,8 +78,9 @@ def test_the_table_of_upgrades_has_every_change_and_its_steps(
 ) -> None:
     steps: dict[str, set[str]] = {}
     for name in names():
-        for change in planted(name).judged(tmp_path / name).changes:
-            steps.setdefault(change.rule, set()).add(str(change.level))
+        for change in planted(name).compare(tmp_path / name).changes:
+            if not change.is_routine:
+                steps.setdefault(change.rule, set()).add(str(change.level))
     page = (DOCS / "diff.md").read_text("utf-8")
     rows = re.findall(r"^\| (`[a-z`, -]+`) \| (.+) \|$", page, re.MULTILINE)
     told = {rule: text for cell, text in rows for rule in re.findall(r"`([a-z-]+)`", cell)}

@@ -12,7 +12,7 @@ from chartproof import Chart
 from chartproof.chart.cases import Case
 from chartproof.chart.helm_sdk import package
 from chartproof.chart.render import ValuesError, render
-from chartproof.diff import Wanted, compare_charts
+from chartproof.diff import CaseSelection, compare_charts
 from chartproof.diff.reference import Source, both
 from chartproof.errors import InputError
 from chartproof.lint.run import lint
@@ -76,7 +76,7 @@ def test_a_diff_compares_folders_and_archives(chart: Path, tmp_path: Path) -> No
     schema = chart / "values.schema.json"
     schema.write_text(schema.read_text().replace('"string"', '"string", "maxLength": 3'))
     with both(str(archive), str(chart), Source()) as (old, new):
-        changes = compare_charts(old, new, Wanted()).changes
+        changes = compare_charts(old, new, CaseSelection()).changes
     assert [change.field for change in changes if change.rule == "value-narrowed"] == ["near"]
 
 

@@ -5,11 +5,9 @@ from pathlib import Path
 import pytest
 
 from chartproof import Chart
-from chartproof.chart.cases import Case, Mask
-from chartproof.chart.nondeterminism import differing, proposal, random_values
+from chartproof.chart.cases import Mask
+from chartproof.chart.nondeterminism import differing, proposal, random_fields
 from chartproof.chart.render import render
-from chartproof.diff.upgrade import upgrade
-from chartproof.testing.snapshots.explain import Explanation
 from chartproof.testing.snapshots.texts import texts
 from tests.support.inline import write_chart
 
@@ -49,7 +47,7 @@ def random_chart(tmp_path: Path) -> Chart:
 
 
 def missing(chart: Chart, *masks: Mask) -> list[Mask]:
-    return random_values(render(chart), render(chart), masks)
+    return random_fields(render(chart), masks)
 
 
 def test_each_random_value_gets_its_mask(random_chart: Chart) -> None:
@@ -59,7 +57,7 @@ def test_each_random_value_gets_its_mask(random_chart: Chart) -> None:
 def test_identical_renders_are_not_parsed(tmp_path: Path) -> None:
     write_chart(tmp_path, {"templates/a.yaml": "kind: Secret\nmetadata: {name: a"})
     chart = Chart.load(tmp_path)
-    assert random_values(render(chart), render(chart), []) == []
+    assert random_fields(render(chart), []) == []
 
 
 def test_masked_field_is_not_proposed_again(random_chart: Chart) -> None:
@@ -118,6 +116,30 @@ def test_the_time_is_random_even_within_one_second(tmp_path: Path, time: str) ->
     job = 'kind: Job\nspec: {{ "now" }}{{ .Values.now }}\nmetadata:\n  name: x-{{ ' + time + " }}"
     chart = write_chart(tmp_path, {"templates/a.yaml": job})
     mask = Mask("Job/x-*", ("/metadata/name",))
-    assert Explanation(chart, Case("a")).random_values == [mask]
-    upgraded = upgrade(render(chart), chart, Case("a"))
-    assert (upgraded.masks, upgraded.objects.same) == ((mask,), ())
+    assert missing(chart) == [mask]
+
+
+@pytest.mark.parametrize(
+    "expression",
+    [
+        "keys .Values.map",
+        "values .Values.map",
+        'index (keys .Values.map (dict "c" 3)) 1',
+        "tpl .Values.text .",
+        'shuffle "aba"',
+        "randInt 0 2",
+        "randNumeric 1",
+    ],
+)
+def test_output_that_rarely_differs_is_always_random(tmp_path: Path, expression: str) -> None:
+    files = {
+        "values.yaml": "map: {a: 1, b: 2}\ntext: '{{ keys .Values.map }}'",
+        "templates/a.yaml": "kind: Job\nmetadata: {name: a}\nspec: '{{ " + expression + " }}'",
+    }
+    chart = write_chart(tmp_path, files)
+    assert [missing(chart) for _ in range(8)] == [[Mask("Job/a", ("/spec",))]] * 8
+
+
+def test_sorted_keys_are_not_random(tmp_path: Path) -> None:
+    job = 'kind: Job\nspec: {{ keys (dict "a" 1 "b" 2) | sortAlpha }}{{ .Values.keys }}'
+    assert missing(write_chart(tmp_path, {"templates/a.yaml": job})) == []

@@ -33,8 +33,8 @@ class Planted:
     level: str
     says: str
 
-    def judged(self, folder: Path) -> Verdict:
-        """Write both charts into a folder, and judge."""
+    def compare(self, folder: Path) -> Verdict:
+        """Write both charts into a folder, and compare them."""
         old, new = folder / "old", folder / "new"
         return compare_charts(write_chart(old, self.old), write_chart(new, self.new))
 

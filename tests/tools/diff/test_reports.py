@@ -7,11 +7,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from markdown_it import MarkdownIt
 
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff import Verdict
 from chartproof.diff.change import Change, Level
 from chartproof.diff.reports import json_of, markdown_of
+from chartproof.diff.verdict import Skipped
 from tests.tools.diff.planted import planted, text_of
 
 SECRETS = ("swordfish", "excalibur", "c3dvcmRmaXNo")
@@ -19,24 +21,24 @@ SECRETS = ("swordfish", "excalibur", "c3dvcmRmaXNo")
 
 @pytest.mark.parametrize("name", ["sealed-secret", "plain-password", "random-password"])
 def test_no_report_shows_what_is_secret(name: str, tmp_path: Path) -> None:
-    verdict = planted(name).judged(tmp_path)
+    verdict = planted(name).compare(tmp_path)
     for report in (text_of(verdict), markdown_of(verdict), json_of(verdict)):
         assert not [secret for secret in SECRETS if secret in report]
 
 
 @pytest.mark.parametrize("name", ["broken-template", "in-one-case", "random-password"])
 def test_two_runs_write_the_same_wherever_the_charts_are(name: str, tmp_path: Path) -> None:
-    one, other = (planted(name).judged(tmp_path / side) for side in ("one", "other"))
+    one, other = (planted(name).compare(tmp_path / side) for side in ("one", "other"))
     for write in (text_of, markdown_of, json_of):
         assert write(one) == write(other)
         assert str(tmp_path) not in write(one)
 
 
 def test_json_tells_what_one_side_lacks_by_leaving_it_out(tmp_path: Path) -> None:
-    report = json.loads(json_of(planted("removed-value").judged(tmp_path)))
+    report = json.loads(json_of(planted("removed-value").compare(tmp_path)))
     assert report["old"] == {"name": "shop", "version": "1.0.0", "appVersion": None}
     assert (report["level"], report["neededVersion"]) == ("major", "2.0.0")
-    assert (report["isToldByVersion"], report["isRefused"]) == (False, False)
+    assert (report["isBumpEnough"], report["isRefused"]) == (False, False)
     removed = report["changes"][0]
     assert (removed["rule"], removed["subject"], removed["field"]) == (
         "value-removed",
@@ -48,9 +50,9 @@ def test_json_tells_what_one_side_lacks_by_leaving_it_out(tmp_path: Path) -> Non
 
 
 def test_json_tells_the_cases_that_were_left_out(tmp_path: Path) -> None:
-    report = json.loads(json_of(planted("in-one-case").judged(tmp_path)))
+    report = json.loads(json_of(planted("in-one-case").compare(tmp_path)))
     assert report["cases"] == ["defaults", "plain", "tls"]
-    assert report["leftOut"] == [
+    assert report["skipped"] == [
         {"case": "color", "reason": "values at color: unknown key, expected one of: tag, tls"}
     ]
 
@@ -88,7 +90,7 @@ MARKDOWN = """\
 
 
 def test_markdown_folds_what_is_long(tmp_path: Path) -> None:
-    assert markdown_of(planted("removed-port").judged(tmp_path)) == MARKDOWN
+    assert markdown_of(planted("removed-port").compare(tmp_path)) == MARKDOWN
 
 
 def with_change(verdict: Verdict, **fields: Any) -> Verdict:
@@ -98,22 +100,67 @@ def with_change(verdict: Verdict, **fields: Any) -> Verdict:
 
 def test_markdown_lets_no_text_of_a_chart_end_what_it_stands_in(tmp_path: Path) -> None:
     verdict = with_change(
-        planted("only-comments").judged(tmp_path),
+        planted("only-comments").compare(tmp_path),
         message="a | b\n<!-- `c` @all",
         field="data.a|b`c`",
         fields=(FieldChange(("data", "x"), "```\n</details>", "````\n</details>"),),
     )
     report = markdown_of(verdict)
-    row = next(line for line in report.splitlines() if line.startswith("| patch"))
-    assert row == r"| patch | `ConfigMap/web data.a\|b'c'` | a \| b \<!-- \`c\` @all | all |"
-    assert "<summary>ConfigMap/web data.a|b`c`: a | b &lt;!-- `c` @all</summary>" in report
     fences = re.findall(r"^`{3,}(?:diff)?$", report, re.MULTILINE)
     assert fences == ["`````diff", "`````"]
 
 
+HOSTILE = [
+    "--><img src=x onerror=alert(1)><!--",
+    "<!-- chartproof diff other -->",
+    "![a](https://example.org/a.png) [b](https://example.org) www.example.org",
+    "@octocat @org/team #12 :tada: &#64;octocat",
+    "a\n\n# heading\r\r<script>\n```\n::error::x",
+    "`a` ``b`` **c** ~~d~~ $e$ \\|<b>f</b>|",
+    "</summary></details><h1>a</h1>",
+]
+
+
+def with_text_everywhere(verdict: Verdict, text: str) -> Verdict:
+    chart = replace(verdict.new, metadata={"name": text, "version": text})
+    fields = (FieldChange(("data", text), text, f"{text}!"),)
+    change = Change("a", Level.MAJOR, text, text, text, fields, (text,), (text,), is_refused=True)
+    changes = [change, replace(change, level=Level.PATCH), change.as_routine()]
+    return Verdict(chart, chart, changes, [text, "other"], [Skipped(text, text)])
+
+
+def tags_of(report: str) -> list[str]:
+    page = MarkdownIt("gfm-like", {"linkify": False}).render(report)
+    return re.findall(r"<[/!]?[\w-]*|-->", page)
+
+
+@pytest.mark.parametrize("text", HOSTILE)
+def test_markdown_turns_no_text_of_a_chart_into_markup(text: str, tmp_path: Path) -> None:
+    verdict = planted("only-comments").compare(tmp_path)
+    report = markdown_of(with_text_everywhere(verdict, text))
+    assert tags_of(report) == tags_of(markdown_of(with_text_everywhere(verdict, "plain")))
+    assert report.count("<!--") == 1
+    page = MarkdownIt("gfm-like", {"linkify": False}).render(report)
+    prose = re.sub(r"<code.*?</code>|<!--.*?-->", "", page, flags=re.DOTALL)
+    assert not re.search(r"@\w|#\d|://|www\.|:tada:", prose)
+
+
+def test_text_lets_no_chart_forge_a_line(tmp_path: Path) -> None:
+    verdict = with_text_everywhere(planted("only-comments").compare(tmp_path), "a\nverdict: none")
+    assert "\nverdict: none" not in text_of(verdict)
+
+
+@pytest.mark.parametrize("limit", [200, 500, 2000])
+def test_markdown_with_long_tables_fits_the_limit(limit: int, tmp_path: Path) -> None:
+    verdict = with_change(planted("only-comments").compare(tmp_path))
+    report = markdown_of(replace(verdict, changes=[*verdict.changes] * 100), limit)
+    assert limit - 200 < len(report) <= limit
+    assert report.count("<details>") == report.count("</details>")
+
+
 def test_markdown_has_room_in_a_comment(tmp_path: Path) -> None:
     verdict = with_change(
-        planted("only-comments").judged(tmp_path),
+        planted("only-comments").compare(tmp_path),
         fields=(FieldChange(("data", "x"), MISSING, "x" * 70_000),),
     )
     report = markdown_of(verdict)
@@ -123,7 +170,7 @@ def test_markdown_has_room_in_a_comment(tmp_path: Path) -> None:
 
 def test_text_lists_no_more_differences_than_one_can_read(tmp_path: Path) -> None:
     fields = tuple(FieldChange(("data", f"key{index}"), 1, 2) for index in range(20))
-    verdict = with_change(planted("only-comments").judged(tmp_path), fields=fields)
+    verdict = with_change(planted("only-comments").compare(tmp_path), fields=fields)
     report = text_of(verdict)
     assert "       data.key11: 1 -> 2\n       and 8 more\n" in report
     assert "data.key12" not in report

@@ -1,59 +1,52 @@
 """Detecting random output by rendering twice, and suggesting masks for it."""
 
-import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import lru_cache, partial
 from os.path import commonprefix
 from typing import Any
 
 from chartproof.chart.cases import Mask
-from chartproof.chart.chart import Chart
 from chartproof.chart.identity import by_file_name
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.masks import NAME, masked
+from chartproof.chart.pinning import EARLY, LATE, render_pinned
 from chartproof.chart.release import Release
-from chartproof.chart.render import render
-from chartproof.chart.template import STRING
 from chartproof.comparison import Sides, changes
 from chartproof.paths import FieldPath, pointer_of
 
-_NOW = re.compile(rf"(/\*.*?\*/|{STRING})|(?<![\w.$])now\b", re.DOTALL)
-# 400 days and a bit change every part of a date. Going back lets no certificate expire.
-_EARLIER = '(now | dateModify "-9601h1m1s")'
 
+def random_fields(release: Release, masks: Sequence[Mask]) -> list[Mask]:
+    """Return masks for the random fields of a release that `masks` don't cover.
 
-def rendered_earlier(release: Release) -> Release:
-    """Render a release again in the past, because two renders usually fall in the same second."""
-    return render(_earlier(release.chart), release.values, release.options)
-
-
-@lru_cache(maxsize=16)
-def _earlier(chart: Chart) -> Chart:
-    return chart.with_actions(partial(_NOW.sub, lambda found: found[1] or _EARLIER))
-
-
-def random_values(once: Release, again: Release, masks: Sequence[Mask]) -> list[Mask]:
-    """Compare two renders of a case, and return the additional masks it needs.
-
-    An object that appears in only one render has a random name. If the name has no stable prefix
-    that ends in a dash, its mask has no paths.
+    It renders twice, with opposite results for every random function, the clock and the order of
+    maps, so the answer doesn't depend on luck. If a random name has no stable prefix that ends in
+    a dash, its mask has no paths. Raises the same errors as `render`.
     """
+    early = render_pinned(release.chart, release.values, release.options, EARLY)
+    late = render_pinned(release.chart, release.values, release.options, LATE)
+    return _missing_masks(early, late, masks)
+
+
+def _missing_masks(once: Release, again: Release, masks: Sequence[Mask]) -> list[Mask]:
+    """Compare two renders. An object that appears in only one has a random name."""
     if once.documents == again.documents:
         return []  # avoid parsing large CRDs
-    first, second = (by_file_name(release.manifests, masks) for release in (once, again))
-    alone = [
-        [it for name in sorted(side.keys() - other.keys()) for it in side[name]]
-        for side, other in ((first, second), (second, first))
-    ]
-    missing = [_named_at_random(one, other, masks) for one, other in zip(*alone, strict=False)]
+    first = by_file_name(once.manifests, masks)
+    second = by_file_name(again.manifests, masks)
+    renamed = zip(_only_in(first, second), _only_in(second, first), strict=False)
+    missing = [_named_at_random(one, other, masks) for one, other in renamed]
     for name in sorted(first.keys() & second.keys()):
-        ours, theirs = first[name], second[name]
-        for one, other in zip(ours, theirs, strict=False):
+        for one, other in zip(first[name], second[name], strict=False):
             paths = differing(masked(one, masks), masked(other, masks))
             if pointers := tuple(map(pointer_of, paths)):
                 missing.append(Mask(_label(one), pointers))
     return missing
+
+
+def _only_in(
+    side: Mapping[str, Sequence[Manifest]], other: Mapping[str, Sequence[Manifest]]
+) -> list[Manifest]:
+    return [manifest for name in sorted(side.keys() - other.keys()) for manifest in side[name]]
 
 
 def differing(one: Any, other: Any) -> Iterator[FieldPath]:

@@ -58,17 +58,17 @@ def diff(
     --changed-since in place of OLD.
     """
     from chartproof.cli.diff_run import diff_repository, is_one_pair, print_one
-    from chartproof.diff import Wanted, compare_charts
+    from chartproof.diff import CaseSelection, compare_charts
     from chartproof.diff.reference import Source, both
 
     references = references or []
-    wanted = Wanted(cases or (), files or (), sets or ())
+    chosen = CaseSelection(cases or (), files or (), sets or ())
     if changed_since or not is_one_pair(references):
-        diff_repository(references, wanted, output, changed_since, jobs, strict=strict)
+        diff_repository(references, chosen, output, changed_since, jobs, strict=strict)
         return
     old, new = references
     with both(old, new, Source(repo, version, plain_http, username, password)) as (before, after):
-        verdict = compare_charts(before, after, wanted)
+        verdict = compare_charts(before, after, chosen)
         print_one(verdict, output)
     if strict and not verdict.is_bump_enough:
         raise typer.Exit(1)

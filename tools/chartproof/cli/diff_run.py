@@ -13,7 +13,7 @@ from rich.console import Console
 from chartproof.chart.chart import Chart
 from chartproof.chart.repository import fork_point, is_library
 from chartproof.cli.selection import Selection, select
-from chartproof.diff import Level, Verdict, Wanted, compare_charts
+from chartproof.diff import Level, Verdict, CaseSelection, compare_charts
 from chartproof.diff.reference import GIT, check_out, load_checked_out
 from chartproof.diff.reports import COMMENT_LIMIT, json_of, markdown_of, print_verdict
 from chartproof.errors import InputError
@@ -49,7 +49,7 @@ def print_one(verdict: Verdict, output: str) -> None:
 
 def diff_repository(
     references: Sequence[str],
-    wanted: Wanted,
+    chosen: CaseSelection,
     output: str,
     changed_since: str | None,
     jobs: int | None,
@@ -62,7 +62,7 @@ def diff_repository(
         raise InputError(
             "expected OLD and NEW; for several charts, git:REVISION or --changed-since"
         )
-    if not all(file.is_file() for file in wanted.files):
+    if not all(file.is_file() for file in chosen.files):
         raise InputError("--values: several charts need files, which can be read more than once")
     paths = [Path(path) for path in (references[1:] if has_old else references)] or [Path()]
     clone = clone_of(paths[0])
@@ -75,16 +75,16 @@ def diff_repository(
         new = [it for it in selection.charts if not is_chart(tree / _path_in(clone, it))]
         selection.charts = [chart for chart in selection.charts if chart not in new]
         limit = COMMENT_LIMIT // max(len(selection.charts), 1)
-        upgrades = dict(selection.run(partial(_compare, clone, tree, old, wanted, output, limit)))
+        upgrades = dict(selection.run(partial(_compare, clone, tree, old, chosen, output, limit)))
     _print_all(upgrades, [*_summary(upgrades, new, selection)], output)
     selection.finish(has_failed=strict and not all(it.is_bump_enough for it in upgrades.values()))
 
 
 def _compare(
-    clone: Path, tree: Path, revision: str, wanted: Wanted, output: str, limit: int, chart: Path
+    clone: Path, tree: Path, revision: str, chosen: CaseSelection, output: str, limit: int, chart: Path
 ) -> _Upgrade:
     old = load_checked_out(tree, _path_in(clone, chart), revision)
-    verdict = compare_charts(old, Chart.load(chart), wanted)
+    verdict = compare_charts(old, Chart.load(chart), chosen)
     return _Upgrade(_format(verdict, output, limit), verdict.level, verdict.is_bump_enough)
 
 

@@ -58,12 +58,12 @@ def _gap(pair: Pair, upgrade: Upgrade) -> Iterator[Change]:
     for workload in (it.old for it in upgrade.objects.same if it.old.kind in TEMPLATE):
         labels = fields(workload.body, *TEMPLATE[workload.kind], "metadata", "labels")
         if old and not unmatched(old, labels) and (missed := unmatched(new, labels)):
-            told = ", ".join(f"{label}={new[label]}" for label in missed)
+            labels_text = ", ".join(f"{label}={new[label]}" for label in missed)
             yield Change(
                 "service-without-pods",
                 Level.MINOR,
                 pair.old.label,
-                f"selects {told}, which the running pods of {workload.label} lack: it has no"
+                f"selects {labels_text}, which the running pods of {workload.label} lack: it has no"
                 " endpoints until new pods are ready",
                 field="spec.selector",
             )

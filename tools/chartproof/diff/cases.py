@@ -12,7 +12,7 @@ DEFAULTS = "defaults"
 
 
 @dataclass(frozen=True)
-class Wanted:
+class CaseSelection:
     """The cases to compare, and values to override them. Values without names form one case."""
 
     names: Sequence[str] = ()
@@ -20,35 +20,35 @@ class Wanted:
     sets: Sequence[str] = ()
 
 
-def cases_of_both(old: Chart, new: Chart, wanted: Wanted) -> list[Case]:
+def cases_of_both(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]:
     """Return the defaults and both charts' cases, except those expected to fail.
 
     A case that changed is returned in both forms. Raises InputError for an unknown name.
     """
-    ours, theirs = ({case.name: case for case in chart.cases()} for chart in (old, new))
-    if wanted.names:
-        known = {**ours, **theirs, DEFAULTS: Case(DEFAULTS)}
-        for name in wanted.names:
+    old_cases = {case.name: case for case in old.cases()}
+    new_cases = {case.name: case for case in new.cases()}
+    if selection.names:
+        known = {**old_cases, **new_cases, DEFAULTS: Case(DEFAULTS)}
+        for name in selection.names:
             if name not in known:
                 near = nearest(name, known)
                 hint = f", did you mean {near}?" if near else f": {', '.join(sorted(known))}"
                 raise InputError(f"--case: neither chart has a case {name!r}{hint}")
-        chosen = list(wanted.names)
-    elif wanted.files or wanted.sets:
-        return [Case("given values").with_values(wanted.files, wanted.sets)]
+        chosen = list(selection.names)
+    elif selection.files or selection.sets:
+        return [Case("given values").with_values(selection.files, selection.sets)]
     else:
-        chosen = list(dict.fromkeys((DEFAULTS, *ours, *theirs)))
-    cases = [case for name in chosen for case in _named(name, ours, theirs)]
-    return [case.with_values(wanted.files, wanted.sets) for case in cases]
+        chosen = list(dict.fromkeys((DEFAULTS, *old_cases, *new_cases)))
+    cases = [case for name in chosen for case in _named(name, old_cases, new_cases)]
+    return [case.with_values(selection.files, selection.sets) for case in cases]
 
 
-def _named(name: str, ours: dict[str, Case], theirs: dict[str, Case]) -> Iterator[Case]:
-    if name == DEFAULTS and name not in {**ours, **theirs}:
+def _named(name: str, old_cases: dict[str, Case], new_cases: dict[str, Case]) -> Iterator[Case]:
+    if name == DEFAULTS and name not in {**old_cases, **new_cases}:
         yield Case(DEFAULTS)
-    old, new = ours.get(name), theirs.get(name)
+    old, new = old_cases.get(name), new_cases.get(name)
     if new and new.expected_failure is None:
-        masks = (*new.masks, *(old.masks if old else ()))
-        yield replace(new, masks=masks)
+        yield new
     is_same = old and new and (old.values, old.options) == (new.values, new.options)
     if old and old.expected_failure is None and not is_same:
         yield replace(old, name=f"{name} (old values)" if new else name)

@@ -62,7 +62,8 @@ class Change:
     """A change, its level and the cases it affects.
 
     `subject` is `Kind/name`, `values` or `Chart.yaml`, and `field` is a path in it. `fields` and
-    `notes` give details. `is_refused` means that the upgrade fails.
+    `notes` give details. `is_refused` means that the upgrade fails. `is_routine` means that every
+    upgrade of the old chart does this, even to the same version.
     """
 
     rule: str
@@ -74,6 +75,12 @@ class Change:
     notes: tuple[str, ...] = ()
     cases: tuple[str, ...] = ()
     is_refused: bool = False
+    is_routine: bool = False
+
+    def as_routine(self) -> "Change":
+        """Return the change as information. Its values vary, so only name the fields."""
+        notes = (*(field.name for field in self.fields), *self.notes)
+        return replace(self, level=Level.NONE, fields=(), notes=notes, is_routine=True)
 
 
 def is_digest(value: Any) -> bool:
@@ -81,15 +88,15 @@ def is_digest(value: Any) -> bool:
     return isinstance(value, str) and _DIGEST.fullmatch(value) is not None
 
 
-def gathered(by_case: Iterable[tuple[str, Iterable[Change]]]) -> list[Change]:
+def merge_cases(by_case: Iterable[tuple[str, Iterable[Change]]]) -> list[Change]:
     """Redact changes, merge them across cases, and sort by severity. The case "" means none."""
     found: dict[tuple[str, ...], Change] = {}
     for case, changes in by_case:
         for change in changes:
             kind = change.subject.partition("/")[0]
-            shown = replace(change, fields=tuple(redacted(kind, it) for it in change.fields))
-            key = _key(shown)
-            first = found.setdefault(key, shown)
+            safe = replace(change, fields=tuple(redacted(kind, it) for it in change.fields))
+            key = _key(safe)
+            first = found.setdefault(key, safe)
             if case and case not in first.cases:
                 found[key] = replace(first, cases=(*first.cases, case))
     return sorted(
@@ -103,4 +110,5 @@ def _key(change: Change) -> tuple[str, ...]:
     differences = (
         f"{it.name} {it.old!r} {it.new!r}" for it in change.fields if not is_digest(it.new)
     )
-    return change.rule, change.subject, change.field, change.message, *differences
+    rule = f"routine {change.rule}" if change.is_routine else change.rule
+    return rule, change.subject, change.field, change.message, *differences

@@ -49,7 +49,7 @@ LOSSES = {
 def losses(upgrade: Upgrade) -> Iterator[Change]:
     """Yield the objects that are deleted, renamed or replaced by another kind."""
     new_kinds = {it.manifest.name: it.kind for it in upgrade.objects.added if it.kind in _WORKLOADS}
-    hooks = {resource.label for resource in upgrade.hooks.added}
+    hooks = {resource.label: resource for resource in upgrade.hooks.added}
     for resource in upgrade.objects.removed:
         becomes = new_kinds.get(resource.manifest.name)
         level, effect = _loss(resource)
@@ -57,7 +57,7 @@ def losses(upgrade: Upgrade) -> Iterator[Change]:
             message = f"becomes {becomes}/{resource.manifest.name}: {effect}, and new pods start"
             yield Change("kind-changes", Level.MAJOR, resource.label, message)
         elif resource.label in hooks:
-            yield Change("object-becomes-hook", Level.MINOR, resource.label, "becomes a hook")
+            yield _becomes_hook(resource, hooks[resource.label])
         elif _is_kept(resource):
             message = "leaves the release but stays in the cluster: resource-policy keep"
             yield Change("object-left-behind", Level.MINOR, resource.label, message)
@@ -66,6 +66,16 @@ def losses(upgrade: Upgrade) -> Iterator[Change]:
             yield Change("object-deleted", level, resource.label, message)
     for pair in upgrade.objects.renamed:
         yield _renamed(pair)
+
+
+def _becomes_hook(resource: Resource, hook: Resource) -> Change:
+    """Helm deletes what left the manifest, after the pre-upgrade hooks and before the others."""
+    level, effect = _loss(resource)
+    survives = _is_kept(resource) or "post-upgrade" in hook.manifest.hook_events
+    if survives or level < Level.MAJOR:
+        return Change("object-becomes-hook", Level.MINOR, resource.label, "becomes a hook")
+    message = f"becomes a hook, so the upgrade deletes it: {effect}"
+    return Change("object-becomes-hook", level, resource.label, message)
 
 
 def _is_kept(resource: Resource) -> bool:

@@ -39,10 +39,10 @@ def _kubernetes(old: Chart, new: Chart) -> Iterator[Change]:
     ]
     lost, won = set(allowed[0]) - set(allowed[1]), set(allowed[1]) - set(allowed[0])
     if lost:
-        message = f"no longer allows Kubernetes {_told(lost)}: {after} instead of {before}"
+        message = f"no longer allows Kubernetes {_format_ranges(lost)}: {after} instead of {before}"
         yield Change("kubernetes-dropped", Level.MAJOR, CHART_YAML, message, "kubeVersion")
     if won:
-        message = f"allows Kubernetes {_told(won)} too: {after} instead of {before}"
+        message = f"allows Kubernetes {_format_ranges(won)} too: {after} instead of {before}"
         yield Change("kubernetes-added", Level.MINOR, CHART_YAML, message, "kubeVersion")
 
 
@@ -51,7 +51,7 @@ def _allows(constraint: str, minor: int) -> bool:
     return any(kube_version.allows(constraint, f"1.{minor}.{patch}") for patch in (0, 5, 99))
 
 
-def _told(minors: set[int]) -> str:
+def _format_ranges(minors: set[int]) -> str:
     """Write releases as ranges: 1.16 to 1.24, 1.30."""
     runs = []
     for _, run in groupby(enumerate(sorted(minors)), key=lambda it: it[1] - it[0]):
@@ -87,10 +87,13 @@ def _subcharts(old: Chart, new: Chart) -> Iterator[Change]:
 
 def _versions(chart: Chart) -> Mapping[str, str]:
     """Return the versions of the subcharts, as they are in charts/."""
-    asked = {str(one["name"]): one for one in chart.metadata.get("dependencies") or []}
+    declared = {
+        str(dependency["name"]): dependency
+        for dependency in chart.metadata.get("dependencies") or []
+    }
     found = {}
-    for name, one in asked.items():
+    for name, dependency in declared.items():
         text = chart.files.get(f"{chart.name}/charts/{name}/Chart.yaml", "")
         fields = yamlio.load(text) if text else None
-        found[name] = str((fields or one).get("version", ""))
+        found[name] = str((fields or dependency).get("version", ""))
     return found

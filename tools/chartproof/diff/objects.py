@@ -72,17 +72,21 @@ def objects(upgrade: Upgrade) -> Iterator[Change]:
             message = f"is {new} instead of {old}"
             yield Change("api-version-changes", Level.MINOR, pair.old.label, message, "apiVersion")
         yield from _changed(pair)
+    for pair in upgrade.objects.recreated:
+        if fields := pair.own_changes:
+            message = "changes, and is created by the upgrade"
+            yield Change("object-changes", Level.PATCH, pair.new.label, message, fields=fields)
 
 
 def _changed(pair: Pair) -> Iterator[Change]:
     template = TEMPLATE.get(pair.old.kind)
-    told = {change.field for change in immutable_fields(pair)}
+    reported = {change.field for change in immutable_fields(pair)}
     changes = tuple(
         change
         for change in pair.own_changes
         # Paired objects share a namespace, whether or not it is explicit.
         if change.path not in (("apiVersion",), ("metadata", "namespace"))
-        and change.name not in told
+        and change.name not in reported
         and not (template and change.path[: len(template)] == template)
     )
     if changes:

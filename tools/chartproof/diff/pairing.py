@@ -12,15 +12,14 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from chartproof import yamlio
-from chartproof.chart.cases import Mask
 from chartproof.chart.manifest import Manifest
-from chartproof.chart.masks import covers, masked
 from chartproof.comparison import FieldChange, field_changes
 from chartproof.kubernetes.defaults import is_filled_in
 from chartproof.kubernetes.quantities import quantity
 from chartproof.kubernetes.scope import api_group, place_of
+from chartproof.paths import fields
 
-ALIKE = 0.75
+RENAME_SIMILARITY = 0.75
 """The similarity, from 0 to 1, at which two objects count as a rename."""
 _VERSION_LABELS = {"helm.sh/chart", "app.kubernetes.io/version"}
 """They follow the chart's version (helm.sh/docs/chart_best_practices/labels)."""
@@ -37,15 +36,15 @@ class Key(NamedTuple):
 
 @dataclass(frozen=True)
 class Resource:
-    """An object of a release, with its random fields masked."""
+    """An object of a release. In `body`, a Secret's stringData is merged into data."""
 
     manifest: Manifest
-    masks: tuple[Mask, ...] = ()
+    body: Any
 
-    @cached_property
-    def body(self) -> Any:
-        """The object, with a Secret's stringData merged into data. Raises ManifestError."""
-        return with_string_data_merged(masked(self.manifest, self.masks))
+    @classmethod
+    def of(cls, manifest: Manifest) -> "Resource":
+        """Parse a manifest. Raises ManifestError."""
+        return cls(manifest, with_string_data_merged(manifest.body))
 
     @property
     def kind(self) -> str:
@@ -59,11 +58,6 @@ class Resource:
     @cached_property
     def key(self) -> Key:
         return Key(api_group(self.manifest), self.kind, place_of(self.manifest), self.manifest.name)
-
-    @property
-    def has_random_name(self) -> bool:
-        """Whether the name changes with every render."""
-        return any(not mask.paths and covers(mask, self.manifest) for mask in self.masks)
 
 
 @dataclass(frozen=True)
@@ -79,6 +73,8 @@ class Pair:
     @cached_property
     def changes(self) -> tuple[FieldChange, ...]:
         """The changes that the API server sees, ignoring defaults and equal quantities."""
+        if self.old.body is self.new.body:
+            return ()
         return tuple(
             change
             for change in field_changes(self.old.body, self.new.body)
@@ -97,17 +93,21 @@ class Pair:
 
 @dataclass(frozen=True)
 class Pairing:
-    """The objects of two releases, grouped by what happens to them."""
+    """The objects of two releases, grouped by what happens to them.
+
+    `recreated` objects aren't installed, but any upgrade creates them, such as a Job per revision.
+    """
 
     same: tuple[Pair, ...]
     renamed: tuple[Pair, ...]
     removed: tuple[Resource, ...]
     added: tuple[Resource, ...]
+    recreated: tuple[Pair, ...] = ()
 
 
 def _is_same_quantity(change: FieldChange) -> bool:
-    holds_one = {"requests", "limits", "capacity", "hard"}.intersection(change.path[-2:-1])
-    if not holds_one and change.path[-1:] != ("sizeLimit",):
+    is_resource_list = {"requests", "limits", "capacity", "hard"}.intersection(change.path[-2:-1])
+    if not is_resource_list and change.path[-1:] != ("sizeLimit",):
         return False
     return quantity(change.old) == quantity(change.new) is not None
 
@@ -118,7 +118,7 @@ def with_string_data_merged(body: Mapping[str, Any]) -> Mapping[str, Any]:
     if body.get("kind") != "Secret" or not isinstance(texts, dict):
         return body
     encoded = {key: base64.b64encode(str(it).encode()).decode() for key, it in texts.items()}
-    data = {**(body.get("data") or {}), **encoded}
+    data = {**fields(body, "data"), **encoded}
     return {**{key: it for key, it in body.items() if key != "stringData"}, "data": data}
 
 
@@ -126,8 +126,8 @@ def pair(old: Sequence[Resource], new: Sequence[Resource], *, may_be_renamed: bo
     """Pair objects, optionally detecting renames. Raises ManifestError."""
     before, after = ({resource.key: resource for resource in side} for side in (old, new))
     same = tuple(Pair(resource, after[key]) for key, resource in before.items() if key in after)
-    removed = [it for key, it in before.items() if key not in after and not it.has_random_name]
-    added = [it for key, it in after.items() if key not in before and not it.has_random_name]
+    removed = [it for key, it in before.items() if key not in after]
+    added = [it for key, it in after.items() if key not in before]
     renamed = tuple(_renamed(removed, added)) if may_be_renamed else ()
     paired = {id(resource) for both in renamed for resource in both}
     return Pairing(
@@ -140,28 +140,30 @@ def pair(old: Sequence[Resource], new: Sequence[Resource], *, may_be_renamed: bo
 
 def _renamed(removed: Sequence[Resource], added: Sequence[Resource]) -> Iterator[Pair]:
     """Yield likely renames within each kind, most similar first."""
-    offers = [
+    candidates = [
         (ratio, Pair(one, other))
         for one in removed
         for other in added
         if (one.key.group, one.key.kind) == (other.key.group, other.key.kind)
-        and (ratio := _likeness(one, other)) >= ALIKE
+        and (ratio := _similarity(one, other)) >= RENAME_SIMILARITY
     ]
     taken: set[int] = set()
-    for _, offer in sorted(offers, key=lambda it: -it[0]):
-        if taken.isdisjoint(map(id, offer)):
-            taken.update(map(id, offer))
-            yield offer
+    for _, candidate in sorted(candidates, key=lambda it: -it[0]):
+        if taken.isdisjoint(map(id, candidate)):
+            taken.update(map(id, candidate))
+            yield candidate
 
 
-def _likeness(one: Resource, other: Resource) -> float:
+def _similarity(one: Resource, other: Resource) -> float:
     """Return the similarity of two objects from 0 to 1, ignoring names and metadata."""
-    ours, theirs = (_without_name(resource).splitlines() for resource in (one, other))
-    return SequenceMatcher(None, ours, theirs, autojunk=False).ratio()
+    lines, other_lines = _without_name(one).splitlines(), _without_name(other).splitlines()
+    return SequenceMatcher(None, lines, other_lines, autojunk=False).ratio()
 
 
 def _without_name(resource: Resource) -> str:
     """Dump an object without its name, which also appears in selectors and claims."""
-    written = masked(resource.manifest, resource.masks)
-    body = {key: value for key, value in written.items() if key != "metadata"}
+    body = {key: value for key, value in resource.manifest.body.items() if key != "metadata"}
+    if resource.kind == "Secret":  # A renamed Secret often has newly generated values.
+        body.pop("stringData", None)
+        body["data"] = sorted(map(str, fields(resource.body, "data")))
     return yamlio.dump_sorted(body).replace(resource.manifest.name, "NAME")

@@ -25,6 +25,11 @@ def redacted(kind: str, change: FieldChange) -> FieldChange:
     return FieldChange(path, old, new)
 
 
+def is_secret_name(name: str) -> bool:
+    """Return whether a key's name suggests a password, token or key."""
+    return bool(SECRET_NAME.search(name) or _SECRET_KEY.search(name))
+
+
 def _key(path: FieldPath) -> str:
     """Return the key that describes a value. For `env[NAME].value`, that is NAME."""
     name = str(path[-1]) if path else ""
@@ -57,7 +62,7 @@ def _clean(body: Any, key: str) -> Any:
 
 def _may_be_secret(name: str, value: str) -> bool:
     """Unlike lint, count what looks like a placeholder: a leak is worse than a false alarm."""
-    if SECRET_NAME.search(name) or _SECRET_KEY.search(name):
+    if is_secret_name(name):
         return value.lower() not in ("", "true", "false")
     return "PRIVATE KEY-----" in value
 

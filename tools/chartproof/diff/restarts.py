@@ -104,18 +104,18 @@ def _traced(
         name = str(change.path[-1])
         is_given = MISSING not in (change.old, change.new)
         if is_given and change.path[-2:-1] == ("annotations",) and _CHECKSUM.search(name):
-            meant = f"{_meant(name, causes or touched)}{only}"
-            yield f"{name}: {meant if touched else 'covers nothing that its pods read'}"
+            source = f"{_checksum_source(name, causes or touched)}{only}"
+            yield f"{name}: {source if touched else 'covers nothing that its pods read'}"
 
 
-def _meant(checksum: str, causes: Sequence[Target]) -> str:
+def _checksum_source(checksum: str, causes: Sequence[Target]) -> str:
     """Guess a checksum's source from its name, or else list all candidates."""
     word = re.split(r"[/._-]", checksum)[-1].lower()
     by_name = [it for it in causes if word in re.split(r"[._-]", it[2].lower())]
     by_kind = [it for it in causes if it[0].lower().startswith(word)]
-    sure = by_name or by_kind
-    told = " and ".join(f"{kind}/{name}" for kind, _, name in sure or causes)
-    return f"covers {told}" if sure else f"may cover {told}"
+    matches = by_name or by_kind
+    names = " and ".join(f"{kind}/{name}" for kind, _, name in matches or causes)
+    return f"covers {names}" if matches else f"may cover {names}"
 
 
 def _is_read_once(reference: Reference) -> bool:
@@ -137,14 +137,14 @@ def _is_read_once(reference: Reference) -> bool:
 
 def images(upgrade: Upgrade) -> Iterator[Change]:
     """Yield each changed container image, rated by its tag."""
-    for pair in upgrade.objects.same:
+    for pair in (*upgrade.objects.same, *upgrade.objects.recreated):
         for change in template_changes(pair):
             old, new, path = change.old, change.new, change.path
             is_image = path[-1] == "image" and isinstance(path[-2], Item)
             if is_image and isinstance(old, str) and isinstance(new, str):
                 level, is_step = image_step(old, new)
-                said = f": a {level} bump" if is_step else ""
-                message = f"{path[-2]} runs {new} instead of {old}{said}"
+                bump = f": a {level} bump" if is_step else ""
+                message = f"{path[-2]} runs {new} instead of {old}{bump}"
                 yield Change("image-changes", level, pair.old.label, message)
 
 

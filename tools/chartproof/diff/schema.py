@@ -12,7 +12,7 @@ from chartproof.diff.change import VALUES, Change, Level
 from chartproof.diff.schema_comparison import REFUSED, REQUIRED, narrowings
 from chartproof.diff.upgrade import Upgrade
 from chartproof.errors import InputError
-from chartproof.paths import Item, each, fields, format_path
+from chartproof.paths import FieldPath, Item, each, fields, format_path
 
 _DEFINITION = "CustomResourceDefinition"
 _BY_HAND = "Helm never upgrades crds/, so apply it yourself"
@@ -22,7 +22,9 @@ _RULES = {REFUSED: "value-refused", REQUIRED: "value-required"}
 def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
     """Compare the schemas of two charts and their subcharts. Raises InputError for a bad schema."""
     shared = old.subcharts.items() & new.subcharts.items()
-    for above, name in [((), new.name), *(((key,), name) for key, name in sorted(shared))]:
+    charts: list[tuple[FieldPath, str]] = [((), new.name)]
+    charts += [((key,), name) for key, name in sorted(shared)]
+    for above, name in charts:
         before, after = _schema(old, name if above else old.name), _schema(new, name)
         if before == after:
             continue

@@ -21,10 +21,7 @@ from chartproof.paths import FieldPath
 
 Schema = Mapping[str, Any]
 REFUSED, REQUIRED, CLOSED = "value", "required", "additionalProperties"
-COMBINED = (
-    *("anyOf", "oneOf", "allOf", "not", "if", "then", "else"),
-    *("contains", "dependentRequired"),
-)
+COMBINED = ("anyOf", "oneOf", "allOf", "not", "if", "then", "else", "contains", "dependentRequired")
 """Keywords that combine schemas, or conditions on several keys."""
 _TYPES = ("array", "boolean", "integer", "null", "number", "object", "string")
 _BOUNDS = {
@@ -39,10 +36,18 @@ _BOUNDS = {
 }
 """For each bound: the type it applies to, its stricter direction, and its default."""
 _TRIED = {"pattern": "string", "multipleOf": "number", "uniqueItems": "array"}
-_SAMPLES: tuple[Any, ...] = (
-    *(None, True, False, 0, 1, -1, 2, 1.5, 65536, [], ["a"], [1], {}, {"a": "b"}),
-    *("", "a", "A", "0", "1", "a-b", "a_b", "a.b", "a b", "true"),
-    *("10Gi", "100m", "1.2.3", "https://example.org/a"),
+_SAMPLE_NUMBERS = (0, 1, -1, 2, 1.5, 65536)
+_SAMPLE_COLLECTIONS: tuple[Any, ...] = ([], ["a"], [1], {}, {"a": "b"})
+_SAMPLE_WORDS = ("", "a", "A", "0", "1", "a-b", "a_b", "a.b", "a b", "true")
+_SAMPLE_FORMATS = ("10Gi", "100m", "1.2.3", "https://example.org/a")
+_SAMPLES = (
+    None,
+    True,
+    False,
+    *_SAMPLE_NUMBERS,
+    *_SAMPLE_COLLECTIONS,
+    *_SAMPLE_WORDS,
+    *_SAMPLE_FORMATS,
 )
 _ANYTHING: Schema = {}
 _LONGEST = 60
@@ -71,23 +76,23 @@ class Narrowing:
             return f"{self.keyword} {how}: it may reject existing values"
         if self.witness is not None:
             return f"now rejects {cut(self.witness)} ({self.keyword})"
-        told = {
+        messages = {
             REFUSED: "is now rejected",
             REQUIRED: "is now required",
             CLOSED: "unknown keys are now rejected",
         }
-        return told.get(self.keyword, f"{self.keyword} {between}, which is stricter")
+        return messages.get(self.keyword, f"{self.keyword} {between}, which is stricter")
 
     def permission(self) -> str:
         """Describe the change from the narrow schema to the wide one."""
         if self.witness is not None:
             return f"now accepts {cut(self.witness)} ({self.keyword})"
-        told = {
+        messages = {
             REQUIRED: "is now optional",
             CLOSED: "unknown keys are now accepted",
         }
         wider = f"{self.keyword} is {self.wide} instead of {self.narrow}, which is less strict"
-        return told.get(self.keyword, wider)
+        return messages.get(self.keyword, wider)
 
 
 def cut(text: str) -> str:
@@ -162,7 +167,9 @@ class _Comparison:
                 continue
             witness = self._refused({keyword: before}, {keyword: after}, at) if before else None
             is_sure = before is None or witness is not None
-            yield Narrowing(at.path, keyword, _told(before), _told(after), is_sure, witness)
+            yield Narrowing(
+                at.path, keyword, _format_value(before), _format_value(after), is_sure, witness
+            )
         for keyword in COMBINED:
             if at.wide.get(keyword) != at.narrow.get(keyword):
                 alone = {key: at.narrow[key] for key in COMBINED if key in at.narrow}
@@ -177,7 +184,9 @@ class _Comparison:
         accepting = self._accepting.evolve(schema=wide)
         refusing = self._refusing.evolve(schema=narrow)
         before, after = at.given
-        tried = [*_SAMPLES, *_named(wide), *_named(narrow), *([] if before is None else [before])]
+        tried = [*_SAMPLES, *_named(wide), *_named(narrow)]
+        if before is not None:
+            tried.append(before)
         found = [
             json.dumps(value)
             for value in tried
@@ -200,7 +209,7 @@ def _read(at: _Place) -> Iterator[Narrowing]:
         # In draft 4, exclusiveMinimum is true or false.
         loose, tight = (unbound if it is None or isinstance(it, bool) else it for it in bounds)
         if sign * tight > sign * loose and at.take_both(kind):
-            yield Narrowing(path, keyword, _told(bounds[0]), _told(bounds[1]))
+            yield Narrowing(path, keyword, _format_value(bounds[0]), _format_value(bounds[1]))
     if not at.take_both("object"):
         return
     for key in narrow.get("required") or ():
@@ -248,10 +257,10 @@ def _listed(values: Any) -> str:
     """Format a list of types or enum values."""
     if isinstance(values, str):
         return values
-    return "any" if values is None else " or ".join(map(_told, values))
+    return "any" if values is None else " or ".join(map(_format_value, values))
 
 
-def _told(value: Any) -> str:
+def _format_value(value: Any) -> str:
     """Format a keyword's value."""
     if value is None:
         return "none"

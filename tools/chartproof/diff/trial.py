@@ -5,9 +5,8 @@ from enum import IntEnum
 from typing import Any
 
 from chartproof.chart.release import Release
-from chartproof.chart.render import render
 from chartproof.chart.values import with_value
-from chartproof.diff.upgrade import Upgrade
+from chartproof.diff.upgrade import Upgrade, render_parsed
 from chartproof.errors import ChartproofError
 from chartproof.paths import FieldPath
 
@@ -29,25 +28,26 @@ def outcome(upgrade: Upgrade, path: FieldPath, default: Any) -> Outcome:
     other = _other(default)
     if refuses(upgrade, path, other) and refuses(upgrade, path, default):
         return Outcome.REFUSED
-    if _bodies(upgrade, upgrade.new, path, other) != upgrade.new_bodies:
+    if _bodies_with(upgrade.new, path, other) != _bodies(upgrade.new):
         return Outcome.READ
-    was_read = _bodies(upgrade, upgrade.old, path, other) != upgrade.old_bodies
+    was_read = _bodies_with(upgrade.old, path, other) != _bodies(upgrade.old)
     return Outcome.IGNORED if was_read else Outcome.NEVER_READ
 
 
 def refuses(upgrade: Upgrade, path: FieldPath, value: Any) -> bool:
     """Return whether the new chart fails with a value."""
-    return _bodies(upgrade, upgrade.new, path, value) is None
+    return _bodies_with(upgrade.new, path, value) is None
 
 
-def _bodies(
-    upgrade: Upgrade, release: Release, path: FieldPath, value: Any
-) -> list[Mapping[str, Any]] | None:
+def _bodies(release: Release) -> list[Mapping[str, Any]]:
+    return [manifest.body for manifest in release.manifests]
+
+
+def _bodies_with(release: Release, path: FieldPath, value: Any) -> list[Mapping[str, Any]] | None:
     """Render a release with a value, or return None if that fails."""
     values = with_value(release.values, path, value)
     try:
-        changed = render(release.chart, values, release.options)
-        return upgrade.bodies(changed)
+        return _bodies(render_parsed(release.chart, values, release.options))
     except ChartproofError:
         return None
 

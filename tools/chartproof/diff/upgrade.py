@@ -1,110 +1,114 @@
-"""Renders one case as an install of the old chart and an upgrade to the new one."""
+"""Simulates one case: an install of the old chart, then an upgrade to the new one."""
 
 import json
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import lru_cache
 from typing import Any
 
-from chartproof.chart.cases import Case, Mask
+from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
 from chartproof.chart.manifest import Manifest
-from chartproof.chart.masks import masked
-from chartproof.chart.nondeterminism import random_values, rendered_earlier
+from chartproof.chart.options import RenderOptions
+from chartproof.chart.pinning import Draw, render_pinned
 from chartproof.chart.release import Release
-from chartproof.chart.render import render
+from chartproof.diff.baseline import split
 from chartproof.diff.pairing import Pairing, Resource, pair, with_string_data_merged
 from chartproof.errors import ChartproofError
+from chartproof.kubernetes.hooks import INSTALL, events, is_deleted
+
+_INSTALL_EVENTS = {"pre-install", INSTALL, "post-install"}
+_UPGRADE_EVENTS = {"pre-upgrade", INSTALL, "post-upgrade"}
 
 
 @dataclass(frozen=True)
 class Upgrade:
-    """Both releases of a case, with `masks` for their random fields.
+    """The releases of a case, and their paired objects.
 
-    `repeated` is the old chart rendered as an upgrade, because some hooks only appear then.
+    `baseline` is `old` upgraded to its own chart. What it and `new` both do is in `routine`, and
+    the rest is in `objects`. Hooks are paired between `baseline` and `new`, because some only
+    appear in an upgrade.
     """
 
     case: Case
     old: Release
+    baseline: Release
     new: Release
-    repeated: Release
-    masks: tuple[Mask, ...] = ()
-
-    @cached_property
-    def objects(self) -> Pairing:
-        """The paired objects, without hooks."""
-        return self._paired(self.old, are_hooks=False)
-
-    @cached_property
-    def hooks(self) -> Pairing:
-        """The paired hooks."""
-        return self._paired(self.repeated, are_hooks=True)
-
-    @cached_property
-    def old_bodies(self) -> list[Mapping[str, Any]]:
-        """The manifests of the old release, masked."""
-        return self.bodies(self.old)
-
-    @cached_property
-    def new_bodies(self) -> list[Mapping[str, Any]]:
-        """The manifests of the new release, masked."""
-        return self.bodies(self.new)
-
-    def bodies(self, release: Release) -> list[Mapping[str, Any]]:
-        """Return a release's manifests with their random fields masked."""
-        return [masked(manifest, self.masks) for manifest in release.manifests]
-
-    def _paired(self, before: Release, *, are_hooks: bool) -> Pairing:
-        old, new = (
-            [Resource(it, self.masks) for it in side.manifests if it.is_hook is are_hooks]
-            for side in (before, self.new)
-        )
-        return pair(old, new, may_be_renamed=not are_hooks)
+    objects: Pairing
+    routine: Pairing
+    hooks: Pairing
 
 
-def upgrade(before: Release, new: Chart, case: Case) -> Upgrade:
-    """Render a case as an upgrade from `before`. Raises the same errors as `render`.
-
-    `lookup` finds the old release's objects. Both charts render twice, to detect random fields.
-    """
-    # The install is in the past, so a name made from `now` differs in the upgrade.
-    today, before = before, rendered_earlier(before)
-    objects = case.options.objects
-    if _looks_up(new) or _looks_up(before.chart):
-        objects = (*objects, *_in_cluster(before))
-    options = replace(case.options, is_upgrade=True, revision=2, objects=objects)
-    after = render(new, case.values, options)
-    after.parse()
-    masks = list(case.masks)
-    masks += random_values(before, today, masks)
-    masks += random_values(after, rendered_earlier(after), masks)
-    repeated = before
-    if any(manifest.is_hook for manifest in before.manifests):
-        with suppress(ChartproofError):  # Don't blame the new chart for the old one's errors.
-            repeated = render(today.chart, case.values, options)
-            repeated.parse()
-    return Upgrade(case, before, after, repeated, tuple(masks))
+def simulate_install(chart: Chart, case: Case, variant: int = 0) -> Release:
+    """Render a case as an install in the past. Raises the same errors as `render`."""
+    return render_parsed(chart, case.values, replace(case.options, is_upgrade=False), variant)
 
 
-def installed(old: Chart, case: Case) -> Release:
-    """Render a case as an install. Raises the same errors as `render`."""
-    release = render(old, case.values, replace(case.options, is_upgrade=False))
+def simulate_upgrade(installed: Release, chart: Chart, case: Case) -> Upgrade:
+    """Render a case as an upgrade of `installed`. Raises the same errors as `render`."""
+    new = render_upgrade(installed, chart, case.values)
+    baseline = new if chart.contents == installed.chart.contents else _baseline(installed)
+    routine, objects = split(_objects(installed), _objects(baseline), _objects(new))
+    hooks = pair(_hooks(baseline), _hooks(new), may_be_renamed=False)
+    return Upgrade(case, installed, baseline, new, objects, routine, hooks)
+
+
+def render_upgrade(
+    installed: Release, chart: Chart, values: Mapping[str, Any], variant: int = 0
+) -> Release:
+    """Render the revision after `installed`, whose objects `lookup` finds. Raises as `render`."""
+    objects = installed.options.objects
+    if _may_look_up(chart) or "lookup" in json.dumps(values):
+        objects = (*objects, *_as_stored(installed))
+    options = replace(installed.options, is_upgrade=True, revision=2, objects=objects)
+    release = render_pinned(chart, values, options, Draw(is_late=True, variant=variant))
+    # Most documents don't change, and parsing them costs more than rendering.
+    release = release.sharing({document: document for document in installed.documents})
     release.parse()
     return release
 
 
-def _looks_up(chart: Chart) -> bool:
-    return any("lookup" in text for text in chart.templates.values())
+def render_parsed(
+    chart: Chart, values: Mapping[str, Any], options: RenderOptions, variant: int = 0
+) -> Release:
+    """Render an install or an upgrade with repeatable random values. Raises as `render`."""
+    release = render_pinned(chart, values, options, Draw(options.is_upgrade, variant))
+    release.parse()
+    return release
 
 
-def _in_cluster(release: Release) -> Sequence[str]:
-    """Return the release's objects as JSON, for `lookup`."""
-    kept = [_as_held(manifest) for manifest in release.manifests if not manifest.is_hook]
-    return [json.dumps(body) for body in kept if body.get("apiVersion") and body.get("metadata")]
+def applied(release: Release) -> list[Manifest]:
+    """Return the objects that an install or upgrade leaves in the cluster, including hooks."""
+    running = _UPGRADE_EVENTS if release.options.is_upgrade else _INSTALL_EVENTS
+    return [it for it in release.manifests if events(it) & running and not is_deleted(it)]
 
 
-def _as_held(manifest: Manifest) -> dict[str, Any]:
-    """Return an object as the API server would."""
-    metadata = {"namespace": manifest.namespace, **manifest.metadata}
-    return {**with_string_data_merged(manifest.body), "metadata": metadata}
+def _baseline(installed: Release) -> Release:
+    try:
+        # The install has already validated these values.
+        return render_upgrade(installed, installed.chart.without_schema, installed.values)
+    except ChartproofError:  # Don't blame the new chart for the old one's errors.
+        return installed
+
+
+def _objects(release: Release) -> list[Resource]:
+    return [Resource.of(it) for it in release.manifests if not it.is_hook]
+
+
+def _hooks(release: Release) -> list[Resource]:
+    return [Resource.of(it) for it in release.hooks]
+
+
+@lru_cache(maxsize=8)
+def _may_look_up(chart: Chart) -> bool:
+    """Search all files, because `tpl` can run any of them."""
+    return any(b"lookup" in content for content in chart.contents.values())
+
+
+def _as_stored(release: Release) -> Iterator[str]:
+    """Yield the release's objects as JSON, as the API server would return them."""
+    for manifest in applied(release):
+        if manifest.api_version and manifest.kind and manifest.name:
+            metadata = {"namespace": manifest.namespace, **manifest.metadata}
+            body = {**with_string_data_merged(manifest.body), "metadata": metadata}
+            yield json.dumps(body)

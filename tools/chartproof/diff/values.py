@@ -20,7 +20,7 @@ Given = tuple[FieldPath, Any]
 """A path and its value."""
 
 _KINDS: Mapping[type, str] = {dict: "a map", list: "a list"}
-ALIKE = 0.7
+RENAME_SIMILARITY = 0.7
 """The similarity, from 0 to 1, at which two values count as a rename."""
 _TRIVIAL: tuple[Any, ...] = (None, "", 0, 1, True, False, {}, [])
 """Defaults too common to suggest a rename."""
@@ -31,15 +31,15 @@ def value_changes(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> Iterat
     """Compare the defaults of two charts and subcharts, testing removed values in `upgrades`."""
     found = list(changes(_own(old), _own(new), maps))
     added = tuple(it for it in found if it.old is MISSING)
-    offers = [offer for it in added for offer in _with_all_inside(it.path, it.new)]
-    becomes = partial(_outcome, old, new, upgrades)
+    candidates = [candidate for it in added for candidate in _with_all_inside(it.path, it.new)]
+    classify = partial(_outcome, old, new, upgrades)
     for change in found:
         if change.new is MISSING:
-            yield from _gone(change, offers, becomes)
+            yield from _removed(change, candidates, classify)
         elif change.old is not MISSING:
             yield _changed(change, upgrades)
     if added:
-        count = sum(not (value and isinstance(value, Mapping)) for _, value in offers)
+        count = sum(not (value and isinstance(value, Mapping)) for _, value in candidates)
         message = "one is new" if count == 1 else f"{count} are new"
         yield Change("value-added", Level.MINOR, VALUES, message, fields=added)
 
@@ -79,46 +79,48 @@ def _is_named(chart: Chart, keys: FieldPath) -> bool:
     return any(map(named.search, chart.templates.values()))
 
 
-def _gone(
-    change: FieldChange, offers: Sequence[Given], becomes: Callable[[FieldPath, Any], Outcome]
+def _removed(
+    change: FieldChange, candidates: Sequence[Given], classify: Callable[[FieldPath, Any], Outcome]
 ) -> Iterator[Change]:
     """Rate a value removed from the defaults. If a map is still read, rate each of its keys."""
     path, default = change.path, change.old
-    found = becomes(path, default)
+    found = classify(path, default)
     rule, level = "value-removed", Level.MAJOR
     if found is Outcome.READ:
         if isinstance(default, Mapping) and default:
             for key, inner in default.items():
-                yield from _gone(FieldChange((*path, str(key)), inner, MISSING), offers, becomes)
+                yield from _removed(
+                    FieldChange((*path, str(key)), inner, MISSING), candidates, classify
+                )
             return
         rule, level, message = "default-removed", Level.MINOR, "no longer has a default"
     elif found is Outcome.NEVER_READ:
         level, message = Level.PATCH, "is removed, and was unused"
     else:
         message = "is now rejected" if found is Outcome.REFUSED else "is now ignored"
-        if near := new_name((path, default), offers):
+        if near := new_name((path, default), candidates):
             rule, message = "value-renamed", f"{message}, probably renamed to {format_path(near)}"
     yield Change(rule, level, VALUES, message, format_path(path), (change,))
 
 
-def new_name(gone: Given, offers: Sequence[Given]) -> FieldPath | None:
+def new_name(removed: Given, candidates: Sequence[Given]) -> FieldPath | None:
     """Return the path of the added value most similar to a removed one, or None."""
-    near = max(offers, key=partial(_likeness, gone), default=None)
-    return near[0] if near and _likeness(gone, near) >= ALIKE else None
+    near = max(candidates, key=partial(_similarity, removed), default=None)
+    return near[0] if near and _similarity(removed, near) >= RENAME_SIMILARITY else None
 
 
-def _likeness(gone: Given, offer: Given) -> float:
+def _similarity(removed: Given, candidate: Given) -> float:
     """Score a possible rename by last key, full path and default."""
-    (path, default), (other, offered) = gone, offer
-    if isinstance(default, Mapping) is not isinstance(offered, Mapping):
+    (path, default), (other, other_default) = removed, candidate
+    if isinstance(default, Mapping) is not isinstance(other_default, Mapping):
         return 0
-    names = 0.4 * (_ratio(_telling(path), _telling(other)) + _ratio(path, other))
+    names = 0.4 * (_ratio(_distinctive_keys(path), _distinctive_keys(other)) + _ratio(path, other))
     beside = 0.1 if path[:-1] == other[:-1] != () else 0
     same = 0.05 if default in _TRIVIAL else 0.3
-    return names + beside + (same if default == offered else 0)
+    return names + beside + (same if default == other_default else 0)
 
 
-def _telling(path: FieldPath) -> FieldPath:
+def _distinctive_keys(path: FieldPath) -> FieldPath:
     """Return the last key, plus its parent if the key is a common one."""
     return path[-2:] if path[-1] in _COMMON else path[-1:]
 

@@ -2,34 +2,44 @@
 
 import shlex
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.manifest import ManifestError
-from chartproof.chart.render import TemplateError, ValuesError
 from chartproof.diff.addresses import addresses
-from chartproof.diff.cases import Wanted, cases_of_both
-from chartproof.diff.change import CHART_YAML, VALUES, Change, Level, gathered, needed_version
+from chartproof.diff.cases import CaseSelection, cases_of_both
+from chartproof.diff.change import Change, Level, merge_cases, needed_version
+from chartproof.diff.credentials import credentials
+from chartproof.diff.failures import format_error, render_failure, reuse_values
 from chartproof.diff.loss import losses, scale, volumes
 from chartproof.diff.metadata import metadata_changes
 from chartproof.diff.objects import hooks, objects, refusals
 from chartproof.diff.restarts import images, restarts
 from chartproof.diff.schema import definitions, schema_changes
-from chartproof.diff.upgrade import Upgrade, installed, upgrade
+from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
 from chartproof.diff.values import ignored_values, value_changes
 from chartproof.errors import ChartproofError, InputError
 from chartproof.semver import Version
 from chartproof.threads import parallel_map
 
-OF_RELEASE: Sequence[Callable[[Upgrade], Iterator[Change]]] = (
-    *(refusals, losses, volumes, scale, addresses, images, restarts, hooks, definitions, objects),
-    ignored_values,
-)
-"""The checks that run on each case."""
+Check = Callable[[Upgrade], Iterator[Change]]
 
-_TOLD_ONCE = ("value-removed", "value-renamed", "value-retyped", "default-removed")
+OBJECT_CHECKS: Sequence[Check] = (
+    refusals,
+    losses,
+    volumes,
+    scale,
+    addresses,
+    images,
+    restarts,
+    objects,
+)
+"""The checks that run twice on each case: on its routine changes, and on the others."""
+RELEASE_CHECKS: Sequence[Check] = (credentials, hooks, definitions, ignored_values, reuse_values)
+"""The checks that run once on each case."""
+
+_REPORTED_ONCE = ("value-removed", "value-renamed", "value-retyped", "default-removed")
 TRIALS = 6
 """How many cases to test a removed value in. Each costs up to four renders."""
 
@@ -44,13 +54,13 @@ class Skipped:
 
 @dataclass(frozen=True)
 class Verdict:
-    """What an upgrade does. `left` lists the cases that the old chart rejects."""
+    """What an upgrade does. `skipped` lists the cases that the old chart rejects."""
 
     old: Chart
     new: Chart
     changes: Sequence[Change]
     cases: Sequence[str]
-    left: Sequence[Skipped] = ()
+    skipped: Sequence[Skipped] = ()
 
     @property
     def level(self) -> Level:
@@ -68,6 +78,8 @@ class Verdict:
     @property
     def is_bump_enough(self) -> bool:
         """Whether the version bump is large enough."""
+        if self.level is Level.NONE:
+            return True
         version, needed = Version.read(self.new.version), self.needed
         return bool(version and needed and version.numbers >= needed.numbers)
 
@@ -77,7 +89,7 @@ class Verdict:
         return any(change.is_refused for change in self.changes)
 
 
-def compare_charts(old: Chart, new: Chart, wanted: Wanted | None = None) -> Verdict:
+def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = None) -> Verdict:
     """Rate an upgrade. Raises InputError for an unknown case or missing subcharts."""
     for chart in (old, new):
         if missing := chart.missing_dependencies:
@@ -86,59 +98,58 @@ def compare_charts(old: Chart, new: Chart, wanted: Wanted | None = None) -> Verd
                 f"{chart.path / 'charts'}: lacks {names}: run helm dependency build {path}"
             )
     upgrades: list[Upgrade] = []
-    left: list[Skipped] = []
-    found: list[tuple[str, list[Change]]] = []
-    cases = cases_of_both(old, new, wanted or Wanted())
-    outcomes = parallel_map(partial(_tried, old, new), cases)
+    skipped: list[Skipped] = []
+    by_case: list[tuple[str, Sequence[Change]]] = []
+    cases = cases_of_both(old, new, selection or CaseSelection())
+    outcomes = parallel_map(partial(_compare_case, old, new), cases)
     for case, outcome in zip(cases, outcomes, strict=True):
         if isinstance(outcome, Skipped):
-            left.append(outcome)
-        elif isinstance(outcome, Change):
-            found.append((case.name, [outcome]))
-        else:
-            upgrades.append(outcome)
-            changes = [change for look in OF_RELEASE for change in look(outcome)]
-            found.append((case.name, changes))
+            skipped.append(outcome)
+            continue
+        upgrade, changes = outcome
+        by_case.append((case.name, changes))
+        if upgrade is not None:
+            upgrades.append(upgrade)
+    compared = [name for name, _ in by_case]
     of_charts = [*metadata_changes(old, new), *_of_values(old, new, upgrades)]
-    changes = gathered([*found, ("", of_charts)])
-    compared = [case.name for case in cases if case.name not in {it.case for it in left}]
-    return Verdict(old, new, changes, compared, left)
+    return Verdict(old, new, merge_cases([*by_case, ("", of_charts)]), compared, skipped)
 
 
 def _of_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list[Change]:
     defaults = list(value_changes(old, new, upgrades[:TRIALS]))
     # A removed or retyped key also narrows the schema. Report it only once.
-    told = {change.field for change in defaults if change.rule in _TOLD_ONCE}
-    return [*defaults, *(it for it in schema_changes(old, new) if not _is_told(it, told))]
+    reported = {change.field for change in defaults if change.rule in _REPORTED_ONCE}
+    of_schema = [it for it in schema_changes(old, new) if not _is_reported(it, reported)]
+    return defaults + of_schema
 
 
-def _is_told(change: Change, told: set[str]) -> bool:
-    is_narrow = change.rule in ("value-refused", "value-narrowed", "value-required")
-    return is_narrow and any(f"{change.field}.".startswith((f"{it}.", f"{it}[")) for it in told)
+def _is_reported(change: Change, reported: set[str]) -> bool:
+    if change.rule not in ("value-refused", "value-narrowed", "value-required"):
+        return False
+    return any(f"{change.field}.".startswith((f"{it}.", f"{it}[")) for it in reported)
 
 
-def _tried(old: Chart, new: Chart, case: Case) -> Upgrade | Change | Skipped:
-    """Render a case with both charts, or say which of them fails."""
+def _compare_case(
+    old: Chart, new: Chart, case: Case
+) -> tuple[Upgrade | None, list[Change]] | Skipped:
+    """Return a case's upgrade and its changes. The upgrade is None if the new chart fails."""
     try:
-        before = installed(old, case)
+        installed = simulate_install(old, case)
     except ChartproofError as error:
-        return Skipped(case.name, _told(error, old))
+        return Skipped(case.name, format_error(error, old))
     try:
-        return upgrade(before, new, case)
+        upgrade = simulate_upgrade(installed, new, case)
     except ChartproofError as error:
-        rule, subject, said = "upgrade-refused", CHART_YAML, "Helm rejects the new chart"
-        if isinstance(error, ValuesError):
-            rule, subject = "values-refused", VALUES
-            said = "the new chart rejects values that the old one accepts"
-        elif isinstance(error, TemplateError | ManifestError):
-            rule, subject = "render-fails", VALUES
-            said = "the new chart fails with values that the old one accepts"
-        first, *notes = _told(error, new).splitlines()
-        message = f"{said}: {first}"
-        return Change(rule, Level.MAJOR, subject, message, notes=tuple(notes), is_refused=True)
+        return None, [render_failure(error, installed, new)]
+    changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]
+    return upgrade, [*changes, *_routine_changes(upgrade)]
 
 
-def _told(error: ChartproofError, chart: Chart) -> str:
-    """Format an error without the temporary folder, to keep reports reproducible."""
-    folder = f"{chart.path}/" if chart.path.is_absolute() else ""
-    return str(error).replace(folder, "")
+def _routine_changes(upgrade: Upgrade) -> Iterator[Change]:
+    routine = replace(upgrade, objects=upgrade.routine)
+    for check in OBJECT_CHECKS:
+        for change in check(routine):
+            # `credentials` already names each replaced key of a Secret.
+            is_secret = change.rule == "object-changes" and change.subject.startswith("Secret/")
+            if not is_secret:
+                yield change.as_routine()

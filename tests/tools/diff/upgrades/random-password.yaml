@@ -1,4 +1,4 @@
-# What is random in every render is no change; what lookup keeps is none either.
+# What every upgrade generates again is information; what lookup keeps is no change.
 old:
   templates/all.yaml: |
     apiVersion: v1
@@ -21,5 +21,7 @@ new:
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  verdict: patch (files change, but a running release does not)
+  Every upgrade of this chart does this, even to the same version:
+  info   Secret/random data.password: is replaced
+  verdict: patch (files change, but a running release only as in every upgrade)
   version 1.0.1 is high enough: the changes need 1.0.1 or newer

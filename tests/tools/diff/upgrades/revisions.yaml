@@ -20,9 +20,11 @@ new:
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  patch  Job/x-1: runs again, as Job/x-2
+  patch  Job/x-2: changes, and is created by the upgrade
          spec.template.spec.containers[a].image: "a:1.0.0" -> "a:1.0.1"
-  patch  Deployment/web: its pods are replaced in a rolling update
-         spec.template.metadata.annotations.revision: "1" -> "2"
-  verdict: patch (2 patch)
+  Every upgrade of this chart does this, even to the same version:
+  info   Job/x-1: runs again, as Job/x-2
+  info   Deployment/web: its pods are replaced in a rolling update
+         spec.template.metadata.annotations.revision
+  verdict: patch (1 patch)
   version 1.0.1 is high enough: the changes need 1.0.1 or newer

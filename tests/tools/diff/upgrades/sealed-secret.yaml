@@ -20,8 +20,9 @@ says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
   major  Secret/login data.password: is immutable, so the upgrade fails
          data.password: "(hidden)" -> "(hidden, changed)"
+  major  Secret/login data.password: is replaced: whatever stored the current value no longer matches
   minor  values password: has a new default
          password: "(hidden)" -> "(hidden, changed)"
-  verdict: major (1 major, 1 minor)
+  verdict: major (2 major, 1 minor)
   the upgrade fails in defaults
   version 2.0.0 is high enough: the changes need 2.0.0 or newer

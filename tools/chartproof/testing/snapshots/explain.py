@@ -11,7 +11,7 @@ from chartproof.chart.cases import Case, Mask
 from chartproof.chart.chart import Chart
 from chartproof.chart.identity import by_file_name
 from chartproof.chart.manifest import Manifest
-from chartproof.chart.nondeterminism import random_values, rendered_earlier
+from chartproof.chart.nondeterminism import random_fields
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.paths import FieldPath, format_path, indexed
@@ -31,7 +31,7 @@ class Explanation:
     @cached_property
     def random_values(self) -> list[Mask]:
         """Masks for the fields that differ between two renders."""
-        return random_values(self._release, rendered_earlier(self._release), self.case.masks)
+        return random_fields(self._release, self.case.masks)
 
     def causes(self, name: str, old: str, new: str, start: Path) -> Iterator[str]:
         """Yield the template location of each changed field in a snapshot."""

@@ -1,0 +1,119 @@
+{{/* Repeatable stand-ins for Sprig's random functions. pinning.py rewrites calls to include them,
+and defines chartproof.late, .variant, .number (1 to 4, one for each draw), .now and .replacements. */}}
+
+{{/* Takes (call number, dot). The strings in the dot tell apart the calls of a shared helper. */}}
+{{- define "chartproof.hash" }}
+  {{- $parts := list (include "chartproof.number" 0) (first .) }}
+  {{- $dot := last . }}
+  {{- if kindIs "map" $dot }}
+    {{- range $dot }}
+      {{- if kindIs "string" . }}{{ $parts = append $parts . }}{{ end }}
+    {{- end }}
+  {{- else }}
+    {{- $parts = append $parts $dot }}
+  {{- end }}
+  {{- toJson $parts | sha256sum }}
+{{- end }}
+
+{{/* Takes (seed, function, real result). The first character differs in every draw. */}}
+{{- define "chartproof.string" }}
+  {{- $function := index . 1 }}
+  {{- $length := len (last .) }}
+  {{- if eq $function "randBytes" }}{{ $length = len (b64dec (last .)) }}{{ end }}
+  {{- $number := include "chartproof.number" 0 }}
+  {{- $first := index (splitList "" "-wxyz") (atoi $number) }}
+  {{- $rest := include "chartproof.hash" (first .) | repeat (div $length 64 | add1 | int) }}
+  {{- if eq $function "randNumeric" }}
+    {{- regexReplaceAll "[a-f]" $rest "0" | print $number | trunc $length }}
+  {{- else if eq $function "randAlpha" }}
+    {{- regexReplaceAll "[0-9]" $rest "Q" | print $first | trunc $length }}
+  {{- else if eq $function "randBytes" }}
+    {{- print $first $rest | trunc $length | b64enc }}
+  {{- else }}
+    {{- print $first "Q" $rest | trunc $length }}
+  {{- end }}
+{{- end }}
+
+{{- define "chartproof.uuidv4" }}
+  {{- $hash := print "a" (include "chartproof.number" 0) (include "chartproof.hash" .) }}
+  {{- regexReplaceAll "^(.{8})(.{4})(.{3})(.{3})(.{12}).*" $hash "${1}-${2}-4${3}-8${4}-${5}" }}
+{{- end }}
+
+{{/* Takes (min, max). Early draws start at the lowest result, and late ones at the highest. */}}
+{{- define "chartproof.randInt" }}
+  {{- $_ := randInt (first .) (last .) }}
+  {{- $offset := mod (include "chartproof.variant" 0) (sub (last .) (first .)) }}
+  {{- if include "chartproof.late" 0 }}
+    {{- sub (last .) (add1 $offset) }}
+  {{- else }}
+    {{- add (first .) $offset }}
+  {{- end }}
+{{- end }}
+
+{{/* Sorts a list, as JSON. A late draw rotates it, which moves every item; reversing doesn't. */}}
+{{- define "chartproof.list" }}
+  {{- $items := list }}
+  {{- range . }}{{ $items = append $items (toJson .) }}{{ end }}
+  {{- $items = sortAlpha $items }}
+  {{- if and $items (include "chartproof.late" 0) }}
+    {{- $items = append (rest $items) (first $items) }}
+  {{- end }}
+  {{- print "[" (join "," $items) "]" }}
+{{- end }}
+
+{{- define "chartproof.shuffle" }}
+  {{- splitList "" . | include "chartproof.list" | fromJsonArray | join "" }}
+{{- end }}
+
+{{/* Takes (seed, function, arguments). Fails for the argument types that Sprig rejects. */}}
+{{- define "chartproof.certificate" }}
+  {{- $types := "" }}
+  {{- range last . }}{{ $types = printf "%s%T;" $types . }}{{ end }}
+  {{- if not (regexMatch `^string;((\[\]interface \{\}|<nil>);){0,2}int;(map[^;]*;)?(string;)?$` $types) }}
+    {{- fail "wrong argument types" }}
+  {{- end }}
+  {{- $key := include "chartproof.genPrivateKey" (list (first .) (list "rsa")) }}
+  {{- if hasSuffix "WithKey" (index . 1) }}{{ $key = last (last .) }}{{ end }}
+  {{- $hash := list (include "chartproof.hash" (first .)) (rest .) | toJson | sha256sum }}
+  {{- $certificate := printf "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n" $hash }}
+  {{- dict "Cert" $certificate "Key" $key | toJson }}
+{{- end }}
+
+{{- define "chartproof.buildCustomCert" }}
+  {{- $certificate := b64dec (first .) }}
+  {{- $key := b64dec (last .) }}
+  {{- if not (and (contains "CERTIFICATE-----" $certificate) (contains "KEY-----" $key)) }}
+    {{- fail "not PEM" }}
+  {{- end }}
+  {{- dict "Cert" $certificate "Key" $key | toJson }}
+{{- end }}
+
+{{/* Takes (seed, arguments). */}}
+{{- define "chartproof.genPrivateKey" }}
+  {{- $hash := print (include "chartproof.hash" (first .)) (last . | first | lower) | sha256sum }}
+  {{- printf "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n" $hash }}
+{{- end }}
+
+{{- define "chartproof.bcrypt" }}
+  {{- $hash := last . | sha256sum | print (include "chartproof.number" 0) | sha256sum }}
+  {{- print "$2a$10$" (trunc 53 $hash) }}
+{{- end }}
+
+{{- define "chartproof.htpasswd" }}
+  {{- first . | trim }}:{{ include "chartproof.bcrypt" . }}
+{{- end }}
+
+{{- define "chartproof.encryptAES" }}
+  {{- if encryptAES (first .) (last .) }}
+    {{- print (include "chartproof.number" 0) (toJson .) | sha256sum | b64enc }}
+  {{- end }}
+{{- end }}
+
+{{/* Takes (text, context), and rewrites the text's random actions before it runs them. */}}
+{{- define "chartproof.tpl" }}
+  {{- $text := first . }}
+  {{- range $action, $pinned := include "chartproof.replacements" 0 | fromJson }}
+    {{- $text = replace $action $pinned $text }}
+  {{- end }}
+  {{- tpl $text (last .) }}
+{{- end }}

@@ -1,0 +1,61 @@
+"""Separates what every upgrade of the old chart does from what the new chart adds.
+
+The baseline is the installed release, upgraded to its own chart. Where it agrees with the new
+release, the change is routine: a regenerated password, a revision number or a timestamp.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from chartproof.comparison import MISSING
+from chartproof.diff.pairing import Pairing, Resource, pair
+
+
+def split(
+    installed: Sequence[Resource], baseline: Sequence[Resource], new: Sequence[Resource]
+) -> tuple[Pairing, Pairing]:
+    """Return an upgrade as two steps: the routine changes, then the new chart's own."""
+    old_by_key = {resource.key: resource for resource in installed}
+    baseline_by_key = {resource.key: resource for resource in baseline}
+    new_by_key = {resource.key: resource for resource in new}
+    between = [it for it in baseline if it.key not in old_by_key]
+    for key, resource in old_by_key.items():
+        if key in baseline_by_key and key in new_by_key:
+            body = _with_routine(resource.body, baseline_by_key[key].body, new_by_key[key].body)
+            between.append(replace(resource, body=body))
+        elif key in baseline_by_key or key in new_by_key:
+            between.append(resource)
+    routine = pair(installed, between, may_be_renamed=True)
+    own = pair(between, new, may_be_renamed=True)
+    updated = tuple(it for it in own.same if it.old.key in old_by_key)
+    recreated = tuple(it for it in own.same if it.old.key not in old_by_key)
+    return routine, replace(own, same=updated, recreated=recreated)
+
+
+def _with_routine(old: Any, baseline: Any, new: Any) -> Any:
+    """Return `old` with the changes that both upgrades make. Any side may be MISSING."""
+    if old == baseline:
+        return old
+    if baseline == new:
+        return baseline
+    sides = (old, baseline, new)
+    if all(isinstance(side, dict) for side in sides):
+        merged = {
+            key: _with_routine(*(side.get(key, MISSING) for side in sides))
+            for key in {**baseline, **old}
+        }
+        return {key: value for key, value in merged.items() if value is not MISSING}
+    if not all(isinstance(side, list) for side in sides):
+        return old
+    if all(map(_has_unique_names, sides)):
+        by_name = ({item["name"]: item for item in side} for side in sides)
+        return list(_with_routine(*by_name).values())
+    if len(old) == len(baseline) == len(new):
+        return list(map(_with_routine, old, baseline, new))
+    return old
+
+
+def _has_unique_names(items: list[Any]) -> bool:
+    names = [item.get("name") if isinstance(item, dict) else None for item in items]
+    return all(isinstance(name, str) for name in names) and len(set(names)) == len(names)

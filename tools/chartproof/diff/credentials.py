@@ -1,0 +1,159 @@
+"""Finds the passwords, keys and certificates that an upgrade replaces."""
+
+import base64
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from chartproof.chart.release import Release
+from chartproof.comparison import MISSING, FieldChange, field_changes
+from chartproof.diff.change import Change, Level
+from chartproof.diff.pairing import Key, Resource
+from chartproof.diff.redaction import is_secret_name, redacted
+from chartproof.diff.upgrade import Upgrade, applied, render_upgrade, simulate_install
+from chartproof.errors import ChartproofError
+from chartproof.paths import FieldPath, fields
+
+RULE = "secret-replaced"
+_WORD = re.compile(r"[A-Za-z0-9]+")
+
+Objects = Mapping[Key, Resource]
+Differences = Mapping[tuple[Key, FieldPath], FieldChange]
+"""Changed fields, by object and path."""
+
+
+def credentials(upgrade: Upgrade) -> Iterator[Change]:
+    """Yield each replaced secret, in a Secret or under a name like `password`.
+
+    Hooks count if they stay in the cluster. What the old chart also replaces is routine.
+    """
+    comparison = _Comparison(upgrade)
+    for (key, path), change in comparison.by_new.items():
+        label = comparison.installed[key].label
+        routine = comparison.by_baseline.get((key, path))
+        if routine and routine.new == change.new:
+            if change.new is not MISSING:
+                yield Change(RULE, Level.MAJOR, label, "is replaced", change.name).as_routine()
+        elif reason := comparison.reason(key, change):
+            message = f"{reason}: whatever stored the current value no longer matches"
+            yield Change(RULE, Level.MAJOR, label, message, change.name)
+
+
+@dataclass(frozen=True)
+class _Comparison:
+    """The secrets of an upgrade. It renders with other random values only if one changes."""
+
+    upgrade: Upgrade
+
+    @cached_property
+    def installed(self) -> Objects:
+        return _objects(self.upgrade.old)
+
+    @cached_property
+    def by_new(self) -> Differences:
+        return self._changed_by(self.upgrade.new)
+
+    @cached_property
+    def by_baseline(self) -> Differences:
+        return self._changed_by(self.upgrade.baseline)
+
+    def reason(self, key: Key, change: FieldChange) -> str | None:
+        """Say how a secret is replaced, or return None if only the text around it changes."""
+        place = key, change.path
+        generated = self._generated_words(key, change)
+        routine = self.by_baseline.get(place)
+        lost_anyway = generated - _words(key, routine.new) if routine else set()
+        if change.new is MISSING:
+            return "is removed" if generated - lost_anyway - self._new_secret_words else None
+        lost = generated - _words(key, change.new)
+        redrawn = self._by_other_upgrade.get(place)
+        is_generated_again = redrawn is not None and redrawn.new != change.new
+        if is_generated_again:
+            if lost - lost_anyway:
+                return "was kept, and is now generated again"
+            return None if lost_anyway else "was fixed, and is now generated"
+        if lost:
+            return "was generated, and is now replaced"
+        if key.kind == "Secret" and is_secret_name(str(change.path[-1])):
+            return "is replaced"
+        return None
+
+    def _generated_words(self, key: Key, change: FieldChange) -> set[str]:
+        """Return the words of an installed value that another install wouldn't have."""
+        other = self._by_other_install.get((key, change.path))
+        return _words(key, change.old) - _words(key, other.new) if other else set()
+
+    @cached_property
+    def _by_other_install(self) -> Differences:
+        try:
+            other = simulate_install(self.upgrade.old.chart, self.upgrade.case, variant=1)
+        except ChartproofError:
+            return {}
+        return self._changed_by(other)
+
+    @cached_property
+    def _by_other_upgrade(self) -> Differences:
+        old, new = self.upgrade.old, self.upgrade.new
+        try:
+            return self._changed_by(render_upgrade(old, new.chart, new.values, variant=1))
+        except ChartproofError:
+            return {}
+
+    @cached_property
+    def _new_secret_words(self) -> set[str]:
+        """Every word in the new release's Secrets, to recognize a value that only moves."""
+        return {
+            word
+            for key, resource in _objects(self.upgrade.new).items()
+            if key.kind == "Secret"
+            for value in fields(resource.body, "data").values()
+            for word in _words(key, value)
+        }
+
+    def _changed_by(self, release: Release) -> Differences:
+        """Return the installed secrets that a release changes."""
+        objects = _objects(release)
+        added = [resource for key, resource in objects.items() if key not in self.installed]
+        found = {}
+        for key, old in self.installed.items():
+            new = objects.get(key) or _successor(old, added)
+            if new is not None and old.body != new.body:
+                found |= {(key, change.path): change for change in _secret_changes(old, new)}
+        return found
+
+
+def _objects(release: Release) -> Objects:
+    resources = map(Resource.of, applied(release))
+    return {resource.key: resource for resource in resources}
+
+
+def _successor(old: Resource, added: list[Resource]) -> Resource | None:
+    """Return the new Secret that has all keys of a Secret that is gone, or None."""
+    keys = fields(old.body, "data").keys()
+    secrets = [it for it in added if it.kind == old.kind == "Secret"]
+    return next((it for it in secrets if fields(it.body, "data").keys() >= keys), None)
+
+
+def _secret_changes(old: Resource, new: Resource) -> Iterator[FieldChange]:
+    """Yield the changes to strings that hold a secret."""
+    if old.kind == "Secret":
+        changes = field_changes(fields(old.body, "data"), fields(new.body, "data"), ("data",))
+    else:
+        changes = field_changes(old.body, new.body)
+    for change in changes:
+        is_text = isinstance(change.old, str) and change.old != ""
+        if is_text and redacted(old.kind, change).old != change.old:
+            yield change
+
+
+def _words(key: Key, value: Any) -> set[str]:
+    """Split a value into words, decoding it if it is a Secret's."""
+    text = value if isinstance(value, str) else ""
+    if key.kind != "Secret":
+        return set(_WORD.findall(text))
+    try:
+        return set(_WORD.findall(base64.b64decode(text, validate=True).decode("latin-1")))
+    except ValueError:
+        return {text}

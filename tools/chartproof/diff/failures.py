@@ -1,0 +1,102 @@
+"""Reports an upgrade that doesn't render, with the new defaults or with `--reuse-values`."""
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from functools import lru_cache
+from typing import Any
+
+from chartproof.chart.archive import packed
+from chartproof.chart.chart import Chart
+from chartproof.chart.manifest import ManifestError
+from chartproof.chart.release import Release
+from chartproof.chart.render import TemplateError, ValuesError
+from chartproof.chart.values import merge
+from chartproof.diff.change import CHART_YAML, VALUES, Change, Level
+from chartproof.diff.upgrade import Upgrade, render_upgrade
+from chartproof.errors import ChartproofError
+from chartproof.paths import fields
+
+REUSE_VALUES = "reuse-values-fails"
+_POSITION = re.compile(r"\S+\.\w+:\d+(?::\d+)?|^ *\d+ \|.*", re.MULTILINE)
+"""A file and line, or a quoted line of a template."""
+
+
+def render_failure(error: ChartproofError, installed: Release, new: Chart) -> Change:
+    """Rate the new chart's error. It is routine if the old chart's own upgrade fails alike."""
+    if isinstance(error, ValuesError):
+        rule, subject = "values-refused", VALUES
+        summary = "the new chart rejects values that the old one accepts"
+    elif isinstance(error, TemplateError | ManifestError):
+        rule, subject = "render-fails", VALUES
+        summary = "the new chart fails with values that the old one accepts"
+    else:
+        rule, subject = "upgrade-refused", CHART_YAML
+        summary = "Helm rejects the new chart"
+    text = format_error(error, new)
+    first, *notes = text.splitlines()
+    message = f"{summary}: {first}"
+    change = Change(rule, Level.MAJOR, subject, message, notes=tuple(notes), is_refused=True)
+    is_same_chart = new.contents == installed.chart.contents
+    if is_same_chart or _is_alike(text, _error_of(installed, installed.chart, installed.values)):
+        return replace(change, message=f"the upgrade is rejected: {first}").as_routine()
+    return change
+
+
+def reuse_values(upgrade: Upgrade) -> Iterator[Change]:
+    """Yield the error of `helm upgrade --reuse-values`, unless the old chart has it too.
+
+    Helm replaces the new chart's defaults with the old release's coalesced values (`reuseValues`
+    in pkg/action/upgrade.go). Subcharts keep their own defaults below those.
+    """
+    installed, new = upgrade.old, upgrade.new.chart
+    if new.values == installed.chart.values:
+        return
+    values = _coalesced(installed)
+    error = _error_of(installed, _without_defaults(new), values)
+    if error is None:
+        return
+    if _is_alike(error, _error_of(installed, _without_defaults(installed.chart), values)):
+        return
+    first, *notes = error.splitlines()
+    message = f"helm upgrade --reuse-values fails, because it ignores the new defaults: {first}"
+    notes.append("upgrade with --reset-then-reuse-values, or make the chart accept the old values")
+    yield Change(REUSE_VALUES, Level.MINOR, VALUES, message, notes=tuple(notes))
+
+
+def format_error(error: ChartproofError, chart: Chart) -> str:
+    """Format an error without the temporary folder, to keep reports reproducible."""
+    folder = f"{chart.path}/" if chart.path.is_absolute() else ""
+    return str(error).replace(folder, "")
+
+
+def _error_of(installed: Release, chart: Chart, values: Mapping[str, Any]) -> str | None:
+    try:
+        render_upgrade(installed, chart, values)
+    except ChartproofError as error:
+        return format_error(error, chart)
+    return None
+
+
+def _is_alike(error: str, other: str | None) -> bool:
+    """Return whether two errors differ at most in their position."""
+    return other is not None and _POSITION.sub("", error) == _POSITION.sub("", other)
+
+
+def _coalesced(release: Release) -> dict[str, Any]:
+    """Return all values of a release, with each subchart's defaults under its alias."""
+    values = dict(release.all_values)
+    subcharts = release.chart.subcharts
+    for alias, name in subcharts.items():
+        if alias != name:
+            values[alias] = merge(fields(release.chart.values, name), fields(values, alias))
+    for name in set(subcharts.values()) - subcharts.keys():
+        values.pop(name, None)
+    # This restores the nulls and the integers of --set.
+    return merge(values, release.values)
+
+
+@lru_cache(maxsize=4)
+def _without_defaults(chart: Chart) -> Chart:
+    contents = {**chart.contents, f"{chart.name}/values.yaml": b""}
+    return replace(chart, archive=packed(contents.items()))

@@ -1,0 +1,106 @@
+"""The phrases that the text and Markdown reports share."""
+
+import json
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any
+
+from chartproof.comparison import MISSING, FieldChange
+from chartproof.diff.change import Change, Level, is_digest
+from chartproof.diff.failures import REUSE_VALUES
+from chartproof.diff.schema_comparison import cut
+from chartproof.diff.verdict import Verdict
+from chartproof.terminal import counted, legible
+from chartproof.text_diff import NEW, OLD, PATH, Line, difference
+
+ROUTINE = "Every upgrade of this chart does this, even to the same version"
+
+
+def one_line(text: str) -> str:
+    """Escape control characters and newlines, so that a chart can't forge a line of the report."""
+    return legible(text).replace("\n", "\\n")
+
+
+def format_charts(verdict: Verdict) -> str:
+    """Name both charts: `shop 1.0.0 -> 1.1.0`."""
+    old, new = verdict.old, verdict.new
+    name = "" if old.name == new.name else f"{new.name} "
+    return f"{old.name} {old.version} -> {name}{new.version}"
+
+
+def conclusion(verdict: Verdict) -> Iterator[str]:
+    """Yield the level, any failing cases, and whether the version bump is large enough."""
+    counts = Counter(change.level for change in verdict.changes)
+    steps = (Level.MAJOR, Level.MINOR, Level.PATCH)
+    summary = ", ".join(f"{counts[level]} {level}" for level in steps if counts[level])
+    if not summary and verdict.level is Level.PATCH:
+        summary = "files change, but a running release does not"
+        if any(change.is_routine for change in verdict.changes):
+            summary = "files change, but a running release only as in every upgrade"
+    yield f"verdict: {verdict.level}" + (f" ({summary})" if summary else "")
+    if not verdict.cases:
+        yield "no release was compared: the old chart rejects every case; pass --values"
+    if refused := [change for change in verdict.changes if change.is_refused]:
+        cases = dict.fromkeys(case for change in refused for case in change.cases)
+        yield f"the upgrade fails in {', '.join(cases)}"
+    if any(change.rule == REUSE_VALUES for change in verdict.changes):
+        yield "the upgrade fails with --reuse-values"
+    version = verdict.new.version
+    if verdict.level is Level.NONE:
+        scope = " in the chart" if verdict.changes else ""
+        yield f"version {version}: nothing changes{scope}"
+    elif verdict.needed is None:
+        yield f"version {verdict.old.version}: not SemVer, so the bump cannot be checked"
+    else:
+        size = "high enough" if verdict.is_bump_enough else "too low"
+        yield f"version {version} is {size}: the changes need {verdict.needed} or newer"
+
+
+def format_place(change: Change) -> str:
+    """Name a change's subject and field."""
+    return f"{change.subject} {change.field}".strip()
+
+
+def format_cases(change: Change, verdict: Verdict) -> str:
+    """List a change's cases, or return "" if it affects all."""
+    return ", ".join(change.cases) if 0 < len(change.cases) < len(verdict.cases) else ""
+
+
+def format_difference(field: FieldChange) -> str:
+    """Write a difference in one line."""
+    name = f"{field.name}: " if field.path else ""
+    if lines := _compared(field):
+        if isinstance(field.old, list):
+            return name + ", ".join(cut(f"{it.mark}{it.text}") for it in lines)
+        removed, added = (sum(it.mark == mark for it in lines) for mark in (OLD, NEW))
+        return f"{name}{counted(removed, 'line')} removed, {added} added"
+    sides = (
+        f'"{it[:8]}..."' if is_digest(it) else cut(_value(it)) for it in (field.old, field.new)
+    )
+    return name + " -> ".join(sides)
+
+
+def diff_lines(field: FieldChange) -> Iterator[str]:
+    """Write a difference as lines of a diff, under its path."""
+    yield f"@ {field.name}"
+    if lines := _compared(field):
+        yield from (str(line) for line in lines)
+        return
+    for mark, side in ((OLD, field.old), (NEW, field.new)):
+        if side is not MISSING:
+            yield f"{mark} {_value(side)}"
+
+
+def _compared(field: FieldChange) -> list[Line]:
+    """Diff multi-line strings or lists. Return [] for anything else."""
+    old, new = field.old, field.new
+    if isinstance(old, str) and isinstance(new, str) and "\n" in old + new:
+        return [line for line in difference(old, new) if line.mark != PATH]
+    if isinstance(old, list) and isinstance(new, list):
+        before, after = ("\n".join(map(_value, side)) for side in (old, new))
+        return [line for line in difference(before, after) if line.mark in (OLD, NEW)]
+    return []
+
+
+def _value(value: Any) -> str:
+    return "nothing" if value is MISSING else json.dumps(value, ensure_ascii=False)
