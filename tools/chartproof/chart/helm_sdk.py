@@ -374,6 +374,14 @@ def pull(
     written by `helm registry login`.
     """
     of_registry = chart.startswith("oci://")
+    if username is not None and not of_registry:
+        from chartproof.chart import private_repository
+
+        try:
+            private_repository.pull(chart, destination, repo, version, (username, password or ""))
+        except ChartproofError as error:
+            raise SdkError(str(error)) from error
+        return
     with _quiet_sdk() as helm, tempfile.TemporaryDirectory() as folder:
         logs_in = of_registry and username is not None
         logins = Path(folder, "config.json") if logs_in else registry_config
@@ -393,8 +401,6 @@ def pull(
                 version=version,
                 repo_url=repo,
                 plain_http=plain_http,
-                username=None if of_registry else username,
-                password=None if of_registry else password,
             )
 
 

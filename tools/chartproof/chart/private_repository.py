@@ -1,0 +1,66 @@
+"""Downloads a chart from a web server or classic repository that needs a password.
+
+`helm pull` also sends the password to any host that index.yaml names. On a redirect, Go compares
+only host names, so the password follows it to another port, or to plain HTTP.
+"""
+
+from pathlib import Path
+
+import httpx
+import yaml
+
+from chartproof import yamlio
+from chartproof.errors import ChartproofError
+from chartproof.paths import dig, each
+from chartproof.semver import Version
+
+TIMEOUT_S = 120
+
+
+def pull(
+    chart: str, destination: Path, repo: str | None, version: str | None, login: tuple[str, str]
+) -> None:
+    """Save the URL `chart`, or the chart of that name in `repo`. Raises ChartproofError.
+
+    `version` is exact, or None for the latest stable one.
+    """
+    try:
+        with httpx.Client(follow_redirects=True, timeout=TIMEOUT_S) as client:
+            url = home = httpx.URL(f"{repo.rstrip('/')}/index.yaml" if repo else chart)
+            if repo:
+                index = _get(client, home, login).decode(errors="replace")
+                url = home.join(_archive_url(index, chart, version))
+            is_home = (url.scheme, url.netloc) == (home.scheme, home.netloc)
+            content = _get(client, url, login if is_home else None)
+    except (httpx.HTTPError, httpx.InvalidURL) as error:
+        raise ChartproofError(f"the download failed: {error}") from error
+    (destination / "chart.tgz").write_bytes(content)
+
+
+def _get(client: httpx.Client, url: httpx.URL, login: tuple[str, str] | None) -> bytes:
+    """Return a file. httpx drops the login when a redirect leaves its origin."""
+    response = client.get(url, auth=login)
+    if not response.is_success:
+        status = f"{response.status_code} {response.reason_phrase}"
+        raise ChartproofError(f"failed to fetch {url.host}{url.path}: {status}")
+    return response.content
+
+
+def _archive_url(index: str, chart: str, version: str | None) -> str:
+    try:
+        entries = [entry for _, entry in each(yamlio.load(index), "entries", chart)]
+    except yaml.YAMLError as error:
+        raise ChartproofError("index.yaml is not valid YAML; check --repo") from error
+    urls = {str(entry.get("version")): dig(entry, "urls", 0) for entry in entries}
+    url = urls.get(version or _latest(list(urls)))
+    if not isinstance(url, str):
+        wanted = f"version {version}" if version else "stable version"
+        raise ChartproofError(f"index.yaml has no {wanted} of {chart}; give an exact version")
+    return url
+
+
+def _latest(versions: list[str]) -> str:
+    """Return the highest version that isn't a pre-release, or ""."""
+    stable = [text for text in versions if "-" not in text.partition("+")[0]]
+    by_numbers = {parsed.numbers: text for text in stable if (parsed := Version.read(text))}
+    return by_numbers[max(by_numbers)] if by_numbers else ""
