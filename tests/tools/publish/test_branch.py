@@ -82,7 +82,7 @@ def test_the_next_version_is_a_commit_on_top_and_a_second_run_is_none(
     assert "pages" not in git(origin, "branch"), "nothing is pushed unless told"
     plan = publish([second], "git:pages", PUSH, around=clone)
     assert [(step.what, step.name) for step in plan.steps] == [("push", "pages to origin")]
-    assert "origin lacks commits of pages" in "\n".join(plan.shown())
+    assert "origin lacks commits of pages" in "\n".join(plan.format_lines())
     put(clone, second, settings=PUSH)
     assert put(clone, second, settings=PUSH).changes is False
     put(clone, packed(tmp_path, version="1.2.0"), settings=PUSH)

@@ -96,7 +96,7 @@ def test_what_is_pushed_is_what_helm_pushes_of_the_same_file(
     archive = packed(tmp_path, version="1.0.0+7", description="A shop", home="https://example.com")
     sign(archive, OWNER)
     plan = publish([archive], f"oci://{charts.host}/{charts.path}", HUB)
-    told = "\n".join(plan.shown())
+    told = "\n".join(plan.format_lines())
     for part in (
         f"add     {charts.path}/shop:1.0.0_7",
         digest(archive),

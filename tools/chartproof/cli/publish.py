@@ -76,7 +76,7 @@ def publish(
         registry_config=registry_config,
     )
     plan = put(archives, to, settings, apply=apply)
-    say("\n".join(plan.shown()))
+    say("\n".join(plan.format_lines()))
     if not plan.changes:
         say("nothing to do")
     elif apply:

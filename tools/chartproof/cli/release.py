@@ -64,7 +64,7 @@ def release(
 
 def tell(outcome: Outcome) -> None:
     """Print a step's result, followed by its failures."""
-    first, *rest = outcome.told.splitlines() or [""]
+    first, *rest = outcome.summary.splitlines() or [""]
     say(f"{'FAILED' if outcome.faults else 'ok':<8}{outcome.gate:<11} {first}")
     for line in (*rest, *outcome.faults):
         say(f"        {line}")

@@ -86,12 +86,12 @@ def verify(archive: Path, keyring: Path | None = None) -> Verified:
     try:
         return Verified(digest, helm_sdk.verify(archive, keys)["signed_by"])
     except helm_sdk.SdkError as error:
-        said = str(error)
-        if "unknown entity" in said:
-            said = f"it is signed by a key that is not in {keys}"
-        elif "signature" in said or "hash tag" in said:
-            said = f"invalid signature: {said}"
-        raise ChartproofError(f"{archive}: {said}") from error
+        reason = str(error)
+        if "unknown entity" in reason:
+            reason = f"it is signed by a key that is not in {keys}"
+        elif "signature" in reason or "hash tag" in reason:
+            reason = f"invalid signature: {reason}"
+        raise ChartproofError(f"{archive}: {reason}") from error
 
 
 def check_digest(archive: Path) -> str:
@@ -100,13 +100,14 @@ def check_digest(archive: Path) -> str:
     This doesn't check the signature.
     """
     digest = hashlib.sha256(archive.read_bytes()).hexdigest()
-    there, provenance = f"{archive.name}: sha256:{digest}", provenance_of(archive)
+    actual = f"{archive.name}: sha256:{digest}"
+    provenance = provenance_of(archive)
     signed = _SIGNED.findall(provenance.read_text("utf-8", errors="replace"))
-    if there not in signed:
+    if actual not in signed:
         what = ", ".join(signed) or "no archive"
         raise ChartproofError(
             f"{archive}: does not match its signature:\n"
-            f"  {there}\n  {provenance.name} is for {what}"
+            f"  {actual}\n  {provenance.name} is for {what}"
         )
     return digest
 

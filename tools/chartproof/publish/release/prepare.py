@@ -36,12 +36,12 @@ def prepare(chart: Path, changelog: Path, version: str, day: date) -> list[Path]
             text = annotated(text, PRERELEASE, str(read.is_prerelease).lower())
     except ValueError as error:
         raise InputError(f"{file}: {error}") from error
-    written = {file: text} if text != before else {}
+    edits = {file: text} if text != before else {}
     if name != version:
-        written[changelog] = log.dated(version, day)
-    for path, content in written.items():
+        edits[changelog] = log.dated(version, day)
+    for path, content in edits.items():
         path.write_text(content, "utf-8")
-    return list(written)
+    return list(edits)
 
 
 def versioned(text: str, version: str) -> str:
@@ -76,8 +76,8 @@ def annotated(text: str, name: str, value: str) -> str:
     else:
         raise ValueError("annotations: expected a mapping with a line for each entry")
     margin = " " * column
-    written = f"|\n{indent(value, margin + '  ')}" if "\n" in value else json.dumps(value)
-    lines[first:end] = [f"{margin}{name}: {written}".rstrip("\n")]
+    scalar = f"|\n{indent(value, margin + '  ')}" if "\n" in value else json.dumps(value)
+    lines[first:end] = [f"{margin}{name}: {scalar}".rstrip("\n")]
     return "\n".join(lines) + "\n"
 
 

@@ -12,8 +12,6 @@ from pathlib import Path
 from chartproof import yamlio
 from chartproof.chart.chart import check
 from chartproof.chart.config.node import Node
-from chartproof.docs.tables.build import README
-from chartproof.docs.tables.page import has_tables
 from chartproof.errors import ChartproofError, InputError
 from chartproof.git import Git
 from chartproof.publish.package import Package, check_committed, package
@@ -150,12 +148,11 @@ def _make_commit(release: Release, say: Say) -> str | None:
     last = max(released, default=None)
     with release.tree("HEAD") as tree:
         chart = tree.folder / release.chart
-        readme = chart / README
         commands = gates.commands(
             release.chart.as_posix(),
             settings,
             released[last] if last else "",
-            has_tables=readme.is_file() and has_tables(yamlio.text_of(readme)),
+            has_tables=gates.has_values_tables(chart),
         )
         # Snapshots may contain the version: check them before it changes, and update them after.
         check = commands.get("snapshots", ())
@@ -167,16 +164,16 @@ def _make_commit(release: Release, say: Say) -> str | None:
                 snapshots = updated if updated.faults else snapshots
                 tree.git("add", "--", "*.yaml")  # File names may contain the version.
             tree.git("commit", "--quiet", "--all", "--message", f"Release {release.name} {version}")
-            shown = tree.git("show", "--format=", "--unified=0", "--", *changed)
-            say(Outcome("files", shown.strip()))
-        outcomes = [gates.follows_the_last(version, last)]
+            text = tree.git("show", "--format=", "--unified=0", "--", *changed)
+            say(Outcome("files", text.strip()))
+        outcomes = [gates.check_version_order(version, last)]
         say(outcomes[0])
         for gate, command in commands.items():  # Continue after a failure, to report them all.
             done = snapshots if gate == "snapshots" else None
             outcomes.append(done or gates.run(gate, command, tree.folder))
             say(outcomes[-1])
-        is_open = not any(outcome.faults for outcome in outcomes)
-        return tree.git("rev-parse", "HEAD").strip() if is_open else None
+        passed = not any(outcome.faults for outcome in outcomes)
+        return tree.git("rev-parse", "HEAD").strip() if passed else None
 
 
 def _make_archive(release: Release, commit: str, signing: Signing | None, say: Say) -> Package:
@@ -210,5 +207,5 @@ def _publish(
         registry_config=publishing.registry_config if is_registry else None,
     )
     plan = publish([packed.path], to, own, apply=apply, around=root)
-    shown = "\n".join([*plan.shown(), *plan.done])
-    say(Outcome("publish", shown if plan.changes else f"{to}: nothing to do"))
+    text = "\n".join([*plan.format_lines(), *plan.done])
+    say(Outcome("publish", text if plan.changes else f"{to}: nothing to do"))

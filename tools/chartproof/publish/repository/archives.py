@@ -54,12 +54,12 @@ class Archive:
         except (helm_sdk.SdkError, tarfile.TarError, OSError, EOFError, zlib.error):
             return False
 
-    def differs(self, what: str, there: str) -> ChartproofError:
+    def differs(self, what: str, published: str) -> ChartproofError:
         """Return the error for a version that is published with different content."""
         return ChartproofError(
             f"{what} with different content, and published versions are immutable;"
             f" bump the chart's version:\n"
-            f"  published  {there}\n"
+            f"  published  {published}\n"
             f"  {self.path}  sha256:{self.digest}"
         )
 

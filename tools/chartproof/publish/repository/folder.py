@@ -40,8 +40,8 @@ def put(path: Path, archives: Sequence[Archive], settings: Settings, apply: bool
     try:
         # The kernel releases the lock even if the process is killed.
         fcntl.flock(lock, fcntl.LOCK_EX)
-        for left in path.glob(f".*{PART}"):  # left by a killed publisher
-            left.unlink()
+        for leftover in path.glob(f".*{PART}"):  # left by a killed publisher
+            leftover.unlink()
         plan = classic.plan(str(path), folder, archives, settings)
         for step in plan.steps:
             write(path / step.name, step.content or b"")

@@ -16,7 +16,7 @@ from chartproof.cache import cache_dir, locked
 from chartproof.chart import helm_sdk
 from chartproof.errors import ChartproofError, InputError
 from chartproof.publish.repository.archives import Archive
-from chartproof.publish.repository.plan import ARTIFACT_HUB, Plan, Settings, Step, written
+from chartproof.publish.repository.plan import ARTIFACT_HUB, Plan, Settings, Step, write_steps
 from chartproof.registry_login import find_login, registry_config
 
 if TYPE_CHECKING:
@@ -54,14 +54,14 @@ def put(to: str, archives: Sequence[Archive], settings: Settings, apply: bool) -
                     helm_sdk.push(archive.path, path.name, config, plain_http=settings.plain_http)
                 except helm_sdk.SdkError as error:
                     raise ChartproofError(f"{to}: {archive} was not pushed: {error}") from error
-                _hold(registry.manifest(step.name), archive, step.name)
+                _check_tag(registry.manifest(step.name), archive, step.name)
             else:
                 title = {"org.opencontainers.image.title": ARTIFACT_HUB}
                 registry.put(step.name, HUB_CONFIG, HUB_LAYER, step.content or b"", title)
         done = [
-            f"{SCHEME}{host}/{reference.rpartition(':')[0]}@{there.digest}"
+            f"{SCHEME}{host}/{reference.rpartition(':')[0]}@{published.digest}"
             for reference in pushed
-            if (there := registry.manifest(reference))
+            if (published := registry.manifest(reference))
         ]
     return replace(plan, done=done)
 
@@ -83,20 +83,20 @@ class _Path:
         steps, kept = [], []
         for archive in archives:
             reference = self.reference(archive)
-            there = self.registry.manifest(reference)
+            published = self.registry.manifest(reference)
             lines = [f"sha256:{archive.digest}"]
             if archive.provenance is not None:
                 lines.append(f"with {archive.file}.prov, {len(archive.provenance):,} bytes")
-            if there is None:
+            if published is None:
                 steps.append(Step("add", reference, archive.content, lines))
                 continue
-            digest = there.layers.get(CHART, "")
+            digest = published.layers.get(CHART, "")
             differs = digest not in ("", f"sha256:{archive.digest}")
             if differs and archive.is_packed_in(self.registry.blob(reference, digest)):
                 kept.append(f"{archive}, published as {digest}")
                 continue
-            _hold(there, archive, reference)
-            if archive.provenance is not None and PROVENANCE not in there.layers:
+            _check_tag(published, archive, reference)
+            if archive.provenance is not None and PROVENANCE not in published.layers:
                 # This adds a layer, which changes the manifest's digest but not the archive's.
                 steps.append(Step("sign", reference, archive.content, lines))
             else:
@@ -104,17 +104,17 @@ class _Path:
         if settings.repository_id is not None or settings.owners:
             for name in sorted({archive.name for archive in archives}):
                 reference = f"{self.path}/{name}:{HUB_TAG}"
-                there = self.registry.manifest(reference)
-                layer = there.layers.get(HUB_LAYER) if there else None
+                published = self.registry.manifest(reference)
+                layer = published.layers.get(HUB_LAYER) if published else None
                 old = self.registry.blob(reference, layer) if layer else None
                 new = settings.artifact_hub(old, f"{reference}/{ARTIFACT_HUB}")
-                steps += written(reference, new, old, by_line=True)
+                steps += write_steps(reference, new, old, by_line=True)
         return Plan(self.name, steps, kept)
 
 
-def _hold(there: Manifest | None, archive: Archive, reference: str) -> None:
+def _check_tag(published: Manifest | None, archive: Archive, reference: str) -> None:
     """Raise ChartproofError unless the tag names this archive."""
-    found = there.layers.get(CHART) if there else None
+    found = published.layers.get(CHART) if published else None
     if found != f"sha256:{archive.digest}":
-        found = found or f"no chart, but {there.kind if there else 'nothing'}"
+        found = found or f"no chart, but {published.kind if published else 'nothing'}"
         raise archive.differs(f"{reference} is published", found)

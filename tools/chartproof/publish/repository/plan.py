@@ -74,7 +74,7 @@ class Plan:
         """Whether there is anything to do."""
         return bool(self.steps)
 
-    def shown(self) -> Iterator[str]:
+    def format_lines(self) -> Iterator[str]:
         """Yield the plan as lines of text."""
         yield self.target
         width = max((len(step.name) for step in self.steps), default=0)
@@ -87,7 +87,7 @@ class Plan:
             yield f"  keep    {line}"
 
 
-def written(
+def write_steps(
     name: str, content: bytes | None, old: bytes | None, *, by_line: bool = False
 ) -> list[Step]:
     """Return the step that writes a file, or [] if it is up to date."""

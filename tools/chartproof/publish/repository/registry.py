@@ -5,6 +5,7 @@ no identity tokens or timeouts, reads responses of any size, and retries errors 
 """
 
 import hashlib
+import ipaddress
 import re
 from collections.abc import Generator, Iterator, Mapping
 from typing import Any, NamedTuple
@@ -15,16 +16,18 @@ from chartproof.errors import ChartproofError
 from chartproof.registry_login import DOCKER_HUB, Login
 
 MANIFEST = "application/vnd.oci.image.manifest.v1+json"
-_READ = (
+_ACCEPTED_TYPES = (
     f"{MANIFEST}, application/vnd.oci.image.index.v1+json,"
     " application/vnd.docker.distribution.manifest.v2+json"
 )
 _CHALLENGE = re.compile(r'(\w+)="([^"]*)"')
 _REFUSALS = (httpx.codes.UNAUTHORIZED, httpx.codes.FORBIDDEN)
-_NOT_AS_EXPECTED = (AttributeError, LookupError, RecursionError, TypeError, ValueError)
+_PARSE_ERRORS = (AttributeError, LookupError, RecursionError, TypeError, ValueError)
 """Errors from parsing invalid, deeply nested or unexpected JSON."""
+_REALM = "chartproof.realm"
+"""The extension of a token request that holds its first URL. Redirects inherit it."""
 TIMEOUT_S = 60
-MOST_BYTES = 4 << 20
+MAX_RESPONSE_BYTES = 4 << 20
 """The response size limit, which is the specification's limit for manifests."""
 
 
@@ -43,79 +46,102 @@ class Registry:
 
     def __init__(self, host: str, plain_http: bool = False, login: Login | None = None) -> None:
         self.host = host
-        self._login = f"helm registry login {host}{' --plain-http' if plain_http else ''}"
+        self._plain_http = plain_http
+        self._login_command = f"helm registry login {host}{' --plain-http' if plain_http else ''}"
         # Docker Hub serves its API from a different host.
         server = "registry-1.docker.io" if host in DOCKER_HUB else host
         address = httpx.URL(f"{'http' if plain_http else 'https'}://{server}/v2/")
         self._client = httpx.Client(
             base_url=address,
-            auth=_Authorization(address.netloc, login),
+            auth=_Authorization(address, login),
             headers={"Accept-Encoding": "identity"},
-            event_hooks={"response": [_bound]},
+            event_hooks={"request": [self._check_destination], "response": [_limit_size]},
             follow_redirects=True,
             timeout=TIMEOUT_S,
         )
 
     def manifest(self, reference: str) -> Manifest | None:
         """Return a tag's manifest, or None if the tag or repository doesn't exist."""
-        answer = self._ask("GET", reference, _manifest(reference), headers={"Accept": _READ})
-        if answer.status_code == httpx.codes.NOT_FOUND:
+        response = self._request(
+            "GET", reference, _manifest(reference), headers={"Accept": _ACCEPTED_TYPES}
+        )
+        if response.status_code == httpx.codes.NOT_FOUND:
             return None
         try:
-            body = answer.json()
+            body = response.json()
             kind = (body.get("config") or {}).get("mediaType")
             layers = {it["mediaType"]: it["digest"] for it in body.get("layers") or []}
-        except _NOT_AS_EXPECTED as error:
+        except _PARSE_ERRORS as error:
             raise ChartproofError(f"oci://{self.host}/{reference}: invalid manifest") from error
-        return Manifest(_digest(answer.content), kind, layers)
+        return Manifest(_digest(response.content), kind, layers)
 
     def blob(self, reference: str, digest: str) -> bytes:
         """Return a blob's content."""
         path = f"{reference.rpartition(':')[0]}/blobs/{digest}"
-        return self._ask("GET", reference, path).content
+        return self._request("GET", reference, path).content
 
     def put(
-        self, reference: str, config: str, media_type: str, content: bytes, notes: Mapping[str, str]
+        self,
+        reference: str,
+        config: str,
+        media_type: str,
+        content: bytes,
+        annotations: Mapping[str, str],
     ) -> None:
         """Upload one file, then tag it. `config` is the media type of its empty config."""
         manifest = {
             "schemaVersion": 2,
             "mediaType": MANIFEST,
             "config": self._put_blob(reference, config, b"{}"),
-            "layers": [{**self._put_blob(reference, media_type, content), "annotations": notes}],
+            "layers": [
+                {**self._put_blob(reference, media_type, content), "annotations": annotations}
+            ],
         }
         headers = {"Content-Type": MANIFEST}
-        self._ask("PUT", reference, _manifest(reference), headers=headers, json=manifest)
+        self._request("PUT", reference, _manifest(reference), headers=headers, json=manifest)
+
+    def _check_destination(self, request: httpx.Request) -> None:
+        """Refuse a request that could expose the login. httpx also calls this for redirects."""
+        target = _origin(request.url)
+        if request.url.scheme != "https" and not self._plain_http:
+            raise ValueError(f"it names {target}; expected https, so nothing was sent there")
+        realm = request.extensions.get(_REALM)
+        if realm and target != _origin(realm):  # An identity token is in the body.
+            raise ValueError(f"its token server redirects to {target}, so nothing was sent there")
 
     def _put_blob(self, reference: str, media_type: str, content: bytes) -> dict[str, Any]:
         """Upload a blob unless it exists, and return its descriptor."""
         folder, digest = f"{reference.rpartition(':')[0]}/blobs/", _digest(content)
-        if not self._ask("HEAD", reference, f"{folder}{digest}").is_success:
-            begun = self._ask("POST", reference, f"{folder}uploads/")
-            where = begun.url.join(begun.headers.get("Location", ""))
+        if not self._request("HEAD", reference, f"{folder}{digest}").is_success:
+            upload = self._request("POST", reference, f"{folder}uploads/")
+            where = upload.url.join(upload.headers.get("Location", ""))
             headers = {"Content-Type": "application/octet-stream"}
             target = where.copy_add_param("digest", digest)
-            self._ask("PUT", reference, target, headers=headers, content=content)
+            self._request("PUT", reference, target, headers=headers, content=content)
         return {"mediaType": media_type, "digest": digest, "size": len(content)}
 
-    def _ask(
-        self, method: str, reference: str, where: str | httpx.URL, **asked: Any
+    def _request(
+        self, method: str, reference: str, where: str | httpx.URL, **options: Any
     ) -> httpx.Response:
-        named = f"oci://{self.host}/{reference}"
+        name = f"oci://{self.host}/{reference}"
         try:
-            answer = self._client.request(method, where, **asked)
+            response = self._client.request(method, where, **options)
         except (httpx.HTTPError, httpx.InvalidURL, ValueError, RecursionError) as error:
-            raise ChartproofError(f"{named}: request to {self.host} failed: {error}") from error
-        if answer.status_code in _REFUSALS:
-            raise ChartproofError(f"{named}: {_said(answer)}; log in with: {self._login}")
-        is_missing = answer.status_code == httpx.codes.NOT_FOUND and method in ("GET", "HEAD")
-        if not answer.is_success and not is_missing:
-            raise ChartproofError(f"{named}: {method} {answer.url.path}: {_said(answer)}")
-        return answer
+            raise ChartproofError(f"{name}: request to {self.host} failed: {error}") from error
+        if response.status_code in _REFUSALS:
+            raise ChartproofError(
+                f"{name}: {_error_message(response)}; log in with: {self._login_command}"
+            )
+        is_missing = response.status_code == httpx.codes.NOT_FOUND and method in ("GET", "HEAD")
+        if not response.is_success and not is_missing:
+            raise ChartproofError(
+                f"{name}: {method} {response.url.path}: {_error_message(response)}"
+            )
+        return response
 
 
 class _Bounded(httpx.SyncByteStream):
-    """A response stream that fails after MOST_BYTES."""
+    """A response stream that fails after MAX_RESPONSE_BYTES."""
 
     def __init__(self, stream: httpx.SyncByteStream) -> None:
         self._stream = stream
@@ -124,18 +150,18 @@ class _Bounded(httpx.SyncByteStream):
         size = 0
         for part in self._stream:
             size += len(part)
-            if size > MOST_BYTES:
-                raise httpx.ReadError(f"the response exceeds {MOST_BYTES:,} bytes")
+            if size > MAX_RESPONSE_BYTES:
+                raise httpx.ReadError(f"the response exceeds {MAX_RESPONSE_BYTES:,} bytes")
             yield part
 
     def close(self) -> None:
         self._stream.close()
 
 
-def _bound(answer: httpx.Response) -> None:
-    answer.headers.pop("Content-Encoding", None)  # Never decompress: it may be a zip bomb.
-    if isinstance(answer.stream, httpx.SyncByteStream):
-        answer.stream = _Bounded(answer.stream)
+def _limit_size(response: httpx.Response) -> None:
+    response.headers.pop("Content-Encoding", None)  # Never decompress: it may be a zip bomb.
+    if isinstance(response.stream, httpx.SyncByteStream):
+        response.stream = _Bounded(response.stream)
 
 
 class _Authorization(httpx.Auth):
@@ -143,51 +169,69 @@ class _Authorization(httpx.Auth):
 
     requires_response_body = True
 
-    def __init__(self, host: bytes, login: Login | None) -> None:
-        self._host, self._login = host, login
-        self._known = ""
+    def __init__(self, address: httpx.URL, login: Login | None) -> None:
+        self._address = address
+        self._login = login
+        self._header = ""
 
     def auth_flow(self, request: httpx.Request) -> Generator[httpx.Request, httpx.Response, None]:
         """Answer the registry's challenge, but no other host's."""
-        is_here = request.url.netloc == self._host
-        if is_here and self._known:
-            request.headers["Authorization"] = self._known
-        answer = yield request
-        if not is_here or answer.status_code != httpx.codes.UNAUTHORIZED:
+        home = _origin(self._address)
+        if _origin(request.url) == home and self._header:
+            request.headers["Authorization"] = self._header
+        response = yield request
+        is_from_home = _origin(request.url) == _origin(response.url) == home
+        if not is_from_home or response.status_code != httpx.codes.UNAUTHORIZED:
             return
-        challenge = answer.headers.get("WWW-Authenticate", "")
-        wanted = dict(_CHALLENGE.findall(challenge))
+        challenge = response.headers.get("WWW-Authenticate", "")
+        parameters = dict(_CHALLENGE.findall(challenge))
         if challenge.lower().startswith("basic"):
-            self._known = self._basic(request)
-        elif "realm" in wanted:
-            given = yield self._asking_for_token(wanted)
-            if given.status_code in _REFUSALS:
+            self._header = self._basic(request)
+        elif "realm" in parameters:
+            issued = yield self._token_request(parameters)
+            if issued.status_code in _REFUSALS:
                 return
-            if not given.is_success:
-                raise ValueError(f"the token server returned {_said(given)}")
-            token = given.json()
+            if not issued.is_success:
+                raise ValueError(f"the token server returned {_error_message(issued)}")
+            token = issued.json()
             if not isinstance(token, dict):
                 raise ValueError("the token server returned no token")
-            self._known = f"Bearer {token.get('token') or token.get('access_token')}"
-        if self._known:
-            request.headers["Authorization"] = self._known
+            self._header = f"Bearer {token.get('token') or token.get('access_token')}"
+        if self._header:
+            request.headers["Authorization"] = self._header
             yield request
 
     def _basic(self, request: httpx.Request) -> str:
         if self._login is None:
             return ""
-        asking = next(httpx.BasicAuth(*self._login).auth_flow(request))
-        return str(asking.headers["Authorization"])
+        authorized = next(httpx.BasicAuth(*self._login).auth_flow(request))
+        return str(authorized.headers["Authorization"])
 
-    def _asking_for_token(self, wanted: dict[str, str]) -> httpx.Request:
-        realm = wanted.pop("realm")
+    def _token_request(self, parameters: dict[str, str]) -> httpx.Request:
+        realm = httpx.URL(parameters.pop("realm"))
+        # Helm's client, oras-go, refuses this too.
+        if realm.host != self._address.host and _is_private(realm.host):
+            raise ValueError(f"its token server {realm.host} is a private address")
+        extensions = {_REALM: realm, "timeout": httpx.Timeout(TIMEOUT_S).as_dict()}
         if self._login and not self._login.name:
             refresh = {"grant_type": "refresh_token", "refresh_token": self._login.password}
-            form = {**wanted, **refresh, "client_id": "chartproof"}
-            return httpx.Request("POST", realm, data=form)
-        request = httpx.Request("GET", realm, params=wanted)
+            form = {**parameters, **refresh, "client_id": "chartproof"}
+            return httpx.Request("POST", realm, data=form, extensions=extensions)
+        request = httpx.Request("GET", realm, params=parameters, extensions=extensions)
         self._basic(request)
         return request
+
+
+def _origin(url: httpx.URL) -> str:
+    return f"{url.scheme}://{url.netloc.decode()}"
+
+
+def _is_private(host: str) -> bool:
+    """Return whether a host is a loopback, link-local or private IP address."""
+    try:
+        return ipaddress.ip_address(host).is_private
+    except ValueError:
+        return False
 
 
 def _manifest(reference: str) -> str:
@@ -199,10 +243,10 @@ def _digest(content: bytes) -> str:
     return f"sha256:{hashlib.sha256(content).hexdigest()}"
 
 
-def _said(answer: httpx.Response) -> str:
+def _error_message(response: httpx.Response) -> str:
     """Return the registry's error message, or else the HTTP status."""
     try:
-        words = ", ".join(it.get("message") or it["code"] for it in answer.json()["errors"])
-    except _NOT_AS_EXPECTED:
-        words = ""
-    return words or f"{answer.status_code} {answer.reason_phrase}"
+        messages = ", ".join(it.get("message") or it["code"] for it in response.json()["errors"])
+    except _PARSE_ERRORS:
+        messages = ""
+    return messages or f"{response.status_code} {response.reason_phrase}"
