@@ -40,6 +40,8 @@ class Chart:
         default_factory=dict, repr=False, compare=False
     )
     """The schemas that differ from those on disk, each with the references removed from it."""
+    extra_crds: tuple[str, ...] = field(default=(), repr=False)
+    """YAML documents with CRDs that the cluster has, but the chart doesn't install."""
 
     @classmethod
     def load(cls, path: Path) -> Chart:

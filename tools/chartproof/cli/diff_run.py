@@ -13,12 +13,16 @@ from rich.console import Console
 from chartproof.chart.chart import Chart
 from chartproof.chart.repository import fork_point, is_library
 from chartproof.cli.selection import Selection, select
-from chartproof.diff import Level, Verdict, CaseSelection, compare_charts
+from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
+from chartproof.diff.markdown import COMMENT_LIMIT, markdown_of
 from chartproof.diff.reference import GIT, check_out, load_checked_out
-from chartproof.diff.reports import COMMENT_LIMIT, json_of, markdown_of, print_verdict
+from chartproof.diff.reports import json_of, print_verdict
 from chartproof.errors import InputError
-from chartproof.terminal import counted, say
+from chartproof.terminal import counted, one_line, say
 from chartproof.workspace import clone_of, is_chart
+
+_SHORTEST_MARKDOWN = 5000
+"""The characters that each chart may use, however many share a comment."""
 
 
 @dataclass(frozen=True)
@@ -74,14 +78,20 @@ def diff_repository(
         tree = check_out(old, Path(folder), clone)
         new = [it for it in selection.charts if not is_chart(tree / _path_in(clone, it))]
         selection.charts = [chart for chart in selection.charts if chart not in new]
-        limit = COMMENT_LIMIT // max(len(selection.charts), 1)
+        limit = max(COMMENT_LIMIT // (len(selection.charts) or 1), _SHORTEST_MARKDOWN)
         upgrades = dict(selection.run(partial(_compare, clone, tree, old, chosen, output, limit)))
     _print_all(upgrades, [*_summary(upgrades, new, selection)], output)
     selection.finish(has_failed=strict and not all(it.is_bump_enough for it in upgrades.values()))
 
 
 def _compare(
-    clone: Path, tree: Path, revision: str, chosen: CaseSelection, output: str, limit: int, chart: Path
+    clone: Path,
+    tree: Path,
+    revision: str,
+    chosen: CaseSelection,
+    output: str,
+    limit: int,
+    chart: Path,
 ) -> _Upgrade:
     old = load_checked_out(tree, _path_in(clone, chart), revision)
     verdict = compare_charts(old, Chart.load(chart), chosen)
@@ -107,12 +117,13 @@ def _print_all(upgrades: dict[Path, _Upgrade], summary: Sequence[str], output: s
         objects = [{"path": str(chart), **json.loads(it.text)} for chart, it in upgrades.items()]
         say(json.dumps(objects, indent=2, ensure_ascii=False))
         return
-    for upgrade in upgrades.values():
-        if upgrade.level > Level.NONE:
-            say(upgrade.text)
-    for line in summary:
-        # A folder's name must not become markup.
-        say(f"    {' '.join(line.splitlines())}" if output == "markdown" else line)
+    texts = [upgrade.text for upgrade in upgrades.values() if upgrade.level > Level.NONE]
+    if output == "text":
+        say("\n".join([*texts, *summary]))
+        return
+    # First, since a comment may be cut. As code, since a folder's name must not become markup.
+    code = "".join(f"    {one_line(line)}\n" for line in summary)
+    say("\n".join([code, *texts]), nl=False)
 
 
 def _summary(

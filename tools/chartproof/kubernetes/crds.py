@@ -38,8 +38,9 @@ def definition_in(documents: Iterable[Manifest], resource: Manifest) -> Definiti
 
 
 def definition_of(release: Release, resource: Manifest) -> Definition | None:
-    """Return a resource's CRD from the templates or else from `release.crds`, or None."""
-    return definition_in((*release.of_kind(CRD), *release.crds), resource)
+    """Return a resource's CRD from the templates, crds/ or the chart's `extra_crds`, or None."""
+    extra = (Manifest("--crds", text, release.chart) for text in release.chart.extra_crds)
+    return definition_in((*release.of_kind(CRD), *release.crds, *extra), resource)
 
 
 @lru_cache(maxsize=32)

@@ -2,12 +2,9 @@
 
 import re
 from collections.abc import Sequence
-from dataclasses import replace
 from pathlib import Path
 
 from chartproof import yamlio
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
 from chartproof.errors import InputError
 from chartproof.kubernetes.crds import CRD
 
@@ -21,14 +18,6 @@ def read_crds(paths: Sequence[Path]) -> list[str]:
     Raises InputError if a path is missing or has no CRD.
     """
     return [document for path in paths for document in _documents(path)]
-
-
-def with_crds(release: Release, documents: Sequence[str]) -> Release:
-    """Return the release with more CRDs. The chart's own take precedence."""
-    if not documents:
-        return release
-    extra = (Manifest("--crds", text, release.chart) for text in documents)
-    return replace(release, crds=(*release.crds, *extra))
 
 
 def _documents(path: Path) -> list[str]:

@@ -22,7 +22,7 @@ from chartproof.lint.explanations import (
     TEMPLATES_RENDER,
     VALUES_ARE_ACCEPTED,
 )
-from chartproof.lint.extra_crds import read_crds, with_crds
+from chartproof.lint.extra_crds import read_crds
 from chartproof.lint.fake_keys import with_fake_keys
 from chartproof.lint.flips import check_flips, names_a_flip
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
@@ -79,12 +79,13 @@ def lint(
 
 
 def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
-    crds = read_crds(options.crds)
+    if options.crds:
+        chart = replace(chart, extra_crds=tuple(read_crds(options.crds)))
     whole = [case for case in cases if not case.is_partial]
     partial = [case for case in cases if case.is_partial]
     documents: dict[Manifest, Manifest] = {}
     outcomes = parallel_map(lambda case: _render(chart, case, documents), whole)
-    found = zip(whole, parallel_map(lambda it: _check(it, crds), outcomes), strict=True)
+    found = zip(whole, parallel_map(_check, outcomes), strict=True)
     findings = [_soften_defaults(finding, outcomes) for finding in across_cases(found)]
 
     regular = [it for it in outcomes if it.case.expected_failure is None]
@@ -96,7 +97,7 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     releases = [(case, result) for case, result in regular if isinstance(result, Release)]
     unchecked = set[str]()
     if options.server is None:
-        unchecked.update(*(unchecked_kinds(with_crds(it, crds)) for _, it in releases))
+        unchecked.update(*(unchecked_kinds(it) for _, it in releases))
     else:
         from chartproof.lint.dry_run import dry_run  # httpx is slow to import
 
@@ -134,7 +135,7 @@ def _render(chart: Chart, case: Case, documents: MutableMapping[Manifest, Manife
     return _Outcome(case, replace(release, chart=with_fake_keys(chart)))  # rules render it again
 
 
-def _check(outcome: _Outcome, crds: Sequence[str] = ()) -> list[Finding]:
+def _check(outcome: _Outcome) -> list[Finding]:
     case, result = outcome
     if case.expected_failure is not None:
         problem = case.failure_mismatch(result.message if isinstance(result, Finding) else None)
@@ -142,7 +143,6 @@ def _check(outcome: _Outcome, crds: Sequence[str] = ()) -> list[Finding]:
         return [Finding(problem, rule=rule, template=home)] if problem else []
     if isinstance(result, Finding):
         return [result]
-    result = with_crds(result, crds)
     return [finding for rule in RULES.values() for finding in rule.findings(result)]
 
 
