@@ -86,6 +86,17 @@ def test_new_app_version_changes_only_the_objects_that_use_it(test: Run) -> None
     assert {Path(file).name for file in changed_snapshots()} == {"web-deployment.yaml"}
 
 
+def test_pinned_random_functions_need_no_mask_and_hide_no_change_beside_them(test: Run) -> None:
+    random = 'config: "port=80 key={{ randAlphaNum 8 }} id={{ uuidv4 }} {{ now | date `2006` }}"'
+    edit("chart/templates/pod.yaml", "spec:", f"{random}\nspec:")
+    assert "pinRandom: true" in test("chart", "--update").out
+    Path("chartproof.yaml").write_text("snapshots: {pinRandom: true}")
+    assert (test("chart", "--update").code, test("chart").code) == (0, 0)
+    assert " 2020" in (SNAPSHOTS / "default/web-deployment.yaml").read_text()
+    edit("chart/templates/pod.yaml", "port=80", "port=81")
+    assert "+ config: port=81 key=" in test("chart").out
+
+
 def test_object_equal_to_the_default_case_is_stored_and_shown_once(test: Run) -> None:
     assert (SNAPSHOTS / "ha/same-as-default.txt").read_text() == "web-configmap.yaml\n"
     assert not (SNAPSHOTS / "ha/web-configmap.yaml").exists()

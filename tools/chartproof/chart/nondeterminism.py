@@ -9,21 +9,22 @@ from chartproof.chart.cases import Mask
 from chartproof.chart.identity import by_file_name
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.masks import NAME, masked
-from chartproof.chart.pinning import EARLY, LATE, render_pinned
+from chartproof.chart.pinning import EARLY, LATE, Draw, render_pinned
 from chartproof.chart.release import Release
 from chartproof.comparison import Sides, changes
 from chartproof.paths import FieldPath, pointer_of
 
 
-def random_fields(release: Release, masks: Sequence[Mask]) -> list[Mask]:
+def random_fields(release: Release, masks: Sequence[Mask], draw: Draw | None = None) -> list[Mask]:
     """Return masks for the random fields of a release that `masks` don't cover.
 
     It renders twice, with opposite results for every random function, the clock and the order of
     maps, so the answer doesn't depend on luck. If a random name has no stable prefix that ends in
-    a dash, its mask has no paths. Raises the same errors as `render`.
+    a dash, its mask has no paths. With a `draw`, return only what that fails to pin. Raises the
+    same errors as `render`.
     """
-    early = render_pinned(release.chart, release.values, release.options, EARLY)
-    late = render_pinned(release.chart, release.values, release.options, LATE)
+    early = render_pinned(release.chart, release.values, release.options, draw or EARLY)
+    late = render_pinned(release.chart, release.values, release.options, draw or LATE)
     return _missing_masks(early, late, masks)
 
 

@@ -35,10 +35,14 @@ class Draw:
 
     is_late: bool
     variant: int = 0
+    day: date | None = None
+    """Replaces today."""
 
 
 EARLY = Draw(is_late=False)
 LATE = Draw(is_late=True)
+FIXED = Draw(is_late=True, day=date(2020, 1, 1))
+"""A draw that is the same on every day."""
 
 _STRINGS = ("randAlphaNum", "randAlpha", "randAscii", "randNumeric", "randBytes")
 _CERTIFICATES = (
@@ -166,7 +170,7 @@ class _Rewriter:
 
 def _helpers(draw: Draw, replacements: Mapping[str, str]) -> bytes:
     """Return the named templates that the rewritten calls include."""
-    noon = datetime.fromisoformat(f"{_today()} 12:00:00")
+    noon = datetime.fromisoformat(f"{draw.day or _today()} 12:00:00")
     settings = {
         "late": "true" if draw.is_late else "",
         "variant": str(draw.variant),

@@ -17,8 +17,9 @@ from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
 from chartproof.diff.markdown import COMMENT_LIMIT, markdown_of
 from chartproof.diff.reference import GIT, check_out, load_checked_out
 from chartproof.diff.reports import json_of, print_verdict
+from chartproof.diff.wording import one_line
 from chartproof.errors import InputError
-from chartproof.terminal import counted, one_line, say
+from chartproof.terminal import counted, say
 from chartproof.workspace import clone_of, is_chart
 
 _SHORTEST_MARKDOWN = 5000

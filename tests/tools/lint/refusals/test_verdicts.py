@@ -1,11 +1,12 @@
 """Offline, lint refuses exactly what the table says that an API server refuses."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from chartproof.chart.render import render
-from chartproof.lint.extra_crds import read_crds, with_crds
+from chartproof.lint.extra_crds import read_crds
 from chartproof.lint.rules import RULES
 from tests.tools.lint.refusals.verdicts import ROWS, WIDGETS, Row, write_table
 
@@ -21,8 +22,8 @@ VALIDATING = (
 @pytest.fixture(scope="module")
 def messages(tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[str]]:
     """Return the findings' messages by row."""
-    release = render(write_table(tmp_path_factory.mktemp("table")))
-    release = with_crds(release, read_crds([WIDGETS]))
+    chart = write_table(tmp_path_factory.mktemp("table"))
+    release = render(replace(chart, extra_crds=tuple(read_crds([WIDGETS]))))
     found: dict[str, list[str]] = {row.name: [] for row in ROWS}
     for rule in VALIDATING:
         for finding in RULES[rule].findings(release):

@@ -12,6 +12,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.identity import by_file_name
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.nondeterminism import random_fields
+from chartproof.chart.pinning import Draw
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.paths import FieldPath, format_path, indexed
@@ -27,19 +28,20 @@ class Explanation:
 
     chart: Chart
     case: Case
+    draw: Draw | None = None
 
     @cached_property
     def random_values(self) -> list[Mask]:
         """Masks for the fields that differ between two renders."""
-        return random_fields(self._release, self.case.masks)
+        return random_fields(self._release, self.case.masks, self.draw)
 
     def causes(self, name: str, old: str, new: str, start: Path) -> Iterator[str]:
         """Yield the template location of each changed field in a snapshot."""
         manifests = self._manifests.get(name.removesuffix(".yaml"), ())
         if len(manifests) == 1:
             for path in new_paths(old, new)[:_LISTED]:
-                if told := cause(manifests[0], path, start):
-                    yield f"{format_path(path)} is from {told}"
+                if source := cause(manifests[0], path, start):
+                    yield f"{format_path(path)} is from {source}"
 
     @cached_property
     def _manifests(self) -> Mapping[str, Sequence[Manifest]]:

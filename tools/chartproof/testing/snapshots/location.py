@@ -1,5 +1,6 @@
 """The `snapshots` section of chartproof.yaml: where a chart's snapshots are, and what they pin."""
 
+from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 from chartproof.chart.config.file import sections, shared_sections
@@ -10,6 +11,15 @@ from chartproof.workspace import Workspace, is_chart
 CHART = "{chart}"
 """Stands for a chart's path in the repository, so no two charts share a folder."""
 _DEFAULT = f"tests/{CHART}/snapshots"
+_PINS = {"pinVersion": "version", "pinRandom": "random"}
+
+
+@dataclass(frozen=True)
+class Pins:
+    """Whether snapshots get a fixed chart version, and fixed results from random functions."""
+
+    version: bool = True
+    random: bool = False
 
 
 def snapshot_folder(chart: Path, start: Path, pattern: str | None = None) -> Path:
@@ -34,17 +44,18 @@ def snapshot_folder(chart: Path, start: Path, pattern: str | None = None) -> Pat
     return folder
 
 
-def pins_version(chart: Path) -> bool:
-    """Return whether a chart's snapshots hide its version. Raises InputError."""
-    settings = {**_shared_settings(chart)}
+def pins_of(chart: Path) -> Pins:
+    """Return what a chart's snapshots pin. Raises InputError."""
+    settings = _shared_settings(chart)
     if own := sections(chart).get("snapshots"):
-        settings |= own.fields(("pinVersion",))
-    return settings["pinVersion"].flag() if "pinVersion" in settings else True
+        settings |= own.fields(_PINS)
+    flags = {name: settings[key].flag() for key, name in _PINS.items() if key in settings}
+    return Pins(**flags)
 
 
 def _shared_settings(chart: Path) -> dict[str, Node]:
     section = shared_sections(chart).get("snapshots")
-    return section.fields(("folder", "pinVersion")) if section else {}
+    return section.fields(("folder", *_PINS)) if section else {}
 
 
 def _configured_pattern(chart: Path) -> str:

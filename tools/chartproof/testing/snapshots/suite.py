@@ -12,19 +12,21 @@ from pathlib import Path
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.file import base_case, cases_of
 from chartproof.chart.nondeterminism import proposal
+from chartproof.chart.pinning import FIXED
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.snapshots import files
 from chartproof.testing.snapshots.compare import Comparison, compare, shared_names
 from chartproof.testing.snapshots.explain import Explanation
 from chartproof.testing.snapshots.files import SHARED, Texts
-from chartproof.testing.snapshots.location import pins_version
-from chartproof.testing.snapshots.pinning import with_pinned_version
+from chartproof.testing.snapshots.location import pins_of
 from chartproof.testing.snapshots.texts import of_case
+from chartproof.testing.snapshots.versions import with_pinned_version
 from chartproof.text_diff import difference
 from chartproof.threads import THREADS
 from chartproof.workspace import SETTINGS_FILE
 
 DEFAULT = "default"
+_PIN_RANDOM = "# Or give all random functions fixed results: snapshots: {pinRandom: true}"
 
 
 @dataclass(frozen=True)
@@ -66,7 +68,8 @@ class Suite:
             replace(base_case(folder, DEFAULT), home=folder / "Chart.yaml")
         ]
         self.cases = {case.name: case for case in cases}
-        self._pins_version = pins_version(folder)
+        self._pins = pins_of(folder)
+        self._draw = FIXED if self._pins.random else None
         self._renders: dict[str, Future[Texts]] = {}
         self._selected: set[str] = set()
         self._explanation: Explanation | None = None
@@ -93,7 +96,8 @@ class Suite:
         of_default = self._stored(DEFAULT) if SHARED in stored else {}
         found = compare(rendered, stored, of_default)
         if rendered and found and (masks := self._explain(name).random_values):
-            return Result(name, [*proposal(masks, self._shown(self.folder / SETTINGS_FILE))])
+            lines = [*proposal(masks, self._shown(self.folder / SETTINGS_FILE))]
+            return Result(name, lines if self._pins.random else [*lines, _PIN_RANDOM])
         result = Result(name, unchanged=len(rendered) - len(found.changed) - len(found.missing))
         unused = [self._shown(self.snapshots / name / file) for file in found.unused]
         if policy.keeps_unused:
@@ -112,22 +116,24 @@ class Suite:
     @cached_property
     def _chart(self) -> Chart:
         chart = Chart.load(self.folder)
-        return with_pinned_version(chart) if self._pins_version else chart
+        return with_pinned_version(chart) if self._pins.version else chart
 
     def _rendered(self, name: str) -> Texts:
         """Return a case's snapshots. The first call renders all selected cases in parallel."""
         if name not in self._renders:
-            app_version = self._chart.metadata.get("appVersion", "") if self._pins_version else ""
+            app_version = self._chart.metadata.get("appVersion", "") if self._pins.version else ""
             # Wait for all: a background render would redirect stderr during another test.
             with ThreadPoolExecutor(THREADS) as pool:
                 for other in {name, *self._selected} - self._renders.keys():
                     case = self.cases[other]
-                    self._renders[other] = pool.submit(of_case, self._chart, case, app_version)
+                    self._renders[other] = pool.submit(
+                        of_case, self._chart, case, app_version, self._draw
+                    )
         return self._renders[name].result()
 
     def _explain(self, name: str) -> Explanation:
         if self._explanation is None or self._explanation.case.name != name:
-            self._explanation = Explanation(self._chart, self.cases[name])
+            self._explanation = Explanation(self._chart, self.cases[name], self._draw)
         return self._explanation
 
     def _stored(self, name: str) -> dict[str, bytes]:

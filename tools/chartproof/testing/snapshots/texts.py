@@ -11,20 +11,21 @@ from chartproof.chart.identity import Identity, file_names
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.masks import masked
 from chartproof.chart.options import RenderOptions
+from chartproof.chart.pinning import Draw, render_pinned
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError
 from chartproof.testing.snapshots.files import NOTES, Text, Texts
-from chartproof.testing.snapshots.pinning import without_app_version_label
+from chartproof.testing.snapshots.versions import without_app_version_label
 from chartproof.testing.snapshots.writer import to_yaml
 
 
-def of_case(chart: Chart, case: Case, app_version: str = "") -> Texts:
+def of_case(chart: Chart, case: Case, app_version: str = "", draw: Draw | None = None) -> Texts:
     """Render a case's snapshots. A case that fails as expected has none.
 
     Raises the same errors as `texts`, or ChartproofError if an expected failure doesn't occur.
     """
     if case.expected_failure is None:
-        return texts(chart, case.values, case.options, case.masks, app_version)
+        return texts(chart, case.values, case.options, case.masks, app_version, draw)
     failure = None
     try:
         texts(chart, case.values, case.options)
@@ -41,13 +42,18 @@ def texts(
     options: RenderOptions | None = None,
     masks: tuple[Mask, ...] = (),
     app_version: str = "",
+    draw: Draw | None = None,
 ) -> Texts:
     """Render a chart and return its snapshots by file name.
 
     Objects with the same file name become documents in that file. Labels that repeat
-    `app_version` are hidden. Raises the same errors as `render`, or ManifestError.
+    `app_version` are hidden, and a `draw` fixes the random functions. Raises the same errors as
+    `render`, or ManifestError.
     """
-    release = render(chart, values, options)
+    values, options = values or {}, options or RenderOptions()
+    release = (
+        render_pinned(chart, values, options, draw) if draw else render(chart, values, options)
+    )
     documents = (*release.crds, *release.documents)
     objects = [it for document in documents for it in _serialize(document, masks, app_version)]
     files = defaultdict(list)
