@@ -11,10 +11,10 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: messaging
     app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '4.3.6'
+    app.kubernetes.io/version: '<appVersion>'
     dashboards: main
     grafana_dashboard: '1'
-    helm.sh/chart: rabbitmq-workers-0.2.0
+    helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
 data:
   rabbitmq-workers-workers.json: |

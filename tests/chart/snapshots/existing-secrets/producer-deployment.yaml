@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.2.0
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
 spec:
   replicas: 1
   selector:
@@ -47,7 +47,7 @@ spec:
                 name: release-name-rabbitmq-workers-producer
             - secretRef:
                 name: producer-environment
-          image: rabbitmq-workers:0.2.0
+          image: rabbitmq-workers:0.0.0
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -109,7 +109,7 @@ spec:
                 name: release-name-rabbitmq-workers-producer
             - secretRef:
                 name: producer-environment
-          image: rabbitmq-workers:0.2.0
+          image: rabbitmq-workers:0.0.0
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.2.0
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
 stringData:
   desired.json: |
     {
@@ -58,7 +58,7 @@ stringData:
       "version": "4.3.6",
       "warnings": [
         "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret.",
-        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.2.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
+        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.0.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
       ]
     }
 type: Opaque

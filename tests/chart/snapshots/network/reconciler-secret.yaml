@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.2.0
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
 stringData:
   desired.json: |
     {
@@ -58,7 +58,7 @@ stringData:
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
         "ingress.tls is empty: management UI passwords are sent unencrypted, unless a proxy in front of the Ingress terminates TLS.",
-        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.2.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
+        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.0.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
       ]
     }
 type: Opaque

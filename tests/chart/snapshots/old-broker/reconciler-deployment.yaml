@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.2.0
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
 spec:
   replicas: 1
   selector:
@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 8b9f010df102db039321a146eefda5a6edc77b1eb68c62cb89471475b5f1691c
+              value: e72638f095e145083256f10bed123f03d10d16040b47f3f14bfe750f75b9ea15
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.2.0
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
 spec:
   replicas: 1
   selector:
@@ -41,7 +41,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-mails
-          image: rabbitmq-workers:0.2.0
+          image: rabbitmq-workers:0.0.0
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -95,7 +95,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-mails
-          image: rabbitmq-workers:0.2.0
+          image: rabbitmq-workers:0.0.0
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.2.0
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
 spec:
   replicas: 1
   selector:
@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: ab3c53deb540f20dac6d46f806083a1322e8ac29b6e22e066073966f2dda62bf
+              value: eb8184d2b9e08004670c84827f7cedd35cd0d4699fd5e7095a909e4cda6841f5
             - name: MANAGEMENT_SERVER_NAME
               value: rabbitmq.example.com
             - name: MANAGEMENT_URL

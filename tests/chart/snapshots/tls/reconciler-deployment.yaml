@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.2.0
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
 spec:
   replicas: 1
   selector:
@@ -43,7 +43,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 97913af75df6aaf361397ea16de2da4d93b91d4764912fb2a52a8a9ec7f15b8f
+              value: 040312a03b4d0272905377e916cf9197c56083758aa3565d989be3662f0faa63
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '4.3.6'
-    helm.sh/chart: rabbitmq-workers-0.2.0
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
 spec:
   replicas: 1
   selector:
@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 63bd8cf573faad5d2f9f0db65ed2ef269544638fbab93274698abf78240ef7cc
+              value: 23339e409319bb05bab3ea8e6a9f82dcd9237bb5a4489485993a09d16d4e7e8c
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH
