@@ -262,6 +262,13 @@ def test_lint_asks_for_no_case_with_a_value_that_a_suite_sets(tmp_path: Path) ->
     assert "value-is-read" not in {it.rule for it in lint(chart, cases)}
 
 
+def test_lint_sees_no_nil_in_the_substitute_for_a_certificate(tmp_path: Path) -> None:
+    certificate = '{{ (genSelfSignedCert "a" nil nil 1).Cert | b64enc }}'
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ndata:\n  crt: " + certificate
+    chart = write_chart(tmp_path, {"templates/secret.yaml": secret, SUITE: ONE_TEST})
+    assert "text-is-filled-in" not in {it.rule for it in lint(chart, suite_cases(tmp_path))}
+
+
 def test_rules_of_whole_releases_exist() -> None:
     assert RULES.keys() >= RULES_OF_WHOLE_RELEASES
 
