@@ -130,6 +130,15 @@ def test_empty_map_that_is_read_by_key_has_an_effect(tmp_path: Path, template: s
     assert [finding.field for finding in findings] == ["dead"]
 
 
+def test_value_encoded_with_a_random_one_is_not_called_dead(tmp_path: Path) -> None:
+    template = (
+        "a: {{ print (toYaml .Values.conf) (randAlpha 20) | b64enc }}\nb: {{ .Values.conf.port }}"
+    )
+    files = {"values.yaml": "conf: {host: a, port: 1}\ndead: 1", "templates/a.yaml": template}
+    findings = found_with("value-is-read", write_chart(tmp_path, files))
+    assert [it.field for it in findings if it.severity is Severity.WARNING] == ["dead"]
+
+
 @pytest.mark.parametrize("subchart", ["shop", "workshop"])
 @pytest.mark.parametrize("own", [None, {"title": "own"}])
 def test_wrapper_named_like_its_subchart_has_its_own_schema(

@@ -99,6 +99,11 @@ class Probe:
         """Whether a template crashes without any change."""
         return self._error(self.chart, self.values) is not None
 
+    @property
+    def is_random(self) -> bool:
+        """Whether two unchanged renders differ. A random line hides changes to that line."""
+        return self.lines != self._second_render
+
     @cached_property
     def _second_render(self) -> list[str]:
         """A second unchanged render, which reveals random lines."""

@@ -149,7 +149,7 @@ def _check(outcome: _Outcome) -> list[Finding]:
 def _soften_defaults(finding: Finding, outcomes: Sequence[_Outcome]) -> Finding:
     """Downgrade rejected defaults to a note if another case supplies the required values.
 
-    Only the implicit first case counts as the defaults: whoever writes a case expects it to render.
+    Only the implicit first case counts as the defaults: any other was written to render.
     """
     first = outcomes[0].case
     is_of_defaults = finding.cases == (first.name,) and first.home is None and not first.values

@@ -22,6 +22,7 @@ from chartproof.paths import FieldPath, dig, format_path
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
 Flags = tuple[FieldPath, ...]
+_SERIALIZER = r'\b(?:to[A-Z]\w+|include "[^"]+")\s+'
 _ALIAS = re.compile(r"(\$\w+)\s*:?=\s*[$\w.]*\.Values\s*-?\}\}")
 _WITH_VALUES = re.compile(r"\bwith\s+[$\w.]*\.Values\s*-?\}\}")
 _INDEX = re.compile(r'\b(?:index|get)\s+[$\w.]*(\.Values[\w.]*(?:\s+"[^"]+")+)')
@@ -49,9 +50,17 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     if first := next((probe for probe in in_order if probe.lines is not None), None):
         with_flags = cache(partial(_with_flags, first))  # neighboring values share their flags
         for path in leaves:
-            if path in unread:
+            if path in unread and not _may_be_hidden(first, path):
                 yield from _report_unread(context, with_flags, path, read)
     yield from budget.report()
+
+
+def _may_be_hidden(probe: Probe, path: FieldPath) -> bool:
+    """Return whether a value may end up in a random line, such as an encoded config file."""
+    templates = list(probe.chart.templates.values())
+    parents = (re.escape(".".join(map(str, path[:depth]))) for depth in range(1, len(path)))
+    patterns = (rf"{_SERIALIZER}[$\w.]*\.Values\.{name}(?![\w.])[^}}]*b64enc" for name in parents)
+    return any(_occurs(pattern, templates) for pattern in patterns) and probe.is_random
 
 
 def _report_unread(
