@@ -23,7 +23,11 @@ _EMBEDDED = "x-kubernetes-embedded-resource"
 _OF_EVERY_OBJECT = ("apiVersion", "kind", "metadata")
 _TYPES = {bool: "boolean", int: "integer", float: "number", list: "array", dict: "object"}
 _NAMES = {"array": "a list", "object": "a map", "integer": "an integer", "null": "null"}
-_SIZES = {str: ("Length", "characters"), list: ("Items", "items"), dict: ("Properties", "fields")}
+_SIZES: dict[type, tuple[str, str]] = {
+    str: ("Length", "characters"),
+    list: ("Items", "items"),
+    dict: ("Properties", "fields"),
+}
 
 
 def structural_faults(schema: Schema, body: Mapping[str, Any]) -> list[Fault]:

@@ -86,6 +86,8 @@
     - {dnsPolicy: None}
     - {serviceAccountName: My_Account}
     - {hostname: a.b}
+    - nodeSelector: {zone: a/b}
+    - hostAliases: [{ip: example.com, hostnames: [a]}]
     - {hostNetwork: true, containers: [{name: a, image: a, ports: [{containerPort: 1, hostPort: 2}]}]}
     - initContainers: [{name: a, image: a, readinessProbe: {grpc: {port: 1}}}]
     - securityContext: {fsGroupChangePolicy: Never}
@@ -183,13 +185,16 @@
   object: {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}}
   at: [spec]
   accepted:
-    - {clusterIP: None, ports: null}
+    - {clusterIP: None, ports: null, selector: {a: "", b: A_b.c}}
+    - {type: NodePort, ports: [{name: a, port: 1, nodePort: 30919}, {name: b, port: 1, nodePort: 30919, protocol: UDP}]}
     - {type: ExternalName, externalName: example.com., ports: []}
     - {type: LoadBalancer, externalTrafficPolicy: Local, loadBalancerSourceRanges: [" 10.0.0.0/8", "fd00::/8"]}
     - {externalIPs: [192.0.2.1], externalTrafficPolicy: Local}
     - {clusterIP: "", loadBalancerSourceRanges: [], ports: [{port: 80, nodePort: 0, targetPort: 0}]}
   refused:
     - {type: Headless}
+    - selector: {version: 1.0.0+1}
+    - {type: NodePort, ports: [{name: a, port: 1, nodePort: 30918}, {name: b, port: 2, nodePort: 30918}]}
     - {ports: []}
     - ports: [{port: 0}]
     - ports: [{port: 80, targetPort: "8080"}]
@@ -232,6 +237,34 @@
     - rules: [{http: {paths: [{pathType: Exact, backend: *backend}]}}]
     - rules: [{http: {paths: [{path: /, pathType: prefix, backend: *backend}]}}]
     - tls: [{hosts: [Example.com]}]
+- name: ingress-class
+  object: {apiVersion: networking.k8s.io/v1, kind: Ingress, spec: {ingressClassName: a, defaultBackend: *backend}}
+  at: [metadata]
+  accepted:
+    - annotations: {kubernetes.io/ingress.class: a}
+  refused:
+    - annotations: {kubernetes.io/ingress.class: b}
+- name: configmap
+  object: {apiVersion: v1, kind: ConfigMap, data: {a: ""}}
+  at: []
+  accepted:
+    - binaryData: {b: ""}
+  refused:
+    - binaryData: {a: ""}
+- name: crd
+  object:
+    apiVersion: apiextensions.k8s.io/v1
+    kind: CustomResourceDefinition
+    spec:
+      group: example.com
+      scope: Cluster
+      names: {kind: Gadget, plural: gadgets}
+      versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+  at: [metadata]
+  accepted:
+    - {name: gadgets.example.com}
+  refused:
+    - {name: gadget.example.com}
 - name: networkpolicy
   object: {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, spec: {podSelector: {}}}
   at: [spec]
@@ -325,7 +358,7 @@
     - {size: 0}
     - {size: 10}
     - {size: null}
-    - {sise: 1}
+    - {width: 1}
     - {color: blue}
     - {ratio: 0}
     - {code: a1}

@@ -13,6 +13,9 @@ MAX_INT32 = 2**31 - 1
 MAX_PORT = 65535
 DNS_LABEL = r"[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?"
 DNS_SUBDOMAIN = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*"
+# Only the shape: old versions accept spellings that `ipaddress` refuses, such as leading zeros.
+IP = r"((\d+\.){3}\d+|[0-9a-fA-F.]*:[0-9a-fA-F:.]*)"
+_LABEL_VALUE = re.compile(r"(?:[A-Za-z0-9](?:[-.\w]{0,61}[A-Za-z0-9])?)?", re.ASCII)
 _PORT_NAME = re.compile(r"(?=.*[a-z])(?!.*--)[a-z0-9](?:[-a-z0-9]{0,13}[a-z0-9])?")
 
 
@@ -88,6 +91,18 @@ def matches(field: str, pattern: str, expected: str) -> Check:
         for value in found if isinstance(found, list) else [found]:
             if isinstance(value, str) and value and not re.fullmatch(pattern, value, re.DOTALL):
                 yield node.fault(field, f"is {value!r}; expected {expected}")
+
+    return check
+
+
+def label_values(field: str) -> Check:
+    """The field is a map whose values are valid in labels."""
+
+    def check(node: Node) -> Iterator[Fault]:
+        for key, value in fields(node.value, field).items():
+            if isinstance(value, str) and not _LABEL_VALUE.fullmatch(value):
+                expected = "at most 63 letters, digits, '-', '_' and '.'"
+                yield Fault((*node.path, field, key), f"{key} is {value!r}; expected {expected}")
 
     return check
 

@@ -6,8 +6,10 @@ from chartproof.kubernetes.schemas import Fault
 from chartproof.kubernetes.validation.checks import (
     DNS_LABEL,
     DNS_SUBDOMAIN,
+    IP,
     exactly_one,
     forbidden,
+    label_values,
     matches,
     not_above,
     one_of,
@@ -19,14 +21,13 @@ from chartproof.kubernetes.validation.checks import (
 )
 from chartproof.kubernetes.validation.nodes import Checks, Node
 from chartproof.kubernetes.validation.pods import PROTOCOL
-from chartproof.paths import each
+from chartproof.paths import each, fields
 
+_CLASS_ANNOTATION = "kubernetes.io/ingress.class"
 _HOST = rf"(\*\.)?{DNS_SUBDOMAIN}"
 _RULE_HOST = rf"(?!(\d+\.){{3}}\d+\Z){_HOST}"
 _HOST_NAME = "a DNS name in lower case, without scheme, port or path"
-# Only the shape: old versions accept spellings that `ipaddress` refuses, such as leading zeros.
-_IP = r"((\d+\.){3}\d+|[0-9a-fA-F.]*:[0-9a-fA-F:.]*)"
-_CIDR = rf"{_IP}/\d+"
+_CIDR = rf"{IP}/\d+"
 
 
 def _has_ports(node: Node) -> Iterator[Fault]:
@@ -40,6 +41,24 @@ def _has_no_node_ports(node: Node) -> Iterator[Fault]:
         if declared.get("nodePort"):
             problem = "nodePort is not allowed with type: ClusterIP; remove it or change the type"
             yield Fault((*node.path, *path, "nodePort"), problem)
+
+
+def _node_ports_differ(node: Node) -> Iterator[Fault]:
+    seen = []
+    for path, declared in each(node.value, "ports"):
+        number = declared.get("nodePort")
+        key = number, declared.get("protocol") or "TCP"
+        if number and key in seen:
+            yield Fault((*node.path, *path, "nodePort"), f"another port has nodePort {number} too")
+        seen.append(key)
+
+
+def _has_one_class(node: Node) -> Iterator[Fault]:
+    annotated = fields(node.value, "metadata", "annotations").get(_CLASS_ANNOTATION)
+    named = node.get("spec.ingressClassName")
+    if annotated and named and annotated != named:
+        problem = f"differs from the annotation {_CLASS_ANNOTATION}; remove the annotation"
+        yield node.fault("spec.ingressClassName", problem)
 
 
 def _is_not_headless(node: Node) -> Iterator[Fault]:
@@ -73,10 +92,12 @@ CHECKS: Checks = {
         one_of("internalTrafficPolicy", "Cluster", "Local"),
         one_of("ipFamilyPolicy", "SingleStack", "PreferDualStack", "RequireDualStack"),
         one_of("ipFamilies", "IPv4", "IPv6"),
-        matches("clusterIP", f"None|{_IP}", "an IP address or None"),
-        matches("externalIPs", _IP, "an IP address"),
+        matches("clusterIP", f"None|{IP}", "an IP address or None"),
+        matches("externalIPs", IP, "an IP address"),
         matches("loadBalancerSourceRanges", rf"\s*{_CIDR}\s*", "a range such as 10.0.0.0/8"),
+        label_values("selector"),
         _has_ports,
+        _node_ports_differ,
         when(
             "type",
             (None, "ClusterIP"),
@@ -108,6 +129,7 @@ CHECKS: Checks = {
         matches("name", DNS_LABEL, "at most 63 lower case letters, digits and '-'"),
         PROTOCOL,
     ],
+    "networking.Ingress": [_has_one_class],
     "networking.IngressSpec": [_has_rules_or_default],
     "networking.IngressRule": [matches("host", _RULE_HOST, _HOST_NAME)],
     "networking.IngressTLS": [matches("hosts", _HOST, _HOST_NAME)],

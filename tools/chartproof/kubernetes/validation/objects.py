@@ -34,6 +34,18 @@ def _object_has_a_name(node: Node) -> Iterator[Fault]:
         yield from required("name")(node)
 
 
+def _crd_is_named_after_its_resource(node: Node) -> Iterator[Fault]:
+    plural, group = node.get("spec.names.plural"), node.get("spec.group")
+    if plural and group and node.get("metadata.name") != f"{plural}.{group}":
+        yield node.fault("metadata.name", f"must be {plural}.{group}")
+
+
+def _keys_differ(node: Node) -> Iterator[Fault]:
+    for key in fields(node.value, "binaryData"):
+        if key in fields(node.value, "data"):
+            yield Fault(("binaryData", key), f"data has the key {key} too; keep only one")
+
+
 def _annotations_fit(node: Node) -> Iterator[Fault]:
     size = sum(_size(key) + _size(it) for key, it in fields(node.value, "annotations").items())
     if size > _MAX_ANNOTATION_BYTES:
@@ -68,6 +80,7 @@ def _service_accounts_have_namespaces(node: Node) -> Iterator[Fault]:
 
 CHECKS: Checks = {
     "meta.ObjectMeta": [_object_has_a_name, _annotations_fit],
+    "apiextensions.CustomResourceDefinition": [_crd_is_named_after_its_resource],
     "meta.LabelSelectorRequirement": [
         one_of("operator", "In", "NotIn", "Exists", "DoesNotExist"),
         when("operator", ("In", "NotIn"), required("values")),
@@ -78,7 +91,7 @@ CHECKS: Checks = {
         one_of("accessModes", "ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"),
         one_of("volumeMode", "Filesystem", "Block"),
     ],
-    "core.ConfigMap": [_data_fits],
+    "core.ConfigMap": [_data_fits, _keys_differ],
     "core.Secret": [_data_fits, _secret_has_the_keys_of_its_type],
     "rbac.PolicyRule": [
         required("verbs"),

@@ -6,11 +6,13 @@ from chartproof.kubernetes.schemas import Fault
 from chartproof.kubernetes.validation.checks import (
     DNS_LABEL,
     DNS_SUBDOMAIN,
+    IP,
     at_most_one,
     between,
     exactly_one,
     forbidden,
     is_integer,
+    label_values,
     matches,
     not_negative,
     one_of,
@@ -94,6 +96,7 @@ _KEY_SELECTOR = [required("name", "key"), matches("name", DNS_SUBDOMAIN, _NAME)]
 CHECKS: Checks = {
     "core.PodSpec": [
         required("containers"),
+        label_values("nodeSelector"),
         one_of("restartPolicy", "Always", "OnFailure", "Never"),
         one_of("dnsPolicy", "ClusterFirst", "ClusterFirstWithHostNet", "Default", "None"),
         when("dnsPolicy", ("None",), required("dnsConfig.nameservers")),
@@ -104,6 +107,7 @@ CHECKS: Checks = {
         matches("priorityClassName", DNS_SUBDOMAIN, _NAME),
         matches("hostname", DNS_LABEL, "at most 63 lower case letters, digits and '-'"),
     ],
+    "core.HostAlias": [matches("ip", IP, "an IP address")],
     "core.Container": [
         required("name", "image"),
         one_of("imagePullPolicy", "Always", "IfNotPresent", "Never"),
