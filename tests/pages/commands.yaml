@@ -74,8 +74,8 @@ run:
   make up ARGS="--build FOLDER": tests/cluster/test_up.py::test_extended_image_runs_in_a_release_without_producer_and_down_removes_only_that
   make up KUBERNETES_VERSION=1.29.4: tests/devcluster/test_node_files.py::test_cluster_keeps_its_version_and_refuses_another
   make down: tests/cluster/test_up.py::layout
-  chartproof release chart 0.2.0: tests/tools/publish/release/test_release.py::test_without_apply_it_shows_what_would_be_done_and_every_gate
-  chartproof coverage CHART --fail-under PERCENT: tests/tools/publish/release/test_release.py::test_without_apply_it_shows_what_would_be_done_and_every_gate
+  chartproof release chart 0.2.0: tests/tools/publish/release/test_release.py::test_release_without_apply_previews_changes_and_gates
+  chartproof coverage CHART --fail-under PERCENT: tests/tools/publish/release/test_release.py::test_release_without_apply_previews_changes_and_gates
   chartproof render: tests/tools/cli/test_cli.py::test_render_prints_the_manifests_and_nothing_else
   make help: tests/pages/test_make.py::test_make_help_lists_the_commands
   make test: tests/pages/test_make.py::test_make_test_runs_lint_and_every_test_that_is_not_slow
@@ -109,8 +109,8 @@ run:
   helm create: tests/pages/test_words_of_helm.py::test_a_chart_that_helm_begins_has_no_fault
   helm dependency build: tests/pages/test_words_of_helm.py::test_a_chart_that_lacks_what_it_depends_on_is_whole_once_helm_has_built_it
   helm pull --untar: tests/pages/test_words_of_helm.py::test_the_profiles_are_beside_the_templates_of_a_chart_that_was_pulled
-  helm push: tests/tools/publish/test_registry.py::test_what_is_pushed_is_what_helm_pushes_of_the_same_file
-  helm verify: tests/tools/publish/test_provenance.py::test_what_is_signed_is_verified_by_both_helms_and_by_chartproof
+  helm push: tests/tools/publish/test_registry.py::test_pushed_manifest_equals_that_of_helm_push
+  helm verify: tests/tools/publish/test_provenance.py::test_signed_archive_is_verified_by_both_helms_and_chartproof
   helm unittest chart: tests/pages/test_followed.py::test_coming_from_helm_unittest
   kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers dead list test: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
   kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers dead redrive test: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended

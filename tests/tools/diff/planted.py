@@ -66,6 +66,6 @@ def names() -> list[str]:
 
 def text_of(verdict: Verdict) -> str:
     """Write a verdict as it is printed where there is no terminal."""
-    written = io.StringIO()
-    print_verdict(verdict, Console(file=written, soft_wrap=True))
-    return written.getvalue()
+    output = io.StringIO()
+    print_verdict(verdict, Console(file=output, soft_wrap=True))
+    return output.getvalue()

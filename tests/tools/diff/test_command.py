@@ -27,15 +27,13 @@ def charts(tmp_path: Path) -> Sequence[Path]:
     ]
 
 
-def test_a_step_that_the_version_does_not_tell_fails_on_request_alone(
-    run: Run, charts: Sequence[Path]
-) -> None:
+def test_too_small_bump_fails_only_with_strict(run: Run, charts: Sequence[Path]) -> None:
     assert run(*charts).code == 0
     strict = run(*charts, "--strict")
     assert (strict.code, strict.out) == (1, planted("removed-port").says)
 
 
-def test_a_version_that_is_far_enough_is_fine(run: Run, charts: Sequence[Path]) -> None:
+def test_sufficient_bump_passes_strict(run: Run, charts: Sequence[Path]) -> None:
     chart = charts[1] / "Chart.yaml"
     chart.write_text(chart.read_text().replace("1.1.0", "2.0.0"))
     assert run(*charts, "--strict").code == 0
@@ -47,14 +45,16 @@ def test_every_format_has_the_verdict(run: Run, charts: Sequence[Path]) -> None:
     assert run(*charts, "-o", "yaml").code == 2
 
 
-def test_values_of_one_s_own_are_a_case(run: Run, charts: Sequence[Path], tmp_path: Path) -> None:
+def test_given_values_form_one_case(run: Run, charts: Sequence[Path], tmp_path: Path) -> None:
     values = tmp_path / "mine.yaml"
     values.write_text("a: 1\n")
     shown = run(*charts, "-f", values, "--set", "b=2")
     assert shown.out.startswith("shop 1.0.0 -> 1.1.0, 1 case: given values\n")
 
 
-def test_a_case_is_chosen_by_its_name_and_laid_over(run: Run, charts: Sequence[Path]) -> None:
+def test_named_case_is_selected_and_overridden_by_given_values(
+    run: Run, charts: Sequence[Path]
+) -> None:
     (charts[0] / "ci").mkdir()
     (charts[0] / "ci/ha-values.yaml").write_text("")
     shown = run(*charts, "--case", "ha", "--case", "defaults", "--set", "a=1")
@@ -66,7 +66,7 @@ def test_a_case_is_chosen_by_its_name_and_laid_over(run: Run, charts: Sequence[P
     )
 
 
-def test_a_chart_without_its_subcharts_cannot_be_judged(run: Run, charts: Sequence[Path]) -> None:
+def test_chart_with_missing_subcharts_is_an_input_error(run: Run, charts: Sequence[Path]) -> None:
     chart = charts[1] / "Chart.yaml"
     chart.write_text(chart.read_text() + "dependencies: [{name: paint, version: 1.0.0}]\n")
     ended = run(*charts)
@@ -75,7 +75,7 @@ def test_a_chart_without_its_subcharts_cannot_be_judged(run: Run, charts: Sequen
     assert ended.err == f"{charts[1]}/charts: lacks paint: {advice}\n"
 
 
-def test_a_schema_that_is_none_is_reported(run: Run, charts: Sequence[Path]) -> None:
+def test_invalid_schema_is_an_input_error(run: Run, charts: Sequence[Path]) -> None:
     (charts[1] / "values.schema.json").write_text('{"type": 1}')
     ended = run(*charts)
     assert (ended.code, ended.out) == (2, "")
@@ -83,9 +83,7 @@ def test_a_schema_that_is_none_is_reported(run: Run, charts: Sequence[Path]) -> 
     assert ended.err.startswith(f"{charts[1]}: {told}")
 
 
-def test_a_reference_that_leads_nowhere_is_an_error_of_input(
-    run: Run, charts: Sequence[Path]
-) -> None:
+def test_unknown_reference_is_an_input_error(run: Run, charts: Sequence[Path]) -> None:
     ended = run("nowhere", charts[1])
     assert (ended.code, ended.out) == (2, "")
     assert ended.err.startswith("nowhere: no such file or folder; expected a folder, an archive,")

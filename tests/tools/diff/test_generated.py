@@ -69,6 +69,7 @@ def own(verdict: Verdict) -> list[tuple[str, str]]:
 
 CERTIFICATE = '(genCA "ca" 365 | genSignedCert "web" nil (list "web") 365).Cert | b64enc'
 SIBLING = secret(kept(name="other"), name="other")
+CONFIG = "kind: ConfigMap\nmetadata: {name: a}\ndata:\n  a.ini: |\n    a = 1\n    password = %s\n"
 REPLACED = {
     "kept becomes generated": (secret(kept()), secret(RANDOM)),
     "kept becomes fixed": (secret(kept()), secret(FIXED)),
@@ -93,6 +94,7 @@ REPLACED = {
     "certificate": (secret(kept(generate=CERTIFICATE)), secret(CERTIFICATE)),
     "uuid": (secret(kept(generate="b64enc uuidv4")), secret("b64enc uuidv4")),
     "fixed password": (secret(FIXED, key="password"), secret('b64enc "a"', key="password")),
+    "line of a ConfigMap": (CONFIG % "swordfish", CONFIG % "{{ randAlphaNum 9 }}"),
     "variable": (pod(value="swordfish"), pod(value="{{ randAlphaNum 9 }}")),
 }
 

@@ -140,7 +140,7 @@ CLAIM = {"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"stor
         ),
     ],
 )
-def test_the_fields_that_are_refused(
+def test_change_to_an_immutable_field_is_refused(
     kind: str, old: dict[str, Any], new: dict[str, Any], fields: list[str]
 ) -> None:
     assert refused(kind, old, new) == fields
@@ -151,10 +151,10 @@ def test_the_fields_that_are_refused(
     ("one", "other"),
     [("1Gi", "1024Mi"), ("1", 1), ("0.5", "500m"), ("1k", "1e3"), ("2E", "2e18"), ("5e-1", ".5")],
 )
-def test_two_ways_of_writing_one_quantity(one: object, other: object) -> None:
+def test_equal_quantities_in_other_units_are_equal(one: object, other: object) -> None:
     assert quantity(one) == quantity(other) is not None
 
 
 @pytest.mark.parametrize("text", ["", "Gi", "1GB", "1.2.3", None, "ten"])
-def test_what_is_no_quantity(text: object) -> None:
+def test_invalid_quantity_parses_as_none(text: object) -> None:
     assert quantity(text) is None

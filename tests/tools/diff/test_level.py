@@ -27,7 +27,9 @@ MAJOR, MINOR, PATCH, NONE = Level.MAJOR, Level.MINOR, Level.PATCH, Level.NONE
         ("1.0.0", "1.0.0.1", None),
     ],
 )
-def test_the_step_between_two_versions(old: str, new: str, level: Level | None) -> None:
+def test_step_between_two_versions_is_the_highest_changed_part(
+    old: str, new: str, level: Level | None
+) -> None:
     assert step(old, new) is level
 
 
@@ -43,5 +45,5 @@ def test_the_step_between_two_versions(old: str, new: str, level: Level | None) 
         ("0.2.3", MAJOR, "0.3.0"),
     ],
 )
-def test_the_version_that_an_upgrade_needs(old: str, level: Level, needed: str) -> None:
+def test_needed_version_follows_the_level(old: str, level: Level, needed: str) -> None:
     assert str(needed_version(Version.strict(old), level)) == needed

@@ -49,7 +49,7 @@ def test_a_keyword_that_narrows_is_reported(
     assert told(wide, narrow) == expected
 
 
-def test_a_key_that_is_no_longer_known_is_refused_where_others_are() -> None:
+def test_removed_key_of_a_closed_object_is_refused() -> None:
     wide = {"properties": {"a": {"type": "string"}, "b": {}}}
     narrow = {"properties": {"a": {"type": "string"}}, "additionalProperties": False}
     assert told(wide, narrow) == [
@@ -58,13 +58,13 @@ def test_a_key_that_is_no_longer_known_is_refused_where_others_are() -> None:
     ]
 
 
-def test_a_new_key_is_no_narrowing_unless_it_was_given_before() -> None:
+def test_new_key_narrows_only_if_it_was_set_before() -> None:
     narrow = {"properties": {"a": {"type": "string"}}}
     assert told({}, narrow) == []
     assert told({}, narrow, old={"a": 1}) == ["a type any -> string"]
 
 
-def test_what_values_give_need_not_be_required_of_anyone() -> None:
+def test_required_key_with_a_default_does_not_narrow() -> None:
     narrow = {"required": ["a"]}
     assert told({}, narrow, new={"a": 1}) == []
     assert told({}, narrow, new={"a": None}) == ["a required optional -> required"]
@@ -73,7 +73,7 @@ def test_what_values_give_need_not_be_required_of_anyone() -> None:
     ]
 
 
-def test_references_are_followed_on_both_sides_even_in_circles() -> None:
+def test_references_are_resolved_on_both_sides_even_if_circular() -> None:
     def tree(kind: str) -> Schema:
         node = {"properties": {"left": {"$ref": "#/$defs/node"}, "size": {"type": kind}}}
         return {"$ref": "#/$defs/node", "$defs": {"node": node}}
@@ -84,7 +84,7 @@ def test_references_are_followed_on_both_sides_even_in_circles() -> None:
     assert told({}, nested) == []
 
 
-def test_a_map_is_tried_over_the_defaults_as_helm_lays_it() -> None:
+def test_sample_map_is_merged_into_the_defaults() -> None:
     needs = {"allOf": [{"required": ["a"]}]}
     assert told({}, needs, new={"a": 1}) == [" allOf this -> another one?"]
     assert told({}, needs) == [" allOf {}"]
@@ -125,7 +125,7 @@ SCHEMAS = st.recursive(_schemas(st.just({})), _schemas, max_leaves=3)
 
 
 @given(SCHEMAS, SCHEMAS, st.lists(VALUES, min_size=1, max_size=8))
-def test_no_value_is_refused_without_a_narrowing_that_tells_it(
+def test_every_newly_refused_value_has_a_narrowing(
     wide: Schema, narrow: Schema, values: list[Any]
 ) -> None:
     before, after = Draft202012Validator(wide), Draft202012Validator(narrow)

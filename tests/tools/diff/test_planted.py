@@ -9,7 +9,7 @@ from tests.tools.diff.planted import names, planted, text_of
 
 
 @pytest.mark.parametrize("name", names())
-def test_the_verdict_is_right_and_says_so(name: str, tmp_path: Path) -> None:
+def test_planted_upgrade_gets_the_expected_level_and_report(name: str, tmp_path: Path) -> None:
     upgrade = planted(name)
     verdict = upgrade.compare(tmp_path)
     assert text_of(verdict) == upgrade.says
@@ -17,7 +17,7 @@ def test_the_verdict_is_right_and_says_so(name: str, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", ["hooks", "narrowed-schema", "random-password", "subcharts"])
-def test_no_change_is_found_between_a_chart_and_itself(name: str, tmp_path: Path) -> None:
+def test_chart_compared_with_itself_has_level_none(name: str, tmp_path: Path) -> None:
     upgrade = planted(name)
     verdict = replace(upgrade, new=upgrade.old).compare(tmp_path)
     assert str(verdict.level) == "none"

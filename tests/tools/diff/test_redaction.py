@@ -17,7 +17,7 @@ def sides(kind: str, path: Path, old: Any, new: Any) -> tuple[Any, Any]:
 
 
 @pytest.mark.parametrize("field", ["data", "stringData"])
-def test_nothing_of_a_secret_is_shown_but_its_keys(field: str) -> None:
+def test_secret_data_is_hidden_and_its_keys_are_shown(field: str) -> None:
     assert sides("Secret", (field, "user"), "bob", "eve") == (HIDDEN, OTHER)
     assert sides("Secret", (field,), MISSING, {"user": "bob", "n": "1"}) == (
         MISSING,
@@ -37,13 +37,13 @@ def test_nothing_of_a_secret_is_shown_but_its_keys(field: str) -> None:
         (("data", "app.conf"), "user = bob\npassword = swordfish"),
     ],
 )
-def test_a_password_by_its_name_is_hidden(path: Path, text: str) -> None:
+def test_value_with_a_password_name_is_hidden(path: Path, text: str) -> None:
     old, new = sides("Deployment", path, text, text.replace("swordfish", "goldfish"))
     assert "fish" not in f"{old} {new}"
     assert old != new
 
 
-def test_a_password_deep_in_what_is_new_is_hidden_too() -> None:
+def test_password_nested_in_an_added_field_is_hidden() -> None:
     body = {
         "auth": {"user": "bob", "password": "swordfish"},
         "env": [{"name": "API_TOKEN", "value": "s3cret-1"}],
@@ -63,7 +63,7 @@ def test_a_password_deep_in_what_is_new_is_hidden_too() -> None:
         (("tls", "secret"), MISSING, True),
     ],
 )
-def test_what_is_no_secret_is_shown(path: Path, old: Any, new: Any) -> None:
+def test_ordinary_value_is_shown(path: Path, old: Any, new: Any) -> None:
     assert sides("", path, old, new) == (old, new)
 
 
@@ -79,5 +79,5 @@ def test_what_is_no_secret_is_shown(path: Path, old: Any, new: Any) -> None:
         ("url", "amqp://bob:1111@broker"),
     ],
 )
-def test_a_secret_is_hidden_whatever_it_looks_like(key: str, secret: object) -> None:
+def test_secret_of_any_shape_is_hidden(key: str, secret: object) -> None:
     assert "1111" not in str(sides("", (key,), secret, MISSING))

@@ -22,7 +22,7 @@ from chartproof.diff.values import new_name
         ("color", "red", {}, None),
     ],
 )
-def test_the_most_likely_name_is_found_or_none(
+def test_removed_value_matches_the_most_similar_added_one_or_none(
     gone: str, default: Any, added: dict[str, Any], found: str | None
 ) -> None:
     offers = [(tuple(".".join(map(str, path)).split(".")), value) for path, value in paths(added)]

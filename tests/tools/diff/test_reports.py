@@ -20,21 +20,21 @@ SECRETS = ("swordfish", "excalibur", "c3dvcmRmaXNo")
 
 
 @pytest.mark.parametrize("name", ["sealed-secret", "plain-password", "random-password"])
-def test_no_report_shows_what_is_secret(name: str, tmp_path: Path) -> None:
+def test_reports_hide_secrets_in_every_format(name: str, tmp_path: Path) -> None:
     verdict = planted(name).compare(tmp_path)
     for report in (text_of(verdict), markdown_of(verdict), json_of(verdict)):
         assert not [secret for secret in SECRETS if secret in report]
 
 
 @pytest.mark.parametrize("name", ["broken-template", "in-one-case", "random-password"])
-def test_two_runs_write_the_same_wherever_the_charts_are(name: str, tmp_path: Path) -> None:
+def test_reports_do_not_depend_on_the_run_or_the_folder(name: str, tmp_path: Path) -> None:
     one, other = (planted(name).compare(tmp_path / side) for side in ("one", "other"))
     for write in (text_of, markdown_of, json_of):
         assert write(one) == write(other)
         assert str(tmp_path) not in write(one)
 
 
-def test_json_tells_what_one_side_lacks_by_leaving_it_out(tmp_path: Path) -> None:
+def test_json_omits_the_missing_side_of_a_difference(tmp_path: Path) -> None:
     report = json.loads(json_of(planted("removed-value").compare(tmp_path)))
     assert report["old"] == {"name": "shop", "version": "1.0.0", "appVersion": None}
     assert (report["level"], report["neededVersion"]) == ("major", "2.0.0")
@@ -49,7 +49,7 @@ def test_json_tells_what_one_side_lacks_by_leaving_it_out(tmp_path: Path) -> Non
     assert report["changes"][1]["cases"] == ["defaults"]
 
 
-def test_json_tells_the_cases_that_were_left_out(tmp_path: Path) -> None:
+def test_json_lists_skipped_cases(tmp_path: Path) -> None:
     report = json.loads(json_of(planted("in-one-case").compare(tmp_path)))
     assert report["cases"] == ["defaults", "plain", "tls"]
     assert report["skipped"] == [
@@ -89,7 +89,7 @@ MARKDOWN = """\
 """
 
 
-def test_markdown_folds_what_is_long(tmp_path: Path) -> None:
+def test_markdown_folds_patches_and_differences(tmp_path: Path) -> None:
     assert markdown_of(planted("removed-port").compare(tmp_path)) == MARKDOWN
 
 
@@ -98,7 +98,7 @@ def with_change(verdict: Verdict, **fields: Any) -> Verdict:
     return replace(verdict, changes=[replace(change, **fields)])
 
 
-def test_markdown_lets_no_text_of_a_chart_end_what_it_stands_in(tmp_path: Path) -> None:
+def test_markdown_fence_is_longer_than_any_backticks_inside(tmp_path: Path) -> None:
     verdict = with_change(
         planted("only-comments").compare(tmp_path),
         message="a | b\n<!-- `c` @all",
@@ -158,7 +158,7 @@ def test_markdown_with_long_tables_fits_the_limit(limit: int, tmp_path: Path) ->
     assert report.count("<details>") == report.count("</details>")
 
 
-def test_markdown_has_room_in_a_comment(tmp_path: Path) -> None:
+def test_markdown_with_a_huge_difference_is_truncated(tmp_path: Path) -> None:
     verdict = with_change(
         planted("only-comments").compare(tmp_path),
         fields=(FieldChange(("data", "x"), MISSING, "x" * 70_000),),
@@ -168,7 +168,7 @@ def test_markdown_has_room_in_a_comment(tmp_path: Path) -> None:
     assert report.endswith("The remaining differences do not fit in a comment.\n")
 
 
-def test_text_lists_no_more_differences_than_one_can_read(tmp_path: Path) -> None:
+def test_text_lists_at_most_twelve_differences(tmp_path: Path) -> None:
     fields = tuple(FieldChange(("data", f"key{index}"), 1, 2) for index in range(20))
     verdict = with_change(planted("only-comments").compare(tmp_path), fields=fields)
     report = text_of(verdict)

@@ -23,16 +23,14 @@ def registry(monkeypatch: pytest.MonkeyPatch, answer: Answer, login: Login | Non
 
 
 @pytest.mark.parametrize("body", [b"[1]", b"\xff\xfe", b'{"layers": [{}]}', DEEP.encode()], ids=len)
-def test_what_is_no_manifest_is_reported(monkeypatch: pytest.MonkeyPatch, body: bytes) -> None:
-    asked = registry(monkeypatch, lambda _: httpx.Response(200, content=body), None)
+def test_invalid_manifest_is_reported(monkeypatch: pytest.MonkeyPatch, body: bytes) -> None:
+    client = registry(monkeypatch, lambda _: httpx.Response(200, content=body), None)
     with pytest.raises(ChartproofError, match=r"charts/shop:1\.0\.0: invalid manifest$"):
-        asked.manifest("charts/shop:1.0.0")
+        client.manifest("charts/shop:1.0.0")
 
 
 @pytest.mark.parametrize("status", [200, 401])
-def test_an_answer_is_read_as_far_as_it_may_go(
-    monkeypatch: pytest.MonkeyPatch, status: int
-) -> None:
+def test_oversized_response_is_refused(monkeypatch: pytest.MonkeyPatch, status: int) -> None:
     def answer(_: httpx.Request) -> httpx.Response:
         return httpx.Response(status, content=repeat(b" " * (1 << 20)))
 
@@ -41,12 +39,12 @@ def test_an_answer_is_read_as_far_as_it_may_go(
 
 
 @pytest.mark.parametrize("text", ['{"errors": []}', '{"errors": [1]}', DEEP], ids=len)
-def test_a_refusal_without_a_word_is_reported_by_its_status(
+def test_refusal_without_a_message_is_reported_by_its_status(
     monkeypatch: pytest.MonkeyPatch, text: str
 ) -> None:
-    asked = registry(monkeypatch, lambda _: httpx.Response(403, text=text), None)
+    client = registry(monkeypatch, lambda _: httpx.Response(403, text=text), None)
     with pytest.raises(ChartproofError, match="403 Forbidden; log in with"):
-        asked.manifest("charts/shop:1.0.0")
+        client.manifest("charts/shop:1.0.0")
 
 
 @pytest.mark.parametrize("status", [200, 404])
@@ -65,7 +63,7 @@ def test_a_broken_token_server_is_an_error_and_not_a_missing_tag(
         registry(monkeypatch, answer, None).manifest("charts/shop:1.0.0")
 
 
-def test_an_identity_token_is_changed_for_one_that_the_registry_takes(
+def test_identity_token_is_exchanged_for_an_access_token(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     def answer(request: httpx.Request) -> httpx.Response:

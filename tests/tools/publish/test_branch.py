@@ -49,9 +49,7 @@ def pages(repository: Path) -> Path:
     return folder
 
 
-def test_a_branch_that_is_not_there_begins_with_the_charts_alone(
-    clone: Path, tmp_path: Path
-) -> None:
+def test_missing_branch_is_created_with_only_the_charts(clone: Path, tmp_path: Path) -> None:
     (clone / "README.md").write_text("# Being edited\n")
     (clone / "staged").write_text("")
     git(clone, "add", "staged")
@@ -70,7 +68,7 @@ def test_a_branch_that_is_not_there_begins_with_the_charts_alone(
     assert git(clone, "branch", "--show-current") == "main\n"
 
 
-def test_the_next_version_is_a_commit_on_top_and_a_second_run_is_none(
+def test_next_version_adds_one_commit_and_a_rerun_adds_none(
     origin: Path, clone: Path, tmp_path: Path
 ) -> None:
     put(clone, packed(tmp_path))
@@ -90,9 +88,7 @@ def test_the_next_version_is_a_commit_on_top_and_a_second_run_is_none(
     assert versions(pages(origin)) == ["1.2.0", "1.1.0", "1.0.0"]
 
 
-def test_a_push_builds_on_what_others_have_pushed_meanwhile(
-    origin: Path, clone: Path, tmp_path: Path
-) -> None:
+def test_push_builds_on_newer_remote_commits(origin: Path, clone: Path, tmp_path: Path) -> None:
     put(clone, packed(tmp_path), settings=PUSH)
     other = cloned(origin, "other")
     put(other, packed(tmp_path, version="1.1.0"), settings=PUSH)
@@ -109,7 +105,7 @@ def test_a_push_builds_on_what_others_have_pushed_meanwhile(
 
 
 @pytest.mark.parametrize("push", [True, False], ids=["of two clones", "in one clone"])
-def test_a_publisher_that_another_one_overtook_builds_on_what_that_one_did(
+def test_overtaken_publisher_builds_on_the_other_commit(
     origin: Path, clone: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, push: bool
 ) -> None:
     settings = Settings(push=push)
@@ -130,7 +126,7 @@ def test_a_publisher_that_another_one_overtook_builds_on_what_that_one_did(
     assert git(repository, "rev-list", "--count", "pages") == "3\n"
 
 
-def test_what_git_or_its_state_refuses_is_reported(
+def test_git_failure_or_unusable_state_is_reported(
     origin: Path, clone: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     archive = packed(tmp_path)

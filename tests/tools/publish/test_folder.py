@@ -39,7 +39,7 @@ def changed(site: Path, **fields: object) -> None:
     (site / "index.yaml").write_text(yaml.safe_dump(index))
 
 
-def test_the_command_tells_of_every_file_and_line_and_does_it_once(
+def test_publish_previews_every_change_and_is_idempotent(
     site: Path, tmp_path: Path, chartproof: Run
 ) -> None:
     words = ("publish", packed(tmp_path, description="A shop"), "--to", site)
@@ -61,9 +61,7 @@ def test_the_command_tells_of_every_file_and_line_and_does_it_once(
 
 @pytest.mark.needs("gnupg")
 @pytest.mark.usefixtures("signing")
-def test_index_yaml_comes_last_and_a_signature_may_come_later_but_once(
-    site: Path, tmp_path: Path
-) -> None:
+def test_index_is_written_last_and_a_signature_is_added_once(site: Path, tmp_path: Path) -> None:
     archive = packed(tmp_path)
     first = sign(archive, OWNER).read_bytes()
     files = ["shop-1.0.0.tgz", "shop-1.0.0.tgz.prov", "artifacthub-repo.yml", "index.html"]
@@ -108,7 +106,7 @@ def test_entries_and_their_order_are_those_of_helms_own_index(
     assert {**newest, "created": ""} == {**expected, "created": ""}
 
 
-def test_entries_of_before_stay_as_they_are_to_the_nanosecond(site: Path, tmp_path: Path) -> None:
+def test_existing_index_entries_are_unchanged(site: Path, tmp_path: Path) -> None:
     put(site, packed(tmp_path, version="1.0.0"))
     when = "2016-10-06T16:23:20.499543808-06:00"
     changed(site, created="WHEN", own="kept", appVersion="1.10")
@@ -148,9 +146,7 @@ def test_a_published_version_with_other_content_is_refused_with_both_digests(
     assert content(site) == before
 
 
-def test_an_archive_that_lies_there_unlisted_is_listed_unless_it_has_other_content(
-    site: Path, tmp_path: Path
-) -> None:
+def test_unlisted_archive_is_indexed_unless_its_content_differs(site: Path, tmp_path: Path) -> None:
     left = packed(site)
     before = left.read_bytes()
     with pytest.raises(ChartproofError, match=r"shop-1\.0\.0\.tgz: exists with different content"):
@@ -173,7 +169,7 @@ def test_an_index_that_names_a_missing_file_is_refused_until_the_file_is_back(
     assert put(site, first, second, settings=settings)[:2] == ["shop-1.0.0.tgz", "shop-1.1.0.tgz"]
 
 
-def test_an_archive_that_is_kept_elsewhere_is_not_brought_here(site: Path, tmp_path: Path) -> None:
+def test_archive_hosted_elsewhere_is_not_copied(site: Path, tmp_path: Path) -> None:
     archive = packed(tmp_path)
     put(site, archive)
     changed(site, urls=["https://elsewhere.example.com/shop-1.0.0.tgz"])
@@ -182,7 +178,7 @@ def test_an_archive_that_is_kept_elsewhere_is_not_brought_here(site: Path, tmp_p
     assert written == ["shop-1.1.0.tgz", "index.html", "index.yaml"]
 
 
-def test_files_of_others_are_kept_but_for_what_options_say(site: Path, tmp_path: Path) -> None:
+def test_foreign_files_change_only_as_options_require(site: Path, tmp_path: Path) -> None:
     archive = packed(tmp_path)
     site.mkdir()
     (site / "index.html").write_text("<h1>My own</h1>")
@@ -200,7 +196,7 @@ def test_files_of_others_are_kept_but_for_what_options_say(site: Path, tmp_path:
     assert put(site, archive, settings=settings) == []
 
 
-def test_publishers_at_once_lose_nothing_and_one_of_two_contents_wins(
+def test_concurrent_publishers_lose_nothing_and_one_wins_a_conflict(
     site: Path, tmp_path: Path
 ) -> None:
     archives = [packed(tmp_path, version=f"1.0.{number}") for number in range(2)]
@@ -241,7 +237,7 @@ def test_an_index_that_cannot_be_read_is_reported_and_left_alone(
     assert content(site) == {"index.yaml": text.encode()}
 
 
-def test_what_is_no_archive_or_has_another_name_is_reported(site: Path, tmp_path: Path) -> None:
+def test_invalid_or_misnamed_archive_is_reported(site: Path, tmp_path: Path) -> None:
     archive = packed(tmp_path)
     with pytest.raises(InputError, match="no such archive"):
         put(site, tmp_path / "none.tgz")
@@ -271,7 +267,7 @@ def test_what_is_no_archive_or_has_another_name_is_reported(site: Path, tmp_path
         ("site", "--repository-id mine", "Invalid value for '--repository-id'"),
     ],
 )
-def test_a_target_or_option_that_does_not_fit_is_reported(
+def test_invalid_target_or_option_is_reported(
     tmp_path: Path, chartproof: Run, to: str, words: str, told: str
 ) -> None:
     done = chartproof("publish", packed(tmp_path), "--to", to, *words.split())
@@ -284,7 +280,7 @@ def test_a_folder_that_cannot_be_written_is_reported(tmp_path: Path, chartproof:
     assert (done.code, done.err.strip()) == (1, "/proc/site: No such file or directory")
 
 
-def test_what_helm_had_packed_of_the_same_files_is_published(site: Path, tmp_path: Path) -> None:
+def test_archive_packed_by_helm_counts_as_published(site: Path, tmp_path: Path) -> None:
     archive = packed(tmp_path)
     put(site, archive)
     # The same files in other bytes, as `helm package` makes them at another time.

@@ -35,14 +35,14 @@ TEXTS = (
 
 
 @pytest.mark.parametrize("text", TEXTS)
-def test_text_stays_text(text: str) -> None:
+def test_index_strings_load_as_strings(text: str) -> None:
     body = {"entries": {"a": [{"description": text, text: 1}]}}
     written = yamlio.dump_sorted(body)
     assert yaml.safe_load(written) == body
     assert yamlio.load(written) == body
 
 
-def test_what_is_no_text_stays_what_it_is() -> None:
+def test_index_non_strings_keep_their_types() -> None:
     body: dict[str, object] = {
         "deprecated": True,
         "count": 3,
@@ -55,7 +55,7 @@ def test_what_is_no_text_stays_what_it_is() -> None:
     assert yaml.safe_load(written) == body == yamlio.load(written)
 
 
-def test_nothing_is_written_as_a_reference_to_what_stands_elsewhere() -> None:
+def test_index_has_no_yaml_aliases() -> None:
     shared = {"a": ["b"]}
     assert "*" not in yamlio.dump_sorted([shared, shared])
 

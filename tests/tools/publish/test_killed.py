@@ -36,7 +36,7 @@ def before(tmp_path: Path, archives: list[Path]) -> Path:
     return tmp_path / "before"
 
 
-def test_a_folder_is_right_after_a_kill_at_every_step_and_a_second_run_completes(
+def test_killed_publish_leaves_the_folder_valid_and_a_rerun_completes(
     before: Path, tmp_path: Path, archives: list[Path]
 ) -> None:
     def put(site: Path) -> None:
@@ -56,7 +56,7 @@ def test_a_folder_is_right_after_a_kill_at_every_step_and_a_second_run_completes
     assert content(site) == content(whole)
 
 
-def test_a_branch_is_right_after_a_kill_at_every_step_and_a_second_run_completes(
+def test_killed_publish_leaves_the_branch_valid_and_a_rerun_completes(
     before: Path, tmp_path: Path, archives: list[Path]
 ) -> None:
     origin, clone = tmp_path / "origin.git", tmp_path / "clone"

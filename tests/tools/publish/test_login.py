@@ -24,7 +24,7 @@ def auth(name: str, password: str, host: str = HOST, **more: str) -> str:
     return json.dumps({"auths": {host: {"auth": packed, **more}}})
 
 
-def test_helms_file_goes_before_dockers_as_helm_has_it(helms: Path) -> None:
+def test_helm_login_takes_precedence_over_docker_login(helms: Path) -> None:
     helms.with_name("config.json").write_text(auth("docker", "d"))
     assert find_login(HOST, helms) == Login("docker", "d")
     helms.write_text(auth("helm", "with:colon"))
@@ -39,7 +39,7 @@ def test_helms_file_goes_before_dockers_as_helm_has_it(helms: Path) -> None:
 @pytest.mark.parametrize(
     "named", [{"credHelpers": {HOST: "safe"}}, {"auths": {HOST: {}}, "credsStore": "safe"}]
 )
-def test_a_credential_helper_is_asked(
+def test_configured_credential_helper_provides_the_login(
     helms: Path, monkeypatch: pytest.MonkeyPatch, named: dict[str, object]
 ) -> None:
     monkeypatch.setenv("PATH", f"{helms.parent}:/usr/bin:/bin")
@@ -59,7 +59,7 @@ def test_a_credential_helper_is_asked(
 @pytest.mark.parametrize(
     "logins", ["{", "[1]", '{"auths": [1]}', auth("a", "b").replace("YTpi", "/w==")]
 )
-def test_what_are_no_logins_is_reported_by_the_file(helms: Path, logins: str) -> None:
+def test_invalid_login_file_is_reported_by_name(helms: Path, logins: str) -> None:
     helms.write_text(logins)
     with pytest.raises(InputError, match=f"^{helms}: expected logins as JSON"):
         find_login(HOST, helms)

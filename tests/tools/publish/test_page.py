@@ -48,7 +48,7 @@ MAIL = [entry("0.1.0", description="Sends letters", deprecated=True)]
 BASE = [entry("3.0.0", description="For others", type="library")]
 
 
-def test_everything_can_be_read_without_a_script() -> None:
+def test_page_is_readable_without_javascript() -> None:
     written = page(shop=SHOP, mail=MAIL, base=BASE)
     assert written == page(base=BASE, mail=MAIL, shop=SHOP)
     text = html.unescape(re.sub(r"<(style|script)>.*?</\1>|<[^>]*>", "", written, flags=re.S))
@@ -99,7 +99,7 @@ def dom(address: str, folder: Path) -> str:
 
 
 @pytest.mark.needs("chromium", "web")
-def test_its_script_runs_under_its_own_policy_and_knows_the_pages_address(tmp_path: Path) -> None:
+def test_page_script_runs_under_its_csp_and_fills_in_the_url(tmp_path: Path) -> None:
     (tmp_path / "index.html").write_text(page(None, shop=SHOP))
     assert "charts <span" in (tmp_path / "index.html").read_text()
     with web_server(tmp_path) as url:
@@ -109,7 +109,7 @@ def test_its_script_runs_under_its_own_policy_and_knows_the_pages_address(tmp_pa
 
 
 @pytest.mark.needs("chromium")
-def test_it_searches_fits_a_telephone_and_has_no_dead_search_without_scripts(
+def test_page_searches_fits_a_phone_and_hides_search_without_javascript(
     tmp_path: Path,
 ) -> None:
     opened = tmp_path / "index.html"
@@ -140,7 +140,7 @@ def test_it_searches_fits_a_telephone_and_has_no_dead_search_without_scripts(
     assert (width, search) == ("320", "0")
 
 
-def test_text_stands_out_from_its_ground_in_light_and_dark() -> None:
+def test_page_has_enough_contrast_in_light_and_dark_mode() -> None:
     def luminance(colour: str) -> float:
         parts = [int(colour[at : at + 2], 16) / 255 for at in (0, 2, 4)]
         linear = [it / 12.92 if it <= 0.03928 else ((it + 0.055) / 1.055) ** 2.4 for it in parts]

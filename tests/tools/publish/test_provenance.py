@@ -23,7 +23,7 @@ def archive(tmp_path: Path) -> Path:
 
 @pytest.mark.needs("helm3", "helm4")
 @pytest.mark.parametrize("by", ["GnuPG", "Helm"])
-def test_what_is_signed_is_verified_by_both_helms_and_by_chartproof(
+def test_signed_archive_is_verified_by_both_helms_and_chartproof(
     archive: Path, key: Key, by: str
 ) -> None:
     provenance = sign(archive, OWNER, key.secret if by == "Helm" else None)
@@ -52,7 +52,7 @@ def test_a_passphrase_from_a_file_unlocks_the_key(
             assert verify(archive, locked.public).signed_by == [OWNER]
 
 
-def test_what_does_not_hold_is_reported(archive: Path, key: Key) -> None:
+def test_invalid_signature_or_digest_is_reported(archive: Path, key: Key) -> None:
     provenance = sign(archive, OWNER)
     signed = verify(archive, key.public).digest
     text, content = provenance.read_bytes(), archive.read_bytes()
@@ -72,7 +72,7 @@ def test_what_does_not_hold_is_reported(archive: Path, key: Key) -> None:
         verify(archive, stranger.public)
 
 
-def test_what_is_missing_is_reported_before_anything_is_done(
+def test_missing_input_is_reported_before_any_change(
     archive: Path, tmp_path: Path, key: Key
 ) -> None:
     with pytest.raises(InputError, match="it is not signed"):

@@ -90,7 +90,7 @@ def digest(archive: Path) -> str:
     return f"sha256:{hashlib.sha256(archive.read_bytes()).hexdigest()}"
 
 
-def test_what_is_pushed_is_what_helm_pushes_of_the_same_file(
+def test_pushed_manifest_equals_that_of_helm_push(
     charts: Charts, tmp_path: Path, helm: Helm
 ) -> None:
     archive = packed(tmp_path, version="1.0.0+7", description="A shop", home="https://example.com")
@@ -119,9 +119,7 @@ def test_what_is_pushed_is_what_helm_pushes_of_the_same_file(
     assert file.read_bytes() == archive.read_bytes()
 
 
-def test_a_published_version_is_not_written_again_but_signed(
-    charts: Charts, tmp_path: Path
-) -> None:
+def test_published_version_is_kept_but_can_be_signed(charts: Charts, tmp_path: Path) -> None:
     first, other = packed(tmp_path / "one"), packed(tmp_path / "two", key="b")
     charts.put(first, settings=Settings(plain_http=True))
     with pytest.raises(ChartproofError, match=r"shop:1\.0\.0 is published with different") as told:
@@ -137,16 +135,14 @@ def test_a_published_version_is_not_written_again_but_signed(
     assert len(charts.manifest("1.0.0")["layers"]) == 2
 
 
-def test_the_same_files_in_another_archive_are_published(charts: Charts, tmp_path: Path) -> None:
+def test_repacked_archive_counts_as_published_in_a_registry(charts: Charts, tmp_path: Path) -> None:
     archive = packed(tmp_path)
     charts.put(archive)
     archive.write_bytes(gzip.compress(gzip.decompress(archive.read_bytes()), mtime=7))
     assert charts.put(archive).changes is False
 
 
-def test_artifact_hubs_file_is_put_under_its_tag_as_artifact_hub_reads_it(
-    charts: Charts, tmp_path: Path
-) -> None:
+def test_artifact_hub_metadata_is_pushed_under_its_tag(charts: Charts, tmp_path: Path) -> None:
     archive = packed(tmp_path)
     settings = Settings(plain_http=True, repository_id=ID, owners=[Owner("Mia", "mia@example.com")])
     charts.put(archive, settings=settings)
@@ -174,7 +170,7 @@ def test_artifact_hubs_file_is_put_under_its_tag_as_artifact_hub_reads_it(
 
 
 @pytest.mark.parametrize("by", ["password", "token"])
-def test_the_login_that_helm_has_left_is_used(tmp_path: Path, helm: Helm, by: str) -> None:
+def test_login_from_helm_registry_login_is_used(tmp_path: Path, helm: Helm, by: str) -> None:
     archive, folder, logins = packed(tmp_path), tmp_path / "closed", tmp_path / "logins.json"
     with ExitStack() as stack:
         auth = (
@@ -190,7 +186,7 @@ def test_the_login_that_helm_has_left_is_used(tmp_path: Path, helm: Helm, by: st
         assert charts.put(archive).changes is False
 
 
-def test_a_registry_of_an_authority_of_ones_own_is_reached_by_ssl_cert_file(
+def test_registry_with_a_private_ca_is_trusted_by_ssl_cert_file(
     tmp_path: Path,
 ) -> None:
     authority = Authority(tmp_path / "authority")
@@ -210,7 +206,7 @@ def test_a_registry_of_an_authority_of_ones_own_is_reached_by_ssl_cert_file(
         assert f"oci://{host}/charts/shop@sha256:" in done.stdout
 
 
-def test_what_cannot_be_reached_or_read_is_reported(tmp_path: Path) -> None:
+def test_unreachable_or_unreadable_registry_is_reported(tmp_path: Path) -> None:
     archive, nobody = packed(tmp_path), Charts("127.0.0.1:9")
     with pytest.raises(ChartproofError, match=r"127\.0\.0\.1:9 failed: .*refused"):
         nobody.put(archive)
@@ -221,7 +217,7 @@ def test_what_cannot_be_reached_or_read_is_reported(tmp_path: Path) -> None:
         publish([archive], "oci://127.0.0.1:9/charts/shop:1.0.0", HUB)
 
 
-def test_a_publisher_that_another_one_overtook_says_so(charts: Charts, tmp_path: Path) -> None:
+def test_overwritten_tag_is_reported_after_the_push(charts: Charts, tmp_path: Path) -> None:
     first, other = packed(tmp_path / "one"), packed(tmp_path / "two", key="b")
     done: list[str] = []
 
@@ -261,7 +257,7 @@ def test_two_publishers_at_once_take_turns(charts: Charts, tmp_path: Path) -> No
         *("before PUT .*/manifests/artifacthub.io", "after PUT .*/manifests/artifacthub.io"),
     ],
 )
-def test_a_registry_is_right_wherever_a_publisher_ends_and_a_second_run_completes(
+def test_interrupted_push_leaves_the_registry_valid_and_a_rerun_completes(
     charts: Charts, tmp_path: Path, moment: str
 ) -> None:
     old, new = packed(tmp_path, version="1.0.0"), packed(tmp_path, version="1.1.0")

@@ -137,11 +137,12 @@ class _Rewriter:
     def __init__(self, draw: Draw, functions: frozenset[str]) -> None:
         self._draw = draw
         self._functions = functions
+        self._name = re.compile("|".join(functions))
         self._calls = count()
 
     def rewrite(self, action: str) -> str:
         """Rewrite one `{{ ... }}`, keeping its lines."""
-        if not any(name in action for name in self._functions):
+        if not self._name.search(action):
             return action
         output: list[str] = []
         suffixes = [""]  # what to append to the current command, for each open parenthesis

@@ -18,6 +18,7 @@ from chartproof.paths import FieldPath, fields
 
 RULE = "secret-replaced"
 _WORD = re.compile(r"[A-Za-z0-9]+")
+_VARIABLE = re.compile(r"\$[({A-Za-z_]")
 
 Objects = Mapping[Key, Resource]
 Differences = Mapping[tuple[Key, FieldPath], FieldChange]
@@ -143,9 +144,15 @@ def _secret_changes(old: Resource, new: Resource) -> Iterator[FieldChange]:
     else:
         changes = field_changes(old.body, new.body)
     for change in changes:
-        is_text = isinstance(change.old, str) and change.old != ""
-        if is_text and redacted(old.kind, change).old != change.old:
+        if isinstance(change.old, str) and _changes_secret_line(old.kind, change):
             yield change
+
+
+def _changes_secret_line(kind: str, change: FieldChange) -> bool:
+    """Return whether a line that reports hide is gone. A shell variable is no secret."""
+    hidden = set(change.old.splitlines()) - set(redacted(kind, change).old.splitlines())
+    gone = hidden - set(str(change.new).splitlines())
+    return any(not _VARIABLE.search(line) for line in gone)
 
 
 def _words(key: Key, value: Any) -> set[str]:

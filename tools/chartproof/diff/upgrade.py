@@ -8,7 +8,7 @@ from typing import Any
 
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.pinning import Draw, render_pinned
 from chartproof.chart.release import Release
@@ -61,11 +61,7 @@ def render_upgrade(
     if _may_look_up(chart) or "lookup" in json.dumps(values):
         objects = (*objects, *_as_stored(installed))
     options = replace(installed.options, is_upgrade=True, revision=2, objects=objects)
-    release = render_pinned(chart, values, options, Draw(is_late=True, variant=variant))
-    # Most documents don't change, and parsing them costs more than rendering.
-    release = release.sharing({document: document for document in installed.documents})
-    release.parse()
-    return release
+    return render_parsed(chart, values, options, variant)
 
 
 def render_parsed(
@@ -73,8 +69,18 @@ def render_parsed(
 ) -> Release:
     """Render an install or an upgrade with repeatable random values. Raises as `render`."""
     release = render_pinned(chart, values, options, Draw(options.is_upgrade, variant))
-    release.parse()
-    return release
+    shared = release.sharing({document: _first_equal(document) for document in release.documents})
+    try:
+        shared.parse()
+    except ManifestError:
+        release.parse()  # A shared document may name the other chart in its error.
+    return shared
+
+
+@lru_cache(maxsize=1024)
+def _first_equal(document: Manifest) -> Manifest:
+    """Parse equal documents once. Most recur in every render, and parsing costs the most."""
+    return document
 
 
 def applied(release: Release) -> list[Manifest]:

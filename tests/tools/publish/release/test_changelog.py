@@ -32,7 +32,7 @@ TEXT = """\
 """
 
 
-def test_entries_are_lines_of_plain_text_under_their_kinds() -> None:
+def test_changelog_entries_become_plain_text_by_kind() -> None:
     log = Changelog(Path("CHANGELOG.md"), TEXT)
     assert log.changes("Unreleased") == [
         Change("added", "queue.limit, which holds a queue in bounds."),
@@ -53,6 +53,6 @@ def test_entries_are_lines_of_plain_text_under_their_kinds() -> None:
         ),
     ],
 )
-def test_what_cannot_be_reported_is_named_by_its_line(text: str, fault: str) -> None:
+def test_invalid_changelog_is_reported_with_its_line(text: str, fault: str) -> None:
     with pytest.raises(InputError, match=f"^{fault}$"):
         Changelog(Path("CHANGELOG.md"), text).changes("Unreleased")

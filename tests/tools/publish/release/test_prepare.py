@@ -65,13 +65,13 @@ def test_annotations_that_are_missing_are_added(tmp_path: Path, notes: str, afte
 
 
 @pytest.mark.parametrize("notes", ["{a: b}", "text"])
-def test_what_cannot_hold_annotations_is_named(tmp_path: Path, notes: str) -> None:
+def test_chart_yaml_that_cannot_hold_annotations_is_reported(tmp_path: Path, notes: str) -> None:
     with pytest.raises(InputError, match=r"Chart\.yaml: annotations: expected a mapping with a l"):
         released(tmp_path, f"version: 1.0.0\nannotations: {notes}\n", "1.0.1")
 
 
 @pytest.mark.parametrize("description", TEXTS)
-def test_any_description_can_be_read_again(description: str) -> None:
+def test_any_description_survives_a_round_trip(description: str) -> None:
     changes = [{"kind": "added", "description": description}]
     after = yaml.safe_load(annotated(CHART, "artifacthub.io/changes", yamlio.dump(changes)))
     assert yamlio.load(after["annotations"].pop("artifacthub.io/changes")) == changes

@@ -32,9 +32,7 @@ def state(root: Path) -> tuple[str, ...]:
     )
 
 
-def test_without_apply_it_shows_what_would_be_done_and_every_gate(
-    root: Path, chartproof: Run
-) -> None:
+def test_release_without_apply_previews_changes_and_gates(root: Path, chartproof: Run) -> None:
     git(root, "tag", "odd-1.0.0")
     before = state(root)
     done = chartproof("release", "chart", "1.0.1", "--push", "origin")
@@ -66,7 +64,7 @@ def test_the_release_commit_has_the_new_version_in_its_snapshots(
     ]
 
 
-def test_every_closed_gate_is_reported_and_nothing_is_changed(root: Path, chartproof: Run) -> None:
+def test_failed_gates_are_all_reported_and_nothing_changes(root: Path, chartproof: Run) -> None:
     git(root, "tag", "odd-1.1.0")
     template = root / "chart/templates/configmap.yaml"
     template.write_text(template.read_text().replace("}}-odd", "}}-even"))
@@ -160,7 +158,7 @@ def test_a_release_is_signed_and_goes_to_every_target_once(
         ("chart/chartproof.yaml", "release: {tags: v1}", "unknown key, did you mean tag?"),
     ],
 )
-def test_what_cannot_be_released_is_refused_with_the_reason(
+def test_unreleasable_chart_is_refused_with_the_reason(
     root: Path, chartproof: Run, file: str, text: str, fault: str
 ) -> None:
     write(root / file, text)
@@ -173,9 +171,7 @@ def test_what_cannot_be_released_is_refused_with_the_reason(
     assert state(root) == before
 
 
-def test_a_version_a_folder_or_a_tag_that_does_not_fit_is_refused(
-    root: Path, chartproof: Run
-) -> None:
+def test_invalid_version_folder_or_tag_is_refused(root: Path, chartproof: Run) -> None:
     git(root, "tag", "odd-2.0.0")
     for chart, version, fault in (
         ("chart", "1", "expected MAJOR.MINOR.PATCH"),
@@ -189,7 +185,7 @@ def test_a_version_a_folder_or_a_tag_that_does_not_fit_is_refused(
 
 
 @pytest.mark.usefixtures("_open_gates")
-def test_where_another_was_first_nothing_is_pushed(root: Path, chartproof: Run) -> None:
+def test_release_behind_the_remote_pushes_nothing(root: Path, chartproof: Run) -> None:
     git(root.parent, "clone", "--quiet", "origin", "other")
     write(root.parent / "other/README.md", "other\n")
     commit(root.parent / "other", "Be first")
