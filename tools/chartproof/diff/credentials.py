@@ -117,7 +117,7 @@ class _Comparison:
         """Return the installed secrets that a release changes."""
         objects = _objects(release)
         added = [resource for key, resource in objects.items() if key not in self.installed]
-        found = {}
+        found: dict[tuple[Key, FieldPath], FieldChange] = {}
         for key, old in self.installed.items():
             new = objects.get(key) or _successor(old, added)
             if new is not None and old.body != new.body:
