@@ -16,6 +16,7 @@ from typing import Any
 
 from chartproof.chart.archive import packed
 from chartproof.chart.chart import Chart
+from chartproof.chart.helm_sdk import ValuesRefusedError
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
@@ -98,7 +99,9 @@ def render_pinned(
         return render(chart, values, options)
     try:
         return replace(render(pinned, values, options), chart=chart)
-    except ChartproofError:
+    except ChartproofError as error:
+        if isinstance(error.__cause__, ValuesRefusedError):  # The schema, before any template.
+            raise
         return render(chart, values, options)
 
 
