@@ -6,7 +6,8 @@ StatefulSet's claim templates and service name, a Job's pod template, a binding'
 storage class.
 
 The rule renders the chart again with different versions and compares these fields. It skips hooks
-and Jobs with `ttlSecondsAfterFinished`.
+and Jobs with `ttlSecondsAfterFinished`. It also finds fields that change with a random value or the
+revision, unless the chart uses `lookup`, which may keep them. `chartproof diff` checks those.
 """
 
 import re
@@ -20,41 +21,65 @@ from chartproof.chart.archive import rewritten
 from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding
 from chartproof.chart.manifest import Manifest
+from chartproof.chart.pinning import FIXED, render_pinned
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.comparison import field_changes
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.immutable import KINDS, deletes_itself, is_immutable
 from chartproof.kubernetes.scope import place_of
-from chartproof.paths import indexed
+from chartproof.paths import FieldPath, indexed
 
+_Key = tuple[str, str, str]
 _OWN = re.compile(rb"^(version|appVersion):.*$", re.MULTILINE)
 _OF_DEPENDENCY = re.compile(rb"^([ -]+version):.*$", re.MULTILINE)
-_MESSAGE = "this immutable field changes with the chart version, so upgrades will fail"
+_MESSAGE = "this immutable field changes with {}, so upgrades will fail"
 
 
 def check(release: Release) -> Iterator[Finding]:
-    """Find immutable fields that change with the chart's version."""
+    """Find immutable fields that change in an upgrade to the next version."""
     if not _by_key(release):
         return
     chart = release.chart.without_schema
-    options = replace(release.options, is_upgrade=True)
+    options = replace(release.options, is_upgrade=True, revision=release.options.revision + 1)
     with suppress(ChartproofError):  # the chart may reject other versions
         upgrade = render(_next_version(chart), release.values, options)
         if any(_changes(release, upgrade)):
             # `release` may contain real keys, so confirm with the same fake ones on both sides.
-            yield from _changes(render(chart, release.values, release.options), upgrade)
+            yield from _findings(render(chart, release.values, release.options), upgrade)
 
 
-def _changes(release: Release, upgrade: Release) -> Iterator[Finding]:
+def _findings(release: Release, upgrade: Release) -> Iterator[Finding]:
+    """Find each change's cause, by varying one thing at a time with the same random values."""
+    installed = render_pinned(release.chart, release.values, release.options, FIXED)
+    same_version = render_pinned(release.chart, release.values, upgrade.options, FIXED)
+    next_version = render_pinned(upgrade.chart, release.values, upgrade.options, FIXED)
+    by_version = _changes(same_version, next_version)
+    by_upgrade = _changes(installed, same_version)
+    may_keep_values = any("lookup" in text for text in release.chart.templates.values())
+    for key, path in _changes(release, upgrade):
+        if (key, path) in by_version:
+            cause = "the chart version"
+        elif may_keep_values:
+            continue
+        elif (key, path) in by_upgrade:
+            cause = ".Release.IsUpgrade or .Release.Revision"
+        else:
+            cause = "a random value or the time"
+        yield Finding.at(_by_key(release)[key], path, _MESSAGE.format(cause))
+
+
+def _changes(release: Release, upgrade: Release) -> list[tuple[_Key, FieldPath]]:
     later = _by_key(upgrade)
-    for key, manifest in _by_key(release).items():
-        for change in field_changes(manifest.body, later.get(key, manifest).body):
-            if is_immutable(manifest, change):
-                yield Finding.at(manifest, indexed(change.path, manifest.body), _MESSAGE)
+    return [
+        (key, indexed(change.path, manifest.body))
+        for key, manifest in _by_key(release).items()
+        for change in field_changes(manifest.body, later.get(key, manifest).body)
+        if is_immutable(manifest, change)
+    ]
 
 
-def _by_key(release: Release) -> Mapping[tuple[str, str, str], Manifest]:
+def _by_key(release: Release) -> Mapping[_Key, Manifest]:
     """Return the objects with immutable fields, except those that an upgrade recreates."""
     kept = (it for it in release.of_kind(*KINDS) if not (it.is_hook or deletes_itself(it)))
     return {(it.kind, place_of(it), it.name): it for it in kept}
