@@ -91,7 +91,10 @@ def faults_of_pod(pod: Pod) -> Iterator[Fault]:
     for path, container in pod.containers():
         yield from _named(path, container, "the container", _label())
         for at, port in each(pod.owner.body, *path, "ports"):
-            yield from _named(at, port, "the port", _PORT_NAME)
+            if port.get("name") not in (None, ""):  # a port needs no name
+                yield from _named(at, port, "the port", _PORT_NAME)
+    for key in fields(pod.owner.body, *pod.spec, "nodeSelector"):
+        yield from _of_key((*pod.spec, "nodeSelector", key), str(key))
     for at, volume in each(pod.owner.body, *pod.spec, "volumes"):
         yield from _named(at, volume, "the volume", _label())
 
@@ -102,12 +105,16 @@ def _of_metadata(manifest: Manifest, path: FieldPath) -> Iterator[Fault]:
             at = (*path, field, key)
             # The API server lowercases annotation keys before validating them.
             text = str(key).lower() if field == "annotations" else str(key)
-            prefix, _, name = text.rpartition("/")
-            yield from _fault_at(at, _LABEL_NAME.fault("the key", name))
-            if prefix:
-                yield from _fault_at(at, _subdomain().fault("the prefix", prefix))
+            yield from _of_key(at, text)
             if field == "labels" and isinstance(value, str):
                 yield from _fault_at(at, _LABEL_VALUE.fault("the label", value))
+
+
+def _of_key(path: FieldPath, key: str) -> Iterator[Fault]:
+    prefix, _, name = key.rpartition("/")
+    yield from _fault_at(path, _LABEL_NAME.fault("the key", name))
+    if prefix:
+        yield from _fault_at(path, _subdomain().fault("the prefix", prefix))
 
 
 def _named(path: FieldPath, item: dict[str, Any], what: str, form: _Form) -> Iterator[Fault]:
