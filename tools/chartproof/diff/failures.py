@@ -13,6 +13,7 @@ from chartproof.chart.release import Release
 from chartproof.chart.render import TemplateError, ValuesError
 from chartproof.chart.values import merge
 from chartproof.diff.change import CHART_YAML, VALUES, Change, Level
+from chartproof.diff.invalid import new_faults
 from chartproof.diff.upgrade import Upgrade, render_upgrade
 from chartproof.errors import ChartproofError
 from chartproof.paths import fields
@@ -53,7 +54,7 @@ def reuse_values(upgrade: Upgrade) -> Iterator[Change]:
     if new.values == installed.chart.values:
         return
     values = _coalesced(installed)
-    error = _error_of(installed, _without_defaults(new), values)
+    error = _reuse_error(upgrade, values)
     if error is None:
         return
     if _is_alike(error, _error_of(installed, _without_defaults(installed.chart), values)):
@@ -68,6 +69,20 @@ def format_error(error: ChartproofError, chart: Chart) -> str:
     """Format an error without the temporary folder, to keep reports reproducible."""
     folder = f"{chart.path}/" if chart.path.is_absolute() else ""
     return str(error).replace(folder, "")
+
+
+def _reuse_error(upgrade: Upgrade, values: Mapping[str, Any]) -> str | None:
+    """Return why Helm or the API server refuses the new chart without its defaults, or None."""
+    chart = _without_defaults(upgrade.new.chart)
+    try:
+        reused = render_upgrade(upgrade.old, chart, values)
+    except ChartproofError as error:
+        return format_error(error, chart)
+    known = set(new_faults(upgrade.baseline, upgrade.new))
+    for subject, field, problem in new_faults(upgrade.baseline, reused):
+        if (subject, field, problem) not in known:
+            return f"Kubernetes rejects {subject} {field}: {problem}"
+    return None
 
 
 def _error_of(installed: Release, chart: Chart, values: Mapping[str, Any]) -> str | None:

@@ -18,7 +18,7 @@ from chartproof.errors import ChartproofError
 from chartproof.kubernetes.hooks import INSTALL, events, is_deleted
 
 _INSTALL_EVENTS = {"pre-install", INSTALL, "post-install"}
-_UPGRADE_EVENTS = {"pre-upgrade", INSTALL, "post-upgrade"}
+UPGRADE_EVENTS = {"pre-upgrade", INSTALL, "post-upgrade"}
 
 
 @dataclass(frozen=True)
@@ -85,7 +85,7 @@ def _first_equal(document: Manifest) -> Manifest:
 
 def applied(release: Release) -> list[Manifest]:
     """Return the objects that an install or upgrade leaves in the cluster, including hooks."""
-    running = _UPGRADE_EVENTS if release.options.is_upgrade else _INSTALL_EVENTS
+    running = UPGRADE_EVENTS if release.options.is_upgrade else _INSTALL_EVENTS
     return [it for it in release.manifests if events(it) & running and not is_deleted(it)]
 
 

@@ -12,11 +12,13 @@ from chartproof.diff.cases import CaseSelection, cases_of_both
 from chartproof.diff.change import Change, Level, merge_cases, needed_version
 from chartproof.diff.credentials import credentials
 from chartproof.diff.failures import format_error, render_failure, reuse_values
+from chartproof.diff.invalid import invalid_objects
 from chartproof.diff.loss import losses, scale, volumes
 from chartproof.diff.metadata import metadata_changes
 from chartproof.diff.objects import hooks, objects, refusals
 from chartproof.diff.restarts import images, restarts
 from chartproof.diff.schema import definitions, schema_changes
+from chartproof.diff.secrets import secrets_of, without_secrets
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
 from chartproof.diff.values import ignored_values, value_changes
 from chartproof.errors import ChartproofError, InputError
@@ -36,7 +38,14 @@ OBJECT_CHECKS: Sequence[Check] = (
     objects,
 )
 """The checks that run twice on each case: on its routine changes, and on the others."""
-RELEASE_CHECKS: Sequence[Check] = (credentials, hooks, definitions, ignored_values, reuse_values)
+RELEASE_CHECKS: Sequence[Check] = (
+    invalid_objects,
+    credentials,
+    hooks,
+    definitions,
+    ignored_values,
+    reuse_values,
+)
 """The checks that run once on each case."""
 
 _REPORTED_ONCE = ("value-removed", "value-renamed", "value-retyped", "default-removed")
@@ -112,7 +121,9 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
             upgrades.append(upgrade)
     compared = [name for name, _ in by_case]
     of_charts = [*metadata_changes(old, new), *_of_values(old, new, upgrades)]
-    return Verdict(old, new, merge_cases([*by_case, ("", of_charts)]), compared, skipped)
+    merged = merge_cases([*by_case, ("", of_charts)])
+    secrets = secrets_of(release for it in upgrades for release in (it.old, it.new))
+    return Verdict(old, new, [without_secrets(it, secrets) for it in merged], compared, skipped)
 
 
 def _of_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list[Change]:
@@ -140,7 +151,8 @@ def _compare_case(
     try:
         upgrade = simulate_upgrade(installed, new, case)
     except ChartproofError as error:
-        return None, [render_failure(error, installed, new)]
+        failure = render_failure(error, installed, new)
+        return None, [without_secrets(failure, secrets_of([installed]))]
     changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]
     return upgrade, [*changes, *_routine_changes(upgrade)]
 

@@ -1,0 +1,108 @@
+"""Hides the secrets that their field's name doesn't reveal, wherever a report would print them.
+
+Unlike `redaction`, this never affects a rating, so it may hide too much.
+"""
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from chartproof.chart.manifest import Manifest
+from chartproof.chart.release import Release
+from chartproof.comparison import FieldChange
+from chartproof.diff.change import Change
+from chartproof.diff.redaction import HIDDEN, OTHER, is_secret_name
+from chartproof.kubernetes.texts import text_at, texts
+from chartproof.paths import FieldPath
+
+_NAME = r"(?:password|passwd|passphrase|secret|token|(?:api|private|access|secret)[_-]?key)"
+_INLINE = re.compile(
+    rf"""
+    (?P<label>
+        (?<!checksum/){_NAME}["']?[ \t]{{0,9}}[:=][ \t]{{0,9}}  # JSON, a query, a connection string
+      | <[\w.-]{{0,40}}{_NAME}>                             # XML
+      | --[\w-]{{0,40}}{_NAME}[ ](?!-)                      # a flag and its argument
+      | \b(?:requirepass|masterauth)[ ]                     # Redis
+      | \b(?-i:Bearer|Basic)[ ](?=\S{{8}})                  # an Authorization header
+    )
+    (?!\(hidden|true\b|false\b)
+    (?:"[^"\n]+" | '[^'\n]+' | [^\s"',;&<{{\[|>][^\s"',;&<]*)
+    """,
+    re.IGNORECASE | re.VERBOSE,
+)
+_LOOSE_NAME = re.compile(
+    r"(?:passwords|tokens|erlang[_-]?cookie|encryption[_-]?key|(?:^|[_-])(?:pass|pwd))$",
+    re.IGNORECASE,
+)
+"""Names that suggest a secret, but too weakly to rate its change as major."""
+_WORD = re.compile(r"[a-z-]*|.{0,5}")
+"""A secret such as `postgres` is also part of names and images, which must stay readable."""
+
+
+def secrets_of(releases: Iterable[Release]) -> list[str]:
+    """Return the passwords in Secrets and those that follow a flag, longest first."""
+    found = {secret for release in releases for secret in _secrets(release)}
+    return sorted(found - {"", "true", "false"}, key=lambda it: (-len(it), it))
+
+
+def without_secrets(change: Change, secrets: list[str]) -> Change:
+    """Hide the result of `secrets_of` in a change, and what looks like a secret in its fields."""
+    return replace(
+        change,
+        message=_without_known(change.message, secrets),
+        notes=tuple(_without_known(note, secrets) for note in change.notes),
+        fields=tuple(_hidden_field(field, secrets) for field in change.fields),
+    )
+
+
+def _secrets(release: Release) -> Iterator[str]:
+    for manifest, path in texts(release):
+        if is_secret_name(_label(manifest, path)):
+            yield text_at(manifest, path).strip()
+
+
+def _label(manifest: Manifest, path: FieldPath) -> str:
+    """Return the key of a Secret's entry, the flag before an argument, or ""."""
+    last = path[-1]
+    if manifest.kind == "Secret":
+        return str(last)
+    if not isinstance(last, int) or last == 0:
+        return ""
+    previous = text_at(manifest, (*path[:-1], last - 1))
+    return previous if previous.startswith("-") and "=" not in previous else ""
+
+
+def _hidden_field(field: FieldChange, secrets: list[str]) -> FieldChange:
+    is_secret = any(map(_has_loose_name, field.path))
+    old, new = (_hidden(side, secrets, is_secret) for side in (field.old, field.new))
+    if isinstance(old, str) and old == new:
+        new = OTHER if new == HIDDEN else f"{new} {OTHER}"
+    return FieldChange(field.path, old, new)
+
+
+def _has_loose_name(name: object) -> bool:
+    return isinstance(name, str) and _LOOSE_NAME.search(name) is not None
+
+
+def _hidden(body: Any, secrets: list[str], is_secret: bool) -> Any:
+    if isinstance(body, Mapping):
+        names = {"value": body.get("name")}  # a variable's name describes its value
+        return {
+            key: _hidden(value, secrets, is_secret or _has_loose_name(names.get(key, key)))
+            for key, value in body.items()
+        }
+    if isinstance(body, list):
+        return [_hidden(item, secrets, is_secret) for item in body]
+    if not isinstance(body, str) or body in ("", HIDDEN, OTHER):
+        return body
+    if is_secret or body.strip() in secrets:
+        return HIDDEN
+    return _INLINE.sub(rf"\g<label>{HIDDEN}", _without_known(body, secrets))
+
+
+def _without_known(text: str, secrets: list[str]) -> str:
+    for secret in secrets:
+        if not _WORD.fullmatch(secret):
+            text = text.replace(secret, HIDDEN)
+    return text
