@@ -17,6 +17,7 @@ EXAMPLES = re.findall(r"^```yaml\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
     """Make a ci/ with the cases that the page speaks of."""
+    (tmp_path / "Chart.yaml").touch()
     (tmp_path / "ci").mkdir()
     for case in ("ha", "small", "large"):
         (tmp_path / "ci" / f"{case}-values.yaml").write_text("")

@@ -21,7 +21,7 @@ def test_its_commands_find_all_as_approved(tmp_path: Path) -> None:
     (folder / "pyproject.toml").write_text(settings)
     paths = [it.split()[1] for it in COMMANDS if re.fullmatch(r"pytest \S+", it)]
     others = [it for it in COMMANDS if it.split()[1] not in paths]
-    assert (len(paths), len(others)) == (3, 3)
+    assert (len(paths), len(others)) == (3, 4)
     # One pytest for all that only name a path.
     typed = [f"pytest {' '.join(paths)}".replace("<case>", "default"), *others]
     page = "".join(f"```console\n$ {it}\n```\n" for it in typed)

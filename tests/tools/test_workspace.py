@@ -1,5 +1,6 @@
 """A chart reads and writes nothing outside its repository."""
 
+import gzip
 import os
 from pathlib import Path
 
@@ -104,7 +105,7 @@ def test_dependency_outside_the_clone_comes_from_charts_with_a_note(run: Run) ->
     for command in ("render c", "package c", "diff HEAD:c HEAD:c"):
         assert run(*command.split()).code == 2
     run("package", "sub", "--destination", "c/charts")
-    assert "the source of sub is not in this repository" in run("lint", "c").out
+    assert "sub is read from its copy in charts/" in run("lint", "c").out
 
 
 def test_a_dependency_of_a_revision_cannot_link_out_of_it(run: Run) -> None:
@@ -202,3 +203,43 @@ def test_local_dependency_is_read_from_its_source_not_its_stale_archive(run: Run
     assert "M sub/templates/a.yaml" in run("package", "c").err
     Path("sub/templates/a.yaml").write_text("{{ nope }}")
     assert run("render", "c").err.startswith("sub/templates/a.yaml:1: ")
+
+
+@pytest.mark.parametrize("name", ["templates/secrets/a.yaml", "values.yaml", "charts/x/Chart.yaml"])
+def test_ignored_file_that_helm_would_render_is_a_warning(run: Run, name: str) -> None:
+    Path(".gitignore").write_text("secrets/\nvalues.yaml\nx/")
+    Path("c", name).parent.mkdir(parents=True, exist_ok=True)
+    Path("c", name).write_text("{{ if }")
+    assert f"warning: git ignores {name}" in run("lint", "c").out
+
+
+def test_ignored_file_of_a_tracked_subchart_is_not_packaged(run: Run) -> None:
+    Path(".gitignore").write_text(".env")
+    write_chart(Path("c/charts/sub"), {"Chart.yaml": SUB, ".env": "swordfish"})
+    Path("c/Chart.yaml").write_text(f"{CHART_YAML}dependencies: [{{name: sub, version: 1.0.0}}]")
+    commit(Path())
+    assert run("package", "c").code == 0
+    assert b"swordfish" not in gzip.decompress(Path("shop-1.0.0.tgz").read_bytes())
+
+
+def test_ignored_folder_is_no_source_of_a_dependency(run: Run) -> None:
+    Path(".gitignore").write_text("own/")
+    write_chart(Path("own"), {"Chart.yaml": SUB})
+    depend_on("../own")
+    assert "lacks sub" in run("render", "c").err
+
+
+def test_two_local_dependencies_of_one_name_are_left_to_helm(run: Run) -> None:
+    write_chart(Path("v2"), {"Chart.yaml": SUB.replace("1.0.0", "2.0.0")})
+    Path("c/Chart.yaml").write_text(
+        f"{CHART_YAML}dependencies:\n"
+        "- {name: sub, alias: old, version: 1.0.0, repository: file://../sub}\n"
+        "- {name: sub, alias: new, version: 2.0.0, repository: file://../v2}\n"
+    )
+    assert "run `helm dependency build c`" in run("render", "c").err
+
+
+def test_subchart_outside_its_constraint_is_not_packaged(run: Run) -> None:
+    Path("sub/Chart.yaml").write_text(SUB.replace("1.0.0", "2.0.0"))
+    depend_on("../sub")
+    assert "lacks sub 1.0.0" in run("package", "c").err

@@ -81,6 +81,19 @@ class Workspace:
             raise InputError(f"{path}: leads to {real}; expected a file or a folder")
         return real
 
+    def find_chart(self, path: Path) -> Path | None:
+        """Return the real folder of another chart, or None if there is none that may be read.
+
+        Without a clone, any chart may. If git ignores our own folder, so may other ignored ones.
+        """
+        is_bounded = self.clone is not None and not self._is_listed(self.folder)
+        try:
+            real = self.resolve(path) if is_bounded else self._real_path(path)
+        except InputError:
+            return None
+        is_inside = self.clone is None or real.is_relative_to(self.clone)
+        return real if is_inside and is_chart(real) else None
+
     def entries(self, real_folder: Path) -> Iterator[Path]:
         """Yield what a resolved folder contains, in order, without `.git`."""
         for entry in sorted(real_folder.iterdir()):

@@ -97,6 +97,36 @@ def test_changed_since_selects_the_charts_that_read_a_file(file: str, charts: li
     assert selected(since="HEAD") == charts
 
 
+@pytest.mark.usefixtures("run")
+def test_changed_since_selects_the_charts_whose_inputs_are_gone_or_lead_elsewhere() -> None:
+    for name in "ab":
+        append(f"shared/{name}", name)
+    Path("shared/hop").symlink_to("a")
+    Path("other/alone/file").symlink_to("../../shared/hop")
+    commit(Path())
+    git(Path(), "rm", "-r", "charts/base", "shared/hop")
+    assert selected(since="HEAD") == ["cart", "mail", "alone"]
+    Path("shared/hop").symlink_to("b")
+    assert selected("other", since="HEAD") == ["alone"]
+
+
+def test_baseline_hides_no_finding_that_spreads_from_a_case_to_the_defaults(run: Run) -> None:
+    append("other/alone/templates/a.yaml", "{{ if .Values.a }}{{ .Values.b.c }}{{ end }}")
+    append("other/alone/ci/a-values.yaml", "a: true")
+    assert run("lint", "other/alone", "--update-baseline").code == 0
+    append("other/alone/values.yaml", "a: true")
+    assert run("lint", "other/alone").code == 1
+
+
+def test_update_without_deep_keeps_the_baseline_of_flips(run: Run) -> None:
+    append("other/alone/templates/a.yaml", "{{ if .Values.a }}{{ .Values.b.c }}{{ end }}")
+    append("other/alone/values.yaml", "a: false")
+    run("lint", "other/alone", "--deep", "--update-baseline")
+    assert run("lint", "other/alone").err == ""
+    run("lint", "other/alone", "--update-baseline")
+    assert run("lint", "other/alone", "--deep").code == 0
+
+
 def test_changed_since_ignores_what_the_base_branch_changed_later(run: Run) -> None:
     git(Path(), "branch", "topic")
     append("charts/cart/values.yaml", "\n")
@@ -190,16 +220,22 @@ def test_library_without_users_is_refused_instead_of_passing(run: Run) -> None:
         code, _, err = run(command, "charts/base")
         assert code == 2
         assert "no chart of this repository depends on it" in err
+    assert "charts/base: not checked" in run("lint").err
 
 
-def test_diff_of_a_changed_library_shows_each_user_and_new_charts(run: Run) -> None:
+def test_diff_of_a_changed_library_shows_each_user_and_moved_new_or_removed_charts(
+    run: Run,
+) -> None:
     Path("charts/base/templates/_all.tpl").write_text(LIBRARY.replace("443", "8443"))
     write_chart(Path("charts/new"), {})
+    git(Path(), "mv", "charts/cart", "charts/basket")
+    git(Path(), "rm", "-r", "other")
     code, out, _ = run("diff", "--changed-since", "HEAD", "--strict")
     assert code == 1
     assert "Service/cart spec.ports: no longer exposes 443/TCP" in out
     assert out.endswith(
-        "version too low: charts/cart, charts/mail\n3 charts: 1 major, 1 patch, 1 new\n"
+        "new: charts/new\nremoved: other/alone\nversion too low: charts/basket, charts/mail\n"
+        "4 charts: 1 major, 1 patch, 1 new, 1 removed\n"
     )
 
 

@@ -184,7 +184,7 @@ def test_subcharts_that_git_does_not_hold_are_fetched(published: str, repository
 
 
 @pytest.mark.needs("web")
-def test_missing_subchart_is_downloaded_once_in_its_locked_version(
+def test_missing_subchart_is_downloaded_in_its_locked_version_and_replaced_once_outdated(
     published: str, tmp_path: Path
 ) -> None:
     dependency = f"dependencies: [{{name: shop, version: '%s', repository: '{published}'}}]"
@@ -192,6 +192,8 @@ def test_missing_subchart_is_downloaded_once_in_its_locked_version(
     write_chart(tmp_path / "mall", files)
     assert [*download_missing(tmp_path / "mall")] == [tmp_path / "mall/charts/shop-1.0.0.tgz"]
     assert [*download_missing(tmp_path / "mall")] == []
+    (tmp_path / "mall/Chart.yaml").write_text(PAINT + dependency % ">1.0.0")
+    assert [*download_missing(tmp_path / "mall")] == [*(tmp_path / "mall/charts").iterdir()]
 
 
 @pytest.mark.needs("web")

@@ -72,6 +72,23 @@ def test_new_version_of_a_local_dependency_changes_no_snapshot(test: Run) -> Non
     assert test("chart").code == 0
 
 
+def test_new_version_of_an_unpacked_subchart_changes_no_snapshot(test: Run) -> None:
+    part = {**FILES, "Chart.yaml": FILES["Chart.yaml"].replace("shop", "part")}
+    write_chart(Path("chart/charts/part"), part)
+    assert test("chart", "--update").code == 0
+    edit("chart/charts/part/Chart.yaml", "1.0.0", "2.0.0")
+    assert test("chart").code == 0
+
+
+def test_chart_at_the_root_must_ignore_its_snapshots_and_keeps_those_of_others(test: Run) -> None:
+    commit(Path("chart"))
+    write_chart(Path("chart"), {**FILES, "tests/snapshots/api/theirs.yaml": ""})
+    assert "add the line /tests/chart/snapshots/" in test("chart", "--update").out
+    Path("chart/.helmignore").write_text("/tests/chart/snapshots/")
+    assert (test("chart", "--update").code, test("chart").code) == (0, 0)
+    assert Path("chart/tests/snapshots/api/theirs.yaml").exists()
+
+
 def test_pinning_can_be_switched_off_for_a_repository_or_a_chart(test: Run) -> None:
     Path("chartproof.yaml").write_text("snapshots: {pinVersion: false}")
     assert "+     helm.sh/chart: shop-1.0.0" in test("chart").out

@@ -16,6 +16,7 @@ from chartproof.chart.archive import Files, is_schema, packed, unpacked
 from chartproof.chart.cases import Case
 from chartproof.chart.config.file import case_of, cases_of
 from chartproof.chart.includes import Includes
+from chartproof.chart.kube_version import fits
 from chartproof.chart.template import with_actions
 from chartproof.chart.values import parse
 from chartproof.chart.values_schema import ExternalRef, closed
@@ -149,7 +150,7 @@ class Chart:
 
     @cached_property
     def local_charts(self) -> list[str]:
-        """Helm's names for this chart's folder and those of its `file://` dependencies."""
+        """Helm's names for the folders of this chart, and its `file://` and unpacked subcharts."""
         return [*_folders(self.name, self.source)]
 
     @contextmanager
@@ -175,8 +176,8 @@ class Chart:
     def _aliases(self, folder: str) -> dict[str, str]:
         """Map aliases to subchart names for the chart in `folder`."""
         metadata = yamlio.load(self.files.get(f"{folder}/Chart.yaml", ""))
-        asked = (metadata or {}).get("dependencies") or []
-        return {one["alias"]: one["name"] for one in asked if one.get("alias")}
+        declared = (metadata or {}).get("dependencies") or []
+        return {one["alias"]: one["name"] for one in declared if one.get("alias")}
 
     @property
     def subcharts(self) -> dict[str, str]:
@@ -187,9 +188,21 @@ class Chart:
     @cached_property
     def missing_dependencies(self) -> list[str]:
         """The subcharts that are listed in Chart.yaml but missing from charts/."""
-        asked = [dependency["name"] for dependency in self.metadata.get("dependencies") or []]
-        present = helm_sdk.dependencies(self.archive) if asked else set()
-        return [name for name in asked if name not in present]
+        declared = [dependency["name"] for dependency in self.metadata.get("dependencies") or []]
+        present = helm_sdk.dependencies(self.archive) if declared else {}
+        return [name for name in declared if name not in present]
+
+    @cached_property
+    def outdated_dependencies(self) -> list[str]:
+        """The subcharts that charts/ has only in a version that Chart.yaml doesn't allow."""
+        dependencies = self.metadata.get("dependencies") or []
+        present = helm_sdk.dependencies(self.archive) if dependencies else {}
+        return [
+            it["name"]
+            for it in dependencies
+            if it["name"] in present
+            and not any(fits(it.get("version"), version) for version in present[it["name"]])
+        ]
 
     def cases(self) -> list[Case]:
         """Return the cases in ci/ and chartproof.yaml, sorted by name. Raises InputError."""
@@ -202,8 +215,13 @@ class Chart:
 
 def _folders(name: str, source: loader.Source | None) -> Iterator[str]:
     yield name
-    for inner, dependency in source.dependencies.items() if source else ():
+    if source is None:
+        return
+    for inner, dependency in source.dependencies.items():
         yield from _folders(f"{name}/charts/{inner}", dependency)
+    for file in source.files:
+        if file.startswith("charts/") and file.endswith("/Chart.yaml"):
+            yield f"{name}/{file.removesuffix('/Chart.yaml')}"
 
 
 def _closed(chart: Chart) -> Chart:

@@ -225,10 +225,13 @@ def metadata(archive: bytes) -> dict[str, Any]:
         return fields
 
 
-def dependencies(archive: bytes) -> set[str]:
-    """Return the names of the subcharts in an archive."""
+def dependencies(archive: bytes) -> dict[str, list[str]]:
+    """Return the versions of the subcharts in an archive, by name."""
+    versions: dict[str, list[str]] = {}
     with _quiet_sdk() as helm, helm.Chart.load_archive(archive) as chart:
-        return {dependency["name"] for dependency in chart.dependencies}
+        for dependency in chart.dependencies:
+            versions.setdefault(dependency["name"], []).append(dependency["version"])
+    return versions
 
 
 def merge_values(archive: bytes, values: Mapping[str, Any]) -> dict[str, Any]:

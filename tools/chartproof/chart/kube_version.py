@@ -31,6 +31,14 @@ def allows(constraint: str, version: str) -> bool:
         raise InputError(f"Chart.yaml: {constraint!r} is not a version constraint") from error
 
 
+def fits(constraint: str | None, version: str) -> bool:
+    """Return whether a subchart's version fits. A missing or invalid constraint is left to lint."""
+    try:
+        return not constraint or allows(constraint, version)
+    except InputError:
+        return True
+
+
 def _evaluate(expression: str, options: RenderOptions, **values: str) -> str:
     files = {"Chart.yaml": "{name: ask, version: 0.0.0}", "templates/it": f"{{{{ {expression} }}}}"}
     archive = packed((f"ask/{name}", text.encode()) for name, text in files.items())

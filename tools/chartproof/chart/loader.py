@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import cached_property
+from itertools import islice
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -17,13 +18,17 @@ from chartproof.chart import helm_sdk
 from chartproof.chart.archive import unpacked
 from chartproof.errors import InputError
 from chartproof.paths import each, fields
-from chartproof.workspace import Workspace, is_chart
+from chartproof.workspace import Workspace
 
 LOCAL = "file://"
 MAX_FILES = 100_000
 """Stops links that multiply a folder without forming a circle."""
 MAX_FILE_BYTES = 100 << 20
 """Helm's limit for a whole chart: MaxDecompressedChartSize."""
+_MAX_LINKS = 40
+"""How many links Linux follows in one path."""
+_SAMPLED = 100
+"""How many files of an ignored folder to look at."""
 
 _ALWAYS_READ = {
     ".helmignore",
@@ -51,7 +56,7 @@ class Source:
     ignored: Mapping[str, int]
     """The sizes of the files that Helm would load from `folder`, but git ignores."""
     stale: tuple[str, ...]
-    """The `file://` dependencies that come from charts/, because their source is out of reach."""
+    """The `file://` dependencies that come from charts/, not from their source."""
 
 
 def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
@@ -67,10 +72,11 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
         if source.resolve() in parents:
             raise InputError(f"{folder}/Chart.yaml: {name}: {source} is a circular dependency")
         dependencies[name] = load(source, parents)
-        files = {file: it for file, it in files.items() if not _is_copy_of(name, file)}
+        files = {file: it for file, it in files.items() if not is_copy_of(name, file)}
         files[f"charts/{name}-0.0.0.tgz"] = dependencies[name].archive
     # Only Helm knows what .helmignore excludes. It gets a marker for each file that we don't read.
-    left_out = [name for name in (*listing.refused, *listing.ignored) if name not in files]
+    left_out = [*listing.refused, *filter(_is_opaque, listing.ignored)]
+    left_out = [name for name in left_out if name not in files]
     markers = {name: f"# {os.urandom(16).hex()}".encode() for name in left_out}
     try:
         archive, loaded = _pack(folder, files, markers)
@@ -81,7 +87,11 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     for name, refusal in listing.refused.items():
         if name in _ALWAYS_READ or markers.get(name) in loaded.values():
             raise refusal
-    ignored = {name: size for name, size in listing.ignored.items() if name in loaded}
+    ignored = {
+        name: size
+        for name, size in listing.ignored.items()
+        if name in loaded or not _is_opaque(name)
+    }
     if ignored:
         archive, loaded = _pack(folder, files, {})
     kept = {
@@ -93,15 +103,35 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     return Source(folder, archive, kept, dependencies, ignored, stale)
 
 
+def would_load(source: Source, name: str) -> bool:
+    """Return whether a new file of this name would be part of the chart."""
+    _, loaded = _pack(source.folder, source.files, {name: b""})
+    return name in loaded
+
+
 def inputs_of(folder: Path, seen: frozenset[Path] = frozenset()) -> set[Path]:
-    """Return the real paths of the folders and files that a chart reads. Raises InputError."""
+    """Return the folders, files and links that a chart reads or misses. Raises InputError."""
     listing = Listing(folder)
-    inputs = {listing.workspace.folder, *listing.link_targets}
+    inputs = {listing.workspace.folder}
+    for path in (*listing.links, *listing.local_repositories.values()):
+        inputs |= _steps_to(folder / path)
     seen |= {listing.workspace.folder}
     for source in listing.local_sources.values():
         if source.resolve() not in seen:
             inputs |= inputs_of(source, seen)
     return inputs
+
+
+def _steps_to(path: Path, depth: int = 0) -> set[Path]:
+    """Return where a path leads, and every link on the way."""
+    steps = {Path(os.path.realpath(path))}
+    for place in (path, *path.parents) if depth < _MAX_LINKS else ():
+        if os.path.islink(place):  # noqa: PTH114 - Path.is_symlink raises for a long name
+            parent = Path(os.path.realpath(place.parent))
+            steps.add(parent / place.name)
+            if place == path:
+                steps |= _steps_to(parent / place.readlink(), depth + 1)
+    return steps
 
 
 def read_metadata(folder: Path) -> dict[str, Any]:
@@ -139,7 +169,7 @@ class Listing:
         self.readable: dict[str, Path] = {}
         self.refused: dict[str, InputError] = {}
         self.ignored: dict[str, int] = {}
-        self.link_targets: set[Path] = set()
+        self.links: list[str] = []
         self._visits = 0
         self._add_folder("", (self.workspace.folder,))
 
@@ -148,29 +178,35 @@ class Listing:
         return {name: real.read_bytes() for name, real in self.readable.items()}
 
     @cached_property
-    def repositories(self) -> dict[str, str]:
-        """The repository of each dependency, by chart name."""
-        dependencies = each(read_metadata(self.folder), "dependencies")
-        found = {str(it.get("name")): str(it.get("repository")) for _, it in dependencies}
-        return {name: it for name, it in found.items() if re.fullmatch(r"\w[\w.-]*", name)}
+    def repositories(self) -> dict[str, set[str]]:
+        """The repositories of each dependency, by chart name."""
+        found: dict[str, set[str]] = {}
+        for _, dependency in each(read_metadata(self.folder), "dependencies"):
+            name = str(dependency.get("name"))
+            if re.fullmatch(r"\w[\w.-]*", name):
+                found.setdefault(name, set()).add(str(dependency.get("repository")))
+        return found
 
     @property
     def local_repositories(self) -> dict[str, str]:
         """The paths after `file://`, by chart name."""
-        local = {name: it for name, it in self.repositories.items() if it.startswith(LOCAL)}
-        return {name: repository.removeprefix(LOCAL) for name, repository in local.items()}
+        return {
+            name: repository.removeprefix(LOCAL)
+            for name, repositories in self.repositories.items()
+            for repository in sorted(repositories)
+            if repository.startswith(LOCAL) and "\0" not in repository
+        }
 
     @cached_property
     def local_sources(self) -> dict[str, Path]:
-        """The folders of the `file://` dependencies that exist and are in the same clone."""
+        """The folders of the `file://` dependencies that belong to the project.
+
+        Two charts of one name are left to `helm dependency build`.
+        """
         sources = {}
         for name, path in self.local_repositories.items():
-            try:
-                real = Path(os.path.realpath(self.folder / path, strict=True))
-            except (OSError, ValueError):
-                continue
-            clone = self.workspace.clone
-            if is_chart(real) and (clone is None or real.is_relative_to(clone)):
+            real = self.workspace.find_chart(self.folder / path)
+            if real and len(self.repositories[name]) == 1:
                 sources[name] = real if self.folder.is_absolute() else Path(os.path.relpath(real))
         return sources
 
@@ -188,13 +224,12 @@ class Listing:
 
     def _add_entry(self, name: str, entry: Path, ancestors: tuple[Path, ...]) -> None:
         if self.workspace.is_ignored(entry) and not self._is_downloaded(name):
-            if entry.is_file() and not entry.is_symlink() and _is_opaque(name):
-                self.ignored[name] = entry.stat().st_size
+            self._add_ignored(name, entry)
             return
         real = entry
         if entry.is_symlink() or not (entry.is_file() or entry.is_dir()):
+            self.links.append(name)
             real = self.workspace.resolve(self.folder / name)
-            self.link_targets.add(real)
         if real in ancestors:
             raise InputError(f"{self.folder / name}: leads to {real}: links in a circle")
         if real.is_dir():
@@ -204,9 +239,22 @@ class Listing:
         else:
             self.readable[name] = real
 
+    def _add_ignored(self, name: str, entry: Path) -> None:
+        if entry.is_symlink() or name.endswith(".lock"):
+            return
+        files = [entry] if entry.is_file() else islice(entry.rglob("*"), _SAMPLED)
+        for file in files:
+            if not file.is_symlink() and file.is_file():
+                self.ignored[Path(name, file.relative_to(entry)).as_posix()] = file.stat().st_size
+
     def _is_downloaded(self, name: str) -> bool:
         """Return whether `helm dependency build` may have written it. Git often ignores those."""
-        return name == "charts" or any(_is_copy_of(it, name) for it in self.repositories)
+        if name == "charts":
+            return True
+        if not any(is_copy_of(dependency, name) for dependency in self.repositories):
+            return False
+        # In a subchart that git tracks, an ignored file is as private as anywhere else.
+        return self.workspace.is_ignored(self.workspace.folder.joinpath(*name.split("/")[:2]))
 
 
 def _is_opaque(name: str) -> bool:
@@ -214,7 +262,7 @@ def _is_opaque(name: str) -> bool:
     return name not in _ALWAYS_READ and not name.startswith("charts/")
 
 
-def _is_copy_of(dependency: str, name: str) -> bool:
+def is_copy_of(dependency: str, name: str) -> bool:
     """Return whether a file belongs to a dependency's archive or folder in charts/."""
     pattern = rf"charts/{re.escape(dependency)}(-v?\d+\.\d+[^/]*\.tgz|/.*)?"
     return re.fullmatch(pattern, name, re.DOTALL) is not None

@@ -76,7 +76,7 @@ def changed_since(
         if clone not in changes:
             changes[clone] = _changed_paths(clone, revision)
         try:
-            inputs = {path.resolve() for path in (*_inputs(chart), *more_inputs(chart))}
+            inputs = {*_inputs(chart), *(path.resolve() for path in more_inputs(chart))}
         except ChartproofError:
             inputs = {clone}  # any change may be the one that broke it
         if inputs & changes[clone] or _is_in_changed_submodule(inputs, changes[clone], clone):
@@ -112,11 +112,11 @@ def _is_in_changed_submodule(inputs: Iterable[Path], changed: set[Path], clone: 
 
 def _inputs(chart: Path) -> Iterator[Path]:
     if chart.is_file():
-        yield chart
+        yield chart.resolve()
         return
     yield from inputs_of(chart)
     for case in (base_case(chart), *cases_of(chart)):
-        yield from (*case.files, *case.object_files)
+        yield from (file.resolve() for file in (*case.files, *case.object_files))
     # It may have been deleted, so don't look for it.
     yield from (folder / SETTINGS_FILE for folder in chart.resolve().parents)
 

@@ -1,7 +1,8 @@
 """Printing the upgrade of one chart, or of every chart in a repository."""
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from io import StringIO
@@ -11,7 +12,8 @@ from tempfile import TemporaryDirectory
 from rich.console import Console
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.repository import fork_point, is_library
+from chartproof.chart.loader import read_metadata
+from chartproof.chart.repository import find_charts, fork_point, is_library
 from chartproof.cli.selection import Selection, select
 from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
 from chartproof.diff.markdown import COMMENT_LIMIT, markdown_of
@@ -20,7 +22,7 @@ from chartproof.diff.reports import json_of, print_verdict
 from chartproof.diff.wording import one_line
 from chartproof.errors import InputError
 from chartproof.terminal import counted, say
-from chartproof.workspace import clone_of, is_chart
+from chartproof.workspace import Workspace, clone_of, is_chart
 
 _SHORTEST_MARKDOWN = 5000
 """The characters that each chart may use, however many share a comment."""
@@ -77,16 +79,52 @@ def diff_repository(
     old = references[0].removeprefix(GIT) if has_old else fork_point(clone, str(changed_since))
     with TemporaryDirectory(prefix="chartproof-") as folder:
         tree = check_out(old, Path(folder), clone)
-        new = [it for it in selection.charts if not is_chart(tree / _path_in(clone, it))]
-        selection.charts = [chart for chart in selection.charts if chart not in new]
-        limit = max(COMMENT_LIMIT // (len(selection.charts) or 1), _SHORTEST_MARKDOWN)
-        upgrades = dict(selection.run(partial(_compare, clone, tree, old, chosen, output, limit)))
-    _print_all(upgrades, [*_summary(upgrades, new, selection)], output)
+        earlier, removed = _pair_with_earlier(selection.charts, paths, clone, tree)
+        new = [chart for chart in selection.charts if chart not in earlier]
+        selection.charts = [*earlier]
+        limit = max(COMMENT_LIMIT // (len(earlier) or 1), _SHORTEST_MARKDOWN)
+        upgrades = dict(selection.run(partial(_compare, earlier, tree, old, chosen, output, limit)))
+    unpaired = {"new": [*map(str, new)], "removed": removed}
+    if output == "json":
+        _print_json(upgrades, unpaired)
+    else:
+        _print_all(upgrades, [*_summary(upgrades, unpaired, selection)], output)
     selection.finish(has_failed=strict and not all(it.is_bump_enough for it in upgrades.values()))
 
 
+def _pair_with_earlier(
+    charts: Sequence[Path], paths: Sequence[Path], clone: Path, tree: Path
+) -> tuple[dict[Path, str], list[str]]:
+    """Return each chart's path in the old `tree`, and the paths of the charts that are gone.
+
+    A chart that has moved is known by its name.
+    """
+    gone = {}
+    for path in paths:
+        with suppress(InputError):  # the path had no charts then
+            folder = Workspace(tree).resolve(tree / _path_in(clone, path))
+            for chart in find_charts([folder]):
+                if not is_chart(clone / _path_in(tree.resolve(), chart)):
+                    gone[_path_in(tree.resolve(), chart)] = _name_of(chart)
+    earlier = {}
+    for chart in charts:
+        if is_chart(tree / _path_in(clone, chart)):
+            earlier[chart] = _path_in(clone, chart)
+        elif moved := [path for path, name in gone.items() if name == _name_of(chart)]:
+            earlier[chart] = moved[0]
+            del gone[moved[0]]
+    return earlier, [*gone]
+
+
+def _name_of(chart: Path) -> object:
+    try:
+        return read_metadata(chart).get("name")
+    except InputError:
+        return chart  # equal to no other
+
+
 def _compare(
-    clone: Path,
+    earlier: Mapping[Path, str],
     tree: Path,
     revision: str,
     chosen: CaseSelection,
@@ -94,7 +132,7 @@ def _compare(
     limit: int,
     chart: Path,
 ) -> _Upgrade:
-    old = load_checked_out(tree, _path_in(clone, chart), revision)
+    old = load_checked_out(tree, earlier[chart], revision)
     verdict = compare_charts(old, Chart.load(chart), chosen)
     return _Upgrade(_format(verdict, output, limit), verdict.level, verdict.is_bump_enough)
 
@@ -113,11 +151,12 @@ def _format(verdict: Verdict, output: str, limit: int) -> str:
     return text.getvalue()
 
 
-def _print_all(upgrades: dict[Path, _Upgrade], summary: Sequence[str], output: str) -> None:
-    if output == "json":
-        objects = [{"path": str(chart), **json.loads(it.text)} for chart, it in upgrades.items()]
-        say(json.dumps(objects, indent=2, ensure_ascii=False))
-        return
+def _print_json(upgrades: Mapping[Path, _Upgrade], unpaired: Mapping[str, Sequence[str]]) -> None:
+    compared = [{"path": str(chart), **json.loads(it.text)} for chart, it in upgrades.items()]
+    say(json.dumps({"compared": compared, **unpaired}, indent=2, ensure_ascii=False))
+
+
+def _print_all(upgrades: Mapping[Path, _Upgrade], summary: Sequence[str], output: str) -> None:
     texts = [upgrade.text for upgrade in upgrades.values() if upgrade.level > Level.NONE]
     if output == "text":
         say("\n".join([*texts, *summary]))
@@ -128,14 +167,15 @@ def _print_all(upgrades: dict[Path, _Upgrade], summary: Sequence[str], output: s
 
 
 def _summary(
-    upgrades: dict[Path, _Upgrade], new: Sequence[Path], selection: Selection
+    upgrades: Mapping[Path, _Upgrade], unpaired: Mapping[str, Sequence[str]], selection: Selection
 ) -> Iterator[str]:
+    yield from (f"{what}: {', '.join(paths)}" for what, paths in unpaired.items() if paths)
     if too_low := [str(chart) for chart, it in upgrades.items() if not it.is_bump_enough]:
         yield f"version too low: {', '.join(too_low)}"
     levels = [upgrade.level for upgrade in upgrades.values()]
     counts = {str(level): levels.count(level) for level in (Level.MAJOR, Level.MINOR, Level.PATCH)}
     counts["unchanged"] = levels.count(Level.NONE)
-    counts["new"] = len(new)
+    counts |= {what: len(paths) for what, paths in unpaired.items()}
     counts["not compared"] = len(selection.errors)
     listed = ", ".join(f"{count} {what}" for what, count in counts.items() if count)
     yield counted(sum(counts.values()), "chart") + (f": {listed}" if listed else "")

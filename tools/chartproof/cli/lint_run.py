@@ -53,14 +53,16 @@ class LintRun:
     def _reports(self) -> Iterator[tuple[Path | None, list[str], Report]]:
         """Yield each chart with its cases and report, and then the repository's own findings."""
         roots = {it: Workspace(it).repository_root(Path.cwd()) for it in self.selection.charts}
-        repositories = {root: Repository(root) for root in set(roots.values())}
+        repositories = {
+            root: Repository(root, is_deep=self.options.deep) for root in set(roots.values())
+        }
         work = partial(_lint, self.request, self.options, self.uses_cache)
         for chart, (cases, unfiltered) in self.selection.run(work):
             repository = repositories[roots[chart]]
             report = repository.filter(chart, unfiltered, updates_baseline=self.updates_baseline)
             yield chart, cases, self._record(report)
         for repository in repositories.values() if not self.request.has_values else ():
-            unused = [*repository.unused_waivers(is_deep=self.options.deep)]
+            unused = [*repository.unused_waivers()]
             yield None, [], self._record(Report(unused, []))
             self._finish_baseline(repository)
 

@@ -79,8 +79,11 @@ def select(
         changed = repository.changed_since(changed_since, [*charts, *libraries], _expectations)
         charts = [chart for chart in charts if chart in changed]
         libraries = [library for library in libraries if library in changed]
-        if not charts:
+        if not changed:
             say(f"no chart has changed since {changed_since}", err=True)
+    for library in libraries:
+        if not any(repository.depends_on(chart, library) for chart in charts):
+            say(f"{library}: not checked, because no chart here uses this library", err=True)
     return Selection(charts, is_single and not libraries, jobs, libraries)
 
 

@@ -13,10 +13,12 @@ from chartproof import yamlio
 from chartproof.chart.config.node import Node
 from chartproof.chart.findings import Finding, Severity
 from chartproof.files import write
+from chartproof.lint.flips import names_a_flip
 from chartproof.workspace import Workspace
 
 BASELINE_FILE = "chartproof-baseline.yaml"
 _HEADER = "# Known findings, by chart. Written by: chartproof lint --update-baseline\n"
+_DEFAULTS, _DEEP = "defaults", "deep"
 _LOCATION = re.compile(r"\S+/(?P<name>[^/\s:]+):\d+(?::\d+)?")
 _VOLATILE = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*\b")
 """Line numbers, versions and checksums."""
@@ -30,12 +32,15 @@ class Entry(NamedTuple):
     object: str
     field: str
     message: str
+    scope: str
+    """`defaults` if those are affected, `deep` if only a flip is, and otherwise empty."""
 
 
 class Baseline:
     """The baseline in a repository's `root`. Raises InputError if the file is invalid."""
 
-    def __init__(self, root: Path) -> None:
+    def __init__(self, root: Path, *, is_deep: bool) -> None:
+        self._is_deep = is_deep
         self._root = root
         self.file = Path(os.path.relpath(root / BASELINE_FILE))
         charts = Node.read(self.file).entries() if Workspace(root).find(self.file) else {}
@@ -49,21 +54,24 @@ class Baseline:
         new, known = list[Finding](), list[Finding]()
         for finding in findings:
             entry = self._entry(finding)
-            if finding.severity is not Severity.NOTE and unmatched[entry]:
-                unmatched[entry] -= 1
+            # What was known for the defaults is no news in a case, but the reverse is.
+            match = entry if unmatched[entry] else entry._replace(scope=_DEFAULTS)
+            if finding.severity is not Severity.NOTE and unmatched[match]:
+                unmatched[match] -= 1
                 known.append(finding)
             else:
                 new.append(finding)
         return new, known
 
     def count(self, chart: Path) -> int:
-        """Return the number of a chart's entries."""
-        return len(self._entries.get(self._name(chart), ()))
+        """Return the number of a chart's entries that this run can find."""
+        return len(self._entries.get(self._name(chart), ())) - len(self._out_of_reach(chart))
 
     def record(self, chart: Path, findings: Sequence[Finding]) -> None:
-        """Make a chart's errors and warnings its only entries."""
+        """Make a chart's errors and warnings its entries, in place of all that it could find."""
         failing = (finding for finding in findings if finding.severity is not Severity.NOTE)
-        self._entries[self._name(chart)] = sorted(map(self._entry, failing))
+        entries = [*map(self._entry, failing), *self._out_of_reach(chart)]
+        self._entries[self._name(chart)] = sorted(entries)
 
     def save(self) -> None:
         """Write the file without the charts that are gone, or delete it if nothing is left."""
@@ -77,14 +85,26 @@ class Baseline:
         else:
             self.file.unlink(missing_ok=True)
 
+    def _out_of_reach(self, chart: Path) -> list[Entry]:
+        entries = self._entries.get(self._name(chart), ())
+        return [entry for entry in entries if entry.scope == _DEEP and not self._is_deep]
+
     def _name(self, path: Path) -> str:
         return Path(os.path.relpath(path.resolve(), self._root)).as_posix()
 
     def _entry(self, finding: Finding) -> Entry:
         file = self._name(Path(finding.template)) if finding.template else ""
         message = _LOCATION.sub(r"\g<name>", finding.message.partition("\n")[0])
-        stable = (_VOLATILE.sub("N", text) for text in (finding.object, finding.field, message))
-        return Entry(finding.rule, file, *stable)
+        subject, field, message = (
+            _VOLATILE.sub("N", text) for text in (finding.object, finding.field, message)
+        )
+        return Entry(finding.rule, file, subject, field, message, _scope(finding))
+
+
+def _scope(finding: Finding) -> str:
+    if _DEFAULTS in finding.cases:
+        return _DEFAULTS
+    return _DEEP if any(map(names_a_flip, finding.cases)) else ""
 
 
 def _read_entry(node: Node) -> Entry:

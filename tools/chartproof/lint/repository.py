@@ -21,12 +21,13 @@ IN_BASELINE = "in the baseline"
 class Repository:
     """Filters the reports of the charts under `root`. Raises InputError for invalid files."""
 
-    def __init__(self, root: Path) -> None:
+    def __init__(self, root: Path, *, is_deep: bool = False) -> None:
+        self._is_deep = is_deep
         self._root = root
         self._file = Path(os.path.relpath(root / SETTINGS_FILE))
         self._waivers = shared_waivers_of(self._file.parent)
         check_rules(self._waivers, EXPLAINED, self._file)
-        self.baseline = Baseline(root)
+        self.baseline = Baseline(root, is_deep=is_deep)
         self.fixed = 0
         """How many baseline entries of the filtered charts matched no finding."""
         self._used: set[Waiver] = set()
@@ -46,10 +47,10 @@ class Repository:
         waived += [Waived(finding, IN_BASELINE) for finding in known]
         return report._replace(kept=new, waived=[*report.waived, *waived])
 
-    def unused_waivers(self, *, is_deep: bool) -> Iterator[Finding]:
+    def unused_waivers(self) -> Iterator[Finding]:
         """Report the shared waivers that matched nothing, if every chart has been filtered."""
         unused = [waiver for waiver in self._waivers if waiver not in self._used]
-        unused = [waiver for waiver in unused if is_deep or not names_a_flip(waiver.case)]
+        unused = [waiver for waiver in unused if self._is_deep or not names_a_flip(waiver.case)]
         if not unused:
             return
         charts = (chart for chart in find_charts([self._root]) if not is_library(chart))

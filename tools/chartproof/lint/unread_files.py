@@ -8,6 +8,7 @@ from chartproof.lint.explanations import CHART_LOADS
 
 _LARGE = 256 << 10
 """Bytes. A release's Secret holds 1 MiB, after two rounds of base64."""
+_RENDERED = ("templates/", "crds/", "charts/", "values.yaml", "values.schema.json")
 
 
 def unread_files(chart: Chart) -> Iterator[Finding]:
@@ -15,19 +16,20 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
     if chart.source is None:
         return
     if ignored := chart.source.ignored:
-        largest = max(ignored, key=ignored.__getitem__)
+        rendered = [name for name in ignored if name.startswith(_RENDERED)]
+        first = max(rendered or ignored, key=ignored.__getitem__)
         others = f" and {len(ignored) - 1:,} more" if len(ignored) > 1 else ""
         size = sum(ignored.values())
         yield Finding(
-            f"git ignores {largest}{others} ({size >> 10:,} KiB), which `helm install` would read"
+            f"git ignores {first}{others} ({size >> 10:,} KiB), which `helm install` would read"
             " but chartproof doesn't: add to .helmignore, or commit",
-            Severity.WARNING if size > _LARGE else Severity.NOTE,
+            Severity.WARNING if rendered or size > _LARGE else Severity.NOTE,
             CHART_LOADS.id,
-            template=str(chart.path / largest),
+            template=str(chart.path / first),
         )
     for name in chart.source.stale:
         yield Finding(
-            f"the source of {name} is not in this repository, so its copy in charts/ is used",
+            f"{name} is read from its copy in charts/, which may be older than its source",
             Severity.NOTE,
             CHART_LOADS.id,
             template=str(chart.path / "Chart.yaml"),

@@ -50,8 +50,9 @@ def package(
         raise InputError(f"{chart}: expected a chart's folder, this is a file")
     loaded = Chart.load(chart)
     _check_dependencies(loaded)
-    if not allow_dirty and shutil.which("git") and Git(chart).top:
-        inputs = sorted(map(str, inputs_of(chart)))
+    top = Git(chart).top if shutil.which("git") else None
+    if top and not allow_dirty:
+        inputs = sorted(str(it) for it in inputs_of(chart) if it.is_relative_to(top.resolve()))
         check_committed(chart, *inputs, otherwise=", or pass --allow-dirty")
     when = given_time()
     with loaded.on_disk() as copy, TemporaryDirectory() as folder:
@@ -71,11 +72,12 @@ def package(
 
 
 def _check_dependencies(chart: Chart) -> None:
-    """Raise InputError if a subchart is missing."""
+    """Raise InputError if a subchart is missing, or has another version than Chart.yaml says."""
     versions = {
         it["name"]: it.get("version", "") for it in chart.metadata.get("dependencies") or []
     }
-    missing = [f"{name} {versions[name]}".strip() for name in chart.missing_dependencies]
+    names = [*chart.missing_dependencies, *chart.outdated_dependencies]
+    missing = [f"{name} {versions[name]}".strip() for name in names]
     if missing:
         raise InputError(
             f"{chart.path}: charts/ lacks {', '.join(missing)}, which Chart.yaml requires;"

@@ -42,7 +42,7 @@ def test_release_without_apply_previews_changes_and_gates(root: Path, chartproof
     for told in (
         "version     follows 1.0.0",
         "lint        0 errors, 0 warnings",
-        "snapshots   1 passed",
+        "snapshots   chartproof: 1 case, 1 snapshot unchanged",
         "coverage    100.0 % of 0 branches",
         "docs        ",
         "upgrade     ",
@@ -52,9 +52,12 @@ def test_release_without_apply_previews_changes_and_gates(root: Path, chartproof
     assert done.out.endswith("nothing was changed; run it again with --apply\n")
 
 
-def test_the_release_commit_has_the_new_version_in_its_snapshots(
+def test_release_commit_has_the_new_version_in_snapshots_that_are_not_pinned(
     root: Path, chartproof: Run
 ) -> None:
+    write(root / "chartproof.yaml", "snapshots: {pinVersion: false}")
+    chartproof("test", "chart", "--update")
+    commit(root)
     with patch.object(gates, "run", wraps=gates.run) as run:
         assert chartproof("release", "chart", "1.1.0", "--apply").code == 0
     assert [call.args[0] for call in run.call_args_list].count("snapshots") == 2  # check, update

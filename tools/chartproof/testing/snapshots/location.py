@@ -31,6 +31,8 @@ def snapshot_folder(chart: Path, start: Path, pattern: str | None = None) -> Pat
     workspace = Workspace(chart)
     root = workspace.repository_root(start)
     chart_path = workspace.folder.relative_to(root).as_posix()
+    if workspace.folder == root:
+        chart_path = "chart"  # tests/snapshots may well be another tool's
     if pattern:
         folder = (start / pattern.replace(CHART, chart_path)).resolve()
     else:

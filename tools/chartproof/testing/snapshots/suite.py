@@ -11,6 +11,7 @@ from pathlib import Path
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.file import base_case, cases_of
+from chartproof.chart.loader import would_load
 from chartproof.chart.nondeterminism import proposal
 from chartproof.chart.pinning import FIXED
 from chartproof.errors import ChartproofError, InputError
@@ -116,7 +117,19 @@ class Suite:
     @cached_property
     def _chart(self) -> Chart:
         chart = Chart.load(self.folder)
+        self._check_not_in(chart)
         return with_pinned_version(chart) if self._pins.version else chart
+
+    def _check_not_in(self, chart: Chart) -> None:
+        """Raise InputError if the snapshots would become files of the chart."""
+        if not (chart.source and self.snapshots.is_relative_to(self.folder.resolve())):
+            return
+        inside = self.snapshots.relative_to(self.folder.resolve()).as_posix()
+        if would_load(chart.source, f"{inside}/{DEFAULT}/any.yaml"):
+            raise InputError(
+                f"{self.folder / '.helmignore'}: the snapshots would be packaged with the chart;"
+                f" add the line /{inside}/"
+            )
 
     def _rendered(self, name: str) -> Texts:
         """Return a case's snapshots. The first call renders all selected cases in parallel."""
