@@ -43,7 +43,7 @@ def test_release_without_apply_previews_changes_and_gates(root: Path, chartproof
         "version     follows 1.0.0",
         "lint        0 errors, 0 warnings",
         "snapshots   chartproof: 1 case, 1 snapshot unchanged",
-        "coverage    100.0 % of 0 branches",
+        "coverage    no branches to cover",
         "docs        ",
         "upgrade     ",
         "tag         would be odd-1.0.1",
