@@ -25,8 +25,6 @@ MAX_FILES = 100_000
 """Stops links that multiply a folder without forming a circle."""
 MAX_FILE_BYTES = 100 << 20
 """Helm's limit for a whole chart: MaxDecompressedChartSize."""
-_MAX_LINKS = 40
-"""How many links Linux follows in one path."""
 _SAMPLED = 100
 """How many files of an ignored folder to look at."""
 
@@ -109,31 +107,6 @@ def would_load(source: Source, name: str) -> bool:
     return name in loaded
 
 
-def inputs_of(folder: Path, seen: frozenset[Path] = frozenset()) -> set[Path]:
-    """Return the folders, files and links that a chart reads or misses. Raises InputError."""
-    listing = Listing(folder)
-    inputs = {listing.workspace.folder}
-    for path in (*listing.links, *listing.local_repositories.values()):
-        inputs |= _steps_to(folder / path)
-    seen |= {listing.workspace.folder}
-    for source in listing.local_sources.values():
-        if source.resolve() not in seen:
-            inputs |= inputs_of(source, seen)
-    return inputs
-
-
-def _steps_to(path: Path, depth: int = 0) -> set[Path]:
-    """Return where a path leads, and every link on the way."""
-    steps = {Path(os.path.realpath(path))}
-    for place in (path, *path.parents) if depth < _MAX_LINKS else ():
-        if os.path.islink(place):  # noqa: PTH114 - Path.is_symlink raises for a long name
-            parent = Path(os.path.realpath(place.parent))
-            steps.add(parent / place.name)
-            if place == path:
-                steps |= _steps_to(parent / place.readlink(), depth + 1)
-    return steps
-
-
 def read_metadata(folder: Path) -> dict[str, Any]:
     """Read Chart.yaml and requirements.yaml without Helm, which reports them if they are invalid.
 
@@ -146,6 +119,16 @@ def read_metadata(folder: Path) -> dict[str, Any]:
         if not yamlio.fault(text):
             metadata |= fields(yamlio.load_all(text), 0)
     return metadata
+
+
+def repositories_of(folder: Path) -> dict[str, set[str]]:
+    """Return the repositories of each of a chart's dependencies, by name. Raises InputError."""
+    found: dict[str, set[str]] = {}
+    for _, dependency in each(read_metadata(folder), "dependencies"):
+        name, repository = str(dependency.get("name")), str(dependency.get("repository"))
+        if re.fullmatch(r"\w[\w.-]*", name) and "\0" not in repository:
+            found.setdefault(name, set()).add(repository)
+    return found
 
 
 @contextmanager
@@ -166,26 +149,16 @@ class Listing:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.workspace = Workspace(folder)
+        self.repositories = repositories_of(folder)
         self.readable: dict[str, Path] = {}
         self.refused: dict[str, InputError] = {}
         self.ignored: dict[str, int] = {}
-        self.links: list[str] = []
         self._visits = 0
         self._add_folder("", (self.workspace.folder,))
 
     def read(self) -> dict[str, bytes]:
         """Return the contents of the readable files."""
         return {name: real.read_bytes() for name, real in self.readable.items()}
-
-    @cached_property
-    def repositories(self) -> dict[str, set[str]]:
-        """The repositories of each dependency, by chart name."""
-        found: dict[str, set[str]] = {}
-        for _, dependency in each(read_metadata(self.folder), "dependencies"):
-            name = str(dependency.get("name"))
-            if re.fullmatch(r"\w[\w.-]*", name):
-                found.setdefault(name, set()).add(str(dependency.get("repository")))
-        return found
 
     @property
     def local_repositories(self) -> dict[str, str]:
@@ -194,7 +167,7 @@ class Listing:
             name: repository.removeprefix(LOCAL)
             for name, repositories in self.repositories.items()
             for repository in sorted(repositories)
-            if repository.startswith(LOCAL) and "\0" not in repository
+            if repository.startswith(LOCAL)
         }
 
     @cached_property
@@ -228,7 +201,6 @@ class Listing:
             return
         real = entry
         if entry.is_symlink() or not (entry.is_file() or entry.is_dir()):
-            self.links.append(name)
             real = self.workspace.resolve(self.folder / name)
         if real in ancestors:
             raise InputError(f"{self.folder / name}: leads to {real}: links in a circle")

@@ -6,7 +6,8 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from chartproof.chart.config.file import base_case, cases_of, shared_sections
-from chartproof.chart.loader import inputs_of, read_metadata
+from chartproof.chart.inputs import inputs_of
+from chartproof.chart.loader import read_metadata
 from chartproof.errors import ChartproofError, InputError
 from chartproof.git import Git
 from chartproof.workspace import SETTINGS_FILE, Workspace, clone_of, is_chart

@@ -14,7 +14,7 @@ from tempfile import TemporaryDirectory
 
 from chartproof.chart import helm_sdk
 from chartproof.chart.chart import Chart
-from chartproof.chart.loader import inputs_of
+from chartproof.chart.inputs import inputs_of
 from chartproof.errors import InputError
 from chartproof.files import write
 from chartproof.git import Git
