@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers chaos drills bench-sizing mutate-rules
+.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs vendor screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers chaos drills bench-sizing mutate-rules
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -111,6 +111,9 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY; needs 
 docs: .venv/ready ## regenerate the values tables and the rule reference
 	$(BIN)/chartproof docs chart
 	$(BIN)/python -m tests.pages.rules
+
+vendor: .venv/ready ## copy apps/workers into the chart; ARGS=--upgrade also renews its pinned dependencies
+	$(BIN)/python -m tests.chart.vendored $(ARGS)
 
 screenshot: down ## draw the output of make up for the README; run it with an empty HOME
 	output=$$($(MAKE) --silent up) && printf %s "$$output" | $(BIN)/python -m tests.pages.screenshot

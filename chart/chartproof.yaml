@@ -1,4 +1,4 @@
-# The program in files/admin has its own tests, and would fill every snapshot.
+# The programs in files/admin and files/installer have their own tests, and would fill every snapshot.
 masks:
   - &code
     object: ConfigMap/*-reconciler
@@ -9,6 +9,14 @@ masks:
   - &code-checksum
     object: Deployment/*-reconciler
     paths: [/spec/template/metadata/annotations/checksum~1code]
+  - &installer
+    object: ConfigMap/*-worker-installer
+    paths: [/data, /binaryData]
+  - &installer-checksum
+    object: "*"
+    paths:
+      - /spec/template/metadata/annotations/checksum~1installer
+      - /spec/jobTemplate/spec/template/metadata/annotations/checksum~1installer
 
 # Cases that need more than a values file, such as a profile or existing cluster objects.
 cases:
@@ -30,6 +38,8 @@ cases:
       - *code
       - *guard-code
       - *code-checksum
+      - *installer
+      - *installer-checksum
       - object: Secret/broker-ca
         paths: [/stringData/*]
       - object: Secret/broker-tls

@@ -362,7 +362,8 @@ broker:
 # Makes the broker match the values, and runs Helm's hooks and `doctor`. Its pods take their security
 # contexts, node affinity, priority class and DNS settings from `broker`.
 reconciler:
-  # Any image with Python 3.11 or newer as `python3`.
+  # Any image with Python 3.11 or newer as `python3`. Workers without an image also start from it,
+  # and need its pip.
   image:
     # -- Registry
     registry: docker.io
@@ -423,6 +424,8 @@ externalBroker:
 
 # Settings shared by the producer, the consumer and every entry in `workers`.
 worker:
+  # With no registry, tag or digest, the workers start from reconciler.image and install `workers`
+  # from the chart. That is for trying things out; in production, use an image.
   image:
     # -- Registry
     registry: ""
@@ -434,11 +437,21 @@ worker:
     digest: ""
     # -- When to pull: Always, IfNotPresent or Never
     pullPolicy: IfNotPresent
+  code:
+    # -- Your code: a map of relative paths, such as shop/models.py, to texts. All workers can
+    # import it, and install its requirements.txt at start-up. `workers values` prints this map
+    files: {}
+  # Where pods get the packages that they install at start-up.
+  packageIndex:
+    # -- URL of a Python package index, such as https://pypi.example.com/simple; empty for PyPI
+    url: ""
+    # -- Secret with the index's `username` and `password`
+    existingSecret: ""
   # -- Fail if a worker's autoscaling.type is keda but the cluster lacks keda.sh/v1alpha1. Off by
   # default because `helm template` would need --api-versions
   requireKeda: false
-  # -- Before an install or upgrade, run a Job that checks handlerCode and sourceCode without
-  # running them. It uses the namespace's default ServiceAccount
+  # -- Before an install or upgrade, run a Job that checks code.files, handlerCode and sourceCode
+  # without running them. It uses the namespace's default ServiceAccount
   checkCode: true
   # -- Log level: debug, info, warning or error
   logLevel: info
@@ -841,7 +854,7 @@ networkPolicy:
   egress:
     # -- Egress rules for brokers, such as for federation, LDAP or OAuth
     broker: []
-    # -- Egress rules for workers, such as for services that your handlers call
+    # -- Egress rules for workers, such as for the package index or services that your handlers call
     workers: []
 
 ingress:

@@ -15,6 +15,10 @@ networkPolicy:
       - namespaceSelector:
           matchLabels:
             kubernetes.io/metadata.name: keda
+  egress:
+    workers:
+      - ports: # the package index
+          - port: 443
 ingress:
   enabled: true
   hosts:

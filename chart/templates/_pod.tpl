@@ -178,3 +178,6 @@ Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 {{- printf "%s:%s" $name (.image.tag | default (replace "+" "_" .tag)) -}}
 {{- with .image.digest }}@{{ . }}{{ end -}}
 {{- end -}}
+
+{{/* The default tag of reconciler.image, which workers without an image also use. */}}
+{{- define "rabbitmq-workers.pythonTag" }}3.13-slim{{ end -}}

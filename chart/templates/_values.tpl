@@ -25,6 +25,7 @@ keeps its nulls until they have unset what it inherits. Usage: root
       "broker.tls" .Values.broker.tls
       "externalBroker" .Values.externalBroker
       "externalBroker.tls" .Values.externalBroker.tls
+      "worker.packageIndex" .Values.worker.packageIndex
       "producer" .Values.producer
       "producer.resume" .Values.producer.resume
       "consumer" .Values.consumer -}}

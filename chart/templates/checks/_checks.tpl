@@ -3,11 +3,11 @@ Runs the checks that the schema cannot express, and fails with all errors at onc
 starting with a dash.
 */}}
 {{- define "rabbitmq-workers.checks" -}}
-{{- $about := list "removedValues" "names" "externalTls" "noBroker" "connection" "workers" "image" "monitoring" "network" -}}
+{{- $about := list "removedValues" "names" "externalTls" "noBroker" "connection" "workers" "image" "codeFiles" "packageIndex" "monitoring" "network" -}}
 {{- if .Values.broker.enabled -}}
 {{- $about = list "removedValues" "names" "broker" "settings" "guest" "managementUsers" "existingSecret" "memory"
       "keptVolumes" "restore" "tls" "externalTls" "placement" "ports" "exposedPorts" "volumes" "nodeNames" "otherBroker" "scaleFromOldChart"
-      "topology" "connection" "workers" "image" "monitoring" "network" -}}
+      "topology" "connection" "workers" "image" "codeFiles" "packageIndex" "monitoring" "network" -}}
 {{- end -}}
 {{- $errors := "" -}}
 {{- range $about }}{{ $errors = print $errors (include (printf "rabbitmq-workers.checks.%s" .) $) }}{{ end -}}
@@ -134,13 +134,13 @@ Usage: dict "path" PATH "labels" MAP
 {{- end }}
 {{- end -}}
 
-{{/* Sets `.facts.missingImage`. A published chart has a default registry, but a clone does not. */}}
+{{/* Sets `.facts.missingImage`. In a clone, a tag, digest or repository may come without a registry. */}}
 {{- define "rabbitmq-workers.facts.missingImage" -}}
 {{- range .facts.workers -}}
-{{- if not (or .values.image.repository (contains "/" .image) (eq .pullPolicy "Never")) -}}
+{{- if not (or (not .hasImage) .values.image.repository (contains "/" .image) (eq .pullPolicy "Never")) -}}
 {{- $_ := set $.facts "missingImage" (print
-      "worker.image.registry is empty, so nodes cannot pull " .image ": build it from apps/, push it and set that value, "
-      "or load it onto every node and set worker.image.pullPolicy to Never") -}}
+      "worker.image.registry is empty, so nodes cannot pull " .image ": set that value, "
+      "or load the image onto every node and set worker.image.pullPolicy to Never, or remove worker.image to run without one") -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

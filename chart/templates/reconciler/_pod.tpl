@@ -62,7 +62,7 @@ initContainers:
 containers:
   - name: {{ .component }}
     {{- $image := .root.Values.reconciler.image }}
-    image: {{ include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" "3.13-slim") | quote }}
+    image: {{ include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" (include "rabbitmq-workers.pythonTag" .root)) | quote }}
     imagePullPolicy: {{ $image.pullPolicy }}
     command: {{ concat (list "python3" "-m" "admin") .command | toJson }}
     {{- include "rabbitmq-workers.env" (list (dict "PYTHONPATH" "/code") .env) | nindent 4 }}

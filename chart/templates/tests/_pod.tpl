@@ -19,6 +19,9 @@ initContainers:
   - {{ omit . "volumeDevices" "restartPolicy" | toYaml | indent 4 | trim }}
     restartPolicy: Always
   {{- end }}
+  {{- if .installs }}
+  {{- include "rabbitmq-workers.installer.container" . | nindent 2 }}
+  {{- end }}
   - name: wait-for-broker
     {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "wait") $scope) | nindent 4 }}
   - name: publish

@@ -3,19 +3,51 @@ A worker whose code doesn't load never gets ready, and Helm only reports a timeo
 Helm prints its log. The release's Secrets, volumes and accounts may not exist yet, so the hook never runs the code.
 */}}
 
-{{/* Prints "true" if the hook checks this worker. A variable may name another function than the values do. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.codeCheck.isEnabled" -}}
-{{- $isOverridden := hasKey .values.env (printf "MQ_%s" (upper .code.key)) -}}
-{{- if and .root.Values.worker.checkCode .code.text (not $isOverridden) }}true{{ end -}}
+{{/*
+Sets `.facts.codeChecks`, one per worker with inline code and one for worker.code.files. Each has:
+  name                the name of the Job and its ConfigMap
+  worker              whose image and placement it uses
+  files               the texts to check, by path
+  command             what checks them; `workers check` needs an image, so the others check only the syntax
+*/}}
+{{- define "rabbitmq-workers.facts.codeChecks" -}}
+{{- $checks := list -}}
+{{- /* Kubernetes keeps a volume's files in ..data, and links to them. */ -}}
+{{- $syntax := list "python3" "-I" "-c" (.Files.Get "files/installer/check_syntax.py") "/code/..data" -}}
+{{- range .facts.workers -}}
+{{- /* A variable may name another function than the values do. */ -}}
+{{- if and .code.text (not (hasKey .values.env (printf "MQ_%s" (upper .code.key)))) -}}
+{{- $command := $syntax -}}
+{{- if .hasImage }}{{ $command = include "rabbitmq-workers.codeCheck.command" . | fromJsonArray }}{{ end -}}
+{{- $checks = append $checks (dict "worker" . "files" (dict .code.file .code.text) "command" $command) -}}
+{{- end -}}
+{{- end -}}
+{{- $modules := dict -}}
+{{- range $path, $text := .facts.codeFiles }}{{ if hasSuffix ".py" $path }}{{ $_ := set $modules $path $text }}{{ end }}{{ end -}}
+{{- if and $modules .facts.workers -}}
+{{- $checks = append $checks (dict "worker" (first .facts.workers) "files" $modules "command" $syntax) -}}
+{{- end -}}
+{{- if not .Values.worker.checkCode }}{{ $checks = list }}{{ end -}}
+{{- range $index, $check := $checks -}}
+{{- $content := print $index (include "rabbitmq-workers.codeCheck.template" .) (toJson .files) -}}
+{{- $_ := set . "name" (include "rabbitmq-workers.hashedName" (dict "root" $ "suffix" "check" "content" $content)) -}}
+{{- end -}}
+{{- $_ := set .facts "codeChecks" $checks -}}
 {{- end -}}
 
-{{/* The name of the Job and its ConfigMap. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.codeCheck.name" -}}
-{{- $pod := include "rabbitmq-workers.codeCheck.template" (dict "worker" . "configMap" "") -}}
-{{- include "rabbitmq-workers.hashedName" (dict "root" .root "suffix" "check" "content" (print $pod .code.text)) -}}
+{{/* The command that checks a worker's inline code in its image, as JSON. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.codeCheck.command" -}}
+{{- $own := .values -}}
+{{- $command := list "workers" "check" (get $own .code.key) "--static" -}}
+{{- /* The real pod may get more modules from a volume, a variable or an injector. */ -}}
+{{- $paths := pick $own.env "PYTHONPATH" "PYTHONHOME" "PYTHONUSERBASE" "PATH" -}}
+{{- if or $paths .root.facts.codeFiles $own.extraVolumeMounts $own.envFrom $own.existingSecret $own.podAnnotations -}}
+{{- $command = append $command "--skip-imports" -}}
+{{- end -}}
+{{- toJson $command -}}
 {{- end -}}
 
-{{/* The Job's pod template. Usage: dict "worker" SCOPE "configMap" NAME */}}
+{{/* The Job's pod template. Usage: an entry of `.facts.codeChecks` */}}
 {{- define "rabbitmq-workers.codeCheck.template" -}}
 {{- $worker := .worker -}}
 {{- $own := $worker.values -}}
@@ -27,12 +59,6 @@ Helm prints its log. The release's Secrets, volumes and accounts may not exist y
       "affinity" (pick ($own.affinity | default dict) "nodeAffinity")
       "terminationGracePeriodSeconds" 5) -}}
 {{- $scope := dict "root" $worker.root "component" "code-check" "values" $values -}}
-{{- $command := list "workers" "check" (get $own $worker.code.key) "--static" -}}
-{{- /* The real pod may get more modules from a volume, a variable or an injector. */ -}}
-{{- $paths := pick $own.env "PYTHONPATH" "PYTHONHOME" "PYTHONUSERBASE" "PATH" -}}
-{{- if or $paths $own.extraVolumeMounts $own.envFrom $own.existingSecret $own.podAnnotations -}}
-{{- $command = append $command "--skip-imports" -}}
-{{- end -}}
 metadata:
   {{- include "rabbitmq-workers.podMetadata" $scope | nindent 2 }}
 spec:
@@ -42,7 +68,7 @@ spec:
     - name: {{ quote $worker.component }}
       image: {{ quote $worker.image }}
       imagePullPolicy: {{ $worker.pullPolicy }}
-      command: {{ toJson $command }}
+      command: {{ toJson .command }}
       env:
         - name: PYTHONPATH
           value: /code:/app
@@ -53,5 +79,6 @@ spec:
   volumes:
     - name: code
       configMap:
-        name: {{ quote .configMap }}
+        name: {{ quote .name }}
+        {{- include "rabbitmq-workers.codeFiles.items" .files | nindent 8 }}
 {{- end -}}

@@ -92,6 +92,19 @@ updates environment variables.
   configMap:
     name: {{ quote . }}
 {{- end }}
+{{- with .root.facts.codeFiles }}
+- name: code-files
+  configMap:
+    name: {{ $.root.facts.fullname }}-worker-code
+    {{- include "rabbitmq-workers.codeFiles.items" . | nindent 4 }}
+{{- end }}
+{{- if .installs }}
+- name: installer
+  configMap:
+    name: {{ .root.facts.fullname }}-worker-installer
+- name: packages
+  emptyDir: {}
+{{- end }}
 {{- if not (include "rabbitmq-workers.hasOwnTmp" .) }}
 - name: temporary
   emptyDir: {}

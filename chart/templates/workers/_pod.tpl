@@ -6,6 +6,8 @@ set no group, and the namespace provides one. Usage: SCOPE
 {{- $name := include "rabbitmq-workers.componentName" . -}}
 {{- $fingerprints := dict "configmap" .settings "address" (include "rabbitmq-workers.worker.address" .) -}}
 {{- if .code.text }}{{ $_ := set $fingerprints .code.suffix .code.text }}{{ end -}}
+{{- if .root.facts.codeFiles }}{{ $_ := set $fingerprints "code-files" .root.facts.codeChecksum }}{{ end -}}
+{{- if not .hasImage }}{{ $_ := set $fingerprints "installer" .root.facts.installer.checksum }}{{ end -}}
 {{- $context := merge (dict) .values.podSecurityContext -}}
 {{- if and (eq .resume "volume") $context.runAsGroup -}}
 {{- $context = merge $context (dict "fsGroup" $context.runAsGroup "fsGroupChangePolicy" "OnRootMismatch") -}}
@@ -20,6 +22,9 @@ spec:
     {{- /* These come first, because the worker may reach the broker through a sidecar. */}}
     {{- with .values.extraInitContainers }}
     {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 4 }}
+    {{- end }}
+    {{- if .installs }}
+    {{- include "rabbitmq-workers.installer.container" . | nindent 4 }}
     {{- end }}
     - name: wait-for-broker
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "wait") $scope) | nindent 6 }}
@@ -81,21 +86,23 @@ envFrom:
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}
-{{- $code := dict }}
-{{- if .code.configMap }}{{ $code = dict "PYTHONPATH" "/code:/app" }}{{ end }}
+{{- $paths := include "rabbitmq-workers.installer.paths" . | fromJson }}
 {{- $name := dict "MQ_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name")) }}
-{{ include "rabbitmq-workers.env" (list $name .root.facts.clientTls.env $code .values.env .env) }}
+{{ include "rabbitmq-workers.env" (list $name .root.facts.clientTls.env $paths .values.env .env) }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
 {{- end -}}
 
 {{/*
 A worker container, without its name.
-Usage: SCOPE "environment" RENDERED_FIELDS "command" "produce" ["mountsResume" true]
+Usage: SCOPE "environment" RENDERED_FIELDS ("command" "produce" | "installCommand" LIST) ["mountsResume" true]
 */}}
 {{- define "rabbitmq-workers.worker.container" -}}
 image: {{ quote .image }}
 imagePullPolicy: {{ .pullPolicy }}
-command: {{ list "workers" .command | toJson }}
+command: {{ .installCommand | default (list "workers" .command) | toJson }}
+{{- if and .root.facts.codeFiles (not .hasImage) }}
+workingDir: /src
+{{- end }}
 {{- .environment }}
 volumeMounts:
   - name: login
@@ -107,6 +114,18 @@ volumeMounts:
   {{- if .code.configMap }}
   - name: code
     mountPath: /code
+  {{- end }}
+  {{- if .root.facts.codeFiles }}
+  - name: code-files
+    mountPath: /src
+  {{- end }}
+  {{- if .installs }}
+  - name: packages
+    mountPath: /opt/packages
+  {{- end }}
+  {{- if .installCommand }}
+  - name: installer
+    mountPath: /installer
   {{- end }}
   {{- if not (include "rabbitmq-workers.hasOwnTmp" .) }}
   - name: temporary

@@ -9,6 +9,8 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   queuePath           `queue` or `queues`, whichever names them, for error messages
   user                its key in `.facts.users`
   image, pullPolicy   its container image
+  hasImage            whether that has `workers`; if not, it is the Python image
+  installs            whether an init container installs packages
   kind                Deployment, Job or CronJob
   isJob               whether it stops when its source ends
   resume              where a producer stores its checkpoint: pod, volume or empty
@@ -45,8 +47,10 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- range $worker := $workers -}}
 {{- with .values -}}
 {{- if .enabled -}}
-{{- $image := $.Values.worker.image -}}
-{{- if .image.repository }}{{ $image = .image }}{{ end -}}
+{{- $image := dict "root" $ "image" $.Values.worker.image "tag" $.Chart.Version -}}
+{{- if .image.repository }}{{ $_ := set $image "image" .image }}{{ end -}}
+{{- $hasImage := or (not (empty .image.repository)) (not (include "rabbitmq-workers.installer.isImageUnset" $)) -}}
+{{- if not $hasImage }}{{ $image = dict "root" $ "image" $.Values.reconciler.image "tag" (include "rabbitmq-workers.pythonTag" $) }}{{ end -}}
 {{- /* A worker's own existingSecret may hold the shared login. */ -}}
 {{- $user := .user | default "worker" -}}
 {{- $queue := first $worker.queues -}}
@@ -58,8 +62,10 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
       "queuePath" (empty .queues | ternary "queue" "queues")
       "vhost" $vhost
       "user" $user
-      "image" (include "rabbitmq-workers.image" (dict "root" $ "image" $image "tag" $.Chart.Version))
-      "pullPolicy" $image.pullPolicy
+      "image" (include "rabbitmq-workers.image" $image)
+      "pullPolicy" $image.image.pullPolicy
+      "hasImage" $hasImage
+      "installs" (or (not $hasImage) (hasKey $.facts.codeFiles "requirements.txt"))
       "kind" $kind
       "isJob" (ne $kind "Deployment")
       "resume" (dig "resume" "type" "" . | replace "none" "")) $worker -}}

@@ -1,12 +1,10 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- range .facts.workers }}
-{{- if include "rabbitmq-workers.codeCheck.isEnabled" . }}
-{{- $name := include "rabbitmq-workers.codeCheck.name" . }}
+{{- range .facts.codeChecks }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "code-check" "name" $name "annotations" (dict
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "code-check" "name" .name "annotations" (dict
         "helm.sh/hook" "pre-install,pre-upgrade"
         "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
         "helm.sh/hook-output-log-policy" "hook-failed")) | nindent 2 }}
@@ -16,6 +14,5 @@ spec:
   activeDeadlineSeconds: 1800
   ttlSecondsAfterFinished: 3600
   template:
-    {{- include "rabbitmq-workers.codeCheck.template" (dict "worker" . "configMap" $name) | nindent 4 }}
-{{- end }}
+    {{- include "rabbitmq-workers.codeCheck.template" . | nindent 4 }}
 {{- end }}

@@ -1,0 +1,17 @@
+"""Reports the syntax errors of the Python files in a folder. The code check runs it with -c."""
+
+import sys
+from pathlib import Path
+
+folder = Path(sys.argv[1]).resolve()
+errors = []
+for file in sorted(folder.rglob("*.py")):
+    path = file.relative_to(folder)
+    try:
+        compile(file.read_bytes(), path, "exec")
+    except SyntaxError as error:
+        errors.append(f"{path}:{error.lineno or 1}: {type(error).__name__}: {error.msg}")
+    except ValueError as error:
+        errors.append(f"{path}: {error}")
+if errors:
+    sys.exit("\n".join([*errors, "correct the code, or set worker.checkCode to false"]))

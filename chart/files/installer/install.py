@@ -1,0 +1,258 @@
+"""Installs `workers` and a requirements.txt into a pod's volume. Runs as an init container.
+
+It needs only Python 3.11+ and pip 22.3+. It prints one line, and exits with 0 or 1. pip's own
+variables apply, such as PIP_INDEX_URL; INDEX_USERNAME and INDEX_PASSWORD are the index's login.
+"""
+
+import argparse
+import base64
+import os
+import re
+import signal
+import site
+import ssl
+import subprocess
+import sys
+import sysconfig
+import tarfile
+import time
+import urllib.error
+import urllib.request
+import venv
+from http.client import HTTPException
+from importlib import metadata
+from pathlib import Path
+from urllib.parse import quote, unquote, urlsplit
+
+NAME = "rabbitmq-workers"
+HERE = Path(__file__).parent
+TIMEOUT_SECONDS = 15
+REQUIREMENTS = "requirements.txt"
+
+
+class InstallError(Exception):
+    """A failure whose message says what to do."""
+
+
+class Index:
+    """The package index. `url` has no login, so it is safe to print."""
+
+    def __init__(self) -> None:
+        parts = urlsplit(os.environ.get("PIP_INDEX_URL") or "https://pypi.org/simple")
+        self.host = parts.netloc.rpartition("@")[2]
+        self.url = parts._replace(netloc=self.host).geturl().rstrip("/")
+        # A Secret made from a file often ends with a newline.
+        self.username = os.environ.get("INDEX_USERNAME", unquote(parts.username or "")).strip()
+        self.password = os.environ.get("INDEX_PASSWORD", unquote(parts.password or "")).strip()
+
+    def pip_variables(self) -> dict[str, str]:
+        """Return the variables that lead pip here. Unlike arguments, `ps` doesn't show them."""
+        variables = {"PIP_INDEX_URL": self.url}
+        if self.username or self.password:
+            login = f"{quote(self.username, safe='')}:{quote(self.password, safe='')}"
+            variables["PIP_INDEX_URL"] = self.url.replace("://", f"://{login}@", 1)
+        if self.url.startswith("http://"):
+            variables["PIP_TRUSTED_HOST"] = f"{os.environ.get('PIP_TRUSTED_HOST', '')} {self.host}"
+        return variables
+
+    def has(self, project: str) -> bool:
+        """Return whether the index lists a project. Raises InstallError if it can't be asked.
+
+        pip reports a lost connection, a refused login and an unknown project in the same words.
+        """
+        request = urllib.request.Request(f"{self.url}/{project}/")  # noqa: S310
+        if self.username or self.password:
+            login = base64.b64encode(f"{self.username}:{self.password}".encode()).decode()
+            request.add_unredirected_header("Authorization", f"Basic {login}")
+        try:
+            context = ssl.create_default_context(cafile=os.environ.get("PIP_CERT"))
+            urllib.request.urlopen(request, timeout=TIMEOUT_SECONDS, context=context).close()  # noqa: S310
+        except urllib.error.HTTPError as error:
+            if error.code == 404:
+                return False
+            if error.code in (401, 403):
+                raise InstallError(
+                    f"the package index {self.url} refused the login (HTTP {error.code}): set "
+                    "worker.packageIndex.existingSecret to a Secret with a valid username and "
+                    "password"
+                ) from None
+            raise self._unreachable(f"HTTP {error.code}") from None
+        except (OSError, HTTPException) as error:
+            raise self._unreachable(getattr(error, "reason", error)) from None
+        return True
+
+    def _unreachable(self, reason: object) -> InstallError:
+        return InstallError(
+            f"cannot reach the package index {self.url} ({reason}): allow egress to it, set "
+            "worker.packageIndex.url to an index that pods can reach, or use a worker image"
+        )
+
+    def redact(self, text: str) -> str:
+        """Return text as one printable line, without this password or the login of any URL."""
+        text = re.sub(r"://[^/\s]*@", "://", text)
+        if self.password:
+            text = text.replace(self.password, "***").replace(quote(self.password, safe=""), "***")
+        return "".join(char if char.isprintable() else " " for char in text)
+
+
+class Environment:
+    """The virtual environment in the pod's volume."""
+
+    def __init__(self, folder: Path, index: Index) -> None:
+        self.folder = folder
+        self.index = index
+        self.python = folder / "bin" / "python3"
+        self.packages = Path(sysconfig.get_path("purelib", "venv", {"base": str(folder)}))
+
+    def create(self) -> None:
+        """Create it, and remove what a failed attempt left."""
+        venv.create(self.folder, clear=True, symlinks=True)
+        # The chart doesn't know the image's Python version, which is part of the real path.
+        (self.folder / "site-packages").symlink_to(self.packages)
+
+    def install_workers(self) -> None:
+        """Install the chart's copy of `workers`, and its dependencies by hash."""
+        self._pip("workers", "--require-hashes", "--no-deps", "-r", HERE / REQUIREMENTS)
+        with tarfile.open(HERE / "workers.tar.xz") as archive:
+            for member in archive:
+                if content := archive.extractfile(member):
+                    file = self.packages / member.name
+                    file.parent.mkdir(parents=True, exist_ok=True)
+                    file.write_bytes(content.read())
+        command = self.folder / "bin" / "workers"
+        command.write_text(f"#!{self.python}\nfrom rabbitmq_workers import main\nmain()\n")
+        command.chmod(0o755)
+
+    def inherit_image_packages(self) -> None:
+        """Let pip see what the image has, so that it installs only the rest."""
+        (self.packages / "image.pth").write_text("\n".join(site.getsitepackages()))
+
+    def install_requirements(self, file: Path) -> None:
+        """Install the user's requirements. They may move our dependencies within our ranges."""
+        paths = [str(self.packages), *site.getsitepackages()]
+        ours = next(iter(metadata.distributions(name=NAME, path=paths)), None)
+        if ours is None:
+            raise InstallError(f"the image has no {NAME}: build it from the worker image")
+        # Anybody can publish these names. Only the installed version satisfies the first line,
+        # and no version satisfies the second.
+        constraints = self.folder / "constraints.txt"
+        constraints.write_text(f"{NAME}==={ours.version}\nworkers<0,>0\n")
+        self._pip(REQUIREMENTS, "-c", constraints, "-r", file, NAME)
+
+    def _pip(self, subject: str, *arguments: str | Path) -> None:
+        """Run pip install. `subject` names what needs the packages, for an InstallError."""
+        # The worker image's `python3` is a virtual environment without pip.
+        python = Path(sys.base_prefix, "bin", "python3")
+        command = [python, "-P", "-m", "pip", "--python", self.python, "install", *arguments]
+        # A source package would run code here, and its build would ignore our constraints.
+        command += ["--only-binary=:all:", "--no-compile", "--no-cache-dir", "--no-input"]
+        variables = {"PIP_RETRIES": "2", "PIP_DEFAULT_TIMEOUT": str(TIMEOUT_SECONDS)}
+        variables |= os.environ | self.index.pip_variables()
+        variables |= {"PYTHONPATH": "", "PIP_DISABLE_PIP_VERSION_CHECK": "1"}
+        result = subprocess.run(
+            command, env=variables, capture_output=True, errors="replace", check=False
+        )
+        if result.returncode == -signal.SIGKILL or result.returncode == 256 - signal.SIGKILL:
+            raise InstallError("pip was killed: raise the worker's resources.limits.memory")
+        if result.returncode:
+            raise InstallError(explain(result.stdout + result.stderr, subject, self.index))
+
+
+def explain(output: str, subject: str, index: Index) -> str:
+    """Turn pip's output into one line. Raises InstallError if the index is at fault."""
+    if "No module named pip" in output:
+        return f"the image has no pip to install {subject}: use an image that has pip"
+    if re.search(r"\(constraint\) workers\b|found for workers[<>=!~\s]", output):
+        return (
+            f"{REQUIREMENTS} or a package in it needs `workers`, which on an index is somebody "
+            "else's package: remove it; the pod already has the module"
+        )
+    if re.search(rf"requested {NAME}[<>=!~@ ]+\S|depends on {NAME}[<>=!~]|for {NAME}\b", output):
+        return (
+            f"{REQUIREMENTS} or a package in it needs another version of {NAME} than the pod "
+            "has: remove that requirement, or use that version of the chart"
+        )
+    if missing := re.search(r"No matching distribution found for (([\w.-]+).*)", output):
+        return _explain_missing(missing[1], missing[2], subject, index)
+    if conflict := re.search(r"The conflict is caused by:\n((?: +.+\n)+)", output):
+        causes = "; ".join(line.strip() for line in conflict[1].splitlines()[:4])
+        return f"{REQUIREMENTS} has a conflict ({causes}): loosen its versions"
+    if subject != REQUIREMENTS and "DO NOT MATCH THE HASHES" in output:
+        return (
+            f"a package from {index.url} doesn't match the chart's hashes: check the index, "
+            "and use Python 3.11 to 3.14 on amd64 or arm64, or a worker image"
+        )
+    errors = re.findall(r"^(?:ERROR|error): (.*)", output, re.M) or output.splitlines()[-1:]
+    reason = "".join(errors[:1])[:400]
+    advice = "correct that file" if subject == REQUIREMENTS else "check worker.packageIndex"
+    return f"pip cannot install {subject} ({reason}): {advice}, or use a worker image"
+
+
+def _explain_missing(requirement: str, project: str, subject: str, index: Index) -> str:
+    is_listed = index.has(re.sub(r"[-_.]+", "-", project).lower())
+    if subject != REQUIREMENTS:
+        return (
+            f"the package index {index.url} has no wheel of {requirement}, which workers needs: "
+            "add it there, or correct worker.packageIndex.url, which usually ends in /simple"
+        )
+    if not is_listed:
+        return (
+            f"the package index {index.url} has no package {project}: correct {REQUIREMENTS}, "
+            "or set worker.packageIndex.url"
+        )
+    python = f"Python {sysconfig.get_python_version()} on {sysconfig.get_platform()}"
+    return (
+        f"the package index {index.url} has no wheel of {requirement} for {python}: choose a "
+        f"version or package with a wheel in {REQUIREMENTS}, or build a worker image"
+    )
+
+
+def install(environment: Environment, *, workers: bool, requirements: Path | None) -> str:
+    """Install once, and return what happened. Raises InstallError and OSError."""
+    # Kubernetes runs init containers again when it recreates a pod's sandbox.
+    marker = environment.folder / "installed"
+    if marker.exists():
+        return "the packages are already installed"
+    start = time.monotonic()
+    environment.create()
+    if workers:
+        environment.install_workers()
+    else:
+        environment.inherit_image_packages()
+    if requirements:
+        environment.install_requirements(requirements)
+    marker.touch()
+    names = sorted(path.stem for path in environment.packages.glob("*.dist-info"))
+    return f"installed in {time.monotonic() - start:.0f} s: {' '.join(names) or 'nothing new'}"
+
+
+def main() -> int:
+    """Run the command line, and return the exit code."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("folder", type=Path, help="where to create the virtual environment")
+    parser.add_argument("--workers", action="store_true", help="install the chart's `workers`")
+    parser.add_argument("--requirements", type=Path, help="also install this file's packages")
+    options = parser.parse_args()
+    # In a container, PID 1 ignores signals that have no handler.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
+    try:
+        index = Index()
+    except ValueError:
+        sys.stderr.write("the package index's URL is invalid: correct worker.packageIndex.url\n")
+        return 1
+    environment = Environment(options.folder, index)
+    try:
+        summary = install(environment, workers=options.workers, requirements=options.requirements)
+    except InstallError as error:
+        problem = str(error)
+    except OSError as error:
+        problem = f"cannot install into {options.folder} ({error}): check the node's free disk"
+    else:
+        sys.stdout.write(f"{summary}\n")
+        return 0
+    sys.stderr.write(f"{index.redact(problem)}\n")
+    return 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

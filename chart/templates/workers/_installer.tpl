@@ -1,0 +1,95 @@
+{{/*
+A worker without an image starts from the Python image, and an init container installs `workers` from files/installer. The
+same container installs the requirements.txt of worker.code.files, with or without an image.
+*/}}
+
+{{/* Prints "true" if the values leave worker.image as a clone of the chart has it. Usage: root */}}
+{{- define "rabbitmq-workers.installer.isImageUnset" -}}
+{{- with .Values.worker.image -}}
+{{- $isChanged := or .registry .tag .digest (ne .repository "rabbitmq-workers") (eq .pullPolicy "Never") -}}
+{{- if not (or $isChanged $.Values.global.imageRegistry) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Sets `.facts.codeFiles`, `codeChecksum` and `packageIndex`. With --reuse-values, older values lack these keys. */}}
+{{- define "rabbitmq-workers.facts.code" -}}
+{{- $files := dig "code" "files" dict .Values.worker -}}
+{{- $_ := set .facts "codeFiles" $files -}}
+{{- $_ := set .facts "codeChecksum" (toJson $files | sha256sum) -}}
+{{- $_ := set .facts "packageIndex" (.Values.worker.packageIndex | default dict) -}}
+{{- end -}}
+
+{{/* Sets `.facts.installer` if a worker needs it: {component, hasArchive, checksum}, where `component` is one such worker. */}}
+{{- define "rabbitmq-workers.facts.installer" -}}
+{{- $installer := dict -}}
+{{- range .facts.workers -}}
+{{- if .installs }}{{ $_ := set $installer "component" .component }}{{ end -}}
+{{- if not .hasImage }}{{ $_ := set $installer "hasArchive" true }}{{ end -}}
+{{- end -}}
+{{- if $installer.hasArchive -}}
+{{- $sums := list -}}
+{{- range list "install.py" "requirements.txt" "workers.tar.xz" -}}
+{{- $sums = append $sums ($.Files.Get (print "files/installer/" .) | sha256sum) -}}
+{{- end -}}
+{{- $_ := set $installer "checksum" (join "" $sums) -}}
+{{- end -}}
+{{- $_ := set .facts "installer" $installer -}}
+{{- end -}}
+
+{{/* The variables that lead a worker to its code and packages, as JSON. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.installer.paths" -}}
+{{- $env := dict -}}
+{{- $paths := list -}}
+{{- if .code.configMap }}{{ $paths = append $paths "/code" }}{{ end -}}
+{{- if .root.facts.codeFiles }}{{ $paths = append $paths "/src" }}{{ end -}}
+{{- if and .hasImage .installs }}{{ $paths = append $paths "/opt/packages/site-packages" }}{{ end -}}
+{{- if or $paths (not .hasImage) }}{{ $_ := set $env "PYTHONPATH" (append $paths "/app" | join ":") }}{{ end -}}
+{{- if not .hasImage -}}
+{{- $_ := set $env "PATH" "/opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" -}}
+{{- /* The Python image has no bytecode and is read-only. With this, a pod compiles each module once. */ -}}
+{{- $_ := set $env "PYTHONPYCACHEPREFIX" "/opt/packages/bytecode" -}}
+{{- end -}}
+{{- toJson $env -}}
+{{- end -}}
+
+{{/* The init container. It has the worker's variables and mounts, which may hold a proxy or a CA. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.installer.container" -}}
+{{- $command := list "python3" "-I" "/installer/install.py" "/opt/packages" -}}
+{{- if not .hasImage }}{{ $command = append $command "--workers" }}{{ end -}}
+{{- if hasKey .root.facts.codeFiles "requirements.txt" }}{{ $command = append $command "--requirements=/src/requirements.txt" }}{{ end -}}
+{{- $env := dict -}}
+{{- with .root.facts.packageIndex.url }}{{ $_ := set $env "PIP_INDEX_URL" . }}{{ end -}}
+{{- with .root.facts.packageIndex.existingSecret -}}
+{{- $_ := set $env "INDEX_USERNAME" (dict "secretKeyRef" (dict "name" . "key" "username")) -}}
+{{- $_ := set $env "INDEX_PASSWORD" (dict "secretKeyRef" (dict "name" . "key" "password")) -}}
+{{- end -}}
+{{- $environment := include "rabbitmq-workers.worker.environment" (merge (dict "env" $env) .) -}}
+- name: install
+  terminationMessagePolicy: FallbackToLogsOnError
+  {{- include "rabbitmq-workers.worker.container" (merge (dict "installCommand" $command "environment" $environment) .) | nindent 2 }}
+{{- end -}}
+
+{{/* A file's key in a ConfigMap, where slashes aren't allowed. The hash keeps a/b.py and a_b.py apart. Usage: PATH */}}
+{{- define "rabbitmq-workers.codeFiles.key" -}}
+{{ sha256sum . | trunc 8 }}-{{ regexReplaceAll "[^-.\\w]" . "_" | trunc -200 }}
+{{- end -}}
+
+{{/*
+A ConfigMap's data. toJson would leave control characters that YAML refuses, and Helm deletes the text "<no value>".
+Usage: MAP of paths to texts
+*/}}
+{{- define "rabbitmq-workers.codeFiles.data" -}}
+data:
+  {{- range $path, $text := . }}
+  {{ include "rabbitmq-workers.codeFiles.key" $path }}: {{ quote $text | replace "<no value>" "\\x3cno value>" }}
+  {{- end }}
+{{- end -}}
+
+{{/* The items of a volume that give those keys their paths back. Usage: MAP of paths to texts */}}
+{{- define "rabbitmq-workers.codeFiles.items" -}}
+items:
+  {{- range $path, $_ := . }}
+  - key: {{ include "rabbitmq-workers.codeFiles.key" $path }}
+    path: {{ toJson $path }}
+  {{- end }}
+{{- end -}}

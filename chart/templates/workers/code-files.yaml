@@ -1,0 +1,8 @@
+{{- include "rabbitmq-workers.facts" . -}}
+{{- if and .facts.codeFiles .facts.workers -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "worker-code") | nindent 2 }}
+{{ include "rabbitmq-workers.codeFiles.data" .facts.codeFiles }}
+{{- end }}

@@ -1,0 +1,16 @@
+{{- include "rabbitmq-workers.facts" . -}}
+{{- with .facts.installer -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "worker-installer") | nindent 2 }}
+data:
+  install.py: |
+    {{- $.Files.Get "files/installer/install.py" | trim | nindent 4 }}
+  {{- if .hasArchive }}
+  requirements.txt: |
+    {{- $.Files.Get "files/installer/requirements.txt" | trim | nindent 4 }}
+binaryData:
+  workers.tar.xz: {{ $.Files.Get "files/installer/workers.tar.xz" | b64enc }}
+  {{- end }}
+{{- end }}
