@@ -1,0 +1,63 @@
+"""A Python package index inside the cluster, whose nodes have no route outside."""
+
+from __future__ import annotations
+
+import tarfile
+import tempfile
+
+from kr8s.objects import Pod, Service
+
+from chartproof.cache import locked
+from chartproof.shell import run
+from devcluster.install import ensure_namespace
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import connect
+from tests.cluster.releases import PATIENCE_S, image_of_workers
+from tests.cluster.visitors import RESTRICTED, SOMEBODY
+from tests.support.tools import KUBECTL
+from tests.support.wheels import index_folder
+
+NAME = "package-index"
+PORT = 8000
+URL = f"http://{NAME}.{NAME}.svc:{PORT}/simple"
+PYTHON = "3.13"  # as in the chart's default image
+UNPACK = "import sys, tarfile; tarfile.open(fileobj=sys.stdin.buffer, mode='r|').extractall()"
+
+
+def package_index(cluster: NodeCluster, *requirements: str) -> str:
+    """Return the URL for worker.packageIndex.url, and start the index unless it runs.
+
+    It serves what `workers` needs, and from now on `requirements` with their dependencies.
+    """
+    folder = index_folder(PYTHON, *requirements)
+    with locked(cluster.kubeconfig.with_name(f"{NAME}.lock")), tempfile.TemporaryFile() as packed:
+        _start(cluster)
+        with tarfile.open(fileobj=packed, mode="w") as archive:
+            archive.add(folder / "simple", "simple")
+        packed.seek(0)
+        options = [f"--kubeconfig={cluster.kubeconfig}", f"--namespace={NAME}", "--stdin"]
+        run([KUBECTL.path(), "exec", *options, NAME, "--", "python", "-c", UNPACK], stdin=packed)
+    return URL
+
+
+def _start(cluster: NodeCluster) -> None:
+    api = connect(cluster.kubeconfig, None)
+    ensure_namespace(api, NAME)
+    metadata = {"name": NAME, "namespace": NAME, "labels": {"app": NAME}}
+    container = {
+        "name": NAME,
+        "image": image_of_workers(cluster),
+        "imagePullPolicy": "Never",
+        "command": ["python", "-m", "http.server", str(PORT)],
+        "workingDir": "/wheels",
+        "volumeMounts": [{"name": "wheels", "mountPath": "/wheels"}],
+        "readinessProbe": {"tcpSocket": {"port": PORT}, "periodSeconds": 2},
+        "securityContext": RESTRICTED,
+    }
+    spec = {"containers": [container], "volumes": [{"name": "wheels", "emptyDir": {}}], **SOMEBODY}
+    pod = Pod({"metadata": metadata, "spec": spec}, api=api)
+    ports = {"selector": {"app": NAME}, "ports": [{"port": PORT}]}
+    for each in (Service({"metadata": metadata, "spec": ports}, api=api), pod):
+        if not each.exists():
+            each.create()
+    pod.wait("condition=Ready", timeout=PATIENCE_S)
