@@ -8,6 +8,17 @@ broker:
 users:
   mailer:
     password: mailer-password
+worker:
+  code:
+    files:
+      requirements.txt: |
+        sqlalchemy~=2.0
+      models/__init__.py: ""
+      models/orders.py: |
+        TABLE = "orders"
+  packageIndex:
+    url: https://pypi.example.com/simple
+    existingSecret: package-index
 workers:
   invoices:
     role: consumer
@@ -98,6 +109,9 @@ workers:
   backfill:
     role: producer
     kind: Job
+    image: # Without one, the Job's name would change with every edit of apps/.
+      repository: example/backfill
+      tag: 1.0.0
     queue: invoices
     source: backfill:invoices
     sourceCode: |

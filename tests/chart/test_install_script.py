@@ -1,0 +1,211 @@
+"""The init container's script, with real pip and an index on loopback."""
+
+from __future__ import annotations
+
+import base64
+import os
+import shutil
+import subprocess
+import sys
+import sysconfig
+import threading
+import venv
+import zipfile
+from collections.abc import Iterator
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from devcluster import CHART
+from tests.chart.vendored import pinned_versions, project
+from tests.support.wheels import index_folder
+
+pytestmark = pytest.mark.slow
+
+SCRIPT = CHART / "files/installer/install.py"
+PASSWORD = "p@ss/w0rd"
+Result = subprocess.CompletedProcess[str]
+
+
+class Handler(SimpleHTTPRequestHandler):
+    """Serves a folder to the user `me`, and records each path."""
+
+    server: Index
+
+    def do_GET(self) -> None:
+        """Check the login, then serve."""
+        self.server.paths.append(self.path)
+        login = base64.b64encode(f"me:{PASSWORD}".encode()).decode()
+        if self.headers["Authorization"] == f"Basic {login}":
+            super().do_GET()
+        else:
+            self.send_error(401)
+
+    def log_message(self, *_: Any) -> None:
+        """Stay quiet."""
+
+
+class Index(ThreadingHTTPServer):
+    """A package index with a login."""
+
+    def __init__(self, folder: Path) -> None:
+        super().__init__(("127.0.0.1", 0), partial(Handler, directory=str(folder)))
+        self.folder = folder
+        self.paths: list[str] = []
+        self.url = f"http://127.0.0.1:{self.server_port}/simple"
+
+    def add(self, name: str, version: str, *requires: str, tag: str = "py3-none-any") -> None:
+        """Publish a wheel with one empty module."""
+        stem = f"{name.replace('-', '_')}-{version}"
+        file = self.folder / "simple" / name / f"{stem}-{tag}.whl"
+        file.parent.mkdir(exist_ok=True)
+        fields = ["Metadata-Version: 2.1", f"Name: {name}", f"Version: {version}"]
+        fields += [f"Requires-Dist: {each}" for each in requires]
+        with zipfile.ZipFile(file, "w") as wheel:
+            wheel.writestr(f"{name.replace('-', '_')}.py", "")
+            wheel.writestr(f"{stem}.dist-info/METADATA", "\n".join(fields))
+            wheel.writestr(f"{stem}.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
+            wheel.writestr(f"{stem}.dist-info/RECORD", "")
+
+
+@pytest.fixture(scope="module")
+def index(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Index]:
+    """Serve the pinned packages, a few of a user's, and impostors with our names."""
+    folder = tmp_path_factory.mktemp("index") / "root"
+    shutil.copytree(index_folder(sysconfig.get_python_version()), folder)
+    with Index(folder) as server:
+        server.add("orm", "1.0", "rabbitmq-workers", "prometheus-client==0.22.99")
+        server.add("prometheus-client", "0.22.99")
+        server.add("plain", "1.0", "pika")
+        server.add("windows-only", "1.0", tag="py3-none-win_amd64")
+        server.add("needs-workers", "1.0", "workers")
+        server.add("needs-newer", "1.0", "rabbitmq-workers>=99")
+        server.add("pika", "0.1")
+        server.add("workers", "1.0")
+        server.add("rabbitmq-workers", "99")
+        server.add("rabbitmq-workers", f"{project()['version']}+impostor")
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield server
+        server.shutdown()
+
+
+def install(
+    index: Index, folder: Path, requirements: str = "", image: Path | None = None, **env: str
+) -> Result:
+    """Run the script as a pod does. `image` is an environment that already has `workers`."""
+    python = Path(image or sys.base_prefix, "bin", "python3")
+    command: list[str | Path] = [python, "-I", SCRIPT, folder / "packages"]
+    if not image:
+        command.append("--workers")
+    if requirements:
+        (folder / "requirements.txt").write_text(requirements)
+        command.append(f"--requirements={folder / 'requirements.txt'}")
+    variables = {
+        "PIP_CONFIG_FILE": os.devnull,
+        "PIP_INDEX_URL": index.url,
+        "PIP_RETRIES": "0",
+        "INDEX_USERNAME": "me",
+        "INDEX_PASSWORD": f"{PASSWORD}\n",
+    }
+    return subprocess.run(command, env=variables | env, capture_output=True, text=True, check=False)
+
+
+def failure(result: Result) -> str:
+    """Return the only line of a failed run."""
+    assert (result.returncode, result.stdout) == (1, "")
+    (line,) = result.stderr.splitlines()
+    assert "w0rd" not in line
+    return line
+
+
+@pytest.fixture(scope="module")
+def image(index: Index, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Return an environment with `workers` and without pip, as the worker image has."""
+    folder = tmp_path_factory.mktemp("image")
+    result = install(index, folder)
+    assert result.returncode == 0, result.stderr
+    return folder / "packages"
+
+
+def test_install_gives_a_working_command_and_the_pinned_versions(image: Path) -> None:
+    usage = subprocess.check_output([image / "bin/workers", "--help"], text=True, env={})
+    assert "consume" in usage
+    for name, version in pinned_versions().items():
+        assert (image / f"site-packages/{name.replace('-', '_')}-{version}.dist-info").is_dir()
+
+
+def test_second_run_in_a_pod_does_not_ask_the_index(index: Index, image: Path) -> None:
+    index.paths.clear()
+    assert install(index, image.parent).returncode == 0
+    assert index.paths == []
+
+
+def test_requirements_replace_a_pin_but_never_workers(index: Index, tmp_path: Path) -> None:
+    (tmp_path / "packages/bin/workers").mkdir(parents=True)  # left by a failed attempt
+    result = install(index, tmp_path, "orm\nrabbitmq-workers\n")
+    assert result.returncode == 0, result.stderr
+    expected = {"orm-1.0", "prometheus_client-0.22.99", f"rabbitmq_workers-{project()['version']}"}
+    assert expected <= set(result.stdout.split())
+    assert not [path for path in index.paths if "rabbitmq_workers-" in path]
+
+
+def test_requirements_on_an_image_add_only_what_it_lacks(
+    index: Index, image: Path, tmp_path: Path
+) -> None:
+    result = install(index, tmp_path, "plain", image)
+    assert result.stdout.endswith(" s: plain-1.0\n"), result.stderr
+    assert (tmp_path / "packages/site-packages/plain.py").exists()
+
+
+@pytest.mark.parametrize(
+    ("requirements", "expected"),
+    [
+        ("sqlalchemi>=2", "has no package sqlalchemi: correct requirements.txt"),
+        ("windows-only", "has no wheel of windows-only for Python 3."),
+        ("workers", "needs `workers`, which on an index is somebody else's package"),
+        ("needs-workers", "needs `workers`, which on an index is somebody else's package"),
+        ("rabbitmq-workers>=99", "needs another version of rabbitmq-workers"),
+        ("needs-newer", "needs another version of rabbitmq-workers"),
+        ("pika==0.1", "depends on pika~="),
+        ("two words", "Invalid requirement: 'two words'"),
+    ],
+)
+def test_bad_requirement_fails_with_one_line(
+    index: Index, image: Path, tmp_path: Path, requirements: str, expected: str
+) -> None:
+    assert expected in failure(install(index, tmp_path, requirements, image))
+    assert not [path for path in index.paths if "workers-" in path and "needs_" not in path]
+
+
+@pytest.mark.parametrize(
+    ("variable", "value", "expected"),
+    [
+        ("PIP_INDEX_URL", "http://127.0.0.1:1/simple", "cannot reach the package index http://127"),
+        ("INDEX_USERNAME", "you", "refused the login (HTTP 401)"),
+        ("PIP_INDEX_URL", "{}/wrong", "correct worker.packageIndex.url"),
+    ],
+)
+def test_unusable_index_fails_with_one_line(
+    index: Index, tmp_path: Path, variable: str, value: str, expected: str
+) -> None:
+    result = install(index, tmp_path, "", None, **{variable: value.format(index.url)})
+    assert expected in failure(result)
+
+
+def test_altered_wheel_fails_the_hash_check(index: Index, tmp_path: Path) -> None:
+    (wheel,) = (index.folder / "simple/annotated-types").iterdir()
+    original = wheel.read_bytes()
+    wheel.write_bytes(original + b"\0")
+    try:
+        assert "doesn't match the chart's hashes" in failure(install(index, tmp_path))
+    finally:
+        wheel.write_bytes(original)
+
+
+def test_image_without_workers_fails_with_one_line(index: Index, tmp_path: Path) -> None:
+    venv.create(tmp_path / "image", symlinks=True)
+    result = install(index, tmp_path, "plain", tmp_path / "image")
+    assert "the image has no rabbitmq-workers" in failure(result)
