@@ -5,6 +5,8 @@ import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+import certifi
+
 from devcluster import oci, standin
 from devcluster.cache import cache_dir, once
 from devcluster.debian import Root
@@ -71,6 +73,8 @@ def python_image(reference: str = PYTHON_BASE) -> Image:
         Entry("usr/local/bin/python", link="/usr/bin/python3"),
         # Let pip install system-wide.
         Entry("usr/lib/python3.13/.wh.EXTERNALLY-MANAGED", b"", mode=0o644),
+        # pip doesn't start without this file, which Debian's install scripts would write.
+        Entry("etc/ssl/certs/ca-certificates.crt", certifi.contents().encode(), mode=0o644),
     ]
     config = {"Cmd": ["python3"], "Env": [f"PATH={PATH}", "LANG=C.UTF-8"]}
     return _image(reference, base, entries, config)
