@@ -34,7 +34,9 @@ def build_worker_image(progress: Progress, context: Path = WORKER_CONTEXT) -> Im
     Uses Docker if available, and otherwise buildah on Debian's Python. Raises ChartproofError.
     """
     builder = _builder()
-    image = _image(WORKER_IMAGE, context_hash(context, builder))
+    # The stand-in's file name has a hash of its content.
+    base = python_image().archive.name if builder == "buildah" else ""
+    image = _image(WORKER_IMAGE, context_hash(context, builder + base))
     if image.archive.exists():
         return image
     with progress.step("build the worker image"):
