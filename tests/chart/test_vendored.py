@@ -18,6 +18,12 @@ def test_archive_has_the_files_of_apps() -> None:
     assert not different, STALE
 
 
+def test_stripping_keeps_code_and_line_numbers() -> None:
+    source = 'def f():\n    """One.\n\n    Two.\n    """\n    # why\n    return "#"  # how\n'
+    stripped = vendored.without_docstrings(vendored.without_comments(source))
+    assert stripped == 'def f():\n    ""\n\n\n\n\n    return "#"\n'
+
+
 def test_pins_satisfy_the_dependencies_of_apps() -> None:
     assert vendored.PINS.read_text().startswith(vendored.pins_header()), STALE
     versions = vendored.pinned_versions()

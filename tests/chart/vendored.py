@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import argparse
+import ast
 import io
 import json
 import os
 import re
 import sys
 import tarfile
+import tokenize
 import tomllib
 from typing import Any
 
@@ -20,8 +22,10 @@ from chartproof.shell import run
 from devcluster import CHART, REPOSITORY
 
 APPS = REPOSITORY / "apps"
-ARCHIVE = CHART / "files/installer/workers.tar.xz"
+ARCHIVE = CHART / "files/installer/workers.tar.bz2"
 PINS = CHART / "files/installer/requirements.txt"
+# `workers --help` prints the docstrings of these.
+HAS_HELP = ("workers/cli.py", "workers/commands/")
 ONLY_FOR_LAPTOPS = {"watchfiles"}
 # Pure Python, or CPython 3.11 to 3.14 on Linux for amd64 and arm64.
 WHEEL_TAG = re.compile(r"py3-none-any|cp3\d+-(abi3|cp31[1-4])-(many|musl)linux.*_(x86_64|aarch64)")
@@ -38,10 +42,36 @@ def dependencies() -> list[str]:
     return [each for each in declared if Requirement(each).name not in ONLY_FOR_LAPTOPS]
 
 
+def without_comments(source: str) -> str:
+    """Return Python source without comments, and with the same line numbers."""
+    lines = source.split("\n")
+    for token in tokenize.generate_tokens(io.StringIO(source).readline):
+        if token.type == tokenize.COMMENT:
+            row, column = token.start
+            lines[row - 1] = lines[row - 1][:column].rstrip()
+    return "\n".join(lines)
+
+
+def without_docstrings(source: str) -> str:
+    """Return formatted Python source with empty docstrings, and with the same line numbers."""
+    lines = source.split("\n")
+    for node in ast.walk(ast.parse(source)):
+        match node:
+            case ast.Expr(value=ast.Constant(value=str()), lineno=first, end_lineno=int(last)):
+                lines[first - 1 : last] = [" " * node.col_offset + '""'] + [""] * (last - first)
+    return "\n".join(lines)
+
+
 def source_files() -> dict[str, bytes]:
-    """Return what the archive should hold, by path in site-packages."""
+    """Return what the archive should hold, by path in site-packages.
+
+    Helm stores the archive twice in a Secret of at most 1 MiB, so it has only what runs.
+    """
     paths = [APPS / "rabbitmq_workers.py", *(APPS / "workers").rglob("*.py")]
-    files = {path.relative_to(APPS).as_posix(): path.read_bytes() for path in paths}
+    files = {}
+    for path in paths:
+        name, source = path.relative_to(APPS).as_posix(), without_comments(path.read_text("utf-8"))
+        files[name] = (source if name.startswith(HAS_HELP) else without_docstrings(source)).encode()
     # With this, pip knows that the package is installed, and which versions it accepts.
     version = project()["version"]
     lines = ["Metadata-Version: 2.1", "Name: rabbitmq-workers", f"Version: {version}"]
@@ -57,9 +87,9 @@ def archived_files() -> dict[str, bytes]:
 
 
 def pack(files: dict[str, bytes]) -> bytes:
-    """Return a tar.xz without times or owners."""
+    """Return a tar.bz2 without times or owners. For this source, xz is a tenth larger."""
     packed = io.BytesIO()
-    with tarfile.open(fileobj=packed, mode="w:xz", format=tarfile.USTAR_FORMAT) as archive:
+    with tarfile.open(fileobj=packed, mode="w:bz2", format=tarfile.USTAR_FORMAT) as archive:
         for name, content in sorted(files.items()):
             member = tarfile.TarInfo(name)
             member.size = len(content)
@@ -105,7 +135,7 @@ def wheel_hashes(name: str, version: str) -> list[str]:
 
 
 def main() -> None:
-    """Rewrite what is stale. Another xz could compress the same files to other bytes."""
+    """Rewrite what is stale. Another compressor could give the same files other bytes."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--upgrade", action="store_true", help="pin the newest versions")
     upgrade = parser.parse_args().upgrade

@@ -113,7 +113,7 @@ class Environment:
     def install_workers(self) -> None:
         """Install the chart's copy of `workers`, and its dependencies by hash."""
         self._pip("workers", "--require-hashes", "--no-deps", "-r", HERE / REQUIREMENTS)
-        with tarfile.open(HERE / "workers.tar.xz") as archive:
+        with tarfile.open(HERE / "workers.tar.bz2") as archive:
             for member in archive:
                 if content := archive.extractfile(member):
                     file = self.packages / member.name

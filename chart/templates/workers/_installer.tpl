@@ -28,7 +28,7 @@ same container installs the requirements.txt of worker.code.files, with or witho
 {{- end -}}
 {{- if $installer.hasArchive -}}
 {{- $sums := list -}}
-{{- range list "install.py" "requirements.txt" "workers.tar.xz" -}}
+{{- range list "install.py" "requirements.txt" "workers.tar.bz2" -}}
 {{- $sums = append $sums ($.Files.Get (print "files/installer/" .) | sha256sum) -}}
 {{- end -}}
 {{- $_ := set $installer "checksum" (join "" $sums) -}}

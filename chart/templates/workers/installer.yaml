@@ -11,6 +11,6 @@ data:
   requirements.txt: |
     {{- $.Files.Get "files/installer/requirements.txt" | trim | nindent 4 }}
 binaryData:
-  workers.tar.xz: {{ $.Files.Get "files/installer/workers.tar.xz" | b64enc }}
+  workers.tar.bz2: {{ $.Files.Get "files/installer/workers.tar.bz2" | b64enc }}
   {{- end }}
 {{- end }}
