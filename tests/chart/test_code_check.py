@@ -1,7 +1,9 @@
-"""The hook that checks handlerCode and sourceCode before an install or upgrade."""
+"""The hook that checks the code in the values before an install or upgrade."""
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from collections.abc import Callable
 from pathlib import Path
 from subprocess import CompletedProcess
@@ -18,6 +20,7 @@ from tests.chart.workers import pod
 Render = Callable[..., Release]
 
 CONSUMER = {"handler": "orders:handle", "handlerCode": "def handle(message): ...\n"}
+IMAGE = {"worker": {"image": {"registry": "registry.example.com"}}}
 NEEDS_A_MODULE = "import absent\ndef handle(message): ...\n"
 
 
@@ -29,18 +32,42 @@ def run_hook(release: Release, folder: Path) -> CompletedProcess[str]:
     """Run the Job's command over the files of its ConfigMap."""
     (job,), (code,) = hooks(release, "Job"), hooks(release, "ConfigMap")
     spec = job.body["spec"]["template"]["spec"]
-    assert spec["volumes"] == [{"name": "code", "configMap": {"name": code.name}}]
-    for name, text in code.body["data"].items():
-        (folder / name).write_text(text)
-    return program.run(*spec["containers"][0]["command"][1:], PYTHONPATH=folder)
+    (volume,) = spec["volumes"]
+    assert volume["configMap"]["name"] == code.name
+    for item in volume["configMap"]["items"]:
+        file = folder / item["path"]
+        file.parent.mkdir(exist_ok=True)
+        file.write_text(code.body["data"][item["key"]])
+    name, *arguments = spec["containers"][0]["command"]
+    if name == "workers":
+        return program.run(*arguments, PYTHONPATH=folder)
+    command = [sys.executable, *arguments[:-1], folder]
+    return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.parametrize(("text", "code"), [("import absent\n", 0), ("import os\nreturn\n", 1)])
+def test_code_files_get_one_syntax_check_for_all_workers(
+    render: Render, tmp_path: Path, text: str, code: int
+) -> None:
+    files = {"shop/models.py": text, "notes.txt": "not Python"}
+    done = run_hook(render({"worker": {"code": {"files": files}}}), tmp_path)
+    assert done.returncode == code
+    assert done.stderr.startswith("shop/models.py:2: SyntaxError") == bool(code)
+
+
+def test_inline_code_may_import_from_code_files(render: Render) -> None:
+    worker = IMAGE["worker"] | {"code": {"files": {"requirements.txt": "absent"}}}
+    (job,) = hooks(render({"worker": worker, "consumer": CONSUMER}), "Job")
+    assert "--skip-imports" in job.body["spec"]["template"]["spec"]["containers"][0]["command"]
+
+
+@pytest.mark.parametrize("image", [IMAGE, {}], ids=["image", "no image"])
 @pytest.mark.parametrize(("worker", "key"), [("consumer", "handler"), ("producer", "source")])
 def test_syntax_error_in_inline_code_fails_the_hook_with_file_and_line(
-    render: Render, tmp_path: Path, worker: str, key: str
+    render: Render, tmp_path: Path, worker: str, key: str, image: dict[str, Any]
 ) -> None:
     values = {key: "orders:work", f"{key}Code": "import os\ndef work(:\n"}
-    done = run_hook(render({worker: values}), tmp_path)
+    done = run_hook(render({worker: values} | image), tmp_path)
     assert done.returncode
     assert "SyntaxError" in done.stderr
     assert "orders.py:2" in done.stderr
@@ -68,7 +95,7 @@ def test_syntax_error_in_inline_code_fails_the_hook_with_file_and_line(
 def test_missing_module_fails_the_hook_unless_the_pod_may_provide_it(
     render: Render, tmp_path: Path, more: dict[str, Any], code: int
 ) -> None:
-    release = render({"consumer": CONSUMER | {"handlerCode": NEEDS_A_MODULE} | more})
+    release = render({"consumer": CONSUMER | {"handlerCode": NEEDS_A_MODULE} | more} | IMAGE)
     assert run_hook(release, tmp_path).returncode == code
 
 

@@ -216,7 +216,7 @@ def test_a_login_is_files_and_no_variable_so_that_a_running_worker_can_read_it_a
 ) -> None:
     pod = release.get("Deployment", worker).body["spec"]["template"]["spec"]
     for each in containers(pod):
-        assert "secret" not in str(each.get("env", []) + each["envFrom"]).lower()
+        assert "secret" not in str(each.get("env", []) + each.get("envFrom", [])).lower()
         (mount,) = (m for m in each["volumeMounts"] if m["name"] == "login")
         folder = release.get("ConfigMap", worker).body["data"]["MQ_SECRETS_DIR"]
         assert mount["mountPath"] == folder

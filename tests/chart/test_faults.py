@@ -490,7 +490,9 @@ def test_a_mount_of_a_volume_that_is_not_there_is_refused_with_those_that_are(
     mounts = "consumer.extraVolumeMounts[0]"
     found = faults(render_with, f"{mounts}.name=orders", f"{mounts}.mountPath=/orders")
     begins = "consumer.extraVolumeMounts has orders, but "
-    assert any(each.startswith(begins) and "login, temporary" in each for each in found), found
+    assert any(
+        each.startswith(begins) and "login, packages, temporary" in each for each in found
+    ), found
 
 
 def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> None:

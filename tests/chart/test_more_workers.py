@@ -136,7 +136,7 @@ def test_source_code_becomes_the_module_that_the_source_names(render: Render) ->
     release = render({"producer": {"source": "orders:read", "sourceCode": code}})
     assert code_files(release, "producer") == {"orders.py": code}
     assert settings(release, "producer")["MQ_SOURCE"] == "orders:read"
-    assert "PYTHONPATH" not in str(pod(release, "consumer"))
+    assert "/code" not in str(pod(release, "consumer"))
 
 
 @pytest.mark.parametrize(("worker", "key"), [("consumer", "handler"), ("producer", "source")])
@@ -154,7 +154,7 @@ def test_a_worker_may_have_an_image_of_its_own(render: Render) -> None:
     main, wait = (container(pod(release, "mails"), name) for name in ("mails", "wait-for-broker"))
     assert main["image"] == wait["image"] == "ghcr.io/me/mails:7"
     assert main["imagePullPolicy"] == "Always"
-    assert container(pod(release, "consumer"), "consumer")["image"].startswith("rabbitmq-workers:")
+    assert container(pod(release, "consumer"), "consumer")["image"].endswith("/python:3.13-slim")
 
 
 def test_a_spread_constraint_counts_the_workers_own_pods_unless_it_says_whose(
@@ -220,8 +220,10 @@ def test_what_is_extra_joins_what_the_chart_has(render: Render) -> None:
     release = render({"consumer": extra})
     spec = pod(release, "consumer")
     assert [each["name"] for each in spec["containers"]] == ["consumer", "side"]
-    assert [each["name"] for each in spec["initContainers"]] == ["first", "wait-for-broker"]
-    assert {"login", "scratch", "temporary"} == {each["name"] for each in spec["volumes"]}
+    init_names = [each["name"] for each in spec["initContainers"]]
+    assert init_names == ["first", "install", "wait-for-broker"]
+    volumes = {each["name"] for each in spec["volumes"]}
+    assert volumes == {"login", "installer", "packages", "scratch", "temporary"}
     main = container(spec, "consumer")
     assert extra["extraVolumeMounts"][0] in main["volumeMounts"]
     assert extra["envFrom"][0] in main["envFrom"]

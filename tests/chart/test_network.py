@@ -14,7 +14,8 @@ from tests.admin.pod import pod_spec, variables
 Render = Callable[..., Release]
 Labels = dict[str, str]
 
-CLOSED = {"networkPolicy": {"enabled": True}}
+# With an image, the workers need no package index.
+CLOSED = {"networkPolicy": {"enabled": True}, "worker": {"image": {"registry": "example.com"}}}
 NAMESPACE = "kubernetes.io/metadata.name"
 BETWEEN_BROKERS = {4369, 25672, *range(6000, 6501), *range(35672, 35683)}
 

@@ -1,4 +1,4 @@
-"""A chart from a clone has no registry for its worker image, and says what to set."""
+"""A worker image without a registry cannot be pulled, and the chart says what to set."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from tests.chart.refusals import faults
 
 Render = Callable[..., Release]
 ADVICE = "worker.image.registry is empty"
+TAG = "worker.image.tag=v1"
 CUSTOM = "producer.enabled=false,consumer.image.repository=shop/orders,consumer.image.tag=v1"
 
 
@@ -30,13 +31,18 @@ def install(monkeypatch: pytest.MonkeyPatch) -> RenderOptions:
 def test_an_install_fails_with_one_line_instead_of_waiting_for_the_image(
     render: Render, install: RenderOptions
 ) -> None:
-    (fault,) = faults(render, options=install)
+    (fault,) = faults(render, load_values(sets=[TAG]), options=install)
     assert fault.startswith(ADVICE)
     assert "worker.image.pullPolicy to Never" in fault
 
 
-def test_a_render_without_a_cluster_says_it_in_a_comment(release: Release) -> None:
-    assert f"# WARNING: {ADVICE}" in str(release)
+def test_a_render_without_a_cluster_says_it_in_a_comment(render_with: Render) -> None:
+    assert f"# WARNING: {ADVICE}" in str(render_with(TAG))
+
+
+def test_defaults_install_on_a_cluster(render: Render, install: RenderOptions) -> None:
+    release = render(options=install)
+    assert ADVICE not in f"{release}{release.notes}"
 
 
 @pytest.mark.parametrize(
@@ -53,7 +59,7 @@ def test_a_render_without_a_cluster_says_it_in_a_comment(release: Release) -> No
 def test_an_image_that_nodes_can_get_needs_no_advice(
     render: Render, install: RenderOptions, setting: str
 ) -> None:
-    release = render(load_values(sets=[setting]), options=install)
+    release = render(load_values(sets=[TAG, setting]), options=install)
     assert ADVICE not in f"{release}{release.notes}"
 
 

@@ -224,7 +224,7 @@ def test_a_version_with_a_plus_sign_makes_a_tag_without_one(chart: Chart, tmp_pa
     about = copy / "Chart.yaml"
     own = f"version: {chart.version}"
     about.write_text(about.read_text().replace(own, "version: 99.0.0+build.7"))
-    release = render_chart(Chart.load(copy))
+    release = render_chart(Chart.load(copy), {"worker": {"image": {"pullPolicy": "Never"}}})
     image = container(pod(release, "producer"), "producer")["image"]
     assert image == "rabbitmq-workers:99.0.0_build.7"
 

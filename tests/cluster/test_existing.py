@@ -66,7 +66,7 @@ def test_volumes_of_more_brokers_than_asked_for_are_refused_before_anything_is_i
     PersistentVolumeClaim(claim, api=Watch(target).api).create()
     command: Words = [HELM4.path(), "install", "twice", CHART, "--namespace", "twice"]
     refused = subprocess.run(
-        [*command, "--kubeconfig", cluster.kubeconfig],
+        [*command, "--kubeconfig", cluster.kubeconfig, "--set", "worker.image.tag=v1"],
         capture_output=True,
         text=True,
         check=False,

@@ -12,9 +12,9 @@ from kr8s.objects import PersistentVolumeClaim, Pod
 from chartproof import yamlio
 from devcluster.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.everything import tag
+from tests.cluster.package_index import package_index
 from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
-from tests.cluster.releases import end, image_of_workers, sizes, wait_for, worker_image
+from tests.cluster.releases import end, sizes, wait_for, worker_image
 from tests.pages.commands import ROOT, commands
 from tests.pages.guide import File, Outcome, section, steps
 from tests.support.certificates import Authority
@@ -179,22 +179,18 @@ def test_the_charts_own_page_leads_from_a_registry_to_nothing_left(
     one = reader(cluster, "chart-page", tmp_path)
     authority = Authority(tmp_path / "authority")
     with registry(tmp_path / "registry", certificate=authority.issue("localhost")) as host:
-        tag(cluster, image_of_workers(cluster), f"{host}/rabbitmq-workers:{chart('version')}")
         publish = f"chartproof publish dist/*.tgz --to oci://{host}/charts --apply"
         packed = f"```console\n$ chartproof package chart -d dist --allow-dirty\n$ {publish}\n```\n"
         one.types(packed, SSL_CERT_FILE=str(authority.ca))
         text = page("chart/README.md").replace("REGISTRY", host)
+        index = f"--set worker.packageIndex.url={package_index(cluster)}"
+        text = text.replace("$ helm install", f"$ helm install {index}")
         outcomes = one.types(text, SSL_CERT_FILE=str(authority.ca))
     assert [outcome.command.words.split()[1] for outcome in outcomes] == [
         *("install", "test", "upgrade", "uninstall", "delete")
     ]
     assert "Succeeded" in outcomes[1].printed
     assert list(PersistentVolumeClaim.list(namespace="chart-page", api=one.watch.api)) == []
-
-
-def chart(key: str) -> str:
-    """Return an entry of the chart's Chart.yaml."""
-    return str(yamlio.load((REPOSITORY / "chart/Chart.yaml").read_text())[key])
 
 
 def test_tutorial_ends_with_its_app_and_a_cron_job_at_work(

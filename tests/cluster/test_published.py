@@ -1,10 +1,12 @@
 """A chart is installed and upgraded from where it is, as docs/publishing.md says.
 
+The only value is the address of a package index, so the workers run without an image.
 By Helm 3: test_pages.py installs from a registry by Helm 4.
 """
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -16,17 +18,19 @@ import chartproof.publish.repository.registry  # noqa: F401
 from chartproof.publish.package import package
 from chartproof.publish.provenance import sign
 from chartproof.publish.repository import Settings, publish
+from chartproof.shell import run
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import connect
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import worker_image
+from tests.cluster.package_index import package_index
+from tests.cluster.releases import wait_for
 from tests.pages.guide import follow, section
 from tests.pages.test_publishing_page import INSTALL, PAGE, REGISTRY
 from tests.support.helm import Helm, homes
 from tests.support.keys import OWNER, Key, new_key
 from tests.support.servers import registry, web_server
-from tests.support.tools import HELM3
+from tests.support.tools import HELM3, KUBECTL
 
 pytestmark = [
     pytest.mark.slow,
@@ -57,6 +61,12 @@ def archives(tmp_path_factory: pytest.TempPathFactory, key: Key) -> Sequence[Pat
     return made
 
 
+def consumer_log(namespace: str) -> str:
+    """Return what the consumer has logged."""
+    command = ["logs", f"--namespace={namespace}", f"deploy/demo-{NAME}-consumer"]
+    return run([KUBECTL.path(), *command]).stdout
+
+
 def test_the_pages_install_and_upgrade_work(
     cluster: NodeCluster,
     archives: Sequence[Path],
@@ -71,7 +81,8 @@ def test_the_pages_install_and_upgrade_work(
         monkeypatch.setenv(name, text)
     monkeypatch.setenv("KUBECONFIG", str(cluster.kubeconfig))
     monkeypatch.setenv("HELM_NAMESPACE", namespace)
-    (tmp_path / "values.yaml").write_text(worker_image(cluster).read_text())
+    values = {"worker": {"packageIndex": {"url": package_index(cluster)}}}
+    (tmp_path / "values.yaml").write_text(json.dumps(values))
     (tmp_path / "keys.gpg").write_bytes(key.public.read_bytes())
     site = tmp_path / "site"
     publish(archives, str(site), Settings(), apply=True)
@@ -80,9 +91,11 @@ def test_the_pages_install_and_upgrade_work(
         home("repo", "add", "charts", url)
         page = section(PAGE, INSTALL).replace(REGISTRY, host)
         for outcome in follow(page, tmp_path, str(HELM3.path().parent)):
-            told = f"$ {outcome.command.words}\n{outcome.printed}"
-            assert outcome.code == 0, told
-            assert not outcome.missing, told
+            transcript = f"$ {outcome.command.words}\n{outcome.printed}"
+            assert outcome.code == 0, transcript
+            assert not outcome.missing, transcript
+            if outcome.command.words.startswith("helm test"):
+                wait_for(lambda: "Hello World" in consumer_log(namespace))
             if "upgrade" in outcome.command.words:
                 deployed = home("list", "--namespace", namespace, "--output", "json")
                 assert f'"chart":"{NAME}-1.0.1"' in deployed
