@@ -45,6 +45,8 @@ def test_every_kind_of_worker_pod_installs_once_on_the_python_image(render: Rend
     nightly = job | {"kind": "CronJob", "schedule": "0 0 * * *"}
     release = render({"workers": {"once": job, "nightly": nightly}})
     specs = [spec for _, spec in pod_specs(release) if "wait-for-broker" in init_names(spec)]
+    cron_job = release.get("CronJob", "nightly").body
+    specs.append(cron_job["spec"]["jobTemplate"]["spec"]["template"]["spec"])
     assert len(specs) == 5  # with `helm test`
     python = pod(release, "reconciler")["containers"][0]["image"]
     for spec in specs:
@@ -65,11 +67,11 @@ def test_release_holds_the_archive_once(render: Render) -> None:
     [
         "worker.image.registry=registry.example.com",
         "worker.image.repository=shop/workers",
-        "worker.image.tag=1",
+        "worker.image.tag=v1",
         f"worker.image.digest=sha256:{'0' * 64}",
         "worker.image.pullPolicy=Never",
         "global.imageRegistry=registry.example.com",
-        "producer.enabled=false,consumer.image.repository=shop,consumer.image.tag=1",
+        "producer.enabled=false,consumer.image.repository=shop,consumer.image.tag=v1",
     ],
 )
 def test_worker_with_an_image_installs_nothing(render_with: Render, setting: str) -> None:

@@ -14,10 +14,16 @@ from tests.admin.pod import pod_spec, variables
 Render = Callable[..., Release]
 Labels = dict[str, str]
 
-# With an image, the workers need no package index.
-CLOSED = {"networkPolicy": {"enabled": True}, "worker": {"image": {"registry": "example.com"}}}
+CLOSED = {"networkPolicy": {"enabled": True}}
 NAMESPACE = "kubernetes.io/metadata.name"
 BETWEEN_BROKERS = {4369, 25672, *range(6000, 6501), *range(35672, 35683)}
+
+
+@pytest.fixture
+def render(render: Render) -> Render:
+    """Render with a worker image, so that the workers need no package index."""
+    image = {"worker": {"image": {"registry": "example.com"}}}
+    return lambda values=None, **options: render(image | (values or {}), **options)
 
 
 def peer(namespace: str) -> dict[str, Any]:

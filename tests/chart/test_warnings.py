@@ -141,7 +141,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             "httpRoute.parentRefs has public without a sectionName",
         ),
         (
-            ["worker.image.registry=", "worker.image.tag=1"],
+            ["worker.image.registry=", "worker.image.tag=v1"],
             "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:",
         ),
         (["broker.tls.existingSecret=mine"], "broker.tls.enabled is false"),

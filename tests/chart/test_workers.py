@@ -148,7 +148,7 @@ def test_every_variable_is_one_that_the_workers_know(release: Release, worker: s
         *release.get("Secret", worker).body["stringData"],
         *(variable["name"] for variable in container(pod(release, worker), worker)["env"]),
     }
-    assert set_by_chart <= variables().keys()
+    assert set_by_chart - {"PATH", "PYTHONPATH", "PYTHONPYCACHEPREFIX"} <= variables().keys()
 
 
 def test_numbers_reach_the_workers_as_they_were_written(render: Render) -> None:

@@ -75,6 +75,8 @@ def up(request: Request, progress: Progress) -> Outcome:
         raise InputError(f"--build {request.build}: expected a folder with a Dockerfile")
     given = load_values(request.files, request.sets)
     values = merge(merge(DEFAULT_VALUES, given), FIXED_VALUES)
+    if not request.context:  # Local engines bring `workers` along, and may reach no package index.
+        values = merge(values, {"worker": {"image": {"pullPolicy": "Never"}}})
     options = RenderOptions(release=request.release, namespace=request.namespace)
     release = render(Chart.load(CHART), values, options)
     engine = choose(candidates(request.context, request.engine, request.nodes))
