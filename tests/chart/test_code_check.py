@@ -34,10 +34,15 @@ def run_hook(release: Release, folder: Path) -> CompletedProcess[str]:
     spec = job.body["spec"]["template"]["spec"]
     (volume,) = spec["volumes"]
     assert volume["configMap"]["name"] == code.name
+    # As the kubelet lays out a volume.
+    (folder / "..now").mkdir()
+    (folder / "..data").symlink_to("..now")
     for item in volume["configMap"]["items"]:
-        file = folder / item["path"]
+        file = folder / "..data" / item["path"]
         file.parent.mkdir(exist_ok=True)
         file.write_text(code.body["data"][item["key"]])
+    for top in (folder / "..data").iterdir():
+        (folder / top.name).symlink_to(top)
     name, *arguments = spec["containers"][0]["command"]
     if name == "workers":
         return program.run(*arguments, PYTHONPATH=folder)

@@ -3,7 +3,10 @@
 import sys
 from pathlib import Path
 
-folder = Path(sys.argv[1]).resolve()
+folder = Path(sys.argv[1])
+# Kubernetes keeps a volume's files in ..data, and links to them.
+if (folder / "..data").exists():
+    folder = (folder / "..data").resolve()
 errors = []
 for file in sorted(folder.rglob("*.py")):
     path = file.relative_to(folder)
