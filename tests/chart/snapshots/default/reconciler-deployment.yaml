@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: a6c2129153d395e94e431ab62bd5417c6c4a24836b1a0303381bf46e14d4d6d5
+              value: 8602bb7dde0e769dfc7e56f9b7d64e20f362adb1b3502b88ac1228949ef7326a
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -21,6 +21,7 @@ spec:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
         checksum/configmap: d2b050e3e65a0d373bd69a9548a94cf87bb8284e189c32458538374073592a87
+        checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name
@@ -37,12 +38,18 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
             - secretRef:
                 name: consumer-environment
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -80,10 +87,57 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       enableServiceLinks: false
       initContainers:
+        - name: install
+          command:
+            - python3
+            - '-I'
+            - /installer/install.py
+            - /opt/packages
+            - --workers
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
+          envFrom:
+            - secretRef:
+                name: consumer-environment
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: packages
+              mountPath: /opt/packages
+            - name: installer
+              mountPath: /installer
+            - name: temporary
+              mountPath: /tmp
         - name: wait-for-broker
           command:
             - workers
@@ -93,12 +147,18 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
             - secretRef:
                 name: consumer-environment
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -115,6 +175,8 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       securityContext:
@@ -139,5 +201,10 @@ spec:
                     - key: MQ_PASSWORD
                       path: MQ_PASSWORD
                   optional: true
+        - name: installer
+          configMap:
+            name: release-name-rabbitmq-workers-worker-installer
+        - name: packages
+          emptyDir: {}
         - name: temporary
           emptyDir: {}

@@ -24,6 +24,7 @@ spec:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
         checksum/configmap: ffe290c5e763dc34ad263cedd2ef632c15bf04619d29cb6d39dfb612dfd52729
+        checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: producer
         app.kubernetes.io/instance: release-name
@@ -40,14 +41,18 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
               value: /code:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-producer
             - secretRef:
                 name: producer-environment
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -87,12 +92,61 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: code
               mountPath: /code
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
             - name: resume
               mountPath: /var/lib/workers
       enableServiceLinks: false
       initContainers:
+        - name: install
+          command:
+            - python3
+            - '-I'
+            - /installer/install.py
+            - /opt/packages
+            - --workers
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /code:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
+          envFrom:
+            - secretRef:
+                name: producer-environment
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code
+              mountPath: /code
+            - name: packages
+              mountPath: /opt/packages
+            - name: installer
+              mountPath: /installer
+            - name: temporary
+              mountPath: /tmp
         - name: wait-for-broker
           command:
             - workers
@@ -102,14 +156,18 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
               value: /code:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-producer
             - secretRef:
                 name: producer-environment
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -128,6 +186,8 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: code
               mountPath: /code
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       securityContext:
@@ -157,6 +217,11 @@ spec:
         - name: code
           configMap:
             name: sources
+        - name: installer
+          configMap:
+            name: release-name-rabbitmq-workers-worker-installer
+        - name: packages
+          emptyDir: {}
         - name: temporary
           emptyDir: {}
         - name: resume

@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 5e9d5c35b85ab2e149c204711467327033fa27b0e97afaef77b7d74aab84af1d
+              value: 08deb663840a4936aab57d8650dc90c6e04ddf373e2ed8c3c779fc651d0f77f6
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

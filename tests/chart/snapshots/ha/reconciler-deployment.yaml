@@ -43,7 +43,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 5b96e1303b16001a4a6786b13bb73f9fe61ad7bfb261b53d1ea54628077c5b12
+              value: ac21b9dd4909360e0f33de74131be1e64ff8f21a6ebf966e12188a0889b28b32
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

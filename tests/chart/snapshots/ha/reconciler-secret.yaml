@@ -57,8 +57,7 @@ stringData:
       "spread_leaders": true,
       "version": "4.3.6",
       "warnings": [
-        "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret.",
-        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.0.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
+        "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret."
       ]
     }
 type: Opaque

@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 2fbe33f25da96328b92708fbc7a0f2fcab9ebeda62efc4aacc3138e82d3ef620
+              value: 3275216170d8b5bda4e81eeebaaa3a3622c928f4b57c011b44382e865edab0a3
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

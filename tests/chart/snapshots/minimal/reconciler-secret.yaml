@@ -53,8 +53,7 @@ stringData:
         "broker.persistence.enabled is false: a broker loses its messages whenever its pod is replaced.",
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
         "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret.",
-        "queue.deadLetter.enabled is false: a message that fails more than 20 times is dropped.",
-        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.0.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
+        "queue.deadLetter.enabled is false: a message that fails more than 20 times is dropped."
       ]
     }
 type: Opaque

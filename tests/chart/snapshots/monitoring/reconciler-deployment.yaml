@@ -43,7 +43,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 4441fb7c3914fb56fbee69be300cc038374f53812d4a91c53be1032970891a45
+              value: e87bd2c200ab939556daa9b4972cef239c4907837bf4c943169b7df6aa253e6c
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

@@ -70,8 +70,6 @@ stringData:
       "plugins": [],
       "spread_leaders": true,
       "version": "4.3.6",
-      "warnings": [
-        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.0.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
-      ]
+      "warnings": []
     }
 type: Opaque

@@ -25,6 +25,8 @@ spec:
             matchLabels:
               app.kubernetes.io/instance: release-name
               app.kubernetes.io/name: rabbitmq-workers
+    - ports:
+        - port: 443
   podSelector:
     matchExpressions:
       - key: app.kubernetes.io/component

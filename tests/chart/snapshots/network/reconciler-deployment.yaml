@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 0d7554aeaf056c1a0f0d8996909363eae1187f4ad1797b812287cf5b97f1ddea
+              value: 8da3525db71eddb2d2df8b93bdb8e8fb926b041af06b1b775c770cc474d08b5f
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

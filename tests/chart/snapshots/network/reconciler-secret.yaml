@@ -57,8 +57,7 @@ stringData:
       "version": "4.3.6",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
-        "ingress.tls is empty: management UI passwords are sent unencrypted, unless a proxy in front of the Ingress terminates TLS.",
-        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.0.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
+        "ingress.tls is empty: management UI passwords are sent unencrypted, unless a proxy in front of the Ingress terminates TLS."
       ]
     }
 type: Opaque

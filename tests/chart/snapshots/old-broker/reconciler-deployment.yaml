@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: e72638f095e145083256f10bed123f03d10d16040b47f3f14bfe750f75b9ea15
+              value: d6460195ebbb05a311d46a38f8c3f564b14fe736c8395e8ca50390757d907028
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -22,6 +22,7 @@ spec:
       annotations:
         checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
         checksum/configmap: c343d7f910609bd88249bd4fae8a1f920115e56593257f1ae50482e2de63f42b
+        checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: producer
         app.kubernetes.io/instance: release-name
@@ -40,10 +41,16 @@ spec:
                   fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-producer
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -83,10 +90,58 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: broker-tls
               mountPath: /run/secrets/broker-tls
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       enableServiceLinks: false
       initContainers:
+        - name: install
+          command:
+            - python3
+            - '-I'
+            - /installer/install.py
+            - /opt/packages
+            - --workers
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: MQ_TLS_CA
+              value: /run/secrets/broker-tls/ca.crt
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: broker-tls
+              mountPath: /run/secrets/broker-tls
+            - name: packages
+              mountPath: /opt/packages
+            - name: installer
+              mountPath: /installer
+            - name: temporary
+              mountPath: /tmp
         - name: wait-for-broker
           command:
             - workers
@@ -98,10 +153,16 @@ spec:
                   fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-producer
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -120,6 +181,8 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: broker-tls
               mountPath: /run/secrets/broker-tls
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       securityContext:
@@ -156,5 +219,10 @@ spec:
                   items:
                     - key: ca.crt
                       path: ca.crt
+        - name: installer
+          configMap:
+            name: release-name-rabbitmq-workers-worker-installer
+        - name: packages
+          emptyDir: {}
         - name: temporary
           emptyDir: {}

@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 9820173e0c657f3ecb7b5dd8106e0c0a4f1642cc12210463ccdea4895d2d1a66
+              value: e695c7fa953f20fbce678d501dd96132c49b22ba7f560b92aba5484280b30568
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -57,8 +57,7 @@ stringData:
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
         "broker.tls.plainListeners is true: clients can still send passwords unencrypted.",
-        "broker.service.loadBalancerSourceRanges is empty: the load balancer accepts connections from any address, including to the management API. Choose its ports with broker.service.ports.",
-        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.0.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
+        "broker.service.loadBalancerSourceRanges is empty: the load balancer accepts connections from any address, including to the management API. Choose its ports with broker.service.ports."
       ]
     }
 type: Opaque

@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: a682e9beb57a01fe5860a27b00ed1818f4502a3d6e1cd3663cfbff87ad4c75fb
+              value: 8324a970880ceea562ccf28c86d46f057ea69e072b93dacaa4bafa508912e4da
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

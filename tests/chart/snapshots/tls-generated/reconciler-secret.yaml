@@ -60,8 +60,7 @@ stringData:
       "version": "4.3.6",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
-        "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret.",
-        "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:0.0.0: build it from apps/, push it and set that value, or load it onto every node and set worker.image.pullPolicy to Never."
+        "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret."
       ]
     }
 type: Opaque

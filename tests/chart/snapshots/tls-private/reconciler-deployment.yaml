@@ -43,7 +43,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 431b0a9cb3ee8185bc50c8e81929414b9aa8ba7dc0fd1c7d6ec55881f2ce8553
+              value: 39dfa436f6deb6f2bdc2584b8f0ed96cd6d2d117186b651087411a3565532223
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

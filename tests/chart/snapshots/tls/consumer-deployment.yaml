@@ -22,6 +22,7 @@ spec:
       annotations:
         checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
         checksum/configmap: d2b050e3e65a0d373bd69a9548a94cf87bb8284e189c32458538374073592a87
+        checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name
@@ -44,10 +45,16 @@ spec:
               value: /run/secrets/broker-tls/tls.crt
             - name: MQ_TLS_KEY
               value: /run/secrets/broker-tls/tls.key
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -87,10 +94,62 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: broker-tls
               mountPath: /run/secrets/broker-tls
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       enableServiceLinks: false
       initContainers:
+        - name: install
+          command:
+            - python3
+            - '-I'
+            - /installer/install.py
+            - /opt/packages
+            - --workers
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: MQ_TLS_CA
+              value: /run/secrets/broker-tls/ca.crt
+            - name: MQ_TLS_CERT
+              value: /run/secrets/broker-tls/tls.crt
+            - name: MQ_TLS_KEY
+              value: /run/secrets/broker-tls/tls.key
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: broker-tls
+              mountPath: /run/secrets/broker-tls
+            - name: packages
+              mountPath: /opt/packages
+            - name: installer
+              mountPath: /installer
+            - name: temporary
+              mountPath: /tmp
         - name: wait-for-broker
           command:
             - workers
@@ -106,10 +165,16 @@ spec:
               value: /run/secrets/broker-tls/tls.crt
             - name: MQ_TLS_KEY
               value: /run/secrets/broker-tls/tls.key
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -128,6 +193,8 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: broker-tls
               mountPath: /run/secrets/broker-tls
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       securityContext:
@@ -162,5 +229,10 @@ spec:
                       path: tls.crt
                     - key: tls.key
                       path: tls.key
+        - name: installer
+          configMap:
+            name: release-name-rabbitmq-workers-worker-installer
+        - name: packages
+          emptyDir: {}
         - name: temporary
           emptyDir: {}

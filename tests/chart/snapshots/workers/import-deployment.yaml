@@ -23,7 +23,9 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
+        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
         checksum/configmap: d33ef66ae278bd80252ab5f025475220c2a8ae31d776c48f39b83f69f0edf90f
+        checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: import
         app.kubernetes.io/instance: release-name
@@ -40,10 +42,16 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /src:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-import
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -81,14 +89,79 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
             - name: resume
               mountPath: /var/lib/workers
             - name: import
               mountPath: /import
+          workingDir: /src
       enableServiceLinks: false
       initContainers:
+        - name: install
+          command:
+            - python3
+            - '-I'
+            - /installer/install.py
+            - /opt/packages
+            - --workers
+            - --requirements=/src/requirements.txt
+          env:
+            - name: INDEX_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: password
+            - name: INDEX_USERNAME
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: username
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PIP_INDEX_URL
+              value: https://pypi.example.com/simple
+            - name: PYTHONPATH
+              value: /src:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
+            - name: installer
+              mountPath: /installer
+            - name: temporary
+              mountPath: /tmp
+            - name: import
+              mountPath: /import
+          workingDir: /src
         - name: wait-for-broker
           command:
             - workers
@@ -98,10 +171,16 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /src:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-import
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -118,10 +197,15 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
             - name: import
               mountPath: /import
+          workingDir: /src
       securityContext:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
@@ -141,6 +225,21 @@ spec:
                   items:
                     - key: MQ_URL
                       path: MQ_URL
+        - name: code-files
+          configMap:
+            name: release-name-rabbitmq-workers-worker-code
+            items:
+              - key: ebdc0efe-models___init__.py
+                path: models/__init__.py
+              - key: 3e318cd8-models_orders.py
+                path: models/orders.py
+              - key: 4d7c51b1-requirements.txt
+                path: requirements.txt
+        - name: installer
+          configMap:
+            name: release-name-rabbitmq-workers-worker-installer
+        - name: packages
+          emptyDir: {}
         - name: temporary
           emptyDir: {}
         - name: import

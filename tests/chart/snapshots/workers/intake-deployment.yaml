@@ -21,6 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
+        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
         checksum/configmap: 3f751377f524a4a44ebf9ae3630b411a650380e42bf3ead21d9041962342f102
       labels:
         app.kubernetes.io/component: intake
@@ -38,6 +39,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PYTHONPATH
+              value: /src:/opt/packages/site-packages:/app
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-intake
@@ -79,10 +82,66 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       enableServiceLinks: false
       initContainers:
+        - name: install
+          command:
+            - python3
+            - '-I'
+            - /installer/install.py
+            - /opt/packages
+            - --requirements=/src/requirements.txt
+          env:
+            - name: INDEX_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: password
+            - name: INDEX_USERNAME
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: username
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PIP_INDEX_URL
+              value: https://pypi.example.com/simple
+            - name: PYTHONPATH
+              value: /src:/opt/packages/site-packages:/app
+          image: ghcr.io/example/intake:2.0.0
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
+            - name: installer
+              mountPath: /installer
+            - name: temporary
+              mountPath: /tmp
         - name: wait-for-broker
           command:
             - workers
@@ -92,6 +151,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PYTHONPATH
+              value: /src:/opt/packages/site-packages:/app
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-intake
@@ -112,6 +173,10 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       securityContext:
@@ -131,5 +196,20 @@ spec:
                   items:
                     - key: MQ_URL
                       path: MQ_URL
+        - name: code-files
+          configMap:
+            name: release-name-rabbitmq-workers-worker-code
+            items:
+              - key: ebdc0efe-models___init__.py
+                path: models/__init__.py
+              - key: 3e318cd8-models_orders.py
+                path: models/orders.py
+              - key: 4d7c51b1-requirements.txt
+                path: requirements.txt
+        - name: installer
+          configMap:
+            name: release-name-rabbitmq-workers-worker-installer
+        - name: packages
+          emptyDir: {}
         - name: temporary
           emptyDir: {}

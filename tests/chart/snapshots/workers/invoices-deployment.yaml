@@ -20,8 +20,10 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
+        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
         checksum/configmap: 6aa6800e68dd9f3b5e93ab1c3a39768cb24597b373af71e37293d5553f3b552e
         checksum/handler-code: ff29a85157b52dbc8d96882b47f1a1f7c4d8611300718833e02ce4a4e796024f
+        checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: invoices
         app.kubernetes.io/instance: release-name
@@ -38,12 +40,16 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
-              value: /code:/app
+              value: /code:/src:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-invoices
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -83,10 +89,75 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: code
               mountPath: /code
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
+          workingDir: /src
       enableServiceLinks: false
       initContainers:
+        - name: install
+          command:
+            - python3
+            - '-I'
+            - /installer/install.py
+            - /opt/packages
+            - --workers
+            - --requirements=/src/requirements.txt
+          env:
+            - name: INDEX_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: password
+            - name: INDEX_USERNAME
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: username
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PIP_INDEX_URL
+              value: https://pypi.example.com/simple
+            - name: PYTHONPATH
+              value: /code:/src:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code
+              mountPath: /code
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
+            - name: installer
+              mountPath: /installer
+            - name: temporary
+              mountPath: /tmp
+          workingDir: /src
         - name: wait-for-broker
           command:
             - workers
@@ -96,12 +167,16 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
-              value: /code:/app
+              value: /code:/src:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-invoices
-          image: rabbitmq-workers:0.0.0
+          image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -120,8 +195,13 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: code
               mountPath: /code
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
+          workingDir: /src
       securityContext:
         runAsGroup: 10001
         runAsNonRoot: true
@@ -142,5 +222,20 @@ spec:
         - name: code
           configMap:
             name: release-name-rabbitmq-workers-invoices-handler-code
+        - name: code-files
+          configMap:
+            name: release-name-rabbitmq-workers-worker-code
+            items:
+              - key: ebdc0efe-models___init__.py
+                path: models/__init__.py
+              - key: 3e318cd8-models_orders.py
+                path: models/orders.py
+              - key: 4d7c51b1-requirements.txt
+                path: requirements.txt
+        - name: installer
+          configMap:
+            name: release-name-rabbitmq-workers-worker-installer
+        - name: packages
+          emptyDir: {}
         - name: temporary
           emptyDir: {}

@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 23339e409319bb05bab3ea8e6a9f82dcd9237bb5a4489485993a09d16d4e7e8c
+              value: e7a6b2f177ac449227acdbefc37392d559eed31a8d6fb2f34ceffc48323ca0ca
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

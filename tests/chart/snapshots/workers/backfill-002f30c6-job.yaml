@@ -1,0 +1,222 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: release-name-rabbitmq-workers-backfill-002f30c6
+  labels:
+    app.kubernetes.io/component: backfill
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+spec:
+  completions: 1
+  parallelism: 1
+  template:
+    metadata:
+      annotations:
+        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
+        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
+        checksum/configmap: 20fae5bb31e319bb2d2102c3570476d41786b49148bd6eff0bbe1a788fc2e572
+        checksum/source-code: e703081911bc5b64fa4450e04da950d6473e4e9b74495a6fea5693d7fcefbc12
+      labels:
+        app.kubernetes.io/component: backfill
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: backfill
+          command:
+            - workers
+            - produce
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PYTHONPATH
+              value: /code:/src:/opt/packages/site-packages:/app
+          envFrom:
+            - configMapRef:
+                name: release-name-rabbitmq-workers-backfill
+          image: example/backfill:1.0.0
+          imagePullPolicy: IfNotPresent
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 10
+            timeoutSeconds: 5
+          ports:
+            - name: metrics
+              containerPort: 8080
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: metrics
+            periodSeconds: 5
+            timeoutSeconds: 2
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          startupProbe:
+            failureThreshold: 300
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 1
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code
+              mountPath: /code
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
+            - name: temporary
+              mountPath: /tmp
+      enableServiceLinks: false
+      initContainers:
+        - name: install
+          command:
+            - python3
+            - '-I'
+            - /installer/install.py
+            - /opt/packages
+            - --requirements=/src/requirements.txt
+          env:
+            - name: INDEX_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: password
+            - name: INDEX_USERNAME
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: username
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PIP_INDEX_URL
+              value: https://pypi.example.com/simple
+            - name: PYTHONPATH
+              value: /code:/src:/opt/packages/site-packages:/app
+          image: example/backfill:1.0.0
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code
+              mountPath: /code
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
+            - name: installer
+              mountPath: /installer
+            - name: temporary
+              mountPath: /tmp
+        - name: wait-for-broker
+          command:
+            - workers
+            - wait
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PYTHONPATH
+              value: /code:/src:/opt/packages/site-packages:/app
+          envFrom:
+            - configMapRef:
+                name: release-name-rabbitmq-workers-backfill
+          image: example/backfill:1.0.0
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code
+              mountPath: /code
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
+            - name: temporary
+              mountPath: /tmp
+      restartPolicy: OnFailure
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: release-name-rabbitmq-workers-backfill
+      terminationGracePeriodSeconds: 30
+      volumes:
+        - name: login
+          projected:
+            sources:
+              - secret:
+                  name: release-name-rabbitmq-workers-backfill
+                  items:
+                    - key: MQ_URL
+                      path: MQ_URL
+        - name: code
+          configMap:
+            name: release-name-rabbitmq-workers-backfill-source-code
+        - name: code-files
+          configMap:
+            name: release-name-rabbitmq-workers-worker-code
+            items:
+              - key: ebdc0efe-models___init__.py
+                path: models/__init__.py
+              - key: 3e318cd8-models_orders.py
+                path: models/orders.py
+              - key: 4d7c51b1-requirements.txt
+                path: requirements.txt
+        - name: installer
+          configMap:
+            name: release-name-rabbitmq-workers-worker-installer
+        - name: packages
+          emptyDir: {}
+        - name: temporary
+          emptyDir: {}

@@ -1,0 +1,232 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: release-name-rabbitmq-workers-consumer
+  labels:
+    app.kubernetes.io/component: consumer
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: consumer
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: rabbitmq-workers
+  template:
+    metadata:
+      annotations:
+        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
+        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
+        checksum/configmap: d2b050e3e65a0d373bd69a9548a94cf87bb8284e189c32458538374073592a87
+        checksum/installer: '<masked>'
+      labels:
+        app.kubernetes.io/component: consumer
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: consumer
+          command:
+            - workers
+            - consume
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /src:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
+          envFrom:
+            - configMapRef:
+                name: release-name-rabbitmq-workers-consumer
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 10
+            timeoutSeconds: 5
+          ports:
+            - name: metrics
+              containerPort: 8080
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: metrics
+            periodSeconds: 5
+            timeoutSeconds: 2
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          startupProbe:
+            failureThreshold: 300
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 1
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
+            - name: temporary
+              mountPath: /tmp
+          workingDir: /src
+      enableServiceLinks: false
+      initContainers:
+        - name: install
+          command:
+            - python3
+            - '-I'
+            - /installer/install.py
+            - /opt/packages
+            - --workers
+            - --requirements=/src/requirements.txt
+          env:
+            - name: INDEX_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: password
+            - name: INDEX_USERNAME
+              valueFrom:
+                secretKeyRef:
+                  name: package-index
+                  key: username
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PIP_INDEX_URL
+              value: https://pypi.example.com/simple
+            - name: PYTHONPATH
+              value: /src:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
+            - name: installer
+              mountPath: /installer
+            - name: temporary
+              mountPath: /tmp
+          workingDir: /src
+        - name: wait-for-broker
+          command:
+            - workers
+            - wait
+          env:
+            - name: MQ_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: PATH
+              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+            - name: PYTHONPATH
+              value: /src:/app
+            - name: PYTHONPYCACHEPREFIX
+              value: /opt/packages/bytecode
+          envFrom:
+            - configMapRef:
+                name: release-name-rabbitmq-workers-consumer
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: login
+              mountPath: /run/secrets/rabbitmq
+            - name: code-files
+              mountPath: /src
+            - name: packages
+              mountPath: /opt/packages
+            - name: temporary
+              mountPath: /tmp
+          workingDir: /src
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: release-name-rabbitmq-workers-consumer
+      terminationGracePeriodSeconds: 30
+      volumes:
+        - name: login
+          projected:
+            sources:
+              - secret:
+                  name: release-name-rabbitmq-workers-consumer
+                  items:
+                    - key: MQ_URL
+                      path: MQ_URL
+        - name: code-files
+          configMap:
+            name: release-name-rabbitmq-workers-worker-code
+            items:
+              - key: ebdc0efe-models___init__.py
+                path: models/__init__.py
+              - key: 3e318cd8-models_orders.py
+                path: models/orders.py
+              - key: 4d7c51b1-requirements.txt
+                path: requirements.txt
+        - name: installer
+          configMap:
+            name: release-name-rabbitmq-workers-worker-installer
+        - name: packages
+          emptyDir: {}
+        - name: temporary
+          emptyDir: {}

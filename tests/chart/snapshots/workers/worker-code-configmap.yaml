@@ -1,0 +1,18 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: release-name-rabbitmq-workers-worker-code
+  labels:
+    app.kubernetes.io/component: worker-code
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+data:
+  3e318cd8-models_orders.py: |
+    TABLE = "orders"
+  4d7c51b1-requirements.txt: |
+    sqlalchemy~=2.0
+  ebdc0efe-models___init__.py: ''
