@@ -176,7 +176,11 @@ Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 {{- $registry := .root.Values.global.imageRegistry | default .image.registry -}}
 {{- $name := compact (list $registry .image.repository) | join "/" -}}
 {{- printf "%s:%s" $name (.image.tag | default (replace "+" "_" .tag)) -}}
-{{- with .image.digest }}@{{ . }}{{ end -}}
+{{- /* A digest overrides a tag, so a published chart's own digest must not follow the tag of another image. */ -}}
+{{- $published := index .root.Chart.Annotations "artifacthub.io/images" | toString -}}
+{{- $hasPublishedDigest := contains (printf "@%s" .image.digest) $published -}}
+{{- $hasOtherTag := and (not (empty .image.tag)) (not (contains (printf "/%s:%s@" (base .image.repository) .image.tag) $published)) -}}
+{{- with and $hasPublishedDigest $hasOtherTag | ternary "" .image.digest }}@{{ . }}{{ end -}}
 {{- end -}}
 
 {{/* The default tag of reconciler.image, which workers without an image also use. */}}
