@@ -16,9 +16,11 @@ jobs:
       options: --privileged
     steps:
       - run: apt-get update && apt-get install --yes ca-certificates git make python3-venv
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
       - run: git config --global --add safe.directory "$PWD"
-      - uses: actions/cache@v4
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/devcluster
           key: devcluster-${{ hashFiles('tools/devcluster/**', 'apps/**') }}

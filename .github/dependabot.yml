@@ -1,0 +1,30 @@
+# A new version waits a week, because most compromised releases are withdrawn within days.
+version: 2
+updates:
+  - package-ecosystem: github-actions
+    directories:
+      - /
+      - /tools/ci/github
+      - /tools/chartproof/cli/scaffold/templates/project/.github/workflows
+    schedule:
+      interval: weekly
+    cooldown:
+      default-days: 7
+    groups:
+      actions:
+        patterns: ["*"]
+  - package-ecosystem: pip
+    directories: [/, /apps]
+    schedule:
+      interval: weekly
+    cooldown:
+      default-days: 7
+    # Both are libraries: keep their lower bounds.
+    versioning-strategy: increase-if-necessary
+  # It skips a base image that comes from an ARG: dependabot/dependabot-core#2057.
+  - package-ecosystem: docker
+    directories: [/apps]
+    schedule:
+      interval: weekly
+    cooldown:
+      default-days: 7
