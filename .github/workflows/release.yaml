@@ -2,6 +2,7 @@
 #   worker image  ghcr.io/OWNER/REPO/rabbitmq-workers:VERSION
 #   chart         oci://ghcr.io/OWNER/REPO/charts/rabbitmq-workers
 #   wheels        the GitHub release, because GitHub has no Python registry
+# The image and the chart are signed, see docs/verifying.md. To finish a failed release, rerun it.
 name: release
 on:
   push:
@@ -20,10 +21,11 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:
-      contents: write
-      packages: write
+      contents: write # the GitHub release
+      packages: write # the image, the chart and their signatures
+      id-token: write # cosign's certificate
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - name: Check the version
@@ -39,49 +41,110 @@ jobs:
           echo "VERSION=$version" >> "$GITHUB_ENV"
           # Image names must be lower case.
           echo "REGISTRY=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_ENV"
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.13"
       - name: Build the wheels
         run: python -m pip wheel --no-deps --wheel-dir dist . ./apps
       - run: python -m pip install dist/chartproof-*.whl
-      # The registry is not committed, so a fork's chart pulls the fork's image.
-      - name: Point the chart at the image
-        run: |
-          sed -i "/^worker:/,/^    registry:/ s|registry: \"\"|registry: $REGISTRY|" chart/values.yaml
-          sed -i "s| --set worker.image.registry=REGISTRY||; s|oci://REGISTRY|oci://$REGISTRY|" chart/README.md
-      - name: Package the chart
-        run: |
-          chartproof docs chart
-          chartproof package chart --destination dist --allow-dirty
-      # chartproof reads Docker's login.
-      - uses: docker/login-action@v3
+      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
+        with:
+          cosign-release: v3.0.4 # the version that the tests run
+      # cosign and chartproof read Docker's login.
+      - uses: docker/login-action@4907a6ddec9925e35a0a9e82d7399ccc52663121 # v4.1.0
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
-      - name: Check that no other chart has this version
-        run: chartproof publish dist/*.tgz --to "oci://$REGISTRY/charts"
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
-      # The image goes first, so a published chart never names a missing image.
-      - uses: docker/build-push-action@v6
+      - uses: docker/setup-qemu-action@96fe6ef7f33517b61c61be40b68a1882f3264fb8 # v4.2.0
+        with:
+          cache-image: false # other workflows can write to the cache
+      - uses: docker/setup-buildx-action@37fe631027851001ddb9b187196cc803df7f5f0e # v4.3.0
+        with:
+          cache-binary: false
+      # The image gets no tag until it is signed.
+      - name: Build the image
+        id: build
+        uses: docker/build-push-action@53b7df96c91f9c12dcc8a07bcb9ccacbed38856a # v7.3.0
         with:
           context: apps
           platforms: linux/amd64,linux/arm64
-          push: true
-          tags: ${{ env.REGISTRY }}/rabbitmq-workers:${{ env.VERSION }}
+          outputs: type=image,name=${{ env.REGISTRY }}/rabbitmq-workers,push-by-digest=true,name-canonical=true,push=true
+          sbom: true
+          provenance: mode=max
           labels: org.opencontainers.image.source=${{ github.server_url }}/${{ github.repository }}
+      # Every build has a new digest, and a published chart may already name the first. So a rerun
+      # keeps the tagged image, but only if this workflow signed it for this commit.
+      - name: Choose the image
+        env:
+          BUILT: ${{ steps.build.outputs.digest }}
+        run: |
+          image=$REGISTRY/rabbitmq-workers
+          if ! found=$(docker buildx imagetools inspect "$image:$VERSION" 2>&1); then
+            if [[ $found != *": not found" ]]; then
+              echo "::error::cannot look up $image:$VERSION, so rerun later: $found"
+              exit 1
+            fi
+            echo "IMAGE=$image@$BUILT" >> "$GITHUB_ENV"
+            exit 0
+          fi
+          tagged=$image@$(awk '$1 == "Digest:" { print $2; exit }' <<< "$found")
+          if ! cosign verify "$tagged" \
+            --certificate-identity "$GITHUB_SERVER_URL/$GITHUB_WORKFLOW_REF" \
+            --certificate-oidc-issuer https://token.actions.githubusercontent.com \
+            --certificate-github-workflow-sha "$GITHUB_SHA"; then
+            echo "::error::$image:$VERSION has no valid signature for commit $GITHUB_SHA: release a new version"
+            exit 1
+          fi
+          echo "IMAGE=$tagged" >> "$GITHUB_ENV"
+      # The registry is not committed, so a fork's chart pulls the fork's image.
+      - name: Point the chart at the image
+        run: python .github/pin_image.py chart "$REGISTRY" "${IMAGE#*@}"
+      - name: Package the chart
+        run: |
+          chartproof docs chart
+          chartproof package chart --destination dist --allow-dirty
+      - name: Check that no other chart has this version
+        run: chartproof publish dist/*.tgz --to "oci://$REGISTRY/charts"
+      # The digest covers both platforms, their SBOMs and their provenance.
+      - name: Sign the image
+        run: cosign sign --yes "$IMAGE"
+      # The image goes first, so a published chart never names a missing image.
+      - name: Tag the image
+        run: docker buildx imagetools create --tag "$REGISTRY/rabbitmq-workers:$VERSION" "$IMAGE"
       - name: Publish the chart
-        run: chartproof publish dist/*.tgz --to "oci://$REGISTRY/charts" --apply
+        run: |
+          chartproof publish dist/*.tgz --to "oci://$REGISTRY/charts" --apply | tee "$RUNNER_TEMP/published"
+          chart=$(grep '^oci://.*@sha256:' "$RUNNER_TEMP/published")
+          echo "CHART=${chart#oci://}" >> "$GITHUB_ENV"
+      - name: Sign the chart
+        run: cosign sign --yes "$CHART"
+      - name: Verify both tags as a user would
+        run: |
+          for name in rabbitmq-workers charts/rabbitmq-workers; do
+            cosign verify "$REGISTRY/$name:$VERSION" \
+              --certificate-identity "$GITHUB_SERVER_URL/$GITHUB_WORKFLOW_REF" \
+              --certificate-oidc-issuer https://token.actions.githubusercontent.com
+          done
       - name: Write the release notes
         run: |
           awk -v name="[$VERSION]" '/^## / { inside = $2 == name; next } inside' CHANGELOG.md > notes.md
-          echo "Install: \`helm install demo oci://$REGISTRY/charts/rabbitmq-workers --version $VERSION\`" >> notes.md
+          cat >> notes.md << END
+          Install: \`helm install demo oci://$REGISTRY/charts/rabbitmq-workers --version $VERSION\`
+
+          [Signed with cosign]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/verifying.md):
+          - chart \`$CHART\`
+          - image \`$IMAGE\`
+          END
       - name: Create the GitHub release
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
+          # An interrupted upload leaves a draft. Deleting it keeps the tag.
+          case $(gh release view "$GITHUB_REF_NAME" --json isDraft --jq .isDraft || true) in
+            false) exit 0 ;;
+            true) gh release delete "$GITHUB_REF_NAME" --yes ;;
+          esac
           case $VERSION in *-*) prerelease=true ;; *) prerelease=false ;; esac
           gh release create "$GITHUB_REF_NAME" dist/* --verify-tag --title "$VERSION" \
             --notes-file notes.md --prerelease="$prerelease"

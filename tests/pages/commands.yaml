@@ -23,6 +23,7 @@ followed:
   docs/backup.md#Restore the brokers: tests/cluster/drills.py::test_backup_is_restored_into_a_new_cluster
   docs/subchart.md: tests/cluster/test_subchart.py::test_swap_from_bitnami_needs_consent_and_helm_test_shows_the_warnings
   docs/new.md: tests/pages/test_followed.py::test_beginning_a_chart
+  docs/verifying.md: tests/tools/ci/test_signed_release.py::test_release_verifies_and_installs_as_documented_until_it_is_tampered_with
   docs/publishing.md#Package: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
   docs/publishing.md#Sign and verify: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
   docs/publishing.md#Publish to a folder: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says

@@ -113,6 +113,10 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
     "cluster": first(missing_root, missing_debian),
     "helm3": lambda: None,  # prebuilt for every platform
     "helm4": lambda: None,
+    "cosign": lambda: None,
+    "buildx": lambda: None,
+    "actionlint": lambda: None,
+    "zizmor": lambda: None,
     "kubeconform": missing_go,
     "promtool": missing_package("promtool"),
     "registry": missing_package("docker-registry"),
@@ -130,6 +134,10 @@ BUILT = frozenset(
     (
         "helm3",
         "helm4",
+        "cosign",
+        "buildx",
+        "actionlint",
+        "zizmor",
         "kubeconform",
         "promtool",
         "registry",

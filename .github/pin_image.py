@@ -1,0 +1,96 @@
+"""Points the chart at its published worker image: `python pin_image.py CHART REGISTRY DIGEST`.
+
+The release workflow runs this before it packages the chart. Its edits are never committed.
+"""
+
+import re
+import sys
+from pathlib import Path
+
+import yaml
+
+from chartproof import Chart, ChartproofError, InputError, render, yamlio
+from chartproof.publish.release.prepare import annotated
+
+IMAGES = "artifacthub.io/images"
+USAGE = "usage: pin_image.py CHART REGISTRY DIGEST"
+
+
+def pin_image(chart: Path, registry: str, digest: str) -> None:
+    """Edit values.yaml, Chart.yaml and README.md, and check the render. Raises ChartproofError."""
+    if not re.fullmatch("sha256:[0-9a-f]{64}", digest):
+        raise InputError(f"the digest is {digest!r}, expected sha256:HEX: check the image's build")
+    metadata = yamlio.load(yamlio.text_of(chart / "Chart.yaml"))
+    image = f"{registry}/{metadata['name']}:{metadata['version']}@{digest}"
+    set_value(chart / "values.yaml", "worker.image.registry", registry)
+    set_value(chart / "values.yaml", "worker.image.digest", digest)
+    list_image(chart / "Chart.yaml", metadata["name"], image)
+    fill_in_registry(chart / "README.md", registry)
+    check_images(chart, image)
+
+
+def set_value(file: Path, path: str, value: str) -> None:
+    """Replace the empty string at a dotted path. Comments stay, because they are the docs."""
+    text = yamlio.text_of(file)
+    node = yaml.compose(text, Loader=yaml.SafeLoader)
+    for name in path.split("."):
+        fields = node.value if isinstance(node, yaml.MappingNode) else []
+        node = next((child for key, child in fields if key.value == name), None)
+    if node is None:
+        raise InputError(f"{file}: {path} is missing: update pin_image.py")
+    start, end = node.start_mark, node.end_mark
+    found = text[start.index : end.index]
+    if found != '""':
+        raise InputError(f'{file}:{start.line + 1}: {path} is {found}, expected "": reset it')
+    file.write_text(f'{text[: start.index]}"{value}"{text[end.index :]}', "utf-8")
+
+
+def list_image(file: Path, name: str, image: str) -> None:
+    """Add an image to those that Artifact Hub scans."""
+    images = [*listed_images(file), {"name": name, "image": image}]
+    listing = yamlio.dump(images, wraps=False)
+    file.write_text(annotated(yamlio.text_of(file), IMAGES, listing), "utf-8")
+
+
+def listed_images(file: Path) -> list[dict[str, str]]:
+    """Return the `name` and `image` of each image that Chart.yaml lists for Artifact Hub."""
+    annotations = yamlio.load(yamlio.text_of(file)).get("annotations", {})
+    return list(yamlio.load(annotations.get(IMAGES, "[]")))
+
+
+def fill_in_registry(file: Path, registry: str) -> None:
+    """Make the README's commands work as printed."""
+    text = yamlio.text_of(file)
+    if "oci://REGISTRY/" not in text:
+        raise InputError(f"{file}: no command has oci://REGISTRY/: update pin_image.py")
+    text = text.replace(" --set worker.image.registry=REGISTRY", "")
+    file.write_text(re.sub(r"\bREGISTRY\b", registry, text), "utf-8")
+
+
+def check_images(chart: Path, image: str) -> None:
+    """Raise InputError unless the defaults run `image`, and only images that are listed."""
+    manifests = str(render(Chart.load(chart)))
+    rendered = set(re.findall(r'^ +(?:- )?image: "?([^"\s]+)', manifests, re.M))
+    if image not in rendered:
+        raise InputError(f"{chart}: no pod runs {image}: check worker.image in values.yaml")
+    # The annotation replaces Artifact Hub's detection, so it wouldn't scan a missing image.
+    listed = {entry["image"] for entry in listed_images(chart / "Chart.yaml")}
+    if missing := ", ".join(sorted(rendered - listed)):
+        raise InputError(f"{chart / 'Chart.yaml'}: {IMAGES} lacks {missing}: add it")
+
+
+def main(arguments: list[str]) -> int:
+    """Return the exit code. Errors are printed as GitHub annotations."""
+    try:
+        if len(arguments) != 3:
+            raise InputError(USAGE)
+        chart, registry, digest = arguments
+        pin_image(Path(chart), registry, digest)
+    except ChartproofError as error:
+        sys.stderr.write(f"::error::{error}\n")
+        return 2
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
