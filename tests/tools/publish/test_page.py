@@ -49,21 +49,20 @@ BASE = [entry("3.0.0", description="For others", type="library")]
 
 
 def test_page_is_readable_without_javascript() -> None:
-    written = page(shop=SHOP, mail=MAIL, base=BASE)
-    assert written == page(base=BASE, mail=MAIL, shop=SHOP)
-    text = html.unescape(re.sub(r"<(style|script)>.*?</\1>|<[^>]*>", "", written, flags=re.S))
-    for told in (
+    markup = page(shop=SHOP, mail=MAIL, base=BASE)
+    assert markup == page(base=BASE, mail=MAIL, shop=SHOP)
+    text = html.unescape(re.sub(r"<(style|script)>.*?</\1>|<[^>]*>", "", markup, flags=re.S))
+    for expected in (
         "Sells <b>things</b> & more",
-        "helm repo add charts https://charts.example.com",
-        "helm install my-shop charts/shop --version 1.1.0",
-        "helm pull charts/shop --version 1.1.0 --verify",
+        f"helm install my-shop shop --repo {URL} --version 1.1.0",
+        f"helm pull shop --repo {URL} --version 1.1.0 --verify --keyring keys.gpg",
         "2.0.0-rc.1",
         "1.0.0",
         "2026-11-30",
         "0.1.0 · deprecated",
         "version: 3.0.0\n    repository: https://charts.example.com",
     ):
-        assert told in text, told
+        assert expected in text, expected
     assert "my-base" not in text, "a library is not installed but depended on"
     assert "--version 2.0.0-rc.1" not in text, "a stable version goes before a newer pre-release"
     assert "--version 2.0.0-rc.1" in page(shop=[entry("2.0.0-rc.1")])
@@ -80,6 +79,11 @@ def test_the_page_loads_nothing_and_lets_no_text_of_a_chart_run() -> None:
     assert markup.count("<script>") == 1
     assert 'href="javascript' not in markup
     assert "default-src 'none'" in markup
+
+
+def test_chart_name_with_shell_syntax_is_quoted_in_the_command() -> None:
+    charts: dict[str, Any] = {"a;reboot": [entry("1.0.0")]}
+    assert "helm install my-a-reboot 'a;reboot' --repo" in html.unescape(page(**charts))
 
 
 def dom(address: str, folder: Path) -> str:
@@ -101,10 +105,10 @@ def dom(address: str, folder: Path) -> str:
 @pytest.mark.needs("chromium", "web")
 def test_page_script_runs_under_its_csp_and_fills_in_the_url(tmp_path: Path) -> None:
     (tmp_path / "index.html").write_text(page(None, shop=SHOP))
-    assert "charts <span" in (tmp_path / "index.html").read_text()
+    assert "--repo <span" in (tmp_path / "index.html").read_text()
     with web_server(tmp_path) as url:
         markup = dom(f"{url}/index.html", tmp_path)
-    assert f'helm repo add charts <span class="here">{url}/</span>' in markup
+    assert f'shop --repo <span class="here">{url}/</span>' in markup
     assert "<label>" in markup, "the script has shown the search"
 
 
@@ -122,19 +126,19 @@ def test_page_searches_fits_a_phone_and_hides_search_without_javascript(
         """onload = () => {
           const [it, still] = [frames[0].document, frames[1].document];
           const input = it.querySelector("input");
-          const told = ["LETTERS", "retail", "for others", "nothing of that", ""].map((words) => {
+          const seen = ["LETTERS", "retail", "for others", "nothing of that", ""].map((words) => {
             input.value = words;
             input.dispatchEvent(new Event("input"));
             const shown = [...it.querySelectorAll("article")].filter((one) => one.offsetHeight);
             return shown.map((one) => one.id).join() + it.querySelector("output").textContent;
           });
-          told.push(it.documentElement.scrollWidth);
-          told.push(still.querySelector("label").offsetHeight);
-          document.title = told.join("|");
+          seen.push(it.documentElement.scrollWidth);
+          seen.push(still.querySelector("label").offsetHeight);
+          document.title = seen.join("|");
         }</script>"""
     )
-    (told,) = re.findall(r"<title>(.*)</title>", dom(frame.as_uri(), tmp_path))
-    *found, width, search = told.split("|")
+    (title,) = re.findall(r"<title>(.*)</title>", dom(frame.as_uri(), tmp_path))
+    *found, width, search = title.split("|")
     one = "1 of 3 charts"
     assert found == [f"mail{one}", f"shop{one}", f"base{one}", "0 of 3 charts", "base,mail,shop"]
     assert (width, search) == ("320", "0")
