@@ -66,7 +66,9 @@ class Repository:
         httpx.put(f"{upload}&digest={descriptor['digest']}", content=content).raise_for_status()
         return descriptor
 
-    def put_manifest(self, media_type: str, body: Mapping[str, Any], tag: str = "") -> Any:
+    def put_manifest(
+        self, media_type: str, body: Mapping[str, Any], tag: str = ""
+    ) -> dict[str, Any]:
         """Upload a manifest or an index, and return its descriptor."""
         content = json.dumps({"schemaVersion": 2, "mediaType": media_type, **body}).encode()
         descriptor = _describe(media_type, content)
