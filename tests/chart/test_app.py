@@ -153,7 +153,8 @@ def test_printed_values_pass_their_check_with_additions_until_the_app_changes(
 ) -> None:
     source = "import workers\nprint('noise')\napp = workers.App()\napp.consumer('a')(print)\n"
     (tmp_path / "shop.py").write_text(source)
-    values = yaml.safe_load(program.run("values", "shop:app", PYTHONPATH=tmp_path).stdout)
+    printed = program.run("values", "shop:app", "--no-code", PYTHONPATH=tmp_path)
+    values = yaml.safe_load(printed.stdout)
     values["consumer"]["replicas"] = 3
     values["queues"]["a"]["maxLength"] = 10
     file = tmp_path / "values.yaml"

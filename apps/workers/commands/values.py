@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import re
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import redirect_stdout
 from pathlib import Path
 from typing import Any
@@ -14,13 +15,14 @@ from zlib import crc32
 
 from workers import loader, logs
 from workers.app import BUILT_IN_EXCHANGES, App, ConsumerSpec, check_app
+from workers.commands import bundle, values_file
 from workers.commands.destinations import undeclared
+from workers.commands.values_file import Values
 from workers.errors import ConfigError
 from workers.settings import Settings
 from workers.shutdown import Exit
 from workers.testing.capture import Capture
 
-Values = dict[str, Any]
 Key = tuple[str, ...]
 
 SINGLE_ACTIVE = "x-single-active-consumer"
@@ -39,30 +41,86 @@ MISSING = object()
 
 
 def values(arguments: argparse.Namespace) -> Exit:
-    """Print the chart's values for an app: its queues, bindings, retries, workers and user.
+    """Print the chart's values for an app: its queues, bindings, retries, workers, user and code.
 
-    It imports the app, but doesn't run it. With --check, it compares a file instead and exits with
-    1 if they have drifted apart. That file may hold other values too, such as replicas.
+    It imports the app, but doesn't run it. The code is the text files of the current folder,
+    without hidden files, virtualenvs, Helm values and what git ignores.
+
+    With --check, it compares a file instead and exits with 1 if they have drifted apart. That file
+    may hold other values too, such as replicas. Its code is compared if it has any.
     """
-    import yaml  # Workers don't need it.
-
     with Capture(), redirect_stdout(sys.stderr):
         app = load(arguments.app)
-    for warning in undeclared(app):
-        print(logs.printable(f"warning: {warning}"), file=sys.stderr)
+    _warn(undeclared(app))
     expected = chart_values(app, arguments.app, per_queue=arguments.per_queue)
-    command = f"workers values {arguments.app}{' --per-queue' * arguments.per_queue}"
-    if arguments.check is None:
-        print(f"# From: {command}\n{yaml.safe_dump(expected, sort_keys=False)}", end="")
+    if arguments.check is not None:
+        return _check(app, expected, arguments)
+    if not arguments.no_code:
+        expected["worker"] = {"code": {"files": _code(arguments.app)}}
+    header = bundle.HEADER + _options(arguments, has_code=not arguments.no_code)
+    # Helm reads UTF-8, whatever the terminal's encoding is.
+    sys.stdout.buffer.write(f"{header}\n{values_file.dump(expected)}".encode())
+    return Exit.DRAINED
+
+
+def _check(app: App, expected: Values, arguments: argparse.Namespace) -> Exit:
+    found = values_file.read(arguments.check)
+    differences = list(drift(app, expected, found))
+    files = _get(found, ("worker", "code", "files"))
+    saved_code = files if isinstance(files, dict) and not arguments.no_code else {}
+    if saved_code:
+        differences += _code_drift(_code(arguments.app, arguments.check), saved_code)
+    if not differences:
+        print(f"{arguments.check} matches {arguments.app}")
         return Exit.DRAINED
-    differences = list(drift(app, expected, _read(arguments.check)))
     for line in differences:
         print(logs.printable(f"{arguments.check}: {line}"))
-    if differences:
-        print(f"edit these values, or replace the file with the output of `{command}`")
-        return Exit.FAILED
-    print(f"{arguments.check} matches {arguments.app}")
-    return Exit.DRAINED
+    command = f"workers values {_options(arguments, has_code=bool(saved_code))}"
+    print(f"edit these values, or replace the file with the output of `{command}`")
+    return Exit.FAILED
+
+
+def _options(arguments: argparse.Namespace, *, has_code: bool) -> str:
+    words = [arguments.app]
+    if arguments.per_queue:
+        words.append("--per-queue")
+    if not has_code:
+        words.append("--no-code")
+    return " ".join(words)
+
+
+def _warn(warnings: Iterable[str]) -> None:
+    for warning in warnings:
+        print(logs.printable(f"warning: {warning}"), file=sys.stderr)
+
+
+def _code(name: str, checked: Path | None = None) -> dict[str, str]:
+    """Return the current folder's files. Raises ConfigError if the app is not among them."""
+    module = name.partition(":")[0]
+    stem = module.replace(".", "/")
+    sources = [path for path in (f"{stem}.py", f"{stem}/__init__.py") if Path(path).is_file()]
+    if not sources:
+        why = f"there is no {stem}.py or {stem}/ here; run this in the folder that has it"
+        raise loader.fault("", name, f"{why}, or pass --no-code if your image has the code")
+    exclude = [os.fstat(sys.stdout.fileno())]
+    if checked:
+        exclude.append(checked.stat())
+    code = bundle.collect(Path.cwd(), exclude)
+    _warn(code.warnings)
+    if not code.files.keys() & sources:
+        why = f"{sources[0]} is left out of the code; see whether git ignores it"
+        raise loader.fault("", name, f"{why}, or pass --no-code if your image has the code")
+    return code.files
+
+
+def _code_drift(expected: Mapping[str, str], found: Values) -> Iterator[str]:
+    for path in sorted(expected.keys() | map(str, found)):
+        if path not in expected:
+            yield f"worker.code.files has {path}; the folder doesn't"
+        elif path not in found:
+            yield f"worker.code.files lacks {path}"
+        elif found[path] != expected[path]:
+            yield f"worker.code.files has another version of {path}"
 
 
 def load(name: str) -> App:
@@ -243,21 +301,6 @@ def _show(value: object, missing: str = "not set") -> str:
     return missing if value is MISSING else json.dumps(value, default=str)
 
 
-def _read(file: Path) -> Values:
-    import yaml
-
-    try:
-        found = yaml.safe_load(file.read_bytes())
-    except OSError as error:
-        raise ConfigError(f"--check {file}: {error.strerror}") from None
-    except yaml.YAMLError as error:
-        mark = getattr(error, "problem_mark", None)
-        raise ConfigError(f"{file}:{mark.line + 1 if mark else 1}: it is not valid YAML") from None
-    if not isinstance(found, dict):
-        raise ConfigError(f"--check {file}: it has no values; expected a map")
-    return found
-
-
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `values`."""
     command.add_argument("app", metavar="module:app", help="the App")
@@ -265,5 +308,8 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         "--per-queue",
         action="store_true",
         help="one Deployment for each queue, to scale them apart",
+    )
+    command.add_argument(
+        "--no-code", action="store_true", help="leave out the code, for an image that has it"
     )
     command.add_argument("--check", metavar="FILE", type=Path, help="compare with this file")
