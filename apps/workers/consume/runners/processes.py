@@ -94,13 +94,13 @@ class Process:
     def __init__(self, settings: Settings, reporter: Reporter) -> None:
         self._settings = settings
         self._reporter = reporter
-        self._could_not_open = False
+        self._has_lost_lifespan = False
         self._start()
 
     @property
     def has_lost_lifespan(self) -> bool:
         """True if a child's lifespan has failed. A new child would only use up retries."""
-        return self._could_not_open or self._child.poll() == LIFESPAN_FAILED
+        return self._has_lost_lifespan or self._child.poll() == LIFESPAN_FAILED
 
     def wait_until_ready(self) -> None:
         """Wait for the handler and the lifespan. Raises ConfigError or LifespanError."""
@@ -109,7 +109,7 @@ class Process:
         except (EOFError, OSError):
             raise ConfigError(f"MQ_HANDLER={self._settings.handler}: {self._end()}") from None
         if fault:
-            self._could_not_open = isinstance(fault, LifespanError)
+            self._has_lost_lifespan |= isinstance(fault, LifespanError)
             self._end()
             raise fault
         self._is_ready = True
@@ -186,6 +186,8 @@ class Process:
         self.wait(END_WITHIN)
         self._socket.close()
         code = self._child.wait()
+        # The next message may replace the child before the service has seen its exit code.
+        self._has_lost_lifespan |= code == LIFESPAN_FAILED
         self._kill()
         how = signal.Signals(-code).name if code < 0 else f"exit code {code}"
         return f"the handler's process ended with {how}"
