@@ -23,9 +23,9 @@ HEADER = "# From: workers values "
 TOOL_FOLDERS = ("__pycache__", "node_modules", "*.egg-info")
 TOOL_MARKERS = ("pyvenv.cfg", "conda-meta", "CACHEDIR.TAG", "Chart.yaml")
 """A folder with one of these is a virtualenv, a cache or a Helm chart."""
-VALID_PATH = re.compile(r"[A-Za-z0-9_./-]+")
 VALUES_FILE = re.compile(r"([^/]*[-_.])?values([-_.][^/]*)?\.ya?ml")
-PRIVATE_KEY = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----(\s|\\[rn])+[A-Za-z]")
+PRIVATE_KEY = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----(\s|\\[rn])+\w|client-key-data: \w")
+"""As in a PEM file, a service account's JSON, or a kubeconfig."""
 USE_AN_IMAGE = "have git ignore what the app doesn't need, or build an image and pass --no-code"
 
 
@@ -135,8 +135,8 @@ def _read(
         return None
     if PRIVATE_KEY.search(text):
         raise _UnfitError("it holds a private key, which belongs in a Secret")
-    if not VALID_PATH.fullmatch(path):
-        raise _UnfitError("the chart takes paths of ASCII letters, digits and _.-/ only")
+    if "\\" in path or not path.isprintable():
+        raise _UnfitError("its path has a backslash or an unprintable character")
     return text
 
 

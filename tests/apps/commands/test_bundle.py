@@ -96,7 +96,8 @@ def test_broken_repository_is_an_error_instead_of_ignoring_nothing(folder: Path)
         ("latin.txt", b"caf\xe9", "not UTF-8"),
         ("prod.env", b"A=1", "secrets"),
         ("account.json", rb'"-----BEGIN PRIVATE KEY-----\nMIIE"', "private key"),
-        ("my notes.txt", b"", "ASCII letters"),
+        ("kubeconfig", b"    client-key-data: LS0t", "private key"),
+        ("bell\a.txt", b"", "unprintable"),
         pytest.param("dump.sql", b"x" * 1025 * KIB, "larger", id="large"),
     ],
 )
@@ -188,7 +189,7 @@ def test_app_that_is_ignored_or_elsewhere_is_an_error(
 @pytest.mark.needs("helm3", "helm4")
 def test_helm_reads_back_any_text(tmp_path: Path) -> None:
     pieces = [*" \n\n\n\t\r\x1b\x7f\x85\xa0\u2028\ufeff\uffff\U0001f600é#:'\"\\|-ay", "---", "..."]
-    chance = random.Random(0)
+    chance = random.Random(0)  # noqa: S311 - no secret
     texts = ["".join(chance.choices(pieces, k=chance.randrange(7))) for _ in range(3000)]
     words = ["y", "N", "1e3", "0o7", "1_0", ".5", "null", "on", "<<", "=", "2001-01-01"]
     files = {word: word for word in words if word != "<<"}
