@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
@@ -16,14 +16,13 @@ from tests.cluster.package_index import package_index
 from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
 from tests.cluster.releases import end, sizes, wait_for, worker_image
 from tests.pages.commands import ROOT, commands
-from tests.pages.guide import File, Outcome, section, steps
+from tests.pages.guide import Outcome, section
 from tests.support.certificates import Authority
 from tests.support.servers import registry
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 INSTALL = "I run queue workers"
-SCHEDULE = "Publish on a schedule"
 REFUSED = "Mistakes"
 SIZES = {"broker": 1, "reconciler": 1, "producer": 1, "consumer": 1}
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"
@@ -193,22 +192,3 @@ def test_the_charts_own_page_leads_from_a_registry_to_nothing_left(
     assert list(PersistentVolumeClaim.list(namespace="chart-page", api=one.watch.api)) == []
 
 
-def test_tutorial_ends_with_its_app_and_a_cron_job_at_work(
-    cluster: NodeCluster, tmp_path: Path
-) -> None:
-    (tmp_path / "rabbitmq-workers").symlink_to(REPOSITORY)
-    (tmp_path / "shop").mkdir()
-    one = reader(cluster, "tutorial", tmp_path / "shop")
-    whole = page("docs/tutorial.md")
-    files: Mapping[str, str] = {it.name: it.text for it in steps(whole) if isinstance(it, File)}
-    (one.folder / "shop.py").write_text(files["shop.py"])
-    one.types(section(whole, "5. Get the chart's values"))
-    # The guide's CronJob comes along, since a release of its own would cost a minute.
-    (scheduled,) = re.findall(r"```yaml\n(.*?)```", section(page("docs/chart.md"), SCHEDULE), re.S)
-    own = worker_image(cluster).read_text() + re.sub(
-        r"schedule: .*", "schedule: '* * * * *'", scheduled
-    )
-    one.types(section(whole, "6. Deploy it").replace(files["image.yaml"], own))
-    for cents in (450, 1999):
-        wait_for(lambda cents=cents: f"for {cents} cents" in one.runs(f"kubectl logs {CONSUMER}"))
-    end(one.target)

@@ -32,11 +32,13 @@ followed:
   docs/publishing.md#Find and verify: tests/pages/test_publishing_page.py::test_the_page_leads_where_it_says
   docs/publishing.md#Install and upgrade: tests/cluster/test_published.py::test_the_pages_install_and_upgrade_work
   docs/tutorial.md#1. Install: tests/pages/test_tutorial.py::test_first_step_installs_what_the_others_take
-  docs/tutorial.md#2. Write the service: tests/pages/test_tutorial.py::test_page_leads_from_a_module_to_values
-  docs/tutorial.md#3. Run it: tests/pages/test_tutorial.py::test_page_leads_from_a_module_to_values
-  docs/tutorial.md#4. Test it: tests/pages/test_tutorial.py::test_page_leads_from_a_module_to_values
-  docs/tutorial.md#5. Get the chart's values: tests/pages/test_tutorial.py::test_page_leads_from_a_module_to_values
-  docs/tutorial.md#6. Deploy it: tests/cluster/test_pages.py::test_tutorial_ends_with_its_app_and_a_cron_job_at_work
+  docs/tutorial.md#2. Write the service: tests/pages/test_tutorial.py::test_first_module_is_checked_run_and_tested
+  docs/tutorial.md#3. Run it: tests/pages/test_tutorial.py::test_first_module_is_checked_run_and_tested
+  docs/tutorial.md#4. Test it: tests/pages/test_tutorial.py::test_first_module_is_checked_run_and_tested
+  docs/tutorial.md#5. Deploy it: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
+  docs/tutorial.md#6. Add a web API and a database: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
+  docs/tutorial.md#7. Change it: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
+  docs/tutorial.md#8. Build an image for production: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
   docs/workers.md#A function as a worker: tests/pages/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
   docs/workers.md#Test a function or a source: tests/pages/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
   docs/workers.md#Run on your own broker: tests/pages/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
@@ -48,7 +50,8 @@ excused:
   kubectl exec POD -- workers dump orders - > orders.dump: needs a pod whose user has the management tag; test_dump.py runs it through a pipe
   kubectl exec -i POD -- workers load - orders < orders.dump: needs that dump; test_dump.py runs it through a pipe
   docker run --detach --rm --publish 127.0.0.1:5672:5672 rabbitmq:4.3: needs Docker and Docker Hub
-  docker build --push --tag registry.example.com/rabbitmq-workers:v1 ../rabbitmq-workers/apps: needs Docker and Docker Hub
+  docker build --tag rabbitmq-workers ../rabbitmq-workers/apps: needs Docker and Docker Hub
+  docker build --push --tag registry.example.com/shop:v1 .: needs Docker; the tutorial's test builds this Dockerfile with buildah
 
 # Single commands. The test fills in placeholders such as NAME.
 run:

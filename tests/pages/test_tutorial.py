@@ -1,4 +1,4 @@
-"""docs/tutorial.md is followed to the letter; its last step in tests/cluster/test_pages.py."""
+"""docs/tutorial.md is followed to the letter; from step 5 in tests/cluster/test_tutorial.py."""
 
 from __future__ import annotations
 
@@ -24,7 +24,13 @@ if TYPE_CHECKING:
 
 TUTORIAL = ROOT / "docs/tutorial.md"
 PAGE = TUTORIAL.read_text("utf-8")
-FILES = {step.name: step.text for step in steps(PAGE) if isinstance(step, File)}
+
+
+def files(heading: str) -> dict[str, str]:
+    return {it.name: it.text for it in steps(section(PAGE, heading)) if isinstance(it, File)}
+
+
+FIRST_SHOP = files("2. Write the service")["shop.py"]
 
 
 def check(outcomes: Iterable[Outcome]) -> None:
@@ -38,7 +44,7 @@ def test_first_step_installs_what_the_others_take(own: Path, tmp_path: Path) -> 
     folder = tmp_path / "shop"
     folder.mkdir()
     (folder / own.name).symlink_to(own)
-    (folder / "shop.py").write_text(FILES["shop.py"])
+    (folder / "shop.py").write_text(FIRST_SHOP)
     lines = [it.text for it in commands([TUTORIAL]) if it.section == "1. Install"]
     assert lines[0] == f"python3 -m venv {own.name}"
     # One shell, as what one line exports the next ones have.
@@ -49,7 +55,7 @@ def test_first_step_installs_what_the_others_take(own: Path, tmp_path: Path) -> 
 
 
 @pytest.mark.needs("broker")
-def test_page_leads_from_a_module_to_values(
+def test_first_module_is_checked_run_and_tested(
     url: str,  # noqa: F811
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
@@ -67,17 +73,17 @@ def test_page_leads_from_a_module_to_values(
         check(follow(publishing, tmp_path, ""))
         terminal.expect("dead_lettered")
         assert [line for line in shown.splitlines() if line not in terminal.text] == []
-        (tmp_path / "shop.py").write_text(FILES["shop.py"].replace("450}", '450, "spoon": 120}'))
+        (tmp_path / "shop.py").write_text(FIRST_SHOP.replace("450}", '450, "spoon": 120}'))
         terminal.expect("Reloading(.|\n)*connected")
         check(follow(redriving, tmp_path, ""))
         terminal.expect("mailed a receipt for 120 cents")
-    for heading in ("4. Test it", "5. Get the chart's values"):
-        check(follow(section(PAGE, heading), tmp_path, ""))
+    check(follow(section(PAGE, "4. Test it"), tmp_path, ""))
 
 
 def test_values_select_the_image_that_it_builds(chart: Chart) -> None:
-    (built,) = re.findall(r"^docker build .*--tag (\S+) ", PAGE, re.M)
-    consumer = render(chart, yaml.safe_load(FILES["image.yaml"])).get("Deployment", "consumer")
+    (built,) = re.findall(r"^docker build --push --tag (\S+) ", PAGE, re.M)
+    values = yaml.safe_load(files("8. Build an image for production")["values-image.yaml"])
+    consumer = render(chart, values).get("Deployment", "consumer")
     assert consumer.body["spec"]["template"]["spec"]["containers"][0]["image"] == built
 
 

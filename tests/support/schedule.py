@@ -27,6 +27,7 @@ LONGEST = (
     "test_reconciler",
     "test_up",
     "test_pages",
+    "test_tutorial",
     "test_keda",
     "reconciled_broker",
     "upgrade of one broker",

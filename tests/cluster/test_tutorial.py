@@ -1,0 +1,120 @@
+"""docs/tutorial.md from step 5, on one release: without an image, and then with its Dockerfile."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+import yaml
+
+from devcluster.images import build_worker_image, extend_worker_image
+from devcluster.node.cluster import NodeCluster
+from devcluster.progress import Progress
+from tests.cluster.conftest import REPOSITORY
+from tests.cluster.everything import tag
+from tests.cluster.reader import FULLNAME, Reader, reader
+from tests.cluster.releases import end, wait_for
+from tests.pages.guide import File, section, steps
+from tests.support.broker import free_ports
+from tests.support.tools import KUBECTL
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+
+PORT_FORWARD = re.compile(r"```sh\nkubectl (port-forward .*)\n```")
+
+
+def read(name: str) -> str:
+    return (REPOSITORY / "docs" / name).read_text("utf-8")
+
+
+def write_files(text: str, folder: Path) -> None:
+    for step in steps(text):
+        if isinstance(step, File):
+            (folder / step.name).write_text(step.text)
+
+
+def cron_job() -> dict[str, object]:
+    """Return the values of the chart guide's CronJob, which runs every minute here."""
+    guide = section(read("chart.md"), "Publish on a schedule")
+    (text,) = re.findall(r"```yaml\n(.*?)```", guide, re.S)
+    return dict(yaml.safe_load(re.sub(r"schedule: .*", "schedule: '* * * * *'", text)))
+
+
+@contextmanager
+def port_forward(user: Reader, arguments: str) -> Iterator[None]:
+    command = [KUBECTL.path(), "--kubeconfig", user.folder / "kubeconfig", *arguments.split()]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout
+            assert process.stdout.readline().startswith("Forwarding from")
+            yield
+        finally:
+            process.kill()
+
+
+def wait_for_receipt(user: Reader, cents: int) -> None:
+    logs = f"kubectl logs deploy/{FULLNAME}-consumer"
+    wait_for(lambda: f"mailed a receipt for {cents} cents" in user.runs(logs))
+
+
+@pytest.fixture
+def user(cluster: NodeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Reader]:
+    """Provide a reader in a folder next to the clone."""
+    (tmp_path / "rabbitmq-workers").symlink_to(REPOSITORY)
+    (tmp_path / "shop").mkdir()
+    (tmp_path / "shop/.gitignore").write_text("/helm\n/kubeconfig\n")
+    monkeypatch.setenv("DATABASE_URL", f"sqlite:///{tmp_path}/shop.db")
+    monkeypatch.setenv("PIP_NO_INDEX", "1")  # The tests' own environment has the requirements.
+    user = reader(cluster, "tutorial", tmp_path / "shop")
+    yield user
+    end(user.target)
+
+
+def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
+    cluster: NodeCluster, user: Reader, package_index: str, tmp_path: Path
+) -> None:
+    local = {
+        "worker": {"packageIndex": {"url": package_index}},
+        "broker": {"resources": {"requests": {"cpu": "100m"}}},
+    }
+    (tmp_path / "local.yaml").write_text(yaml.safe_dump(local))
+    page = read("tutorial.md").replace("/chart -f", "/chart -f ../local.yaml -f")
+    page = page.replace("8000", str(free_ports(1)[0]))
+    write_files(page.partition("## 5.")[0], user.folder)
+
+    user.types(section(page, "5. Deploy it"))
+    wait_for_receipt(user, 450)
+
+    web = section(page, "6. Add a web API and a database")
+    deploying, forwarding, ordering = PORT_FORWARD.split(web)
+    user.types(deploying)
+    with port_forward(user, forwarding):
+        user.types(ordering)
+
+    shop = user.folder / "shop.py"
+    shop.write_text(shop.read_text().replace('"cup": 450', '"cup": 500'))
+    deploying, ordering = section(page, "7. Change it").split("start it again")
+    user.types(deploying)
+    with port_forward(user, forwarding):
+        user.types(ordering)
+
+    production = section(page, "8. Build an image for production")
+    context = tmp_path / "context"
+    context.mkdir()
+    write_files(read("tutorial.md"), context)  # Without this run's port, the build is cached.
+    image = extend_worker_image(build_worker_image(Progress()), context, Progress())
+    cluster.load([image])
+    (pushed,) = re.findall(r"^docker build --push --tag (\S+) ", production, re.M)
+    tag(cluster, image.reference, pushed)
+    # The CronJob comes along, since a release of its own would cost a minute.
+    (tmp_path / "local.yaml").write_text(yaml.safe_dump(local | cron_job()))
+    user.types(production)
+    deployment = yaml.safe_load(user.runs(f"kubectl get deploy/{FULLNAME}-consumer -o yaml"))
+    pod = deployment["spec"]["template"]["spec"]
+    assert [each["image"] for each in pod["containers"]] == [pushed]
+    assert [each["name"] for each in pod["initContainers"]] == ["wait-for-broker"]
+    wait_for_receipt(user, 1999)
