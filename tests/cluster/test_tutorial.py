@@ -16,6 +16,7 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.progress import Progress
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.everything import tag
+from tests.cluster.package_index import package_index
 from tests.cluster.reader import FULLNAME, Reader, reader
 from tests.cluster.releases import end, wait_for
 from tests.pages.guide import File, section, steps
@@ -68,21 +69,25 @@ def user(cluster: NodeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     (tmp_path / "shop").mkdir()
     (tmp_path / "shop/.gitignore").write_text("/helm\n/kubeconfig\n")
     monkeypatch.setenv("DATABASE_URL", f"sqlite:///{tmp_path}/shop.db")
-    monkeypatch.setenv("PIP_NO_INDEX", "1")  # The tests' own environment has the requirements.
     user = reader(cluster, "tutorial", tmp_path / "shop")
     yield user
     end(user.target)
 
 
 def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
-    cluster: NodeCluster, user: Reader, package_index: str, tmp_path: Path
+    cluster: NodeCluster, user: Reader, tmp_path: Path
 ) -> None:
+    page = read("tutorial.md")
+    context = tmp_path / "context"
+    context.mkdir()
+    write_files(page, context)  # Without this run's port, so that the image is built only once.
+    requirements = (context / "requirements.txt").read_text().split()
     local = {
-        "worker": {"packageIndex": {"url": package_index}},
+        "worker": {"packageIndex": {"url": package_index(cluster, *requirements)}},
         "broker": {"resources": {"requests": {"cpu": "100m"}}},
     }
     (tmp_path / "local.yaml").write_text(yaml.safe_dump(local))
-    page = read("tutorial.md").replace("/chart -f", "/chart -f ../local.yaml -f")
+    page = page.replace("/chart -f", "/chart -f ../local.yaml -f")
     page = page.replace("8000", str(free_ports(1)[0]))
     write_files(page.partition("## 5.")[0], user.folder)
 
@@ -103,9 +108,6 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
         user.types(ordering)
 
     production = section(page, "8. Build an image for production")
-    context = tmp_path / "context"
-    context.mkdir()
-    write_files(read("tutorial.md"), context)  # Without this run's port, the build is cached.
     image = extend_worker_image(build_worker_image(Progress()), context, Progress())
     cluster.load([image])
     (pushed,) = re.findall(r"^docker build --push --tag (\S+) ", production, re.M)
