@@ -47,7 +47,7 @@ def cron_job() -> dict[str, object]:
 
 @contextmanager
 def port_forward(user: Reader, arguments: str) -> Iterator[None]:
-    command = [KUBECTL.path(), "--kubeconfig", user.folder / "kubeconfig", *arguments.split()]
+    command = [str(KUBECTL.path()), f"--kubeconfig={user.folder}/kubeconfig", *arguments.split()]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout

@@ -93,7 +93,7 @@ def test_broken_repository_is_an_error_instead_of_ignoring_nothing(folder: Path)
     ("name", "content", "reason"),
     [
         ("logo.png", b"PNG\0", "binary"),
-        ("latin.txt", b"caf\xe9", "not UTF-8"),
+        ("latin.txt", b"\xe9", "not UTF-8"),
         ("prod.env", b"A=1", "secrets"),
         ("account.json", rb'"-----BEGIN PRIVATE KEY-----\nMIIE"', "private key"),
         ("kubeconfig", b"    client-key-data: LS0t", "private key"),
@@ -203,6 +203,6 @@ def test_helm_reads_back_any_text(tmp_path: Path) -> None:
     write(tmp_path, chart)
     assert values_file.read(tmp_path / "input") == {"files": files}
     for helm in (HELM3, HELM4):
-        command = [helm.path(), "template", tmp_path, "--values", tmp_path / "input"]
+        command = [str(helm.path()), "template", str(tmp_path), f"--values={tmp_path}/input"]
         rendered = yaml.safe_load(subprocess.check_output(command))
         assert json.loads(bytes.fromhex(rendered["hex"][1:])) == files
