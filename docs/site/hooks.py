@@ -7,6 +7,8 @@ from mkdocs.structure.files import File
 
 ROOT = Path(__file__).resolve().parents[2]
 LINK = re.compile(r"\[([^][]*)\]\(([^\s()#:]+)(?:[# ][^)]*)?\)")
+TABLE = re.compile(r"<table>.*?</table>", re.S)
+DOT_IN_CODE = re.compile(r"(?<=\w)\.(?=[A-Za-z][^<>]*</code>)")
 
 
 def on_config(config):
@@ -43,3 +45,8 @@ def on_page_markdown(markdown, page, **_):
     """Unlink folders, which a static site cannot list."""
     folder = Path(page.file.abs_src_path).parent
     return LINK.sub(lambda link: link[1] if (folder / link[2]).is_dir() else link[0], markdown)
+
+
+def on_page_content(html, **_):
+    """Let a long key in a table wrap after its dots. assets/tables.css allows no other break."""
+    return TABLE.sub(lambda table: DOT_IN_CODE.sub(".<wbr>", table[0]), html)

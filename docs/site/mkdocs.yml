@@ -20,6 +20,7 @@ theme:
   palette:
     - { media: "(prefers-color-scheme: light)", scheme: default, primary: black }
     - { media: "(prefers-color-scheme: dark)", scheme: slate, primary: black }
+extra_css: [tables.css]
 plugins:
   - search
   - mkdocstrings:
