@@ -115,8 +115,8 @@ docs: .venv/ready ## regenerate the values tables and the rule reference
 vendor: .venv/ready ## copy apps/workers into the chart; ARGS=--upgrade also renews its pinned dependencies
 	$(BIN)/python -m tests.chart.vendored $(ARGS)
 
-screenshot: down ## draw the output of make up for the README; run it with an empty HOME
-	output=$$($(MAKE) --silent up) && printf %s "$$output" | $(BIN)/python -m tests.pages.screenshot
+screenshot: .venv/ready ## run the README's service and draw its output
+	$(BIN)/python -m tests.pages.screenshot
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml

@@ -2,9 +2,11 @@
 
 # Pages, or their `##` sections, that a test follows step by step. Only `make drills` runs drills.py.
 followed:
-  README.md#I keep Helm charts: tests/pages/test_readme.py::test_a_chart_is_created_and_checked_by_what_pip_installs
+  README.md#Test Helm charts: tests/pages/test_readme.py::test_a_chart_is_created_and_checked_by_what_pip_installs
   docs/examples/existing-chart/README.md: tests/pages/test_examples.py::test_snapshots_are_added_to_an_existing_chart
-  README.md#I run queue workers: tests/cluster/test_pages.py::test_readme_installs_the_chart_and_tests_it
+  README.md#Install: tests/pages/test_readme.py::test_install_gives_workers_and_a_folder_beside_the_chart
+  README.md#Run a service: tests/cluster/test_pages.py::test_readme_installs_the_chart_and_tests_it
+  README.md#Try the chart: tests/cluster/test_pages.py::test_readme_installs_the_chart_and_tests_it
   chart/README.md: tests/cluster/test_pages.py::test_the_charts_own_page_leads_from_a_registry_to_nothing_left
   tools/chartproof/cli/scaffold/templates/project/chart/README.md: tests/cluster/test_new_chart.py::installed
   docs/ci.md: tests/pages/test_ci_page.py::test_commands_of_the_pages_pass_on_a_new_repository

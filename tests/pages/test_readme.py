@@ -12,8 +12,10 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 
+from tests.apps.commands.test_dev import url  # noqa: F401 - a fixture
+from tests.pages import screenshot
 from tests.pages.conftest import REPOSITORY
-from tests.pages.guide import File, follow, section
+from tests.pages.guide import Command, File, follow, section, steps
 from tests.support.clones import git
 
 PAGE = (REPOSITORY / "README.md").read_text("utf-8")
@@ -23,11 +25,35 @@ def test_it_is_short() -> None:
     assert len(PAGE.splitlines()) <= 150
 
 
+@pytest.mark.needs("broker")
+def test_service_prints_what_its_picture_shows(url: str, tmp_path: Path) -> None:  # noqa: F811
+    assert f"$ {screenshot.DEV}\n" in PAGE
+    printed = screenshot.record(tmp_path, MQ_URL=url)
+    picture = screenshot.text_of(screenshot.PICTURE.read_text("utf-8"))
+    for text in ("booked a teapot: 1999 cents", "retry=1 of 2", "dead_lettered", "1 dead letter"):
+        assert text in printed
+        assert text in picture, "run `make screenshot`"
+
+
+@pytest.mark.slow
+def test_install_gives_workers_and_a_folder_beside_the_chart(own: Path, tmp_path: Path) -> None:
+    clone = tmp_path / "clone"
+    git(tmp_path, "clone", "--quiet", str(REPOSITORY), "clone")
+    (clone / "venv").symlink_to(own)
+    typed = [step.words for step in steps(section(PAGE, "Install")) if isinstance(step, Command)]
+    # One shell, which keeps the activated environment and the folder.
+    script = " && ".join([*typed, "ls ../chart/Chart.yaml", "which workers"])
+    script = script.replace("python3 -m venv venv", "true")  # `own` stands in for it.
+    (outcome,) = follow(f"```console\n$ {script}\n```\n", clone, "", Path(sys.prefix))
+    assert outcome.code == 0, outcome.printed
+    assert outcome.printed.splitlines()[-1] == str(own / "bin/workers")
+
+
 @pytest.mark.slow
 def test_a_chart_is_created_and_checked_by_what_pip_installs(own: Path, tmp_path: Path) -> None:
     git(tmp_path, "clone", "--quiet", str(REPOSITORY), "clone")
     # Each command gets a new shell: `own` stays active instead, and `cd` is repeated.
-    page = section(PAGE, "I keep Helm charts").replace("-m venv", "-m venv --without-pip")
+    page = section(PAGE, "Test Helm charts").replace("-m venv", "-m venv --without-pip")
     before, cd, after = page.partition("cd ../shop")
     page = before + cd + after.replace("\n$ ", f"\n$ {cd} && ")
     for outcome in follow(page, tmp_path / "clone", "", own):
@@ -45,9 +71,9 @@ def test_pytest_finds_the_cases_of_a_chart_that_it_is_pointed_to(tmp_path: Path)
     shutil.copy(REPOSITORY / "chart/ci/default-values.yaml", tmp_path / "chart/ci")
     (tmp_path / "tests").mkdir()
     files = File("pyproject.toml", settings), File("tests/test_brokers.py", assertions)
-    steps = "".join(f"`{it.name}`:\n\n```text\n{it.text}```\n" for it in files)
+    saving = "".join(f"`{it.name}`:\n\n```text\n{it.text}```\n" for it in files)
     console = "```console\n$ pytest --snapshot-update\n$ pytest\n```\n"
-    updated, again = follow(steps + console, tmp_path, "")
+    updated, again = follow(saving + console, tmp_path, "")
     assert (updated.code, again.code) == (0, 0), updated.printed + again.printed
     written = tmp_path / "tests/chart/snapshots/default/broker-statefulset.yaml"
     ours = REPOSITORY / written.relative_to(tmp_path)
