@@ -22,7 +22,7 @@ from tests.support.servers import registry
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
-INSTALL = "I run queue workers"
+INSTALL = "Try the chart"
 REFUSED = "Mistakes"
 SIZES = {"broker": 1, "reconciler": 1, "producer": 1, "consumer": 1}
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"
@@ -46,12 +46,13 @@ def page(name: str) -> str:
 def installed(
     cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[tuple[Reader, Sequence[Outcome]]]:
-    """Install the chart and test it, as README.md says."""
+    """Install the chart and test it, as README.md says, but with the cluster's worker image.
+
+    The tests below restart its pods often, which is quicker with an image.
+    """
     one = reader(cluster, "readme", tmp_path_factory.mktemp("readme"))
-    image = yamlio.load(worker_image(cluster).read_text())["worker"]["image"]
-    text = section(page("README.md"), INSTALL)
-    text = text.replace("REGISTRY", image["registry"]).replace("=TAG", f"={image['tag']}")
-    yield one, one.types(text.partition(REFUSED)[0])
+    text = section(page("README.md"), INSTALL).partition(REFUSED)[0]
+    yield one, one.types(text.replace(" --wait", f" --wait -f {worker_image(cluster)}"))
     end(one.target)
 
 
@@ -62,12 +63,32 @@ def demo(installed: tuple[Reader, Sequence[Outcome]]) -> Reader:
 
 
 def test_readme_installs_the_chart_and_tests_it(
-    installed: tuple[Reader, Sequence[Outcome]],
+    installed: tuple[Reader, Sequence[Outcome]], cluster: NodeCluster, tmp_path: Path
 ) -> None:
-    install, test, _ = installed[1]
+    demo, (install, test, _) = installed
     assert f"NAME: {RELEASE}" in install.printed
     assert "Succeeded" in test.printed
-    wait_for(lambda: sizes(installed[0].watch) == SIZES)
+    wait_for(lambda: sizes(demo.watch) == SIZES)
+    wait_for(lambda: "Hello World" in demo.runs(f"kubectl logs {CONSUMER}"))
+    assert_readme_service_runs_without_an_image(cluster, tmp_path)
+
+
+def assert_readme_service_runs_without_an_image(cluster: NodeCluster, folder: Path) -> None:
+    """Install the module of README.md from a folder beside the chart, and send it an order."""
+    text = section(page("README.md"), "Run a service")
+    text = text.replace("`shop.py`:", "`shop/shop.py`:")
+    text = text.replace("$ workers dev shop:app\n", "")  # tests/pages/test_readme.py runs it.
+    text = text.replace("$ workers values", "$ cd shop && workers values")
+    text = text.replace(
+        " --wait", f" --wait --set worker.packageIndex.url={package_index(cluster)}"
+    )
+    user = reader(cluster, "readme-service", folder)
+    try:
+        user.types(text)
+        user.runs(f"""kubectl exec {CONSUMER} -- workers publish orders '{{"item": "cup"}}'""")
+        wait_for(lambda: "booked a cup: 450 cents" in user.runs(f"kubectl logs {CONSUMER}"))
+    finally:
+        end(user.target)
 
 
 def test_values_that_do_not_go_together_are_refused_with_what_readme_shows(demo: Reader) -> None:
