@@ -211,5 +211,3 @@ def test_the_charts_own_page_leads_from_a_registry_to_nothing_left(
     ]
     assert "Succeeded" in outcomes[1].printed
     assert list(PersistentVolumeClaim.list(namespace="chart-page", api=one.watch.api)) == []
-
-
