@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 from kr8s.objects import PersistentVolumeClaim, Pod
 
-from chartproof import yamlio
 from devcluster.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.package_index import package_index
