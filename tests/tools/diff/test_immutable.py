@@ -7,7 +7,8 @@ import yaml
 
 from chartproof.chart.manifest import Manifest
 from chartproof.diff.objects import immutable_fields
-from chartproof.diff.pairing import Pair, Resource, quantity
+from chartproof.diff.pairing import Pair, Resource
+from chartproof.kubernetes.quantities import quantity
 from tests.support.charts import chart
 
 
