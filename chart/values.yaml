@@ -443,7 +443,7 @@ worker:
     files: {}
   # Where pods get the packages that they install at start-up.
   packageIndex:
-    # -- URL of a Python package index, such as https://pypi.example.com/simple; empty for PyPI
+    # -- URL of a Python package index, such as https://packages.example.com/simple; empty for PyPI
     url: ""
     # -- Secret with the index's `username` and `password`
     existingSecret: ""

@@ -17,7 +17,7 @@ worker:
       models/orders.py: |
         TABLE = "orders"
   packageIndex:
-    url: https://pypi.example.com/simple
+    url: https://packages.example.com/simple
     existingSecret: package-index
 workers:
   invoices:

@@ -211,3 +211,12 @@ def test_image_without_workers_fails_with_one_line(index: Index, tmp_path: Path)
     venv.create(tmp_path / "image", symlinks=True)
     result = install(index, tmp_path, "plain", tmp_path / "image")
     assert "the image has no rabbitmq-workers" in failure(result)
+
+
+def test_without_an_address_the_index_of_pip_is_used_and_named(
+    index: Index, tmp_path: Path
+) -> None:
+    (tmp_path / "pip.conf").write_text(f"[global]\nindex-url = {index.url}\n")
+    variables = {"PIP_CONFIG_FILE": str(tmp_path / "pip.conf"), "PIP_INDEX_URL": ""}
+    result = install(index, tmp_path, "", None, INDEX_USERNAME="", INDEX_PASSWORD="", **variables)
+    assert f"the package index {index.url} refused the login" in failure(result)

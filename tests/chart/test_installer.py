@@ -136,7 +136,10 @@ def test_requirements_with_an_image_are_installed_beside_its_packages(render: Re
 
 
 def test_only_the_install_container_gets_the_index_and_its_login(render: Render) -> None:
-    index = {"url": "https://pypi.example.com/simple", "existingSecret": "{{ .Release.Name }}-pypi"}
+    index = {
+        "url": "https://packages.example.com/simple",
+        "existingSecret": "{{ .Release.Name }}-pypi",
+    }
     spec = pod(render({"worker": {"packageIndex": index}}), "consumer")
     install, *others = spec["initContainers"] + spec["containers"]
     assert variables(install)["PIP_INDEX_URL"] == index["url"]

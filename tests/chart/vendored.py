@@ -6,8 +6,8 @@ import argparse
 import ast
 import io
 import json
-import os
 import re
+import runpy
 import sys
 import tarfile
 import tokenize
@@ -121,7 +121,7 @@ def resolve() -> str:
 
 def wheel_hashes(name: str, version: str) -> list[str]:
     """Return the SHA-256 of each wheel that a pod may need, from the index's JSON (PEP 691)."""
-    index = os.environ.get("PIP_INDEX_URL", "https://pypi.org/simple").rstrip("/")
+    index = runpy.run_path(str(CHART / "files/installer/install.py"))["Index"]().url
     accept = {"Accept": "application/vnd.pypi.simple.v1+json"}
     page = httpx.get(f"{index}/{name}/", headers=accept, follow_redirects=True, timeout=60)
     hashes = []

@@ -19,6 +19,7 @@ import time
 import urllib.error
 import urllib.request
 import venv
+from functools import cached_property
 from http.client import HTTPException
 from importlib import metadata
 from pathlib import Path
@@ -28,31 +29,54 @@ NAME = "rabbitmq-workers"
 HERE = Path(__file__).parent
 TIMEOUT_SECONDS = 15
 REQUIREMENTS = "requirements.txt"
+# The worker image's `python3` is a virtual environment without pip.
+PIP = (f"{sys.base_prefix}/bin/python3", "-P", "-m", "pip")
 
 
 class InstallError(Exception):
     """A failure whose message says what to do."""
 
 
+def default_index_url() -> str:
+    """Return the index that pip uses by itself, which the image may set. Raises InstallError."""
+    environment = {**os.environ, "COLUMNS": "1000", "PYTHONPATH": ""}
+    help_text = subprocess.run(
+        [*PIP, "install", "--help"], env=environment, capture_output=True, text=True, check=False
+    ).stdout
+    found = re.search(r"--index-url .*?\(default\s+(\S+)\)", help_text, re.DOTALL)
+    if found is None:
+        raise InstallError("pip names no package index: set worker.packageIndex.url")
+    return found[1]
+
+
 class Index:
     """The package index. `url` has no login, so it is safe to print."""
 
     def __init__(self) -> None:
-        parts = urlsplit(os.environ.get("PIP_INDEX_URL") or "https://pypi.org/simple")
-        self.host = parts.netloc.rpartition("@")[2]
-        self.url = parts._replace(netloc=self.host).geturl().rstrip("/")
+        self._given = urlsplit(os.environ.get("PIP_INDEX_URL", ""))
+        username, password = self._given.username or "", self._given.password or ""
         # A Secret made from a file often ends with a newline.
-        self.username = os.environ.get("INDEX_USERNAME", unquote(parts.username or "")).strip()
-        self.password = os.environ.get("INDEX_PASSWORD", unquote(parts.password or "")).strip()
+        self.username = os.environ.get("INDEX_USERNAME", unquote(username)).strip()
+        self.password = os.environ.get("INDEX_PASSWORD", unquote(password)).strip()
+
+    @cached_property
+    def url(self) -> str:
+        """The given address, or else pip's own default."""
+        parts = self._given if self._given.netloc else urlsplit(default_index_url())
+        return parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl().rstrip("/")
 
     def pip_variables(self) -> dict[str, str]:
         """Return the variables that lead pip here. Unlike arguments, `ps` doesn't show them."""
+        has_login = bool(self.username or self.password)
+        if not (self._given.netloc or has_login):
+            return {}
         variables = {"PIP_INDEX_URL": self.url}
-        if self.username or self.password:
+        if has_login:
             login = f"{quote(self.username, safe='')}:{quote(self.password, safe='')}"
             variables["PIP_INDEX_URL"] = self.url.replace("://", f"://{login}@", 1)
         if self.url.startswith("http://"):
-            variables["PIP_TRUSTED_HOST"] = f"{os.environ.get('PIP_TRUSTED_HOST', '')} {self.host}"
+            host = urlsplit(self.url).netloc
+            variables["PIP_TRUSTED_HOST"] = f"{os.environ.get('PIP_TRUSTED_HOST', '')} {host}"
         return variables
 
     def has(self, project: str) -> bool:
@@ -141,9 +165,7 @@ class Environment:
 
     def _pip(self, subject: str, *arguments: str | Path) -> None:
         """Run pip install. `subject` names what needs the packages, for an InstallError."""
-        # The worker image's `python3` is a virtual environment without pip.
-        python = Path(sys.base_prefix, "bin", "python3")
-        command = [python, "-P", "-m", "pip", "--python", self.python, "install", *arguments]
+        command = [*PIP, "--python", self.python, "install", *arguments]
         # A source package would run code here, and its build would ignore our constraints.
         command += ["--only-binary=:all:", "--no-compile", "--no-cache-dir", "--no-input"]
         variables = {"PIP_RETRIES": "2", "PIP_DEFAULT_TIMEOUT": str(TIMEOUT_SECONDS)}

@@ -25,7 +25,7 @@
 {{- define "rabbitmq-workers.checks.packageIndex" -}}
 {{- $index := .facts.packageIndex }}
 {{- if and $index.url (not (regexMatch "^https?://[^/@\\s]+(/\\S*)?$" $index.url)) }}
-- worker.packageIndex.url is not an http:// or https:// URL without a login: use one such as https://pypi.example.com/simple, and put the login in worker.packageIndex.existingSecret
+- worker.packageIndex.url is not an http:// or https:// URL without a login: use one such as https://packages.example.com/simple, and put the login in worker.packageIndex.existingSecret
 {{- end }}
 {{- if and $index.existingSecret (not $index.url) }}
 - worker.packageIndex.existingSecret is set, but worker.packageIndex.url is not, so PyPI would get the login: set the URL

@@ -113,7 +113,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.name
             - name: PIP_INDEX_URL
-              value: https://pypi.example.com/simple
+              value: https://packages.example.com/simple
             - name: PYTHONPATH
               value: /src:/opt/packages/site-packages:/app
           image: ghcr.io/example/intake:2.0.0

@@ -123,7 +123,7 @@ spec:
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PIP_INDEX_URL
-              value: https://pypi.example.com/simple
+              value: https://packages.example.com/simple
             - name: PYTHONPATH
               value: /code:/src:/app
             - name: PYTHONPYCACHEPREFIX

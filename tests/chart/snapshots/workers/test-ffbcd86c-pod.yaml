@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: release-name-rabbitmq-workers-test-e06aa6ea
+  name: release-name-rabbitmq-workers-test-ffbcd86c
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -110,7 +110,7 @@ spec:
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PIP_INDEX_URL
-          value: https://pypi.example.com/simple
+          value: https://packages.example.com/simple
         - name: PYTHONPATH
           value: /src:/app
         - name: PYTHONPYCACHEPREFIX

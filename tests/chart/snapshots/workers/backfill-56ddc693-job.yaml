@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-backfill-002f30c6
+  name: release-name-rabbitmq-workers-backfill-56ddc693
   labels:
     app.kubernetes.io/component: backfill
     app.kubernetes.io/instance: release-name
@@ -112,7 +112,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.name
             - name: PIP_INDEX_URL
-              value: https://pypi.example.com/simple
+              value: https://packages.example.com/simple
             - name: PYTHONPATH
               value: /code:/src:/opt/packages/site-packages:/app
           image: example/backfill:1.0.0
