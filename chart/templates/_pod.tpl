@@ -176,11 +176,12 @@ Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 {{- $registry := .root.Values.global.imageRegistry | default .image.registry -}}
 {{- $name := compact (list $registry .image.repository) | join "/" -}}
 {{- printf "%s:%s" $name (.image.tag | default (replace "+" "_" .tag)) -}}
-{{- /* A digest overrides a tag, so a published chart's own digest must not follow the tag of another image. */ -}}
+{{- /* A digest overrides a tag, so a published chart's own digest must only follow its image, or a mirror of it. */ -}}
 {{- $published := index .root.Chart.Annotations "artifacthub.io/images" | toString -}}
 {{- $hasPublishedDigest := contains (printf "@%s" .image.digest) $published -}}
-{{- $hasOtherTag := and (not (empty .image.tag)) (not (contains (printf "/%s:%s@" (base .image.repository) .image.tag) $published)) -}}
-{{- with and $hasPublishedDigest $hasOtherTag | ternary "" .image.digest }}@{{ . }}{{ end -}}
+{{- $hasOtherName := not (contains (printf "/%s:" (base .image.repository)) $published) -}}
+{{- $isOther := or $hasOtherName (not (empty .image.tag)) (eq (toString .image.pullPolicy) "Never") -}}
+{{- with and $hasPublishedDigest $isOther | ternary "" .image.digest }}@{{ . }}{{ end -}}
 {{- end -}}
 
 {{/* The default tag of reconciler.image, which workers without an image also use. */}}

@@ -220,3 +220,13 @@ def test_without_an_address_the_index_of_pip_is_used_and_named(
     variables = {"PIP_CONFIG_FILE": str(tmp_path / "pip.conf"), "PIP_INDEX_URL": ""}
     result = install(index, tmp_path, "", None, INDEX_USERNAME="", INDEX_PASSWORD="", **variables)
     assert f"the package index {index.url} refused the login" in failure(result)
+
+
+@pytest.mark.parametrize(
+    "line", ["--index-url http://other/simple", "--no-binary plain", "rabbitmq-workers @ file:///x"]
+)
+def test_line_that_undoes_our_options_or_comes_from_pip_freeze_is_named(
+    index: Index, image: Path, tmp_path: Path, line: str
+) -> None:
+    result = install(index, tmp_path, f"plain\n{line}\n", image)
+    assert failure(result).startswith("requirements.txt:2: ")

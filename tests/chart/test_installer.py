@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from chartproof import Chart, Release
+from chartproof import Chart, Release, ValuesError
 from chartproof import render as render_chart
 from devcluster import CHART
 from tests.chart.pods import container, pod_specs, violations
@@ -168,3 +168,26 @@ def test_values_that_cannot_install_are_refused(
     (fault,) = faults(render, values)
     assert expected in fault
     assert "hunter2" not in fault
+
+
+def test_workers_own_paths_come_first_and_keep_the_code_and_the_command(render: Render) -> None:
+    consumer = {"env": {"PYTHONPATH": "/app/lib", "PATH": "/tools"}}
+    release = render({**with_files({"shop.py": ""}), "consumer": consumer})
+    (main,) = release.get("Deployment", "consumer").body["spec"]["template"]["spec"]["containers"]
+    assert variables(main)["PYTHONPATH"] == "/app/lib:/src:/app"
+    assert variables(main)["PATH"].startswith("/tools:/opt/packages/bin:")
+
+
+@pytest.mark.parametrize(
+    ("url", "port"), [("", 443), ("http://i/s", 80), ("http://i:3141/s", 3141)]
+)
+def test_refusal_for_missing_egress_names_the_port_of_the_index(
+    render: Render, url: str, port: int
+) -> None:
+    with pytest.raises(ValuesError, match=rf"such as \[{{ports: \[{{port: {port}}}\]}}\]"):
+        render({"networkPolicy": {"enabled": True}, "worker": {"packageIndex": {"url": url}}})
+
+
+def test_null_removes_the_code(render: Render) -> None:
+    release = render({"worker": {"code": {"files": None}}})
+    assert "/src" not in release.get("Deployment", "consumer").text

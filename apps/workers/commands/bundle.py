@@ -24,8 +24,12 @@ TOOL_FOLDERS = ("__pycache__", "node_modules", "*.egg-info")
 TOOL_MARKERS = ("pyvenv.cfg", "conda-meta", "CACHEDIR.TAG", "Chart.yaml")
 """A folder with one of these is a virtualenv, a cache or a Helm chart."""
 VALUES_FILE = re.compile(r"([^/]*[-_.])?values([-_.][^/]*)?\.ya?ml")
-PRIVATE_KEY = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----(\s|\\[rn])+\w|client-key-data: \w")
+PRIVATE_KEY = re.compile(
+    r"-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----(\s|\\[rn])+\w|client-key-data: \w"
+)
 """As in a PEM file, a service account's JSON, or a kubeconfig."""
+SECRET_NAME = re.compile(r"pip\.(conf|ini)|(env|secrets?|credentials)(\.(?!py$)\w+)+")
+URL_LOGIN = re.compile(r"://[^/\s:@]*:[^/\s@]+@")
 USE_AN_IMAGE = "have git ignore what the app doesn't need, or build an image and pass --no-code"
 
 
@@ -45,8 +49,8 @@ def collect(folder: Path, exclude: Collection[os.stat_result] = ()) -> Bundle:
     """Read the folder's text files, except those that git ignores and those in `exclude`.
 
     Hidden files, virtualenvs, caches, charts and Helm values are left out silently; secrets,
-    binary files and links to anything else with a warning. Raises ConfigError if git fails, or
-    if the files don't fit into a ConfigMap.
+    binary files and links to anything else with a warning. Raises ConfigError if git fails, if
+    requirements have a password, or if the files don't fit into a ConfigMap.
     """
     folder = folder.resolve()
     bundle = Bundle()
@@ -115,13 +119,14 @@ def _git(folder: Path, *arguments: str) -> str:
 def _read(
     folder: Path, path: str, paths: Collection[str], exclude: Collection[os.stat_result]
 ) -> str | None:
-    """Return a file's text, or None if it holds Helm values. Raises _UnfitError."""
+    """Return a file's text, or None for Helm values. Raises _UnfitError, ConfigError."""
     file = Path(os.path.realpath(folder / path))
     if not file.is_relative_to(folder):
         raise _UnfitError("it is a link that leaves the folder")
     if file.relative_to(folder).as_posix() not in paths:
         raise _UnfitError("it is a link to a folder, or to a file that is left out")
-    if ".env" in file.suffixes:
+    is_nested_values = "/" in path and VALUES_FILE.fullmatch(file.name)
+    if ".env" in file.suffixes or SECRET_NAME.fullmatch(file.name) or is_nested_values:
         raise _UnfitError("it may hold secrets, which belong in a Secret")
     try:
         status = file.stat()
@@ -135,6 +140,11 @@ def _read(
         return None
     if PRIVATE_KEY.search(text):
         raise _UnfitError("it holds a private key, which belongs in a Secret")
+    if file.match("*requirements*.txt") and URL_LOGIN.search(text):
+        raise ConfigError(
+            f"{path} has a password in a URL, which a ConfigMap would expose: remove it, and set"
+            " worker.packageIndex.url and worker.packageIndex.existingSecret"
+        )
     if "\\" in path or not path.isprintable():
         raise _UnfitError("its path has a backslash or an unprintable character")
     return text

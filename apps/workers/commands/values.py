@@ -38,6 +38,7 @@ MIN_DELAY: float = Settings.model_fields["retry_delay"].default
 LONGEST_WORKER = 20
 """Characters; with the release's name in front, Kubernetes allows 63."""
 MISSING = object()
+NOT_VALUES = "error: workers values failed: this line makes Helm stop"
 
 
 def values(arguments: argparse.Namespace) -> Exit:
@@ -49,14 +50,24 @@ def values(arguments: argparse.Namespace) -> Exit:
     With --check, it compares a file instead and exits with 1 if they have drifted apart. That file
     may hold other values too, such as replicas. Its code is compared if it has any.
     """
+    try:
+        return _print_or_check(arguments)
+    except BaseException:
+        # Helm would take an empty pipe for the default values, and replace the app.
+        if arguments.check is None and not sys.stdout.isatty():
+            print(NOT_VALUES, flush=True)
+        raise
+
+
+def _print_or_check(arguments: argparse.Namespace) -> Exit:
     with Capture(), redirect_stdout(sys.stderr):
         app = load(arguments.app)
     _warn(undeclared(app))
     expected = chart_values(app, arguments.app, per_queue=arguments.per_queue)
     if arguments.check is not None:
         return _check(app, expected, arguments)
-    if not arguments.no_code:
-        expected["worker"] = {"code": {"files": _code(arguments.app)}}
+    # Null removes the code that an upgrade would reuse from the last revision.
+    expected["worker"] = {"code": {"files": None if arguments.no_code else _code(arguments.app)}}
     header = bundle.HEADER + _options(arguments, has_code=not arguments.no_code)
     # Helm reads UTF-8, whatever the terminal's encoding is.
     sys.stdout.buffer.write(f"{header}\n{values_file.dump(expected)}".encode())

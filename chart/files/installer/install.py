@@ -29,6 +29,11 @@ NAME = "rabbitmq-workers"
 HERE = Path(__file__).parent
 TIMEOUT_SECONDS = 15
 REQUIREMENTS = "requirements.txt"
+REFUSED_LINES = {
+    r"-i|--index-url": "remove this index, and set worker.packageIndex.url",
+    r"--no-binary": "pods install only wheels: remove this option, or build a worker image",
+    r"rabbitmq[-_]workers\s*@": f"remove this line, because the pod already has {NAME}",
+}
 # The worker image's `python3` is a virtual environment without pip.
 PIP = (f"{sys.base_prefix}/bin/python3", "-P", "-m", "pip")
 
@@ -153,6 +158,7 @@ class Environment:
 
     def install_requirements(self, file: Path) -> None:
         """Install the user's requirements. They may move our dependencies within our ranges."""
+        check_requirements(file.read_text(errors="replace"))
         paths = [str(self.packages), *site.getsitepackages()]
         ours = next(iter(metadata.distributions(name=NAME, path=paths)), None)
         if ours is None:
@@ -178,6 +184,14 @@ class Environment:
             raise InstallError("pip was killed: raise the worker's resources.limits.memory")
         if result.returncode:
             raise InstallError(explain(result.stdout + result.stderr, subject, self.index))
+
+
+def check_requirements(text: str) -> None:
+    """Raise InstallError for a line that would undo our options, or that can't work in a pod."""
+    for number, line in enumerate(text.splitlines(), 1):
+        for pattern, advice in REFUSED_LINES.items():
+            if re.match(pattern, line.strip(), re.IGNORECASE):
+                raise InstallError(f"{REQUIREMENTS}:{number}: {advice}")
 
 
 def explain(output: str, subject: str, index: Index) -> str:

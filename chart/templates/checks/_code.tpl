@@ -31,6 +31,8 @@
 - worker.packageIndex.existingSecret is set, but worker.packageIndex.url is not, so PyPI would get the login: set the URL
 {{- end }}
 {{- if and .facts.installer .Values.networkPolicy.enabled (not .Values.networkPolicy.egress.workers) }}
-- networkPolicy.enabled is true, but the workers install packages at start-up and could not reach the package index: allow it in networkPolicy.egress.workers, such as [{ports: [{port: 443}]}], or set worker.image to an image that has your code and its packages
+{{- $url := $index.url | default "" }}
+{{- $port := regexFind ":[0-9]+(/|$)" $url | trimAll ":/" | default (hasPrefix "http:" $url | ternary 80 443) }}
+- networkPolicy.enabled is true, but the workers install packages at start-up and could not reach the package index: allow it in networkPolicy.egress.workers, such as [{ports: [{port: {{ $port }}{{ "}" }}]}], or set worker.image to an image that has your code and its packages
 {{- end }}
 {{- end -}}

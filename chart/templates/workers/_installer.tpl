@@ -52,6 +52,18 @@ same container installs the requirements.txt of worker.code.files, with or witho
 {{- toJson $env -}}
 {{- end -}}
 
+{{/* Those paths that the worker's `env` sets too, joined, as JSON. Usage: dict "worker" SCOPE "paths" MAP */}}
+{{- define "rabbitmq-workers.installer.joinedPaths" -}}
+{{- $joined := dict -}}
+{{- if or .worker.root.facts.codeFiles (not .worker.hasImage) -}}
+{{- range $name, $ours := pick .paths "PATH" "PYTHONPATH" -}}
+{{- $own := get $.worker.values.env $name -}}
+{{- if and $own (kindIs "string" $own) }}{{ $_ := set $joined $name (printf "%s:%s" $own $ours) }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $joined -}}
+{{- end -}}
+
 {{/* The init container. It has the worker's variables and mounts, which may hold a proxy or a CA. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.installer.container" -}}
 {{- $command := list "python3" "-I" "/installer/install.py" "/opt/packages" -}}

@@ -87,8 +87,12 @@ envFrom:
   {{- end }}
 {{- end }}
 {{- $paths := include "rabbitmq-workers.installer.paths" . | fromJson }}
+{{- $joined := dict }}
+{{- if or .values.env.PATH .values.env.PYTHONPATH }}
+{{- $joined = include "rabbitmq-workers.installer.joinedPaths" (dict "worker" . "paths" $paths) | fromJson }}
+{{- end }}
 {{- $name := dict "MQ_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name")) }}
-{{ include "rabbitmq-workers.env" (list $name .root.facts.clientTls.env $paths .values.env .env) }}
+{{ include "rabbitmq-workers.env" (list $name .root.facts.clientTls.env $paths .values.env $joined .env) }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
 {{- end -}}
 

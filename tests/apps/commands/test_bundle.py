@@ -17,6 +17,7 @@ from tests.apps import program
 from tests.support.tools import HELM3, HELM4
 from workers.commands import values_file
 from workers.commands.bundle import KIB, collect
+from workers.commands.values import NOT_VALUES
 from workers.errors import ConfigError
 
 APP = "import workers\napp = workers.App()\napp.consumer('orders')(print)\n"
@@ -181,7 +182,7 @@ def test_app_that_is_ignored_or_elsewhere_is_an_error(
     ignored = program.run("values", "shop:app")
     monkeypatch.chdir(folder.parent)
     elsewhere = program.run("values", "shop:app", PYTHONPATH=folder)
-    assert (ignored.returncode, ignored.stdout, elsewhere.returncode) == (2, "", 2)
+    assert (ignored.returncode, ignored.stdout, elsewhere.returncode) == (2, f"{NOT_VALUES}\n", 2)
     assert "whether git ignores it" in ignored.stderr
     assert "run this in the folder that has it" in elsewhere.stderr
 
@@ -206,3 +207,22 @@ def test_helm_reads_back_any_text(tmp_path: Path) -> None:
         command = [str(helm.path()), "template", str(tmp_path), f"--values={tmp_path}/input"]
         rendered = yaml.safe_load(subprocess.check_output(command))
         assert json.loads(bytes.fromhex(rendered["hex"][1:])) == files
+
+
+@pytest.mark.parametrize(
+    "path", ["pip.conf", "secrets.yaml", "env.prod", "deploy/values-prod.yaml"]
+)
+def test_file_named_like_a_secret_is_left_out_with_a_warning(folder: Path, path: str) -> None:
+    write(folder, {path: "x", "migrations/env.py": "", "shop/secrets.py": ""})
+    code = collect(folder)
+    assert code.files.keys() == {*PACKAGE, "migrations/env.py", "shop/secrets.py"}
+    assert code.warnings == [f"left out {path}: it may hold secrets, which belong in a Secret"]
+
+
+def test_password_in_the_requirements_is_refused_and_the_output_is_not_values(folder: Path) -> None:
+    write(folder, {"requirements.txt": "--extra-index-url https://bob:hunter2@example.com/simple"})
+    failed = program.run("values", "shop:app")
+    assert "requirements.txt has a password in a URL" in failed.stderr
+    assert "hunter2" not in failed.stdout + failed.stderr
+    with pytest.raises(yaml.YAMLError):
+        yaml.safe_load(failed.stdout)

@@ -92,7 +92,9 @@ def test_published_chart_lists_the_worker_image_for_artifact_hub(published: Path
             {"tag": "v1", "digest": "sha256:" + "cd" * 32},
             f"{REGISTRY}/rabbitmq-workers:v1@sha256:{'cd' * 32}",
         ),
-        ({"tag": VERSION}, IMAGE),
+        ({"registry": "my.io", "tag": VERSION}, f"my.io/rabbitmq-workers:{VERSION}"),
+        ({"repository": "app"}, f"{REGISTRY}/app:{VERSION}"),
+        ({"registry": "", "pullPolicy": "Never"}, f"rabbitmq-workers:{VERSION}"),
         ({"registry": "mirror.example.com"}, IMAGE.replace(REGISTRY, "mirror.example.com")),
     ],
 )
