@@ -9,6 +9,7 @@ import pytest
 
 from chartproof.publish.package import package
 from tests.pages.commands import ROOT
+from tests.support.clones import commit
 from tests.support.command_line import CHARTPROOF
 from tests.support.helm import Helm
 from tests.support.inline import write_chart
@@ -49,6 +50,7 @@ def test_a_chart_that_lacks_what_it_depends_on_is_whole_once_helm_has_built_it(
     write_chart(tmp_path / "shop", {})
     (tmp_path / "above").mkdir()
     (tmp_path / "above/Chart.yaml").write_text(ABOVE)
+    commit(tmp_path / "above")  # so that the dependency's source is outside the repository
     code, said = lint(tmp_path / "above")
     assert code == 2
     assert "helm dependency build" in said
