@@ -73,7 +73,7 @@ endif
 # The cluster comes second, since so many releases would starve the tests that watch heartbeats.
 # It runs even after a failure, so that one run shows them all.
 test-all: MINUTES := 35
-test-all: lint ## every test, including the slow ones (about 45 minutes)
+test-all: lint ## every test, including the slow ones (about an hour)
 	$(MAKE) --no-print-directory --jobs=2 test-code programs; failed=$$?; \
 	  $(MAKE) --no-print-directory test-cluster && exit $$failed
 	$(TELL_IF_LATE)

@@ -328,7 +328,8 @@ annotations:
     - kind: fixed
       description: 'Chart: a stream could lose its last confirmed messages if all brokers
         stopped and one lost its volume. The empty broker now waits until the others have
-        chosen each stream''s writer.'
+        chosen each stream''s writer. On a busy node it could also fail to boot, again
+        and again.'
     - kind: fixed
       description: 'chartproof: diff reports a password that an upgrade replaces, and
         a chart always equals itself. Unsorted keys are named as random.'

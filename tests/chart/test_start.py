@@ -141,6 +141,17 @@ def test_empty_broker_waits_until_its_peers_have_started_and_chosen_writers(scri
     assert "choose a writer" in seed_of(script, 0, "err", members=3, has_writers=False)
 
 
+def test_empty_broker_drops_the_metadata_of_a_failed_join_only_if_a_majority_has_data(
+    script: Path,
+) -> None:
+    metadata = script.parents[1] / "mnesia/rabbit@mq-1.mq-nodes/coordination"
+    metadata.mkdir(parents=True)
+    seed_of(script, 1, "ree", members=2)
+    assert metadata.exists()
+    assert seed_of(script, 1, "rer", members=3) == "rabbit@mq-0"
+    assert not metadata.exists()
+
+
 def test_second_member_killed_while_joining_starts_again(script: Path) -> None:
     assert "waits for a majority" in seed_of(script, 1, "ree", members=2)
     (script.parents[1] / "mnesia/rabbit@mq-1.mq-nodes/coordination").mkdir(parents=True)

@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 542074c730792e407ed794db069547311a3ece2d99903d4b5b298dcedb344e52
+        checksum/configmap: b19dfdca5b5ab3a3aa09030e55331094f49bde1036259ed7e271e20a691ea637
         example.com/backup: data
         example.com/owner: orders
       labels:

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 67ced4a19d410fa5add1cb4896286084e3f24e9855df93372d5c35d9bd58d127
+        checksum/configmap: 19ef33d4f99755cd5f384653a612d236b9fd7742806482d03612bf0a4a227d42
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: a1401dcfec159d78a00e7b6baf439bf2c0185a6010b0f92f05ef3c6caebcb261
+        checksum/configmap: cbbb61d13064bbe1a7b9a50e936d278d075fa0a6f01773024311ddd81c419875
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: a5ea85628c4a9662a6041f73bb6945a2351e19a3fa695a349cdfb924ca7e9118
+        checksum/configmap: 5b7d95b06c2310c18920e22bf39a311f526274a32df9cf58faecb81289a74261
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

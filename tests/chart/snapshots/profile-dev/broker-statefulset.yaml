@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 50cb12e46561438ac090f40111a6ecf6552c5579322f2490715ee79c3db3c008
+        checksum/configmap: 3dc6f502826aed69dcdfa300fa15d9cd2565a2c917c80dd2c46d1c30dec1f072
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: fc6a5f113b64d68ce719f39c8576226dfd5acd0ed52e7393f8f0ee774d92a15c
+        checksum/configmap: f7a6eeb8b781936d8717d59be6225a6100734758d4b15cf1cc11228ef4542b33
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: cebc43216e479d1f00853b5bc69215d78d182c0ff5b3a2cfccfecbaad5d50025
+        checksum/configmap: 01e7df376bbde1ddc28bf57e5161146d479a036563adc86189dacaeb3e34368d
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

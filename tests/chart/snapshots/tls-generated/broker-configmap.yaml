@@ -181,10 +181,12 @@ data:
 
     # A stream's next writer is the longest of the first majority of replicas that answers, and the
     # others are cut to its length. So the peers with data must choose it without an empty replica.
+    # Sets `started` to the ordinals of those that have started.
     streams_have_writers() { # ordinals of the peers with data
-      local ordinal started=() check='lists:all(
+      local ordinal check='lists:all(
         fun(Q) -> (catch rabbit_process:is_process_alive(amqqueue:get_pid(Q))) == true end,
         rabbit_amqqueue:list_by_type(rabbit_stream_queue)).'
+      started=()
       for ordinal; do
         ask "$(node_name "$ordinal")" await_startup >/dev/null && started+=("$ordinal")
       done
@@ -194,9 +196,20 @@ data:
       ((SECONDS > election_deadline)) || [[ $(ask "$(node_name "${started[0]}")" eval "$check") == true ]]
     }
 
+    # An empty broker boots as a cluster of one before it joins. If the leader of the real metadata store
+    # calls it meanwhile, their logs conflict, and it never starts. So leave that store first, as joining
+    # would do anyway. Queues keep their members.
+    leave_metadata_store() { # ordinal of a peer in a majority with data
+      local leave="case ra:remove_member({rabbitmq_metadata, node()}, {rabbitmq_metadata, '$RABBITMQ_NODENAME'})
+        of {ok, _, _} -> true; {error, Why} -> lists:member(Why, [not_member, noproc]); _ -> false end."
+      [[ $(ask "$(node_name "$1")" eval "$leave") == true ]] || return 1
+      # What an interrupted attempt left would make it a member again.
+      rm -rf "$data/coordination"
+    }
+
     # Sets SEED_NODE once it is safe to start without data.
     await_peers() {
-      local size ordinal running silent waiting_for logged=
+      local size ordinal running started silent waiting_for logged=
       while true; do
         size=$(cluster_size) running=() silent=()
         for ((ordinal = 0; ordinal < size; ordinal++)); do
@@ -219,6 +232,8 @@ data:
         # After those checks, which can take seconds.
         elif [[ -e $HOME/hold ]]; then
           waiting_for="you to remove $HOME/hold"
+        elif ((${#running[@]} > size / 2)) && ! leave_metadata_store "${started[0]}"; then
+          waiting_for="its peers to let it join again"
         elif ((${#running[@]} > 0)); then
           SEED_NODE=$(node_name "${running[0]}")
           echo "start.sh: this broker is empty, and joins $SEED_NODE"

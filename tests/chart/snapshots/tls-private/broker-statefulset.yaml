@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: d950f56c2a4e0b725f47f3558cd1987d939e5f7bb1802d2ac2659eeedd8d1469
+        checksum/configmap: ff9c327026799391f602422d562b9b6010561aaff83cd31f39ef5a987ceffafb
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

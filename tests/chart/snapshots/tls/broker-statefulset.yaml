@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: ebd294001cb7163a1079edc5f46227c638782c205c6b5c800a0404ddde02022d
+        checksum/configmap: 176e9345f301ad6340b196dca648d77fa26259e0e0245495d6fd5ab89b2950aa
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
