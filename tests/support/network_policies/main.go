@@ -66,15 +66,11 @@ func run(ctx context.Context, kubeconfig, node, services, names string) error {
 	if err != nil {
 		return err
 	}
-	// Every pod change makes every node rewrite its rules, so ignore pods until there is a policy.
-	// The first policy triggers a full sync.
-	guarded := cache.FilteringResourceEventHandler{
-		FilterFunc: func(any) bool { return len(policies.GetStore().ListKeys()) > 0 },
-		Handler:    controller.PodEventHandler,
-	}
+	// A namespace gets its labels before its first pod, so only later changes need new rules.
+	relabeled := cache.ResourceEventHandlerFuncs{UpdateFunc: controller.NamespaceEventHandler.OnUpdate}
 	if err := errors.Join(
-		follow(pods, guarded),
-		follow(namespaces, controller.NamespaceEventHandler),
+		follow(pods, podWatcher{policies.GetStore(), namespaces.GetStore(), controller.RequestFullSync}),
+		follow(namespaces, relabeled),
 		follow(policies, controller.NetworkPolicyEventHandler),
 	); err != nil {
 		return err
