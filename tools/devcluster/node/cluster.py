@@ -42,7 +42,8 @@ def _load(node: NodeLayout, images: Sequence[Image]) -> None:
         if digest is not None and present.get(image.reference) == digest:
             continue
         with image.archive.open("rb") as archive:
-            run([*ctr(node), "images", "import", "-"], stdin=archive)
+            # --local skips the transfer service, which takes twice as long.
+            run([*ctr(node), "images", "import", "--local", "-"], stdin=archive)
         if image.reference not in _digests(node):
             raise ChartproofError(f"{image.archive}: contains no image named {image.reference}")
 

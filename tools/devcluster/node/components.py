@@ -135,6 +135,7 @@ def _apiserver_flags(node: NodeLayout) -> dict[str, str]:
         "requestheader-group-headers": "X-Remote-Group",
         "requestheader-extra-headers-prefix": "X-Remote-Extra-",
         "enable-aggregator-routing": "true",
+        "enable-priority-and-fairness": "false",  # A few clients don't need queues.
     }
 
 

@@ -30,6 +30,7 @@ ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin",
     "HOME": "/root",
     "GOGC": "300",  # At Go's default, these small heaps are collected constantly.
+    "GOMAXPROCS": "1",  # These programs mostly wait, and waking a second thread costs more.
 }
 STOP_S = 15
 LAUNCH_S = 20
