@@ -73,7 +73,7 @@ endif
 # The cluster comes second, since so many releases would starve the tests that watch heartbeats.
 # It runs even after a failure, so that one run shows them all.
 test-all: MINUTES := 35
-test-all: lint ## every test, including the slow ones (about an hour)
+test-all: lint ## every test, including the slow ones (about 40 minutes)
 	$(MAKE) --no-print-directory --jobs=2 test-code programs; failed=$$?; \
 	  $(MAKE) --no-print-directory test-cluster && exit $$failed
 	$(TELL_IF_LATE)
@@ -84,8 +84,9 @@ test-code: .venv/ready
 programs: .venv/ready
 	nice $(BIN)/python -m tests.support.programs
 
+# Batch scheduling, which the nodes and pods inherit, halves their context switches.
 test-cluster: programs
-	$(PYTEST) --numprocesses=3 $(IN_GROUPS) tests/cluster
+	chrt --batch 0 env $(PYTEST) --numprocesses=4 $(IN_GROUPS) tests/cluster
 
 lint: .venv/ready ## run ruff, codespell and mypy, and check the chart and its docs
 	$(BIN)/ruff check .

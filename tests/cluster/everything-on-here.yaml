@@ -30,7 +30,7 @@ worker:
   image:
     pullPolicy: Never
 producer:
-  rate: 5
+  rate: 2
   autoscaling:
     maxReplicas: 3 # their number is known, also where another test brings metrics-server
   extraContainers:

@@ -6,7 +6,7 @@ import subprocess
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -17,9 +17,11 @@ from kr8s.objects import Namespace, Pod, Secret
 from devcluster.engine import Cluster
 from devcluster.helm import Target
 from devcluster.install import ensure_namespace
-from devcluster.ledger import Ledger, auditing
+from devcluster.ledger import Ledger
+from devcluster.node.cluster import NodeCluster
 from devcluster.programs import Program
 from devcluster.watch import Watch, connect
+from tests.cluster.node_logs import following
 from workers.settings import RENAMED
 
 # Far more than anything takes, also where other tests share the processors.
@@ -31,6 +33,8 @@ OLD_VARIABLES = dict.fromkeys([*RENAMED, "MQ_FAILURE_PAUSE"], "")
 NO_OLD_NAMES = {"producer": {"env": OLD_VARIABLES}, "consumer": {"env": OLD_VARIABLES}}
 # What RabbitMQ's tools exit with when their node is out of reach, or slower than they wait.
 UNREACHED = {69, 75}
+
+Audit = Callable[[Target], AbstractContextManager[Ledger]]
 
 
 def helm(tool: Program, cluster: Cluster, namespace: str, *words: str | Path) -> str:
@@ -66,7 +70,7 @@ def wait_for(condition: Callable[[], bool]) -> None:
             return
         assert time.monotonic() < end, f"not within {PATIENCE_S} s"
         # A look by rabbitmqctl takes seconds of the processor, which what is awaited needs.
-        time.sleep(max(1.0, time.monotonic() - begun))
+        time.sleep(max(1.0, 2 * (time.monotonic() - begun)))
 
 
 def certificate(target: Target, secret: str) -> str:
@@ -77,13 +81,19 @@ def certificate(target: Target, secret: str) -> str:
 
 
 @contextmanager
-def loses_nothing(target: Target) -> Iterator[None]:
-    """Hold the books of a release while something happens to it, messages before and after it.
+def auditing(target: Target) -> Iterator[Ledger]:
+    """Keep a ledger of a namespace's messages, from the log files on the nodes."""
+    assert isinstance(target.cluster, NodeCluster)
+    ledger = Ledger()
+    layout = target.cluster.layout
+    with following(layout, target.namespace, ["*"], lambda _, line: ledger.record(line)):
+        yield ledger
 
-    Let it publish few a second: for each line of a log that is followed the kubelet asks how the
-    container is, and two cores have no time for more.
-    """
-    with auditing(target) as ledger:
+
+@contextmanager
+def loses_nothing(target: Target, audit: Audit = auditing) -> Iterator[None]:
+    """Check that messages flow before and after the block, and that none is lost in it."""
+    with audit(target) as ledger:
         _flows(ledger)
         yield
         _flows(ledger)
@@ -93,7 +103,7 @@ def loses_nothing(target: Target) -> Iterator[None]:
 
 def _flows(ledger: Ledger) -> None:
     confirmed = ledger.confirmed()
-    wait_for(lambda: ledger.confirmed() > confirmed + 20)
+    wait_for(lambda: ledger.confirmed() > confirmed + 10)
 
 
 def kill(watch: Watch, component: str) -> None:

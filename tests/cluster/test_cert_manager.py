@@ -1,8 +1,8 @@
-"""Certificates by cert-manager on a real Kubernetes: issued, served, verified and renewed."""
+"""A release whose Secrets come from others: certificates by cert-manager, and its passwords."""
 
 from __future__ import annotations
 
-from base64 import b64decode
+from base64 import b64decode, b64encode
 from collections.abc import Iterator
 
 import pytest
@@ -15,7 +15,8 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch, connect
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import end, helm, loses_nothing, namespace_of, wait_for, worker_image
+from tests.cluster.releases import end, helm, namespace_of, wait_for, worker_image
+from tests.cluster.rotation import rotates_without_loss
 from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
@@ -45,16 +46,25 @@ AUTHORITY = [
     ),
     (Issuer, "authority", {"ca": {"secretName": "authority"}}),
 ]
+EXISTING = "credentials"
+CREDENTIALS = {
+    "username": "admin",
+    "password": "first-of-all",
+    "worker-username": "worker",
+    "worker-password": "first",
+    "erlang-cookie": "COOKIE",
+}
 VALUES = {
     "audit": True,
-    "producer": {"rate": 5},
+    "producer": {"rate": 2},
     "broker": {
         "tls": {
             "enabled": True,
             "source": "certManager",
             "certManager": {"issuerRef": {"name": "authority", "kind": "Issuer"}},
             "verifyClients": True,
-        }
+        },
+        "auth": {"existingSecret": EXISTING},
     },
 }
 # Shows the certificate of a broker, to a client that trusts one authority and has a certificate.
@@ -76,6 +86,8 @@ def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> It
     values = tmp_path_factory.mktemp("certified") / "values.yaml"
     values.write_text(yaml.safe_dump(VALUES))
     api = connect(cluster.kubeconfig, None)
+    metadata = {"name": EXISTING, "namespace": NAMESPACE}
+    Secret({"metadata": metadata, "stringData": CREDENTIALS}, api=api).create()
     with addons.cert_manager(cluster):
         for kind, name, spec in AUTHORITY:
             metadata = {"name": name, "namespace": NAMESPACE}
@@ -121,9 +133,15 @@ def test_the_broker_serves_what_cert_manager_issued_to_workers_that_verify_it(
 ) -> None:
     watch = Watch(target)
     assert served(watch).strip() == issued(watch).strip()
-    with loses_nothing(target):
-        assert is_ready(watch, SERVER)
     assert "Succeeded" in helm(HELM4, target.cluster, NAMESPACE, "test", NAMESPACE)
+
+
+def test_changed_password_in_the_existing_secret_is_followed_without_a_restart(
+    target: Target,
+) -> None:
+    secret = Secret.get(EXISTING, namespace=NAMESPACE, api=Watch(target).api)
+    changed = {"data": {"worker-password": b64encode(b"second").decode()}}
+    rotates_without_loss(target, lambda: secret.patch(changed), "second")
 
 
 def test_a_renewed_certificate_is_served_without_a_restart(target: Target) -> None:

@@ -11,13 +11,13 @@ import yaml
 from kr8s.objects import HorizontalPodAutoscaler, new_class
 
 from devcluster.helm import Target
-from devcluster.ledger import auditing
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import (
     PATIENCE_S,
+    auditing,
     end,
     helm,
     namespace_of,
@@ -51,8 +51,7 @@ VALUES = {
             "minReplicas": 0,
             "maxReplicas": MOST,
             "behavior": {"scaleDown": {"stabilizationWindowSeconds": 0}},
-            # Long enough for what the last consumers log to be read before their pods go.
-            "keda": {"value": 5, "pollingInterval": 2, "cooldownPeriod": 20},
+            "keda": {"value": 5, "pollingInterval": 2, "cooldownPeriod": 5},
         },
     },
 }
@@ -129,7 +128,6 @@ def test_consumers_come_with_a_backlog_and_go_after_it_also_under_another_passwo
 
         # KEDA needs the new password to see that the queue is empty.
         change(target, "producer.enabled=false")
-        # First the books: what the last consumers say goes with their pods.
         result = ledger.settle(PATIENCE_S)
         wait_for_consumers(watch, 0)
     assert result.lost_lines() == []

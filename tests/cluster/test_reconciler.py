@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from pathlib import Path
+from secrets import token_hex
 from typing import Any
 
 import pytest
@@ -13,7 +14,7 @@ from devcluster.node.cluster import NodeCluster
 from tests.cluster import operators
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import BROKERS, end, loses_nothing, namespace_of, wait_for, worker_image
-from tests.support.tools import HELM3, HELM4
+from tests.support.tools import HELM3
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
 
@@ -56,30 +57,18 @@ class Operator(operators.Operator):
 
 
 @pytest.fixture
-def operator(cluster: NodeCluster, request: pytest.FixtureRequest) -> Iterator[Operator]:
-    name, tool = request.param
-    target = namespace_of(cluster, name)
-    yield Operator(target, tool)
+def operator(cluster: NodeCluster) -> Iterator[Operator]:
+    """Provide an empty namespace."""
+    target = namespace_of(cluster, f"sequence-{token_hex(2)}")
+    yield Operator(target)
     end(target)
 
 
-@pytest.mark.parametrize("operator", [("three", HELM3)], indirect=True, ids=["helm3"])
-def test_helm_3_waits_for_an_upgrade_and_a_rollback_to_arrive(operator: Operator) -> None:
-    operator.upgrade(f"{NO_WORKERS},users.app.password=one,queues.audit.messageTtl=3000")
-    output = operator.upgrade("users.app.password=two,queues.audit=null")
-    assert "queue audit: no longer in the values" in output
-    assert operator.broker()["users"]["app"] == ["two"]
-    operator.helm("rollback", "1", "--wait", "--timeout=10m")
-    broker = operator.broker()
-    assert (broker["users"]["app"], broker["policies"]["audit"]) == (["one"], {"message-ttl": 3000})
-
-
-@pytest.mark.parametrize("operator", [("four", HELM4)], indirect=True, ids=["helm4"])
 def test_upgrades_and_rollback_under_traffic_arrive_without_restart_or_loss(
     operator: Operator,
 ) -> None:
     first = "users.app.password=one,queues.audit.messageTtl=3000"
-    operator.upgrade(f"audit=true,producer.rate=5,networkPolicy.enabled=true,{first}")
+    operator.upgrade(f"audit=true,producer.rate=2,networkPolicy.enabled=true,{first}")
     operator.kubectl("create", "secret", "generic", "crm", "--from-literal=password=three")
     starts = operator.broker_pods()
     assert operator.broker()["policies"]["audit"] == {"message-ttl": 3000}
@@ -105,10 +94,12 @@ def test_upgrades_and_rollback_under_traffic_arrive_without_restart_or_loss(
     assert operator.broker_pods() == starts
 
 
-@pytest.mark.parametrize("operator", [("alone", HELM4)], indirect=True, ids=["helm4"])
-def test_release_without_workers_is_tested_guarded_and_told_why(operator: Operator) -> None:
+def test_release_without_workers_is_tested_guarded_and_then_upgraded_by_helm_3(
+    operator: Operator,
+) -> None:
     operator.upgrade(f"{NO_WORKERS},broker.upgradeGuard.version=4.2.0")
-    operator.upgrade("broker.upgradeGuard.version=4.3.6")
+    first = "users.app.password=one,queues.audit.messageTtl=3000"
+    operator.upgrade(f"broker.upgradeGuard.version=4.3.6,{first}")
     report = operator.helm("test", "--logs")
     assert "warning: values: broker.replicas is 1" in report
     assert "The release is healthy" in report
@@ -117,15 +108,26 @@ def test_release_without_workers_is_tested_guarded_and_told_why(operator: Operat
     operator.helm("rollback", "2")  # The way out that the refusal names.
 
     output = operator.upgrade(
-        f"users.app.password=one,{BAD_POLICY}", "--rollback-on-failure", code=1
+        f"users.crm.password=one,{BAD_POLICY}", "--rollback-on-failure", code=1
     )
     assert "policy bad: the broker refuses to create it" in output
     assert "has been rolled back" in output
-    assert "app" not in operator.broker()["users"]
+    assert "crm" not in operator.broker()["users"]
     assert operator.in_reconciler("-m", "admin", "doctor")[0] == 0
 
+    assert_upgrade_and_rollback_arrive(Operator(operator.target, HELM3))
 
-@pytest.mark.parametrize("operator", [("applied", HELM4)], indirect=True, ids=["helm4"])
+
+def assert_upgrade_and_rollback_arrive(operator: Operator) -> None:
+    """Change a password and drop a queue, and then roll that back."""
+    output = operator.upgrade("users.app.password=two,queues.audit=null")
+    assert "queue audit: no longer in the values" in output
+    assert operator.broker()["users"]["app"] == ["two"]
+    operator.helm("rollback", "--wait", "--timeout=10m")
+    broker = operator.broker()
+    assert (broker["users"]["app"], broker["policies"]["audit"]) == (["one"], {"message-ttl": 3000})
+
+
 def test_kubectl_apply_delivers_every_change_and_refills_an_emptied_broker(
     operator: Operator,
 ) -> None:

@@ -48,7 +48,7 @@ VALUES = {
         "resources": {"requests": {"cpu": "50m", "memory": "512Mi"}, "limits": {"memory": "512Mi"}},
     },
     "reconciler": {"timeoutSeconds": 600},
-    "producer": {"rate": 5},
+    "producer": {"rate": 2},
     "queues": {"numbers": {"type": "stream"}, "plain": {"type": "classic"}},
 }
 

@@ -19,6 +19,7 @@ from kr8s.objects import ConfigMap
 
 from devcluster.helm import Target
 from devcluster.images import build_worker_image, image_values
+from devcluster.ledger import auditing
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.layout import ClusterLayout
 from devcluster.node.machine import init_pid
@@ -38,7 +39,7 @@ RUN pip install --no-cache-dir six
 USER 10001
 COPY orders.py /app/
 """
-GENTLE = ("--set", "producer.rate=5")
+GENTLE = ("--set", "producer.rate=2")
 Done = subprocess.CompletedProcess[str]
 
 
@@ -71,7 +72,7 @@ def layout() -> Iterator[ClusterLayout]:
 def brought(layout: ClusterLayout) -> str:
     """Bring the chart up on one node, and return the output."""
     assert not layout.folder.exists()
-    return output(make("up", "ARGS=--engine node --set producer.rate=5"))
+    return output(make("up", "ARGS=--engine node --set producer.rate=2"))
 
 
 @pytest.fixture
@@ -83,6 +84,10 @@ def demo(layout: ClusterLayout, brought: str) -> Target:
 
 def test_up_ends_in_messages_flowing_and_none_lost(brought: str) -> None:
     assert re.search(r"^Messages: ([1-9][\d,]*) confirmed, \1 handled, .* 0 lost$", brought, re.M)
+
+
+def test_up_runs_helm_test(brought: str) -> None:
+    assert "run helm test" in brought
 
 
 def test_up_output_fits_one_screen(brought: str) -> None:
@@ -113,31 +118,17 @@ def test_status_shows_every_pod_ready(demo: Target) -> None:
 def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(
     demo: Target,
 ) -> None:
-    with loses_nothing(demo):
+    with loses_nothing(demo, auditing):  # Through the kubelet, as `make up` reads the logs.
         for component in ("consumer", "broker"):
             kill(Watch(demo), component)
 
 
 def test_make_up_upgrades_what_is_there(demo: Target) -> None:
-    again = output(make("up"))
-    for step in ("upgrade the release", "run helm test", ", 0 lost"):
+    # The first run had the test pods. Beside 100 messages a second, they would take a minute.
+    again = output(make("up", "ARGS=--set tests.enabled=false"))
+    for step in ("upgrade the release", ", 0 lost"):
         assert step in again
     assert rates(demo) == {"100"}, "make up asks for 100"
-
-
-@pytest.mark.slow
-def test_extended_image_runs_in_a_release_without_producer_and_down_removes_only_that(
-    demo: Target, tmp_path: Path
-) -> None:
-    (tmp_path / "Dockerfile").write_text(EXTENDED)
-    (tmp_path / "orders.py").write_text("import six\ndef handle(message): ...\n")
-    where = ("--release=shop", "--namespace=shop")
-    values = "producer.enabled=false,consumer.handler=orders:handle,tests.enabled=false"
-    up = output(devcluster("up", "--build", tmp_path, "--set", values, *where))
-    assert "The release has no producer, so no messages were checked." in up
-    output(devcluster("down", *where))
-    assert devcluster("status", *where).stdout == "no release shop in namespace shop\n"
-    assert rates(demo)
 
 
 def rates(target: Target) -> set[str]:
@@ -169,3 +160,18 @@ def test_up_restarts_a_killed_cluster_explains_a_failed_rollout_and_mends_it(
     image.write_text(yaml.safe_dump(image_values(built)))
     up = output(devcluster("up", "--context", context, "-f", image, *GENTLE))
     assert ", 0 lost" in up
+
+
+@pytest.mark.slow
+def test_extended_image_runs_in_a_release_without_producer_and_down_removes_only_that(
+    demo: Target, tmp_path: Path
+) -> None:
+    (tmp_path / "Dockerfile").write_text(EXTENDED)
+    (tmp_path / "orders.py").write_text("import six\ndef handle(message): ...\n")
+    where = ("--release=shop", "--namespace=shop")
+    values = "producer.enabled=false,consumer.handler=orders:handle,tests.enabled=false"
+    up = output(devcluster("up", "--build", tmp_path, "--set", values, *where))
+    assert "The release has no producer, so no messages were checked." in up
+    output(devcluster("down", *where))
+    assert devcluster("status", *where).stdout == "no release shop in namespace shop\n"
+    assert rates(demo)

@@ -36,7 +36,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 # By themselves, while others wait for three brokers.
 ONE = pytest.mark.xdist_group("upgrade of one broker")
 CHART = REPOSITORY / "chart"
-FLOWING = ("--set", "audit=true,producer.rate=5")
+FLOWING = ("--set", "audit=true,producer.rate=2")
 # As docs/chart.md has it for brokers that run without TLS.
 TLS_BESIDE = ("broker.tls.enabled=true", "broker.tls.interNode=false")
 BOTH_PORTS = "broker.tls.plainListeners=true"

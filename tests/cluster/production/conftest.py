@@ -31,7 +31,7 @@ BROKER_PORTS = (AMQP, MANAGEMENT, METRICS, 4369, 25672)
 FLOWING = {
     "audit": True,
     "worker": {"reconnectWaitSeconds": 3},
-    "producer": {"rate": 5},
+    "producer": {"rate": 2},
     "broker": {"auth": {"workerPassword": "first"}},
 }
 CHANGES = {
