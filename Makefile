@@ -85,8 +85,9 @@ programs: .venv/ready
 	nice $(BIN)/python -m tests.support.programs
 
 # Batch scheduling, which the nodes and pods inherit, halves their context switches.
+test-cluster: BATCH = $(if $(shell command -v chrt),chrt --batch 0 env)
 test-cluster: programs
-	chrt --batch 0 env $(PYTEST) --numprocesses=4 $(IN_GROUPS) tests/cluster
+	$(BATCH) $(PYTEST) --numprocesses=4 $(IN_GROUPS) tests/cluster
 
 lint: .venv/ready ## run ruff, codespell and mypy, and check the chart and its docs
 	$(BIN)/ruff check .

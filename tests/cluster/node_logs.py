@@ -60,14 +60,18 @@ def following(
 
     def open_new(*, whole: bool) -> None:
         for folder in log_folders(layout, namespace):
-            for path in (path for name in containers for path in folder.glob(f"{name}/*.log")):
-                if (inode := path.stat().st_ino) not in logs:
-                    source = f"{folder.name.split('_')[1]}/{path.parent.name}"
-                    logs[inode] = LogFile(source, files.enter_context(path.open("rb")), whole)
+            with suppress(FileNotFoundError):  # The pod was deleted just now.
+                open_in(folder, whole=whole)
+
+    def open_in(folder: Path, *, whole: bool) -> None:
+        for path in (path for name in containers for path in folder.glob(f"{name}/*.log")):
+            if (inode := path.stat().st_ino) not in logs:
+                source = f"{folder.name.split('_')[1]}/{path.parent.name}"
+                logs[inode] = LogFile(source, files.enter_context(path.open("rb")), whole)
 
     def follow() -> None:
         while not stop.wait(POLL_S):
-            with suppress(FileNotFoundError):  # A pod was deleted just now.
+            with suppress(FileNotFoundError):  # A node was stopped just now.
                 open_new(whole=True)
             for log in logs.values():
                 for at, text in log.read():

@@ -72,7 +72,7 @@ def layout() -> Iterator[ClusterLayout]:
 def brought(layout: ClusterLayout) -> str:
     """Bring the chart up on one node, and return the output."""
     assert not layout.folder.exists()
-    return output(make("up", "ARGS=--engine node --set producer.rate=2"))
+    return output(make("up", "ARGS=--engine node --set producer.rate=5"))
 
 
 @pytest.fixture
@@ -84,10 +84,6 @@ def demo(layout: ClusterLayout, brought: str) -> Target:
 
 def test_up_ends_in_messages_flowing_and_none_lost(brought: str) -> None:
     assert re.search(r"^Messages: ([1-9][\d,]*) confirmed, \1 handled, .* 0 lost$", brought, re.M)
-
-
-def test_up_runs_helm_test(brought: str) -> None:
-    assert "run helm test" in brought
 
 
 def test_up_output_fits_one_screen(brought: str) -> None:
@@ -124,9 +120,8 @@ def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(
 
 
 def test_make_up_upgrades_what_is_there(demo: Target) -> None:
-    # The first run had the test pods. Beside 100 messages a second, they would take a minute.
-    again = output(make("up", "ARGS=--set tests.enabled=false"))
-    for step in ("upgrade the release", ", 0 lost"):
+    again = output(make("up"))
+    for step in ("upgrade the release", "run helm test", ", 0 lost"):
         assert step in again
     assert rates(demo) == {"100"}, "make up asks for 100"
 

@@ -66,11 +66,9 @@ func run(ctx context.Context, kubeconfig, node, services, names string) error {
 	if err != nil {
 		return err
 	}
-	// A namespace gets its labels before its first pod, so only later changes need new rules.
-	relabeled := cache.ResourceEventHandlerFuncs{UpdateFunc: controller.NamespaceEventHandler.OnUpdate}
 	if err := errors.Join(
 		follow(pods, podWatcher{policies.GetStore(), namespaces.GetStore(), controller.RequestFullSync}),
-		follow(namespaces, relabeled),
+		follow(namespaces, controller.NamespaceEventHandler),
 		follow(policies, controller.NetworkPolicyEventHandler),
 	); err != nil {
 		return err

@@ -91,7 +91,7 @@ def pod_network(node: NodeLayout) -> dict[str, Any]:
     """Return the CNI configuration: a veth pair from each pod to its node.
 
     This routes all traffic through kube-proxy's rules. A bridge would need a host-wide setting.
-    Host ports need no plugin, because PodSecurity refuses them.
+    There is no plugin for host ports, which PodSecurity `restricted` refuses.
     """
     addresses = {"type": "host-local", "subnet": node.pods, "routes": [{"dst": "0.0.0.0/0"}]}
     return {
@@ -106,7 +106,7 @@ def containerd() -> str:
 
     restrict_oom_score_adj: where this machine denies CAP_SYS_RESOURCE, runc cannot lower a score
     and would fail with "can't get final child's PID from pipe".
-    no_sync and volatile: its state is deleted when the node stops, so it needn't reach the disk.
+    no_sync: its state is deleted when the node stops, so it needn't reach the disk.
     """
     return f"""\
 version = 3
@@ -114,8 +114,6 @@ version = 3
   address = "{CONTAINERD}"
 [plugins.'io.containerd.metadata.v1.bolt']
   no_sync = true
-[plugins.'io.containerd.snapshotter.v1.overlayfs']
-  mount_options = ["volatile"]
 [plugins.'io.containerd.cri.v1.images'.pinned_images]
   sandbox = "{PAUSE_IMAGE}"
 [plugins.'io.containerd.cri.v1.runtime']
