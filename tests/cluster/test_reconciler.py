@@ -94,7 +94,7 @@ def test_upgrades_and_rollback_under_traffic_arrive_without_restart_or_loss(
     assert operator.broker_pods() == starts
 
 
-def test_release_without_workers_is_tested_guarded_and_then_upgraded_by_helm_3(
+def test_release_without_workers_refuses_bad_changes_and_applies_those_of_helm_3(
     operator: Operator,
 ) -> None:
     operator.upgrade(f"{NO_WORKERS},broker.upgradeGuard.version=4.2.0")

@@ -120,7 +120,7 @@ run:
   helm unittest chart: tests/pages/test_followed.py::test_coming_from_helm_unittest
   kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers dead list test: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
   kubectl exec deploy/demo-rabbitmq-workers-consumer -- workers dead redrive test: tests/cluster/test_pages.py::test_dead_letters_are_moved_back_once_the_handler_is_mended
-  helm rollback: tests/cluster/test_reconciler.py::test_release_without_workers_is_tested_guarded_and_then_upgraded_by_helm_3
+  helm rollback: tests/cluster/test_reconciler.py::test_release_without_workers_refuses_bad_changes_and_applies_those_of_helm_3
   kubectl rollout restart: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
   kubectl logs --selector app.kubernetes.io/component=upgrade-guard: tests/cluster/test_upgrade.py::test_an_older_rabbitmq_is_refused_before_a_broker_is_touched
   kubectl exec <fullname>-broker-0 -- rabbitmqctl ...: tests/cluster/test_pages.py::test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod
