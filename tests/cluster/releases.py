@@ -14,11 +14,13 @@ import kr8s
 import yaml
 from kr8s.objects import Namespace, Pod, Secret
 
+from chartproof import shell
 from devcluster.engine import Cluster
 from devcluster.helm import Target
 from devcluster.install import ensure_namespace
 from devcluster.ledger import Ledger
 from devcluster.node.cluster import NodeCluster
+from devcluster.node.machine import ctr
 from devcluster.programs import Program
 from devcluster.watch import Watch, connect
 from tests.cluster.node_logs import following
@@ -28,6 +30,8 @@ from workers.settings import RENAMED
 PATIENCE_S = 300
 # Messages a second. Each costs a disk write on every broker, and a log line.
 GENTLE_RATE = 2
+# kr8s ignores 0, and the pod would get its whole grace period.
+SHORTEST_GRACE_S = 1
 BROKERS = "app.kubernetes.io/component=broker"
 (PREVIOUS,) = (Path(__file__).parent / "previous").glob("*.tgz")
 # The previous chart runs the current image, which refuses these variables unless they are empty.
@@ -108,12 +112,16 @@ def _flows(ledger: Ledger) -> None:
     wait_for(lambda: ledger.confirmed() > confirmed + 10)
 
 
-def kill(watch: Watch, component: str) -> None:
-    """Delete a component's first pod by force, and wait until another is ready in its place."""
-    before = sizes(watch)
-    victim = watch.pods(f"app.kubernetes.io/component={component}")[0]
-    Pod(dict(victim), api=watch.api).delete(grace_period=0)
-    wait_for(lambda: watch.find(victim) is None and sizes(watch) == before)
+def kill_pod(target: Target, pod: Mapping[str, Any]) -> None:
+    """Send SIGKILL, delete the pod, and wait until it is gone. Deleting alone sends SIGTERM."""
+    assert isinstance(target.cluster, NodeCluster)
+    watch = Watch(target)
+    (node,) = (it for it in target.cluster.layout.nodes() if it.name == pod["spec"]["nodeName"])
+    for status in pod["status"]["containerStatuses"]:
+        container = status["containerID"].removeprefix("containerd://")
+        shell.run([*ctr(node), "tasks", "kill", "--signal=SIGKILL", container])
+    Pod(dict(pod), api=watch.api).delete(grace_period=SHORTEST_GRACE_S)
+    wait_for(lambda: watch.find(pod) is None)
 
 
 def namespace_of(cluster: Cluster, namespace: str) -> Target:
@@ -129,7 +137,7 @@ def end(target: Target) -> None:
     namespace.delete()  # from now on no pod can follow another
     for pod in Pod.list(namespace=target.namespace, api=api):
         with suppress(kr8s.NotFoundError):
-            pod.delete(grace_period=0)
+            pod.delete(grace_period=SHORTEST_GRACE_S)
 
 
 def rabbitmqctl(watch: Watch, *words: str) -> str:

@@ -25,10 +25,10 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.node.layout import ClusterLayout
 from devcluster.node.machine import init_pid
 from devcluster.progress import Progress
-from devcluster.watch import Watch
+from devcluster.watch import COMPONENT, Watch
 from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, traces
 from tests.cluster.nodes import named
-from tests.cluster.releases import GENTLE_RATE, kill, loses_nothing
+from tests.cluster.releases import GENTLE_RATE, kill_pod, loses_nothing, sizes, wait_for
 from tests.support.make import make
 
 pytestmark = pytest.mark.needs("cluster")
@@ -121,9 +121,11 @@ def test_make_up_upgrades_what_is_there(demo: Target) -> None:
 
 
 def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(demo: Target) -> None:
+    watch = Watch(demo)
     with loses_nothing(demo, auditing):  # Through the kubelet, as `make up` reads the logs.
         for component in ("consumer", "broker"):
-            kill(Watch(demo), component)
+            kill_pod(demo, watch.pods(f"{COMPONENT}={component}")[-1])
+            wait_for(lambda component=component: sizes(watch)[component] == 1)
 
 
 def rates(target: Target) -> set[str]:

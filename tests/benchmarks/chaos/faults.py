@@ -15,6 +15,7 @@ from devcluster.node.layout import NodeLayout
 from devcluster.watch import COMPONENT, Object, Watch, name
 from tests.benchmarks.chaos.release import BROKERS, Release
 from tests.cluster.nodes import start_nodes
+from tests.cluster.releases import kill_pod
 from tests.support.tools import KUBECTL
 
 # Kubernetes notices a lost node after 50 s, so some outages end before that, and some after.
@@ -27,13 +28,13 @@ def kill_broker(release: Release, random: Random) -> None:
     """Kill a broker without warning."""
     broker = random.choice(_pods(release, "broker"))
     _make_leader(release, broker)
-    _kill_pod(release, broker)
+    kill_pod(release.operator.target, broker)
 
 
 def kill_workers(release: Release, random: Random) -> None:
     """Kill a consumer and a producer without warning."""
     for component in ("consumer", "producer"):
-        _kill_pod(release, random.choice(_pods(release, component)))
+        kill_pod(release.operator.target, random.choice(_pods(release, component)))
 
 
 def cut_off_node(release: Release, random: Random) -> None:
@@ -59,7 +60,7 @@ def delete_volume(release: Release, random: Random) -> None:
     broker = random.choice(_pods(release, "broker"))
     _make_leader(release, broker)
     release.operator.kubectl("delete", "pvc", f"data-{name(broker)}", "--wait=false")
-    _kill_pod(release, broker)
+    kill_pod(release.operator.target, broker)
 
 
 def restart_everything(release: Release, _random: Random) -> None:
@@ -143,15 +144,6 @@ def _make_leader(release: Release, broker: Object) -> None:
     transfer = 'rabbitmq-queues transfer_leadership test "$RABBITMQ_NODENAME"'
     code, output = release.operator.run(KUBECTL, "exec", name(broker), "--", "bash", "-c", transfer)
     assert code == 0 or "already the leader" in output, output
-
-
-def _kill_pod(release: Release, pod: Object) -> None:
-    """Send SIGKILL and then delete the pod. Deleting alone would send SIGTERM first."""
-    (node,) = (it for it in release.cluster.layout.nodes() if it.name == pod["spec"]["nodeName"])
-    for status in pod["status"]["containerStatuses"]:
-        container = status["containerID"].removeprefix("containerd://")
-        run([*machine.ctr(node), "tasks", "kill", "--signal=SIGKILL", container])
-    release.operator.kubectl("delete", "pod", name(pod), "--now")
 
 
 def _leaders_node(release: Release, random: Random) -> NodeLayout:
