@@ -28,7 +28,7 @@ class Root:
     """A cached root file system: Debian packages and their dependencies, plus `files`.
 
     Maintainer scripts don't run, so users and alternatives are missing. Essential packages such as
-    `dash` and `coreutils` must be listed explicitly.
+    `dash` and `coreutils` must be listed explicitly. Files that start with `#!` are executable.
     """
 
     name: str
@@ -73,6 +73,8 @@ class Root:
         for path, text in self.files.items():
             (root / path).parent.mkdir(parents=True, exist_ok=True)
             (root / path).write_text(text)
+            if text.startswith("#!"):
+                (root / path).chmod(0o755)
 
 
 def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]:

@@ -16,8 +16,14 @@ ACCOUNTS = {
     "etc/group": f"root:x:0:\nrabbitmq:x:{USER}:\n",
 }
 # Bypass Debian's wrappers, which only accept their own user.
-PATH = "/usr/lib/rabbitmq/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-ENVIRONMENT = {"PATH": PATH, "HOME": "/var/lib/rabbitmq", "LANG": "C.UTF-8"}
+PATH = "/usr/local/sbin:/usr/local/bin:/usr/lib/rabbitmq/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+ENVIRONMENT = {
+    "PATH": PATH,
+    "HOME": "/var/lib/rabbitmq",
+    "LANG": "C.UTF-8",
+    # Unbound. By default, every broker on this machine pins its busiest thread to the same core.
+    "RABBITMQ_SCHEDULER_BIND_TYPE": "u",
+}
 # Upstream's 4.3 refuses transient queues that aren't exclusive, but Debian's build permits them.
 UPSTREAM_DEFAULTS = "deprecated_features.permit.transient_nonexcl_queues = false\n"
 FILES = {
@@ -28,6 +34,20 @@ FILES = {
     # guest may log in from elsewhere, and the log goes to the console
     "etc/rabbitmq/conf.d/10-defaults.conf": "loopback_users.guest = false\nlog.console = true\n",
 }
+# Before it reads its configuration, RabbitMQ adds its 80 folders to the code path again, uncached.
+# Erlang then tries 30,000 files that don't exist. So turn the cache back on once that is done:
+# https://www.erlang.org/doc/apps/kernel/code.html#module-code-path-cache
+SERVER = """\
+#!/bin/sh
+cache_code_path='spawn(fun Wait() ->
+  case erlang:module_loaded(rabbit_prelaunch_conf) of
+    true -> code:set_path(code:get_path(), cache);
+    false -> timer:sleep(50), Wait()
+  end
+end)'
+ERL_AFLAGS="-eval '$cache_code_path' $ERL_AFLAGS" exec /usr/lib/rabbitmq/bin/rabbitmq-server "$@"
+"""
+SCRIPTS = {"usr/local/bin/rabbitmq-server": SERVER}
 
 
 def is_python(reference: str) -> bool:

@@ -107,6 +107,7 @@ def containerd() -> str:
     restrict_oom_score_adj: where this machine denies CAP_SYS_RESOURCE, runc cannot lower a score
     and would fail with "can't get final child's PID from pipe".
     no_sync: its state is deleted when the node stops, so it needn't reach the disk.
+    use_internal_loopback: otherwise it starts a plugin for that, twice for each pod.
     """
     return f"""\
 version = 3
@@ -120,6 +121,7 @@ version = 3
   restrict_oom_score_adj = true
 [plugins.'io.containerd.cri.v1.runtime'.cni]
   bin_dirs = ["/usr/lib/cni"]
+  use_internal_loopback = true
   conf_dir = "{CONFIG}/cni"
 """
 
