@@ -15,7 +15,8 @@ from typing import Any, NamedTuple
 
 from chartproof.chart.kinds import place_of_named
 
-_LOOKUP = re.compile(r'\blookup\s+"(?P<api>[^"]+)"\s+"(?P<kind>[^"]+)"')
+# A pattern that starts with \b would be tried at every position of the chart.
+_LOOKUP = re.compile(r'lookup(?<!\wlookup)\s+"(?P<api>[^"]+)"\s+"(?P<kind>[^"]+)"')
 _PATH = re.compile(
     r"/api(?:s/(?P<group>[^/]+))?/(?P<version>[^/?]+)"
     r"(?:/namespaces/(?P<namespace>[^/?]+)(?=/))?"

@@ -64,7 +64,11 @@ def _outcome(
     old: Chart, new: Chart, upgrades: Sequence[Upgrade], path: FieldPath, default: Any
 ) -> Outcome:
     """Classify a removed value. If it affects no case, search the templates for its name."""
-    found = min((outcome(it, path, default) for it in upgrades), default=Outcome.NEVER_READ)
+    found = Outcome.NEVER_READ
+    for upgrade in upgrades:
+        found = min(found, outcome(upgrade, path, default))
+        if found is Outcome.REFUSED:  # No other case can change that.
+            break
     if found is not Outcome.NEVER_READ:
         return found
     if _is_named(new, path[-2:]):

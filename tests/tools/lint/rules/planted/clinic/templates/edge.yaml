@@ -18,7 +18,7 @@ type: kubernetes.io/tls
 metadata:
   name: {{ .Release.Name }}-edge
 data:
-  {{- $pair := genSelfSignedCert .Values.global.domain nil (list .Values.global.domain) 30 }}
+  {{- $pair := genSelfSignedCertWithKey .Values.global.domain nil (list .Values.global.domain) 30 (genPrivateKey "ecdsa") }}
   tls.crt: {{ $pair.Cert | b64enc }}
   tls.key: {{ $pair.Key | b64enc }}
 ---
