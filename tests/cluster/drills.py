@@ -1,4 +1,4 @@
-"""`make drills`: follows docs/runbooks.md and docs/backup.md on a cluster.
+"""`make drills`: follows docs/runbooks.md, docs/scaling.md and docs/backup.md on a cluster.
 
 They take too long for `make test-all`. Run them after a change to those pages or to the brokers.
 """
@@ -9,13 +9,14 @@ import json
 import tarfile
 import uuid
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 import yaml
 
 from chartproof.shell import run
-from devcluster import REPOSITORY, oci, standin
+from devcluster import CHART, REPOSITORY, oci, standin
 from devcluster.engine import Image
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.files import VOLUMES
@@ -23,10 +24,20 @@ from devcluster.node.images import BROKER_ROOT
 from devcluster.node.machine import inside
 from devcluster.node.volumes import SELECTED_NODE
 from devcluster.programs import Program
+from devcluster.watch import COMPONENT, name
 from tests.cluster.nodes import private_cluster
 from tests.cluster.operators import PATIENT, Operator
 from tests.cluster.reader import FULLNAME, Reader, reader
-from tests.cluster.releases import end, loses_nothing, sizes, wait_for, worker_image
+from tests.cluster.releases import (
+    BROKERS,
+    PATIENCE_S,
+    end,
+    kill_pod,
+    loses_nothing,
+    sizes,
+    wait_for,
+    worker_image,
+)
 from tests.pages.guide import Command, section, steps
 from tests.support.tools import KUBECTL
 
@@ -82,6 +93,11 @@ class OnCall:
     def log(self, ordinal: int) -> str:
         """Return a broker's log, or why there is none."""
         return self.operator.run(KUBECTL, "logs", f"{BROKER}-{ordinal}")[1]
+
+    def members(self) -> str:
+        """Return the members that the first broker knows. This works without a majority."""
+        command = ("rabbitmqctl", "eval", "rabbit_nodes:list_members().")
+        return self.kubectl("exec", f"{BROKER}-0", "--", *command)
 
     def depths(self) -> dict[str, int]:
         """Return the number of messages in the workers' queue and in the stream."""
@@ -180,6 +196,26 @@ def test_rollback_ends_an_interrupted_upgrade_that_broke_a_broker(on_call: OnCal
         on_call.reader.runs(f"{upgrade} & {await_crash}; kill -KILL $!")
         assert "pending-upgrade" in on_call.operator.helm("history")
         on_call.types_runbook("Rollback")
+
+
+@pytest.mark.parametrize("ordinal", [2, 1], ids=["with a majority", "without a majority"])
+def test_scale_down_killed_while_a_broker_stops_is_finished_by_a_second_run(
+    on_call: OnCall, ordinal: int
+) -> None:
+    on_call.install(3, f"{FLOWING},queues.events.type=stream")
+    operator, watch = on_call.operator, on_call.reader.watch
+    scale_down = (CHART, "--reuse-values", "--set=broker.replicas=1", *PATIENT)
+    leaving = sorted(watch.pods(BROKERS), key=name)[ordinal]
+    with loses_nothing(on_call.target), ThreadPoolExecutor() as pool:
+        first_run = pool.submit(operator.helm, "upgrade", *scale_down, code=1)
+        log = watch.log(leaving, "broker", follow=True, tail_lines=0, timeout=PATIENCE_S)
+        assert any("RabbitMQ is asked to stop" in line for line in log)
+        (hook,) = watch.pods(f"{COMPONENT}=upgrade-guard")
+        kill_pod(on_call.target, hook)
+        first_run.result()
+        assert f"{name(leaving)}." in on_call.members(), "the kill came too late"
+        operator.helm("upgrade", *scale_down)
+    assert [len(broker["members"]) for broker in operator.doctor()["brokers"]] == [1]
 
 
 def test_rabbitmq_4_2_with_mnesia_is_upgraded_under_traffic(
