@@ -22,7 +22,7 @@ from devcluster.ledger import Ledger
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.machine import ctr
 from devcluster.programs import Program
-from devcluster.watch import Watch, connect
+from devcluster.watch import Watch, connect, container_statuses
 from tests.cluster.node_logs import following
 from workers.settings import RENAMED
 
@@ -117,7 +117,9 @@ def kill_pod(target: Target, pod: Mapping[str, Any]) -> None:
     assert isinstance(target.cluster, NodeCluster)
     watch = Watch(target)
     (node,) = (it for it in target.cluster.layout.nodes() if it.name == pod["spec"]["nodeName"])
-    for status in pod["status"]["containerStatuses"]:
+    for status in container_statuses(pod):
+        if "running" not in status["state"]:
+            continue
         container = status["containerID"].removeprefix("containerd://")
         shell.run([*ctr(node), "tasks", "kill", "--signal=SIGKILL", container])
     Pod(dict(pod), api=watch.api).delete(grace_period=SHORTEST_GRACE_S)

@@ -94,9 +94,9 @@ def test_up_output_fits_one_screen(brought: str) -> None:
     assert max(map(len, lines)) <= 80
 
 
-def test_next_commands_work_as_printed(brought: str) -> None:
+def test_next_commands_work_as_printed(brought: str, tmp_path: Path) -> None:
     logs, status, down = brought.partition("Try next:\n")[2].splitlines()
-    without_clients = {"PATH": os.devnull}
+    without_clients = {"PATH": os.devnull, "HOME": str(tmp_path)}
     for command, expected in ((logs, "Hello World"), (status, "STATUS: deployed")):
         shell = ["/bin/sh", "-c", command]
         assert expected in subprocess.check_output(

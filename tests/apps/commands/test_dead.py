@@ -216,6 +216,7 @@ def test_killed_redrive_loses_nothing_and_a_second_run_finishes(harness: WorkerH
         wait_until(lambda: harness.broker.depth(harness.queue))
         process.kill()
         process.join()
+    assert harness.broker.depth(harness.queue) < len(planted), "the kill came too late"
     wait_until(lambda: harness.dead_letters + harness.broker.depth(harness.queue) >= len(planted))
     wait_until(lambda: dead(harness, "redrive").stdout.startswith("moved 0 "))
     assert set(ids(harness, harness.queue)) == set(planted)
