@@ -1,4 +1,7 @@
-"""The user, home and files of the official RabbitMQ image (docker-library/rabbitmq)."""
+"""The user, home and files of the official RabbitMQ image (docker-library/rabbitmq).
+
+It differs in two ways, so that many brokers fit on one machine: see ENVIRONMENT and SERVER.
+"""
 
 import re
 
