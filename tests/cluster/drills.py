@@ -1,4 +1,4 @@
-"""`make drills`: follows docs/runbooks.md, docs/scaling.md and docs/backup.md on a cluster.
+"""`make drills`: follows docs/runbooks.md and docs/backup.md, and interrupts scale-downs.
 
 They take too long for `make test-all`. Run them after a change to those pages or to the brokers.
 """
@@ -6,6 +6,7 @@ They take too long for `make test-all`. Run them after a change to those pages o
 from __future__ import annotations
 
 import json
+import re
 import tarfile
 import uuid
 from collections.abc import Iterator
@@ -49,6 +50,7 @@ BACKLOG = (
     "consumer.enabled=false,producer.rate=20,queues.events.type=stream,"
     "workers.streamer.role=producer,workers.streamer.queue=events"
 )
+SCALE_DOWN = (CHART, "--reuse-values", "--set=broker.replicas=1", *PATIENT)
 OLD_RABBITMQ = Program("rabbitmq-server", "rabbitmq-server", "4.2.5")
 
 
@@ -94,15 +96,13 @@ class OnCall:
         """Return a broker's log, or why there is none."""
         return self.operator.run(KUBECTL, "logs", f"{BROKER}-{ordinal}")[1]
 
-    def members(self) -> str:
-        """Return the members that the first broker knows. This works without a majority."""
-        command = ("rabbitmqctl", "eval", "rabbit_nodes:list_members().")
-        return self.kubectl("exec", f"{BROKER}-0", "--", *command)
+    def rabbitmqctl(self, *words: str) -> str:
+        """Run rabbitmqctl on the first broker."""
+        return self.kubectl("exec", f"{BROKER}-0", "--", "rabbitmqctl", *words)
 
     def depths(self) -> dict[str, int]:
         """Return the number of messages in the workers' queue and in the stream."""
-        command = ("rabbitmqctl", "list_queues", "name", "messages", "--formatter=json")
-        queues = json.loads(self.kubectl("exec", f"{BROKER}-0", "--", *command))
+        queues = json.loads(self.rabbitmqctl("list_queues", "name", "messages", "--formatter=json"))
         return {it["name"]: it["messages"] for it in queues if it["name"] in ("test", "events")}
 
     def builds_backlog(self) -> dict[str, int]:
@@ -161,7 +161,7 @@ def test_lost_majority_is_recovered_from_the_last_broker(on_call: OnCall, surviv
     assert sizes(on_call.reader.watch)["broker"] <= 1
     on_call.types_runbook("Lost majority")
     wait_for(lambda: on_call.depths() == depths)
-    wait_for(lambda: {it["replicas_online"] for it in on_call.operator.doctor()["queues"]} == {3})
+    assert_whole(on_call, 3)
 
 
 def test_full_disk_is_grown_under_traffic(on_call: OnCall) -> None:
@@ -198,24 +198,48 @@ def test_rollback_ends_an_interrupted_upgrade_that_broke_a_broker(on_call: OnCal
         on_call.types_runbook("Rollback")
 
 
-@pytest.mark.parametrize("ordinal", [2, 1], ids=["with a majority", "without a majority"])
-def test_scale_down_killed_while_a_broker_stops_is_finished_by_a_second_run(
-    on_call: OnCall, ordinal: int
-) -> None:
-    on_call.install(3, f"{FLOWING},queues.events.type=stream")
-    operator, watch = on_call.operator, on_call.reader.watch
-    scale_down = (CHART, "--reuse-values", "--set=broker.replicas=1", *PATIENT)
+def kill_scale_down(on_call: OnCall, ordinal: int) -> str:
+    """Scale to one broker, and kill the hook as it stops a broker. Return that one's node name."""
+    watch = on_call.reader.watch
     leaving = sorted(watch.pods(BROKERS), key=name)[ordinal]
-    with loses_nothing(on_call.target), ThreadPoolExecutor() as pool:
-        first_run = pool.submit(operator.helm, "upgrade", *scale_down, code=1)
+    with ThreadPoolExecutor() as pool:
+        upgrade = pool.submit(on_call.operator.helm, "upgrade", *SCALE_DOWN, code=1)
         log = watch.log(leaving, "broker", follow=True, tail_lines=0, timeout=PATIENCE_S)
-        assert any("RabbitMQ is asked to stop" in line for line in log)
+        assert any("RabbitMQ is asked to stop" in line for line in log), upgrade.result()
         (hook,) = watch.pods(f"{COMPONENT}=upgrade-guard")
         kill_pod(on_call.target, hook)
-        first_run.result()
-        assert f"{name(leaving)}." in on_call.members(), "the kill came too late"
-        operator.helm("upgrade", *scale_down)
-    assert [len(broker["members"]) for broker in operator.doctor()["brokers"]] == [1]
+        upgrade.result()
+    members = on_call.rabbitmqctl("eval", "rabbit_nodes:list_members().")
+    node = re.search(rf"rabbit@{name(leaving)}[^']+", members)
+    assert node, "the kill came too late"
+    return node[0]
+
+
+def assert_whole(on_call: OnCall, size: int) -> None:
+    """Wait until every queue has a replica on each of `size` members."""
+    doctor = on_call.operator.doctor
+    wait_for(lambda: {queue["replicas_online"] for queue in doctor()["queues"]} == {size})
+    assert [len(broker["members"]) for broker in doctor()["brokers"]] == [size] * size
+
+
+@pytest.mark.parametrize("ordinal", [2, 1], ids=["majority", "no-majority"])
+def test_killed_scale_down_is_finished_by_a_second_run(on_call: OnCall, ordinal: int) -> None:
+    on_call.install(3, f"{FLOWING},queues.events.type=stream")
+    with loses_nothing(on_call.target):
+        kill_scale_down(on_call, ordinal)
+        on_call.operator.helm("upgrade", *SCALE_DOWN)
+    assert_whole(on_call, 1)
+
+
+@pytest.mark.parametrize("state", ["stopped", "forgotten"])
+def test_killed_scale_down_is_undone_by_the_runbook(on_call: OnCall, state: str) -> None:
+    on_call.install(3, f"{FLOWING},queues.events.type=stream")
+    with loses_nothing(on_call.target):
+        node = kill_scale_down(on_call, 1)
+        if state == "forgotten":  # As if the hook had come one step further.
+            on_call.rabbitmqctl("forget_cluster_node", node)
+        on_call.types_runbook("Undo a scale-down")
+    assert_whole(on_call, 3)
 
 
 def test_rabbitmq_4_2_with_mnesia_is_upgraded_under_traffic(
