@@ -82,7 +82,7 @@ endif
 # The cluster comes second, since so many releases would starve the tests that watch heartbeats.
 # It runs even after a failure, so that one run shows them all.
 test-all: MINUTES := 35
-test-all: .venv/ready ## every test, including the slow ones (about 40 minutes)
+test-all: .venv/ready ## every test, including the slow ones (about 30 minutes)
 	$(LINT_AND_COMPILE)
 	$(MAKE) --no-print-directory --jobs=2 test-code programs; failed=$$?; \
 	  $(MAKE) --no-print-directory test-cluster && exit $$failed
