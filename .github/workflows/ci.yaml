@@ -27,3 +27,19 @@ jobs:
           restore-keys: devcluster-
       - run: make site
       - run: make test
+  # The tests above run stand-ins from Debian's packages. This job pulls the official images.
+  kind:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: make up ARGS="--engine kind"
+      - name: Install the chart's defaults, which need no worker image
+        run: |
+          build/kind-devcluster/helm uninstall demo --wait
+          build/kind-devcluster/helm install defaults ./chart --wait --timeout 10m
+          build/kind-devcluster/helm test defaults
+      - if: failure()
+        run: build/kind-devcluster/kubectl describe pods

@@ -1,13 +1,15 @@
 """Debian packages: file systems made once, tools installed or asked for."""
 
 import os
+import platform
 import subprocess
 import tarfile
 from pathlib import Path
 
 import pytest
 
-from chartproof.errors import ChartproofError
+from chartproof.errors import ChartproofError, InputError
+from devcluster.choose import candidates, choose
 from devcluster.debian import Root, install_missing, mirror
 from devcluster.errors import DownloadError
 from tests.devcluster.standins import StandIns
@@ -64,12 +66,36 @@ def test_the_mirror_is_known_only_after_an_update(
     stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(platform, "freedesktop_os_release", lambda: {"ID": "debian"})
     stand_ins.install("apt-get")
 
-    with pytest.raises(ChartproofError, match="apt has no Debian source: add one"):
+    with pytest.raises(ChartproofError, match="apt knows no Debian mirror"):
         mirror()
 
     assert stand_ins.calls() == [INDEX, f"{APT} update", INDEX]
+
+
+def test_ubuntu_without_docker_is_advised_docker_and_not_debian_sources(
+    stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(platform, "freedesktop_os_release", lambda: {"ID": "ubuntu"})
+    stand_ins.install("apt-get")
+    advice = "needs Debian's packages, this is ubuntu; install or start Docker"
+
+    with pytest.raises(InputError, match=f"node: {advice}\n  processes: {advice}$"):
+        choose(candidates(None, None))
+    with pytest.raises(ChartproofError, match=f"{advice}$"):
+        Root("tiny", "trixie", ["dash"]).folder()
+
+
+def test_derivative_with_a_debian_mirror_uses_it(
+    stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(platform, "freedesktop_os_release", lambda: {"ID": "linuxmint"})
+    stand_ins.install("apt-get")
+    stand_ins.answer({INDEX: (0, "http://mirror.example\n")})
+
+    assert mirror() == "http://mirror.example"
 
 
 def test_tools_that_are_there_are_not_installed(stand_ins: StandIns) -> None:

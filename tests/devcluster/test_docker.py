@@ -6,8 +6,10 @@ from pathlib import Path
 import pytest
 
 from chartproof.errors import ChartproofError
+from devcluster.choose import candidates, choose
 from devcluster.docker import K3dEngine, KindEngine
 from devcluster.engine import Image, Problem
+from devcluster.programs import KIND
 from devcluster.progress import Progress
 from tests.devcluster.standins import StandIns
 
@@ -54,10 +56,8 @@ def test_they_are_usable_where_docker_answers_and_they_are_there(docker: StandIn
     )
     for command in ("docker", "k3d", "kind"):
         (docker.folder / command).unlink()
-    assert K3dEngine().problem() == Problem(
-        "docker is not installed, k3d is not installed",
-        "install or start Docker and install k3d: https://k3d.io",
-    )
+    assert "k3d is not installed" in str(K3dEngine().problem())
+    assert KindEngine().problem() == Problem("docker is not installed", "install or start Docker")
     assert not K3dEngine().running()
     assert not KindEngine().running()
 
@@ -99,6 +99,23 @@ def test_kind_creates_a_cluster_with_an_own_kubeconfig(
     nodes = json.loads(docker.stdin_of(create))["nodes"]
     assert [node["role"] for node in nodes] == ["control-plane", "worker", "worker"]
     assert (cluster.kubeconfig, cluster.context) == (kubeconfig, "kind-demo")
+
+
+def test_docker_without_k3d_or_kind_downloads_kind_only_to_start_a_cluster(
+    docker: StandIns, progress: Progress, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("DEVCLUSTER_NAME", "tests-kind")
+    for command in ("k3d", "kind"):
+        (docker.folder / command).unlink()
+
+    engine = choose(candidates(None, None))
+    assert isinstance(engine, KindEngine)
+    engine.stop()
+    assert not KIND.prefix.exists()
+
+    # The real kind gets as far as the fake Docker lets it.
+    with pytest.raises(ChartproofError, match=r"(?s)kind create cluster.*failed to create cluster"):
+        engine.start(progress)
 
 
 def test_kind_uses_the_cluster_that_is_there(docker: StandIns, progress: Progress) -> None:

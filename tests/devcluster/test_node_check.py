@@ -52,8 +52,7 @@ def machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> pytest.MonkeyPat
     monkeypatch.setenv("DEVCLUSTER_CACHE", str(tmp_path))
     monkeypatch.setattr(sys, "platform", "linux")
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    real = shutil.which
-    monkeypatch.setattr(shutil, "which", lambda name: "/usr/bin/x" if "apt" in name else real(name))
+    monkeypatch.setattr("devcluster.node.check.packages_problem", lambda: None)
     monkeypatch.setattr(shutil, "disk_usage", lambda _: Usage(10**12, 0, 10**12))
     return monkeypatch
 
@@ -65,7 +64,7 @@ def test_machine_with_everything_has_no_problem() -> None:
 
 def test_machine_without_linux_is_sent_to_docker(machine: pytest.MonkeyPatch) -> None:
     machine.setattr(sys, "platform", "darwin")
-    expected = Problem("needs Linux, this is darwin", "use k3d or kind, which need Docker")
+    expected = Problem("needs Linux, this is darwin", "install or start Docker")
     assert NodeEngine().problem() == expected
 
 

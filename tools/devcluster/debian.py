@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import platform
 import shutil
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -11,11 +12,12 @@ from chartproof.cache import locked
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
 from devcluster.cache import cache_dir, once, remove
+from devcluster.engine import Problem
 from devcluster.errors import DownloadError
 
 KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
 # Tools whose package has another name.
-PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "unshare": "util-linux"}
+PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "ps": "procps", "unshare": "util-linux"}
 # Containers don't need these, and smaller images import faster.
 UNUSED = ("usr/share/doc", "usr/share/man", "usr/share/locale")
 
@@ -79,13 +81,14 @@ class Root:
 
 def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]:
     """Download packages and their dependencies, ignoring what is installed here."""
+    site = mirror()
     if not KEYRING.exists():
         raise ChartproofError(f"{KEYRING}: not found; install debian-archive-keyring")
     for folder in ("state/lists/partial", "cache/archives/partial"):
         (work / folder).mkdir(parents=True, exist_ok=True)
     (work / "state/status").touch()
     source = work / "sources.list"
-    source.write_text(f"deb [signed-by={KEYRING}] {mirror()} {suite} main\n")
+    source.write_text(f"deb [signed-by={KEYRING}] {site} {suite} main\n")
     settings = {
         "Dir::State": work / "state",
         "Dir::State::status": work / "state/status",
@@ -106,19 +109,45 @@ def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]
     return sorted((work / "cache/archives").glob("*.deb"))
 
 
+def packages_problem() -> Problem | None:
+    """Return why this machine can't download Debian's packages, or None."""
+    # Adding Debian's sources would break another distribution, so never advise that.
+    remedy = "install or start Docker"
+    if shutil.which("apt-get") is None:
+        return Problem("needs Debian's packages, and there is no apt-get", remedy)
+
+    distribution = _distribution()
+    if distribution == "debian" or _mirrors():  # Some derivatives use Debian's own mirrors.
+        return None
+    return Problem(f"needs Debian's packages, this is {distribution}", remedy)
+
+
 def mirror() -> str:
-    """Return the URL of the Debian mirror that apt is configured to use."""
-    query = ["apt-get", "indextargets", "--format", "$(SITE)"]
-    debian = ["Created-By: Packages", "Label: Debian"]
-    sites = run([*query, *debian]).stdout.split()
+    """Return the URL of the Debian mirror that apt uses. Raises ChartproofError."""
+    if problem := packages_problem():
+        raise ChartproofError(f"running without Docker {problem.reason}; {problem.remedy}")
+
+    sites = _mirrors()
     if not sites and os.geteuid() == 0:  # apt knows a label only after its first update
         _update()
-        sites = run([*query, *debian]).stdout.split()
+        sites = _mirrors()
     if not sites:
         raise ChartproofError(
-            "apt has no Debian source: add one to /etc/apt/sources.list.d and run apt-get update"
+            "apt knows no Debian mirror: check its sources, and run apt-get update as root"
         )
     return sites[0]
+
+
+def _mirrors() -> list[str]:
+    query = ["apt-get", "indextargets", "--format", "$(SITE)"]
+    return run([*query, "Created-By: Packages", "Label: Debian"]).stdout.split()
+
+
+def _distribution() -> str:
+    try:
+        return platform.freedesktop_os_release()["ID"]
+    except OSError:
+        return "an unknown system"
 
 
 def install_missing(*tools: str) -> None:

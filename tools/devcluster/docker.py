@@ -11,6 +11,7 @@ from chartproof.errors import ChartproofError
 from chartproof.shell import run
 from devcluster.cache import cache_dir, private
 from devcluster.engine import Cluster, Image, Problem, cluster_name, requested_version
+from devcluster.programs import KIND
 from devcluster.progress import Progress
 
 
@@ -45,23 +46,15 @@ class DockerEngine:
     """Our cluster, with a kubeconfig separate from the user's."""
 
     name: str
-    site: str
 
     def __init__(self, nodes: int = 1) -> None:
         self.cluster = cluster_name()
         self.nodes = nodes
 
     def problem(self) -> Problem | None:
-        """Return a problem unless Docker responds and k3d or kind is on PATH."""
-        reasons, remedies = [], []
-        if missing := unavailable_reason():
-            reasons.append(missing)
-            remedies.append("install or start Docker")
-        if shutil.which(self.name) is None:
-            reasons.append(f"{self.name} is not installed")
-            remedies.append(f"install {self.name}: {self.site}")
-        if reasons:
-            return Problem(", ".join(reasons), " and ".join(remedies))
+        """Return a problem unless Docker responds."""
+        if reason := unavailable_reason():
+            return Problem(reason, "install or start Docker")
         return None
 
     def _kubeconfig(self) -> Path:
@@ -73,7 +66,12 @@ class K3dEngine(DockerEngine):
     """Runs k3s with k3d."""
 
     name = "k3d"
-    site = "https://k3d.io"
+
+    def problem(self) -> Problem | None:
+        """Return a problem unless k3d is on PATH and Docker responds."""
+        if shutil.which("k3d") is None:
+            return Problem("k3d is not installed", "install it from https://k3d.io, or use kind")
+        return super().problem()
 
     def running(self) -> bool:
         """Return whether our cluster exists, stopped or not."""
@@ -121,20 +119,22 @@ class K3dEngine(DockerEngine):
 
 
 class KindEngine(DockerEngine):
-    """Runs upstream Kubernetes with kind."""
+    """Runs upstream Kubernetes with kind, which is downloaded unless it is on PATH."""
 
     name = "kind"
-    site = "https://kind.sigs.k8s.io"
 
     def running(self) -> bool:
         """Return whether our cluster exists."""
-        if shutil.which("kind") is None:
+        if not _has_kind():
             return False
-        listed = run(["kind", "get", "clusters"], check=False)
+        listed = run([_kind(), "get", "clusters"], check=False)
         return listed.returncode == 0 and self.cluster in listed.stdout.split()
 
     def start(self, progress: Progress) -> DockerCluster:
         """Create the cluster if it doesn't exist."""
+        if not _has_kind():
+            with progress.step("download kind"):
+                KIND.path()
         if self.running():
             return self.connect()
         roles = ["control-plane"] + ["worker"] * (self.nodes - 1)
@@ -143,7 +143,7 @@ class KindEngine(DockerEngine):
             "kind": "Cluster",
             "nodes": [{"role": role} for role in roles],
         }
-        create = ["kind", "create", "cluster", "--name", self.cluster]
+        create = [_kind(), "create", "cluster", "--name", self.cluster]
         create += ["--wait", "180s", "--config", "-"]
         if version := requested_version():
             create += ["--image", f"kindest/node:v{version}"]
@@ -155,16 +155,24 @@ class KindEngine(DockerEngine):
         """Return the cluster, which must exist."""
         named = ["--name", self.cluster]
         kubeconfig = self._kubeconfig()
-        run(["kind", "export", "kubeconfig", *named, "--kubeconfig", kubeconfig])
+        run([_kind(), "export", "kubeconfig", *named, "--kubeconfig", kubeconfig])
         return DockerCluster(
             kubeconfig,
             f"kind-{self.cluster}",
-            run(["kind", "get", "nodes", *named]).stdout.split(),
-            lambda archive: run(["kind", "load", "image-archive", archive, *named]),
+            run([_kind(), "get", "nodes", *named]).stdout.split(),
+            lambda archive: run([_kind(), "load", "image-archive", archive, *named]),
         )
 
     def stop(self) -> None:
         """Delete the cluster."""
         if self.running():
-            delete = ["kind", "delete", "cluster", "--name", self.cluster]
+            delete = [_kind(), "delete", "cluster", "--name", self.cluster]
             run([*delete, "--kubeconfig", self._kubeconfig()])
+
+
+def _has_kind() -> bool:
+    return shutil.which("kind") is not None or KIND.prefix.exists()
+
+
+def _kind() -> str:
+    return shutil.which("kind") or str(KIND.path())

@@ -8,12 +8,12 @@ import sys
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
 from devcluster.cache import cache_dir
+from devcluster.debian import packages_problem
 from devcluster.engine import Problem
 from devcluster.node.layout import NodeLayout
 
 GB = 10**9
 NEEDED_BYTES = 3 * GB
-WITH_DOCKER = "use k3d or kind, which need Docker"
 SHOWN_LINES = 6
 WIDTH = 300
 # Error lines from Kubernetes, etcd, containerd and Go panics.
@@ -25,11 +25,11 @@ ERROR = re.compile(
 def machine_problem() -> Problem | None:
     """Return the first reason why this machine can't run nodes, or None."""
     if sys.platform != "linux":
-        return Problem(f"needs Linux, this is {sys.platform}", WITH_DOCKER)
+        return Problem(f"needs Linux, this is {sys.platform}", "install or start Docker")
+    if problem := packages_problem():
+        return problem
     if os.geteuid() != 0:
         return Problem(f"needs root, this is user {os.geteuid()}", "run it with sudo")
-    if shutil.which("apt-get") is None:
-        return Problem("needs Debian's packages, and there is no apt-get", WITH_DOCKER)
     folder = cache_dir()
     free = shutil.disk_usage(folder).free
     if free < NEEDED_BYTES:

@@ -1,10 +1,10 @@
 """Checks whether this machine allows rootless containers."""
 
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 
+from devcluster.debian import packages_problem
 from devcluster.engine import Problem
 from devcluster.processes import container
 from devcluster.processes.container import Container
@@ -22,9 +22,8 @@ def machine_problem() -> Problem | None:
     """Check for Linux, user namespaces, and apt-get to download RabbitMQ."""
     if sys.platform != "linux":
         return Problem(f"needs Linux, this is {sys.platform}", "use Linux")
-    can_download = shutil.which("apt-get") and shutil.which("dpkg-deb")
-    if not BROKER_ROOT.target.exists() and not can_download:
-        return Problem("needs apt-get to download RabbitMQ", "use a Debian system")
+    if not BROKER_ROOT.target.exists() and (problem := packages_problem()):
+        return problem
     if error := container_error():
         return Problem(f"rootless containers do not work: {error}", remedy())
     return None
