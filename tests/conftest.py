@@ -12,7 +12,10 @@ from hypothesis import settings
 # Import early: Python 3.11 fails if leftover kr8s objects are garbage-collected and reported while
 # pytest rewrites a module.
 import chartproof.chart.fake_api  # noqa: F401
+from chartproof.errors import ChartproofError
+from devcluster.debian import install_missing
 from tests.support import needs, schedule
+from tests.support.isolation import isolate
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker
@@ -26,6 +29,15 @@ collect_ignore = ["benchmarks"]
 # An example's duration depends on the machine's load, so deadlines would be flaky.
 settings.register_profile("without deadline", deadline=None)
 settings.load_profile("without deadline")
+
+
+def pytest_configure() -> None:
+    """Make the run independent of the caller's shell, and install what a minimal Debian lacks."""
+    isolate()
+    try:
+        install_missing("git", "ps")
+    except ChartproofError as error:
+        raise pytest.UsageError(str(error)) from error
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:

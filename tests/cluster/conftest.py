@@ -21,8 +21,8 @@ from tests.cluster.nodes import named, start_nodes
 from tests.support import schedule
 
 REPOSITORY = Path(__file__).parents[2]
-# Use different names to isolate two runs on one machine.
-CLUSTER_NAME = os.environ.get("DEVCLUSTER_NAME", "tests")
+# Use different names to isolate two runs on one machine. A run deletes the cluster of this name.
+CLUSTER_NAME = os.environ.get("TEST_CLUSTER", "tests")
 # Locks: one held by each user of the cluster, one while checking for other users.
 USERS = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
 TURN = USERS.with_suffix(".turn")

@@ -30,6 +30,7 @@ from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, traces
 from tests.cluster.nodes import named
 from tests.cluster.releases import GENTLE_RATE, kill_pod, loses_nothing, sizes, wait_for
 from tests.support.make import make
+from tests.test_bad_input import assert_up_without_root_is_refused
 
 pytestmark = pytest.mark.needs("cluster")
 
@@ -73,7 +74,8 @@ def layout() -> Iterator[ClusterLayout]:
 def brought(layout: ClusterLayout) -> str:
     """Bring the chart up on one node, and return the output."""
     assert not layout.folder.exists()
-    return output(make("up", "ARGS=--engine node"))
+    another_cluster = "https://127.0.0.1:9"
+    return output(make("up", "ARGS=--engine node", HELM_KUBEAPISERVER=another_cluster))
 
 
 @pytest.fixture
@@ -103,6 +105,13 @@ def test_next_commands_work_as_printed(brought: str, tmp_path: Path) -> None:
             shell, cwd=REPOSITORY, env=without_clients, text=True
         )
     assert down.startswith(f"  make down DEVCLUSTER_NAME={CLUSTER_NAME}-up ")
+
+
+@pytest.mark.usefixtures("brought")
+def test_up_without_root_beside_a_running_cluster_says_what_would_help(
+    layout: ClusterLayout,
+) -> None:
+    assert_up_without_root_is_refused(layout.name)
 
 
 def test_status_shows_every_pod_ready(demo: Target) -> None:

@@ -6,7 +6,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-SCRIPT = """#!{python}
+# A path in the first line can't have a space, so the shell starts Python.
+SCRIPT = """#!/bin/sh
+"exec" "{python}" "$0" "$@"
 import json, sys
 words = [{name!r}, *sys.argv[1:]]
 stdin = "" if sys.stdin.isatty() else sys.stdin.read()

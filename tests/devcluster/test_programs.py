@@ -43,8 +43,6 @@ def test_ctrl_c_in_a_stalled_download_exits_at_once_with_one_line(cache: Path) -
             stderr=subprocess.PIPE,
             text=True,
             start_new_session=True,
-            # A test run in the background ignores SIGINT, and children would inherit that.
-            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         ) as up:
             request, _ = silent.accept()
             with request:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.clones import git
+from tests.support.clones import clone_project, git
 from tests.support.helm import homes
 from tests.support.keys import new_key
 
@@ -22,7 +22,8 @@ collect_ignore = ["samples"]
 def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     """Provide a maintainer's clone of this repository, with a remote and a signing key."""
     folder = tmp_path / "clone"
-    git(tmp_path, "clone", "--quiet", "--bare", str(REPOSITORY), str(tmp_path / "origin.git"))
+    source = clone_project(tmp_path / "source")
+    git(tmp_path, "clone", "--quiet", "--bare", str(source), str(tmp_path / "origin.git"))
     git(tmp_path, "clone", "--quiet", str(tmp_path / "origin.git"), str(folder))
     for name, text in homes(tmp_path / "helm").items():
         monkeypatch.setenv(name, text)

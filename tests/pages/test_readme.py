@@ -16,7 +16,7 @@ from tests.apps.commands.test_dev import url  # noqa: F401 - a fixture
 from tests.pages import screenshot
 from tests.pages.conftest import REPOSITORY
 from tests.pages.guide import Command, File, follow, section, steps
-from tests.support.clones import git
+from tests.support.clones import clone_project
 
 PAGE = (REPOSITORY / "README.md").read_text("utf-8")
 
@@ -37,8 +37,7 @@ def test_service_prints_what_its_picture_shows(url: str, tmp_path: Path) -> None
 
 @pytest.mark.slow
 def test_install_gives_workers_and_a_folder_beside_the_chart(own: Path, tmp_path: Path) -> None:
-    clone = tmp_path / "clone"
-    git(tmp_path, "clone", "--quiet", str(REPOSITORY), "clone")
+    clone = clone_project(tmp_path / "clone")
     (clone / "venv").symlink_to(own)
     typed = [step.words for step in steps(section(PAGE, "Install")) if isinstance(step, Command)]
     # One shell, which keeps the activated environment and the folder.
@@ -51,7 +50,7 @@ def test_install_gives_workers_and_a_folder_beside_the_chart(own: Path, tmp_path
 
 @pytest.mark.slow
 def test_a_chart_is_created_and_checked_by_what_pip_installs(own: Path, tmp_path: Path) -> None:
-    git(tmp_path, "clone", "--quiet", str(REPOSITORY), "clone")
+    clone_project(tmp_path / "clone")
     # Each command gets a new shell: `own` stays active instead, and `cd` is repeated.
     page = section(PAGE, "Test Helm charts").replace("-m venv", "-m venv --without-pip")
     before, cd, after = page.partition("cd ../shop")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+REPOSITORY = Path(__file__).parents[2]
 AUTHOR = ("-c", "user.name=Author", "-c", "user.email=author@example.com")
 
 
@@ -22,3 +23,16 @@ def commit(folder: Path, message: str = "Change") -> None:
         git(folder, "init", "--quiet", "--initial-branch=main")
     git(folder, "add", "--all")
     git(folder, "commit", "--quiet", "--message", message)
+
+
+def clone_project(folder: Path) -> Path:
+    """Commit this project's files, as they are now, to a new repository in `folder`.
+
+    Unlike `git clone`, this also works in a shallow clone or a source archive.
+    """
+    folder.mkdir(parents=True)
+    git(folder, "init", "--quiet", "--initial-branch=main")
+    git(folder, f"--work-tree={REPOSITORY}", "add", "--all")
+    git(folder, "commit", "--quiet", "--message", "Copy the project")
+    git(folder, "reset", "--quiet", "--hard")
+    return folder

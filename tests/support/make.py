@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -27,8 +28,9 @@ def make(
     """
     packages = os.pathsep.join(str(folder / name) for name in ("tools", "apps"))
     own = {name: value for name, value in os.environ.items() if name not in INHERITED}
+    programs = shlex.quote(str(Path(sys.executable).parent))
     return subprocess.run(
-        ["make", *ALREADY_SET_UP, f"BIN={Path(sys.executable).parent}", *words],
+        ["make", *ALREADY_SET_UP, f"BIN={programs}", *words],
         cwd=folder,
         env={**own, "PYTHONPATH": packages, "NO_COLOR": "1", **environment},
         capture_output=True,

@@ -146,6 +146,7 @@ def _interruptible() -> Iterator[Progress]:
 
 def main() -> None:
     """Run the command line. On an error, print its message to stderr and exit with its code."""
+    os.umask(0o022)  # Containers run as other users, who must read the images' files.
     try:
         app(prog_name="python -m devcluster")
     except ChartproofError as error:

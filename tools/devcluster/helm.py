@@ -1,6 +1,7 @@
 """Runs the Helm CLI on one release."""
 
 import json
+import os
 import subprocess
 from collections.abc import Callable, Mapping
 from contextlib import suppress
@@ -106,8 +107,13 @@ class Helm:
             f"--kube-context={target.cluster.context}",
             f"--namespace={target.namespace}",
         ]
+        # HELM_KUBEAPISERVER and its like would override the kubeconfig.
+        environment = {
+            name: value for name, value in os.environ.items() if not name.startswith("HELM_KUBE")
+        }
         with subprocess.Popen(
             command,
+            env=environment,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,

@@ -12,7 +12,7 @@ import pytest
 
 from chartproof.cli.scaffold import create
 from tests.support.charts import CHARTS
-from tests.support.clones import commit, git
+from tests.support.clones import clone_project, commit, git
 from tests.tools.ci.steps import Machine, Step, action_steps, gitlab_jobs, workflow_steps
 
 REPOSITORY = Path(__file__).parents[3]
@@ -35,8 +35,7 @@ print(chartproof.__file__)
 @pytest.fixture
 def machine(tmp_path: Path) -> Machine:
     """Give a machine that has no chartproof yet."""
-    git(tmp_path, "clone", "--quiet", str(REPOSITORY), "clone")
-    return Machine(tmp_path, tmp_path / "clone")
+    return Machine(tmp_path, clone_project(tmp_path / "clone"))
 
 
 @pytest.fixture

@@ -67,8 +67,8 @@ class NodeEngine:
     problem = staticmethod(machine_problem)
 
     def running(self) -> bool:
-        """Return whether the control plane is running."""
-        return init_pid(cluster_layout().node(1)) is not None
+        """Return whether the control plane is running. Only root can see or use it."""
+        return os.geteuid() == 0 and init_pid(cluster_layout().node(1)) is not None
 
     def stand_in_images(self, references: Sequence[str], progress: Progress) -> list[Image]:
         """Return stand-ins for the RabbitMQ and Python images, because the nodes can't pull.
