@@ -178,6 +178,12 @@ def test_doctor_fails_for_missing_brokers_or_plugins_and_gives_next_steps(
     assert all(finding.next_step for finding in report.findings if finding.severity == "error")
 
 
+def test_doctor_names_a_dead_letter_queue_of_another_name_exactly() -> None:
+    queue = Queue("/", "pay", "quorum", "running", 0, 0, 0, 5, 1, 0.0, 0.0, 1, 1, ("failed",))
+    (finding,) = queue_findings(queue, Release("shop", "mq-broker", ["a"]))
+    assert "workers dead list failed --exact" in repr(finding)
+
+
 def test_doctor_fails_for_a_queue_with_a_replica_offline() -> None:
     stream = Queue("/", "events", "stream", "running", 0, 0, 0, 0, 0, 0.0, 0.0, 3, 1)
     (finding,) = queue_findings(stream, Release("shop", "mq-broker", ["a", "b", "c"]))

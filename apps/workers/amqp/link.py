@@ -73,6 +73,7 @@ class Link:
         """Seconds that the broker has to answer."""
         self._loop = loop
         self._channel: Channel | None = None
+        self._consumer_tag = ""
         self._refusal: ChannelClosedByBroker | None = None
         *others, last = hosts or settings.broker.hosts
         for host in others:
@@ -104,22 +105,33 @@ class Link:
         self.expect(lambda: frames)
         return frames[0].method
 
-    def receive(self, queue: str, count: int) -> Iterator[Received]:
+    def receive(self, queue: str, count: int, *, keep: bool = False) -> Iterator[Received]:
         """Yield up to `count` messages. Settle them only after the last, or more would come.
 
         It subscribes, because a quorum queue with a single active consumer refuses `basic.get`.
+        With `keep`, the subscription lasts until the next one; `unsubscribe` before you settle.
         """
         arrived: deque[Received] = deque()
         self.call(Channel.basic_qos, prefetch_count=count)
         reply = self.call(
             Channel.basic_consume, queue, lambda _, *message: arrived.append(Received(*message))
         )
+        self.unsubscribe()
+        self._consumer_tag = reply.consumer_tag
+
         for _ in range(count):
             if not self.wait(lambda: arrived, LULL):
-                break
+                self.unsubscribe()
+                yield from arrived  # On a slow network, the lull was not the end.
+                return
             yield arrived.popleft()
-        self.call(Channel.basic_cancel, reply.consumer_tag)
-        yield from arrived  # On a slow network, the lull was not the end.
+        if not keep:
+            self.unsubscribe()
+
+    def unsubscribe(self) -> None:
+        """Cancel the subscription of `receive`, unless it has ended."""
+        if self._consumer_tag in self.channel().consumer_tags:
+            self.call(Channel.basic_cancel, self._consumer_tag)
 
     def expect(self, condition: Callable[[], object]) -> None:
         """Like `wait`, but raise LinkError after MQ_CONFIRM_TIMEOUT."""

@@ -11,10 +11,11 @@ from collections.abc import Callable, Hashable, Iterator
 from contextlib import closing
 from dataclasses import asdict
 from datetime import UTC, datetime, timedelta
+from math import inf
+from time import monotonic
 from typing import Any
 
 from pika import spec
-from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 
 from workers import headers, logs
@@ -27,16 +28,24 @@ from workers.commands import dead_report as report
 from workers.commands import terminal
 from workers.commands.dead_letter import UNKNOWN, DeadLetter
 from workers.commands.scan import Scan, fingerprint
-from workers.errors import ConfigError
+from workers.errors import ConfigError, WorkersError
 from workers.message import LONGEST_SHORT_STRING, Message, Outgoing
 from workers.settings import NO_QUEUE, load_settings, renewed
 from workers.shutdown import Drain, Exit
 
 SUFFIX = ".dead"
+ANOTHER_QUEUE = "If the dead letters are in another queue, name that one and add --exact"
 UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
+READER_TIMEOUT_SECONDS = 3.0
+"""How long to wait for another reader to finish."""
+POLL_SECONDS = 0.1
 
 Selected = list[tuple[Received, DeadLetter]]
 Letters = Iterator[tuple[Received, DeadLetter]]
+
+
+class BusyQueueError(WorkersError):
+    """Another reader may hold letters, so any count could be wrong."""
 
 
 class Run:
@@ -54,6 +63,7 @@ class Run:
         """Yield the selected letters. After a signal, only read on to keep the order."""
         for batch in self.scan.batches():
             if self.drain.requested:
+                self.scan.wanted = 0
                 continue
             letters = [(each, DeadLetter.of(Message.delivered(*each))) for each in batch]
             self._missing_ids -= {letter.id for _, letter in letters}
@@ -64,6 +74,11 @@ class Run:
         for batch in self.batches(select):
             yield from batch
 
+    @property
+    def has_read_all(self) -> bool:
+        """True if the pass has seen every letter that the queue had at its start."""
+        return self.scan.seen == self.scan.total
+
     def problems(self) -> list[str]:
         """Return a line for each thing that was left undone."""
         lines = [f"skipped {count}: {why}" for why, count in sorted(self.skipped.items())]
@@ -71,8 +86,11 @@ class Run:
             lines.append(f"{self.scan.not_returned} were given back but are gone; see the warning")
         if self.drain.requested:
             return [*lines, "stopped early; run it again to continue"]
-        if unread := self.scan.total - self.scan.seen:
-            lines.append(f"{unread} could not be read: they expired, or another consumer has them")
+        if self.scan.unread:
+            why = "they expired, or another reader has them; run it again"
+            return [*lines, f"{self.scan.unread} could not be read: {why}"]
+        if not self.has_read_all:
+            return lines
         return lines + [f"no message has the id {each}" for each in sorted(self._missing_ids)]
 
     def finish(self, result: dict[str, Any], lines: list[str]) -> Exit:
@@ -110,15 +128,19 @@ def list_letters(start: Callable[[], Run]) -> Exit:
         count = sum(each["count"] for each in groups)
         result, lines = {"causes": groups}, report.cause_table(groups)
     summary = f"{report.plural(count)} in {run.scan.queue}"
+    if run.drain.requested or not run.has_read_all:
+        summary = f"at least {summary}"
     return run.finish({"count": count, **result}, [*lines, summary])
 
 
 def show(start: Callable[[], Run]) -> Exit:
     """Print the first selected dead letter, with its body and traceback."""
     run = start()
+    run.scan.wanted = 1
     found = None
     for each in run.letters():
         found = found or each
+        run.scan.wanted = 0
     if found is None:
         run.finish({}, [f"no dead letter in {run.scan.queue} matches"])
         return Exit.FAILED
@@ -130,6 +152,7 @@ def show(start: Callable[[], Run]) -> Exit:
 def redrive(start: Callable[[], Run]) -> Exit:
     """Send dead letters back to the queues that they failed in, with all their retries."""
     run = start()
+    run.scan.wanted = run.arguments.limit or inf
     moved: Counter[str] = Counter()
     for batch in run.batches():
         if run.arguments.limit:
@@ -139,6 +162,7 @@ def redrive(start: Callable[[], Run]) -> Exit:
         for (received, copy), error in zip(copies, errors, strict=True):
             if error is None:
                 run.scan.remove(received)
+                run.scan.wanted -= 1
                 moved[copy.routing_key] += 1
             else:
                 run.skipped[str(error)] += 1
@@ -194,11 +218,15 @@ def purge(start: Callable[[], Run]) -> Exit:
 
 def _has_failed(run: Run, letter: DeadLetter) -> bool:
     """Spare what a live queue may hold, unless it is named: fresh messages and returned retries."""
-    is_retry = letter.type == "expired" and not run.scan.queue.endswith(SUFFIX)
-    if run.arguments.id or run.arguments.cause or not (is_retry or letter.type == UNKNOWN):
+    if run.arguments.id or run.arguments.cause:
         return True
-    run.skipped[f"no failure is recorded; select them with --cause {letter.type}"] += 1
-    return False
+    if run.arguments.exact and letter.type in (UNKNOWN, "expired"):
+        run.skipped["no failure is recorded, so they may be live messages"] += 1
+        return False
+    if letter.type == UNKNOWN:
+        run.skipped[f"no failure is recorded; select them with --cause {UNKNOWN}"] += 1
+        return False
+    return True
 
 
 def _ask(run: Run, letters: Letters) -> Counter[Hashable] | None:
@@ -233,11 +261,12 @@ def _confirm(run: Run, groups: list[dict[str, Any]], count: int) -> bool:
 def dead(arguments: argparse.Namespace) -> Exit:
     """List, show, redrive or purge dead letters.
 
-    QUEUE.dead is used if it exists, and otherwise QUEUE. Whatever isn't moved or deleted goes back
-    in its order. Uses the MQ_ variables except MQ_QUEUE. Exits with 1 if something was skipped.
+    It reads QUEUE.dead. Whatever isn't moved or deleted goes back in its order. Uses the MQ_
+    variables except MQ_QUEUE. Exits with 1 if something was skipped, or if another reader is there.
     """
     if (arguments.max_redrives is None) != (arguments.parking is None):
         raise ConfigError("--max-redrives and --parking must be used together")
+    queue = _dead_letter_queue(arguments)
     settings = load_settings(queue=NO_QUEUE)
     terminal.log_to_stderr(settings)
     drain = Drain(settings.shutdown_timeout)
@@ -248,25 +277,55 @@ def dead(arguments: argparse.Namespace) -> Exit:
             closing(BackgroundPublisher(lambda: renewed(settings))) as publisher,
             open_link(settings) as link,
         ):
-            queue = _dead_letter_queue(link, arguments.queue)
             act: Callable[[Callable[[], Run]], Exit] = arguments.act
-            return act(lambda: Run(Scan(link, publisher, queue), arguments, drain))
+            return act(lambda: Run(_scan_alone(link, publisher, queue), arguments, drain))
     except LinkError as error:
         return terminal.fail(error.fault, str(error))
     except ChannelClosedByBroker as error:
-        return terminal.fail(faults.classify(error))
+        return terminal.fail(faults.classify(error), _explain_refusal(error, queue, arguments))
+    except BusyQueueError as error:
+        print(error, file=sys.stderr)
+        return Exit.FAILED
 
 
-def _dead_letter_queue(link: Link, name: str) -> str:
+def _dead_letter_queue(arguments: argparse.Namespace) -> str:
+    name: str = arguments.queue
+    if arguments.exact:
+        return name
     if len(f"{name}{SUFFIX}".encode()) > LONGEST_SHORT_STRING:
-        return name
-    try:
-        link.call(Channel.queue_declare, f"{name}{SUFFIX}", passive=True)
-    except ChannelClosedByBroker as error:
-        if error.reply_code != spec.NOT_FOUND and not name.endswith(SUFFIX):
-            raise
-        return name
+        raise ConfigError(f"{name}{SUFFIX} is too long for a queue's name. {ANOTHER_QUEUE}")
     return f"{name}{SUFFIX}"
+
+
+def _scan_alone(link: Link, publisher: BackgroundPublisher, queue: str) -> Scan:
+    """Start a scan once the queue has no other reader. Raises BusyQueueError."""
+    deadline = monotonic() + READER_TIMEOUT_SECONDS
+    while True:
+        scan = Scan(link, publisher, queue)
+        if not scan.other_readers:
+            return scan
+        if monotonic() >= deadline:
+            raise BusyQueueError(
+                f"{queue} has another reader, which may hold letters: a consumer, or a second"
+                " `workers dead`. Stop it or let it finish, and run this again"
+            )
+        link.sleep(POLL_SECONDS)
+
+
+def _explain_refusal(
+    error: ChannelClosedByBroker, queue: str, arguments: argparse.Namespace
+) -> str | None:
+    """Say why QUEUE.dead can't be read. None leaves the broker's own words."""
+    reasons = {
+        spec.NOT_FOUND: f"{queue} doesn't exist, or its broker is down",
+        spec.ACCESS_REFUSED: f"this user may not read {queue}",
+    }
+    reason = reasons.get(error.reply_code)
+    if arguments.exact or reason is None:
+        return None
+    if arguments.queue.endswith(SUFFIX):
+        return f"{reason}. To read {arguments.queue} itself, add --exact"
+    return f"{reason}. {ANOTHER_QUEUE}"
 
 
 def _age(text: str) -> timedelta:
@@ -301,6 +360,9 @@ def _add_action(actions: Any, name: str, act: Callable[..., Exit]) -> argparse.A
     )
     action.set_defaults(act=act)
     action.add_argument("queue", metavar="QUEUE", type=terminal.name, help="such as orders")
+    action.add_argument(
+        "--exact", action="store_true", help="QUEUE is the dead-letter queue; don't add .dead"
+    )
     action.add_argument(
         "--cause", action="append", help="only this type, or TYPE@file.py:line as `list` shows it"
     )

@@ -1,4 +1,4 @@
-"""Reads a whole queue, and gives back in order what isn't removed."""
+"""Reads a queue, and gives back in order what isn't removed."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import logging
 from collections import Counter
 from collections.abc import Hashable, Iterator
 from functools import cached_property
+from math import inf
 from time import monotonic
 
 from pika.channel import Channel
@@ -44,9 +45,6 @@ def fingerprint(received: Received) -> Hashable:
 class Scan:
     """One pass over the messages that a queue holds now. Its methods raise like Link's.
 
-    It always reads to the end: a quorum queue puts returned messages behind those that an earlier
-    pass returned, so stopping halfway would reorder them.
-
     Pass the queue's `delivery_limit` if it is known: fewer messages are then kept in memory.
     """
 
@@ -60,15 +58,21 @@ class Scan:
         self.queue = queue
         self.link = link
         self._publisher = publisher
-        self.total = self.count_ready()
+        counts = link.call(Channel.queue_declare, queue, passive=True)
+        self.total: int = counts.message_count
+        self.other_readers: int = counts.consumer_count
+        """What they hold is missing from `total`. A quorum queue counts everybody who holds a
+        message; a classic one only subscribers, so a scan stays subscribed."""
+        self.wanted: float = inf
+        """How many more messages the caller needs. At 0, `batches` stops as soon as it can."""
         self.seen = 0
+        self.unread = 0
+        """Messages of `total` that `batches` asked for and didn't get."""
         self.not_returned = 0
         """Messages that were given back but are not in the queue."""
         self.largest_properties = link.session.frame_max - FRAME_OVERHEAD
         self._held: list[list[int]] = []
         """The delivery tags to give back, by batch."""
-        self._batch_size = 0
-        """How many messages the last batch had, including those that were removed."""
         self._at_risk: dict[int, Received] = {}
         """Messages that a delivery limit may drop when they are given back, by tag."""
         self._delivery_limit = delivery_limit
@@ -76,15 +80,24 @@ class Scan:
 
     def batches(self) -> Iterator[list[Received]]:
         """Yield the messages in order, then give them back. Call `remove` between batches."""
-        for batch in self._read(self.total):
-            if received := [self._note(each) for each in batch]:
-                yield received
+        while self.seen < self.total:
+            size = min(BATCH, self.total - self.seen)
+            if self.wanted and not any(self._held):
+                size = int(min(size, self.wanted))
+
+            batch = [self._note(each) for each in self._receive(size)]
+            if not batch:
+                self.unread = self.total - self.seen
+                break
+            yield batch
+
+            if not self.wanted and self._can_stop_after(batch[-1]):
+                break
         self.give_back()
 
     def messages(self) -> Iterator[Received]:
         """Yield the messages in order, with one in memory at a time. Then call `give_back`."""
-        for batch in self._read(self.total):
-            yield from map(self._note, batch)
+        return map(self._note, self._read(self.total))
 
     def count_ready(self) -> int:
         """Return how many messages the queue could deliver now."""
@@ -93,6 +106,7 @@ class Scan:
     def remove(self, received: Received) -> None:
         """Delete a message of the current batch from the queue."""
         tag = received.method.delivery_tag
+        self.link.unsubscribe()
         self.link.channel().basic_ack(tag)
         self._held[-1].remove(tag)
         self._at_risk.pop(tag, None)
@@ -106,21 +120,28 @@ class Scan:
         late = TimeoutError(f"no confirm: {self._publisher.trouble}")
         return [late if each.cancel() else each.exception() for each in futures]
 
-    def _read(self, count: int) -> Iterator[Iterator[Received]]:
-        """Yield batches that arrive as they are iterated. Exhaust each before the next."""
-        while count:
-            tags: list[int] = []
-            self._held.append(tags)
-            yield self._receive(min(BATCH, count), tags)
-            if not self._batch_size:
-                return
-            count -= self._batch_size
+    def _can_stop_after(self, last: Received) -> bool:
+        """Return whether giving back now keeps the order.
 
-    def _receive(self, count: int, tags: list[int]) -> Iterator[Received]:
-        for each in self.link.receive(self.queue, count):
-            tags.append(each.method.delivery_tag)
+        A quorum queue puts returned messages behind those that an earlier pass returned. It
+        delivers those first, so none is left once a message comes for the first time.
+        """
+        return not any(self._held) or not last.method.redelivered
+
+    def _read(self, count: int) -> Iterator[Received]:
+        """Yield up to `count` messages, of which the caller removes none."""
+        while count:
+            yield from self._receive(min(BATCH, count))
+            if not self._held[-1]:
+                return
+            count -= len(self._held[-1])
+
+    def _receive(self, count: int) -> Iterator[Received]:
+        """Yield one batch as it arrives."""
+        self._held.append([])
+        for each in self.link.receive(self.queue, count, keep=True):
+            self._held[-1].append(each.method.delivery_tag)
             yield each
-        self._batch_size = len(tags)
 
     def _note(self, received: Received) -> Received:
         """Count a message, and keep it if a delivery limit may drop it."""
@@ -157,6 +178,7 @@ class Scan:
         """Give back what is held, and return how many fewer the queue has than it should."""
         ready = self.count_ready()
         expected = ready + sum(map(len, self._held))
+        self.link.unsubscribe()
         # One nack for all would mix up the batches.
         for number, tags in enumerate(filter(None, self._held), start=1):
             self.link.channel().basic_nack(tags[-1], multiple=True, requeue=True)
@@ -176,9 +198,7 @@ class Scan:
     def _find_dropped(self, at_risk: list[Received]) -> list[Received]:
         """Read the queue again, and return those that are no longer in it."""
         self._held = []
-        present = Counter(
-            fingerprint(it) for batch in self._read(self.count_ready()) for it in batch
-        )
+        present = Counter(map(fingerprint, self._read(self.count_ready())))
         self._nack_all()
         dropped = []
         for each in at_risk:

@@ -44,6 +44,8 @@ class Queue:
     deliver_rate: float
     replicas: int
     replicas_online: int
+    dead_letter_queues: tuple[str, ...] = ()
+    """The queues that hold the `dead` messages."""
 
 
 def read_queues(api: Management) -> list[Queue]:
@@ -59,7 +61,10 @@ def read_queues(api: Management) -> list[Queue]:
 def _queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]]) -> Queue:
     vhost, name = row["vhost"], row["name"]
     retry_queue = rows.get((vhost, f"{name}.retry"), {})
-    dead_letter_queues = [rows.get((vhost, each), {}) for each in _dead_letter_queues(row, bound)]
+    dead_letters = {
+        each: rows.get((vhost, each), {}).get("messages", 0)
+        for each in sorted(_dead_letter_queues(row, bound))
+    }
     rates = row.get("message_stats") or {}
     replicas = len(row.get("members") or [name])
     return Queue(
@@ -70,12 +75,13 @@ def _queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]])
         ready=row.get("messages_ready"),
         unacknowledged=row.get("messages_unacknowledged"),
         delayed=row.get("messages_delayed", 0) + retry_queue.get("messages", 0),
-        dead=sum(queue.get("messages", 0) for queue in dead_letter_queues),
+        dead=sum(dead_letters.values()),
         consumers=row.get("consumers", 0),
         publish_rate=rates.get("publish_details", {}).get("rate", 0.0),
         deliver_rate=rates.get("deliver_get_details", {}).get("rate", 0.0),
         replicas=replicas,
         replicas_online=len(row["online"]) if "online" in row else replicas,
+        dead_letter_queues=tuple(each for each, count in dead_letters.items() if count),
     )
 
 
@@ -111,5 +117,12 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
         yield Finding("error", "consumers", subject, message, step)
     if queue.dead:
         where = "in its consumer's pod" if is_consumed else "with the administrator's MQ_URL"
-        step = f"List them by cause, {where}: workers dead list {shlex.quote(queue.name)}"
+        commands = [_list_command(queue.name, each) for each in queue.dead_letter_queues]
+        step = f"List them by cause, {where}: {'; '.join(commands)}"
         yield Finding("warning", "dead-letters", subject, f"dead letters: {queue.dead}", step)
+
+
+def _list_command(queue: str, dead_letter_queue: str) -> str:
+    if dead_letter_queue == f"{queue}.dead":
+        return f"workers dead list {shlex.quote(queue)}"
+    return f"workers dead list {shlex.quote(dead_letter_queue)} --exact"

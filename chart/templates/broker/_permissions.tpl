@@ -43,10 +43,7 @@ an exchange that is named like a consumer's queue.
 {{- if $target.MQ_DEAD_LETTER_EXCHANGE -}}
 {{- $write = append $write (toString $target.MQ_DEAD_LETTER_EXCHANGE) -}}
 {{- else if $target.MQ_DEAD_LETTER_ROUTING_KEY -}}
-{{- $dead := toString $target.MQ_DEAD_LETTER_ROUTING_KEY -}}
-{{- $read = append $read $dead -}}
-{{- /* `workers dead list NAME` looks for NAME.dead first. */ -}}
-{{- if not (hasSuffix ".dead" $dead) }}{{ $checked = append $checked (printf "%s.dead" $dead) }}{{ end -}}
+{{- $read = append $read (toString $target.MQ_DEAD_LETTER_ROUTING_KEY) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

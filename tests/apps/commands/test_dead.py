@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import subprocess
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from subprocess import CompletedProcess
 from typing import Any
 
@@ -12,6 +13,7 @@ import pytest
 from pika import BasicProperties
 
 from tests.apps import program
+from tests.apps.commands.test_scan import scanning
 from tests.apps.conftest import WorkerHarness
 from tests.apps.consume.test_handling import Odd, nested
 from tests.apps.worker_process import WORKERS
@@ -175,13 +177,70 @@ def test_purge_deletes_only_what_it_showed(harness: WorkerHarness) -> None:
     assert ids(harness, harness.dead) == ["later"]
 
 
-def test_purge_spares_fresh_messages_and_retries_in_a_live_queue(harness: WorkerHarness) -> None:
+@pytest.mark.parametrize(
+    "command", ["list", "show", "redrive --to elsewhere", "purge --yes --cause unknown"]
+)
+def test_missing_dead_letter_queue_is_refused_and_the_live_queue_is_untouched(
+    harness: WorkerHarness, command: str
+) -> None:
     harness.broker.delete(harness.dead)
+    harness.publish(*[b"good"] * 5)
+
+    done = dead(harness, *command.split())
+
+    assert (done.returncode, done.stdout) == (Exit.REFUSED, "")
+    assert f"{harness.dead} doesn't exist" in done.stderr
+    assert harness.broker.depth(harness.queue) == 5
+
+
+def test_dead_letter_queue_is_read_by_its_own_name_only_with_exact(harness: WorkerHarness) -> None:
+    plant(harness, ["a"])
+    command = partial(program.run, "dead", "list", harness.dead, MQ_URL=harness.broker.url())
+    assert "add --exact" in command().stderr
+    assert command("--exact").stdout.endswith(f"1 dead letter in {harness.dead}\n")
+
+
+def test_purge_spares_fresh_messages_and_retries_in_a_live_queue(harness: WorkerHarness) -> None:
     harness.publish(b"never failed")
     retried = BasicProperties(headers={"x-death": [{"reason": "expired", "queue": "retry"}]})
     harness.publish(b"retried", properties=retried)
-    assert dead(harness, "purge", "--yes").stdout.count("skipped 1: no failure is recorded") == 2
+
+    output = dead(harness, "purge", "--exact", "--yes").stdout
+
+    assert "skipped 2: no failure is recorded" in output
+    assert "--cause" not in output
     assert harness.broker.depth(harness.queue) == 2
+
+
+@pytest.mark.parametrize("queue_type", ["quorum", "classic"])
+def test_letters_that_another_scan_holds_are_an_error_and_not_a_count(
+    harness: WorkerHarness, queue_type: str
+) -> None:
+    harness.broker.delete(harness.dead)
+    harness.broker.declare(harness.dead, x_queue_type=queue_type)
+    plant(harness, ["a", "b"])
+
+    with scanning(harness, harness.dead) as other:
+        batches = other.batches()
+        next(batches)
+        done = dead(harness, "redrive")
+        list(batches)
+
+    assert (done.returncode, done.stdout) == (Exit.FAILED, "")
+    assert "another reader" in done.stderr
+    assert dead(harness, "redrive").stdout.startswith("moved 2 ")
+
+
+def test_show_and_limit_leave_the_later_letters_unread(harness: WorkerHarness) -> None:
+    plant(harness, ["a", "b", "c", "d"])
+    for words in (["show"], ["redrive", "--limit", "2"]):
+        assert dead(harness, *words).returncode == Exit.DRAINED
+
+    with harness.broker.channel() as channel:
+        method, properties, _ = channel.basic_get(harness.dead)
+    assert method
+    assert properties
+    assert (properties.message_id, method.redelivered) == ("c", False)
 
 
 @pytest.mark.slow
@@ -200,7 +259,7 @@ def test_looking_restores_a_letter_that_a_delivery_limit_drops(
 
 def test_missing_queue_and_bad_arguments_are_explained(harness: WorkerHarness) -> None:
     missing = program.run("dead", "list", "missing", MQ_URL=harness.broker.url())
-    assert (missing.returncode, "no queue 'missing'" in missing.stderr) == (Exit.REFUSED, True)
+    assert (missing.returncode, "missing.dead" in missing.stderr) == (Exit.REFUSED, True)
     for words, text in [(["--older-than", "2"], "such as 90s"), (["--parking", "p"], "together")]:
         done = dead(harness, "redrive", *words)
         assert (done.returncode, text in done.stderr) == (Exit.MISCONFIGURED, True)
