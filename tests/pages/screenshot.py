@@ -26,16 +26,17 @@ COLORS = {
 }
 
 
-def record(folder: Path, **variables: str) -> str:
+def record(folder: Path, url: str | None = None) -> str:
     """Run the service in `folder`, send it a good and a bad order, and return both terminals.
 
-    Without MQ_URL among the variables, `workers dev` starts its own broker.
+    Without `url`, `workers dev` starts its own broker.
     """
     readme = (ROOT / "README.md").read_text("utf-8")
     (module,) = (step for step in steps(readme) if isinstance(step, File))
     (folder / module.name).write_text(module.text)
-    with dev(folder, **variables) as terminal:
-        url = variables.get("MQ_URL") or terminal.expect(r"export MQ_URL=(\S+)")[1]
+    options = ["--url", url] if url else []
+    with dev(folder, *options) as terminal:
+        url = url or terminal.expect(r"export MQ_URL=(\S+)")[1]
         terminal.expect("connected")
         second = _type(folder, url, """workers publish orders '{"item": "teapot"}'""")
         terminal.expect("booked")

@@ -28,7 +28,7 @@ def test_it_is_short() -> None:
 @pytest.mark.needs("broker")
 def test_service_prints_what_its_picture_shows(url: str, tmp_path: Path) -> None:  # noqa: F811
     assert f"$ {screenshot.DEV}\n" in PAGE
-    printed = screenshot.record(tmp_path, MQ_URL=url)
+    printed = screenshot.record(tmp_path, url)
     picture = screenshot.text_of(screenshot.PICTURE.read_text("utf-8"))
     for text in ("booked a teapot: 1999 cents", "retry=1 of 2", "dead_lettered", "1 dead letter"):
         assert text in printed

@@ -68,7 +68,7 @@ def test_first_module_is_checked_run_and_tested(
         r"```text\n(.*?)```", section(PAGE, "3. Run it"), flags=re.S
     )
     assert "workers dev shop:app\n" in publishing
-    with dev(tmp_path, MQ_URL=url) as terminal:
+    with dev(tmp_path, "--url", url) as terminal:
         terminal.expect("connected")
         check(follow(publishing, tmp_path, ""))
         terminal.expect("dead_lettered")

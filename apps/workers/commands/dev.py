@@ -16,6 +16,7 @@ from workers import loader, logs
 from workers.amqp.address import parse_address
 from workers.commands import dev_worker, terminal
 from workers.commands.dev_broker import DEFAULT_URL, BrokerError, dev_broker
+from workers.errors import ConfigError
 from workers.settings import NO_QUEUE, SECRETS_DIR, load_settings
 from workers.shutdown import Exit
 
@@ -33,18 +34,22 @@ LOOK_AGAIN_MS = 200
 def dev(arguments: argparse.Namespace) -> Exit:
     """Run an app on your own machine, and reload it when you save a Python file.
 
-    Without MQ_URL, it starts an empty RabbitMQ and removes it at the end. It declares the app's
-    queues, and retries a failed message three times within a second. Stop it with Ctrl-C.
+    It starts an empty RabbitMQ and removes it at the end. It ignores MQ_URL: only --url names
+    another broker. It declares the app's queues, and retries a failed message three times within a
+    second. Stop it with Ctrl-C.
     """
     loader.split("", arguments.app)
     logs.set_up("warning", "human")
-    for name in ("SIGTERM", "SIGHUP"):
+    for name in ("SIGINT", "SIGTERM", "SIGHUP"):
         if hasattr(signal, name):
             signal.signal(getattr(signal, name), signal.default_int_handler)
     environment = DEFAULTS | {name: text for name, text in os.environ.items() if text}
     try:
         with ExitStack() as stack:
-            environment |= _broker(stack, environment)
+            if arguments.url is None:
+                environment = _start_broker(stack, environment)
+            else:
+                environment = _use_broker(arguments.url, environment)
             state = stack.enter_context(TemporaryDirectory(prefix="workers-dev-"))
             command = dev_worker.command(arguments.app, arguments.queues, Path(state))
             _reload_on_save(command, environment)
@@ -56,25 +61,47 @@ def dev(arguments: argparse.Namespace) -> Exit:
     return Exit.DRAINED
 
 
-def _broker(stack: ExitStack, environment: dict[str, str]) -> dict[str, str]:
-    """Start a broker unless there is one. Returns the variables that lead to it."""
-    if "MQ_URL" in environment or SECRETS_DIR in environment:
-        address = load_settings(environment, NO_QUEUE).broker
-        print(f"Using the broker in MQ_URL, {address.at(address.hosts[0])}.", flush=True)
-        return {}
-    load_settings(environment | {"MQ_URL": DEFAULT_URL}, NO_QUEUE)  # Fail before the long start.
+def _start_broker(stack: ExitStack, environment: dict[str, str]) -> dict[str, str]:
+    """Start an empty broker, and return the worker's environment."""
+    ignored = [name for name in ("MQ_URL", SECRETS_DIR) if name in environment]
+    environment = {
+        name: text for name, text in environment.items() if not name.startswith("MQ_TLS_")
+    }
+    load_settings(_with_url(environment, DEFAULT_URL), NO_QUEUE)  # Fail before the long start.
+    for name in ignored:
+        print(f"Ignoring {name}; `workers publish` and `workers dead` still use it.")
+
     broker = stack.enter_context(dev_broker())
-    login = parse_address(broker.url)
     print(f"Management page: {broker.management_url} (user guest, password guest)")
     print(f"For other programs: export MQ_URL={broker.url}")
     if broker.url != DEFAULT_URL:
         print("Its usual port is taken, so `workers publish` needs that variable too.")
     sys.stdout.flush()
-    return {
-        "MQ_URL": broker.url,
-        "MQ_USERNAME": login.username or "",
-        "MQ_PASSWORD": login.password or "",
-    }
+    return _with_url(environment, broker.url)
+
+
+def _use_broker(url: str, environment: dict[str, str]) -> dict[str, str]:
+    """Return the worker's environment for the broker of --url. Raises ConfigError."""
+    try:
+        environment = _with_url(environment, url)
+    except ValueError as error:
+        raise ConfigError(f"--url: {error}") from None
+
+    address = load_settings(environment, NO_QUEUE).broker
+    print(f"Using the broker at {address.at(address.hosts[0])}.", flush=True)
+    return environment
+
+
+def _with_url(environment: dict[str, str], url: str) -> dict[str, str]:
+    """Return an environment in which nothing overrides this URL. Raises ValueError."""
+    address = parse_address(url)
+    # Empty counts as unset, and keeps an app's .env file from setting it.
+    variables = {"MQ_URL": url, SECRETS_DIR: ""}
+    if address.username:
+        variables["MQ_USERNAME"] = address.username
+    if address.password:
+        variables["MQ_PASSWORD"] = address.password
+    return environment | variables
 
 
 def _reload_on_save(command: list[str], environment: dict[str, str]) -> None:
@@ -127,4 +154,8 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         metavar="QUEUE",
         type=terminal.name,
         help="the queues to consume; default: all of the app's",
+    )
+    command.add_argument(
+        "--url",
+        help="consume from this broker instead of starting one; MQ_PASSWORD may hold its password",
     )

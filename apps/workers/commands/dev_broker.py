@@ -106,8 +106,8 @@ def _rootless(amqp: int, management: int) -> Launch:
     clone = _clone()
     if clone is None or sys.platform != "linux" or not shutil.which("make"):
         raise ConfigError(
-            "MQ_URL is not set, and neither Docker nor Podman is running; start one of them, or set"
-            " MQ_URL to a RabbitMQ of your own"
+            "neither Docker nor Podman is running; start one of them, or name a RabbitMQ of your"
+            " own with --url"
         )
     make = ["make", "--silent", "-C", str(clone), "broker", f"PORTS={amqp} {management}"]
     return Launch(f"from {clone}", make)
@@ -143,7 +143,7 @@ def _wait_for(url: str, process: subprocess.Popen[bytes], log: IO[bytes]) -> Non
         time.sleep(LOOK_AGAIN)
     log.seek(0)
     lines = log.read().decode(errors="replace").splitlines()[-LAST_LINES:]
-    raise BrokerError("\n".join(["RabbitMQ did not start; set MQ_URL to use your own", *lines]))
+    raise BrokerError("\n".join(["RabbitMQ did not start; name your own with --url", *lines]))
 
 
 def _stop(launch: Launch, process: subprocess.Popen[bytes]) -> None:

@@ -21,6 +21,7 @@ from tests.benchmarks.measure import descendants
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
+    from tests.apps.conftest import WorkerHarness
     from tests.support.broker import Broker
 
 pytestmark = pytest.mark.needs("broker")
@@ -42,12 +43,12 @@ def unused() -> None:
 class Terminal:
     """`workers dev` in a folder, with a process group of its own, as a shell gives it."""
 
-    def __init__(self, folder: Path, **variables: str) -> None:
+    def __init__(self, folder: Path, *options: str, **variables: str) -> None:
         self._log = folder / "terminal.log"
         self._position = 0
         with self._log.open("w") as log:
             self.process = subprocess.Popen(
-                [WORKERS, "dev", "shop:app"],
+                [WORKERS, "dev", "shop:app", *options],
                 cwd=folder,
                 env=program.environment(**variables),
                 stdout=log,
@@ -84,8 +85,8 @@ def is_running(process: int) -> bool:
 
 
 @contextmanager
-def dev(folder: Path, **variables: str) -> Iterator[Terminal]:
-    terminal = Terminal(folder, **variables)
+def dev(folder: Path, *options: str, **variables: str) -> Iterator[Terminal]:
+    terminal = Terminal(folder, *options, **variables)
     try:
         yield terminal
     finally:
@@ -111,7 +112,7 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
         return program.run("publish", key, body, "--exchange", "shop", MQ_URL=url)
 
     save(tmp_path, "v1")
-    with dev(tmp_path, MQ_URL=url) as terminal:
+    with dev(tmp_path, "--url", url) as terminal:
         terminal.expect(r"shop.py:10: it publishes to the queue 'receipts'.*declare_queue")
         terminal.expect("retried up to 3 times within a second")
         assert publish("order.new", '{"n": 0}').returncode == 0
@@ -138,18 +139,42 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL])
 def test_signal_to_dev_alone_ends_its_worker(tmp_path: Path, url: str, number: int) -> None:
     save(tmp_path, "v1")
-    with dev(tmp_path, MQ_URL=url) as terminal:
+    with dev(tmp_path, "--url", url) as terminal:
         terminal.expect("connected")
         terminal.end(number, whole_group=False)
     assert "exit=drained" in terminal.text
 
 
-@pytest.mark.slow
-def test_without_mq_url_it_starts_a_broker_and_ctrl_c_removes_it(tmp_path: Path) -> None:
+def test_url_option_overrides_the_broker_and_login_of_the_environment(
+    tmp_path: Path, url: str
+) -> None:
     save(tmp_path, "v1")
+    (tmp_path / "MQ_URL").write_text("amqp://127.0.0.1:9")
+    with dev(tmp_path, "--url", url, MQ_SECRETS_DIR=str(tmp_path), MQ_PASSWORD="x") as terminal:
+        terminal.expect("declared  queues=orders")
+
+
+@pytest.mark.parametrize("invalid", ["", "http://ann:hunter2@host"])
+def test_invalid_url_option_is_refused_without_its_password(invalid: str) -> None:
+    done = program.run("dev", "shop:app", "--url", invalid)
+    assert (done.returncode, done.stderr[:7]) == (2, "--url: ")
+    assert "hunter2" not in done.stderr
+
+
+@pytest.mark.slow
+def test_dev_ignores_an_exported_broker_starts_its_own_and_removes_it_on_ctrl_c(
+    tmp_path: Path, harness: WorkerHarness
+) -> None:
+    save(tmp_path, "v1")
+    with (tmp_path / "shop.py").open("a") as module:
+        module.write(f"app.consumer({harness.queue!r})(print)")
+    harness.publish(*[b"production"] * 200)
+    (tmp_path / "MQ_URL").write_text(harness.broker.url())
+    exported = {"MQ_URL": harness.broker.url(), "MQ_SECRETS_DIR": str(tmp_path), "MQ_TLS_CA": "x"}
     temporary = tmp_path / "tmp"
     temporary.mkdir()
-    with dev(tmp_path, TMPDIR=str(temporary)) as terminal:
+    with dev(tmp_path, TMPDIR=str(temporary), **exported) as terminal:
+        terminal.expect("Ignoring MQ_URL")
         page = terminal.expect(r"Management page: (\S+)")[1]
         url = terminal.expect(r"export MQ_URL=(\S+)")[1]
         terminal.expect("connected")
@@ -160,6 +185,7 @@ def test_without_mq_url_it_starts_a_broker_and_ctrl_c_removes_it(tmp_path: Path)
             assert b"RabbitMQ" in answer.read()
         terminal.end(signal.SIGINT, whole_group=True)
     assert not list(temporary.iterdir())
+    assert harness.broker.depth(harness.queue) == 200
 
 
 def test_publish_to_a_missing_queue_is_one_line_without_the_password(url: str) -> None:
