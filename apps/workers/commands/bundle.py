@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+import glob
 import os
 import re
 import shutil
 import stat
 import subprocess
 import tempfile
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
+from workers.commands.requirements import (
+    REQUIREMENTS,
+    is_dependency_list,
+    referenced_files,
+    refuse_credentials,
+)
 from workers.errors import ConfigError
 
 KIB = 1024
@@ -23,65 +30,146 @@ HEADER = "# From: workers values "
 TOOL_FOLDERS = ("__pycache__", "node_modules", "*.egg-info")
 TOOL_MARKERS = ("pyvenv.cfg", "conda-meta", "CACHEDIR.TAG", "Chart.yaml")
 """A folder with one of these is a virtualenv, a cache or a Helm chart."""
-VALUES_FILE = re.compile(r"([^/]*[-_.])?values([-_.][^/]*)?\.ya?ml")
 PRIVATE_KEY = re.compile(
     r"-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----(\s|\\[rn])+\w|client-key-data: \w"
 )
 """As in a PEM file, a service account's JSON, or a kubeconfig."""
-SECRET_NAME = re.compile(r"pip\.(conf|ini)|(env|secrets?|credentials)(\.(?!py$)\w+)+")
-URL_LOGIN = re.compile(r"://[^/\s:@]*:[^/\s@]+@")
-USE_AN_IMAGE = "have git ignore what the app doesn't need, or build an image and pass --no-code"
+IGNORED = "git ignores it"
+USE_AN_IMAGE = "include less, or build an image and pass --no-code"
 
 
 @dataclass
 class Bundle:
-    """Texts by relative path, in order, and a warning for each surprise."""
+    """What a folder ships, by relative path."""
 
     files: dict[str, str] = field(default_factory=dict)
+    left_out: dict[str, str] = field(default_factory=dict)
+    """The reasons, empty if nothing selects a file. A skipped folder's path ends with a slash."""
     warnings: list[str] = field(default_factory=list)
+
+    def report(self) -> Iterator[str]:
+        """Yield lines that list both. A folder from which nothing ships takes one line."""
+        yield "Shipping:"
+        yield from (f"  {path}" for path in self.files)
+        if not self.left_out:
+            return
+
+        used = {folder for path in self.files for folder in PurePosixPath(path).parents}
+        lines = set()
+        for path, reason in self.left_out.items():
+            unused = [folder for folder in PurePosixPath(path).parents[:-1] if folder not in used]
+            name = f"{unused[-1]}/" if unused and reason in ("", IGNORED) else path
+            lines.add(f"  {name}: {reason}" if reason else f"  {name}")
+        yield "Leaving out (--include adds what the app needs):"
+        yield from sorted(lines)
 
 
 class _UnfitError(Exception):
     """A file can't be bundled. The message says why."""
 
 
-def collect(folder: Path, exclude: Collection[os.stat_result] = ()) -> Bundle:
-    """Read the folder's text files, except those that git ignores and those in `exclude`.
+def collect(
+    folder: Path, include: Sequence[str] = (), outputs: Collection[os.stat_result] = ()
+) -> Bundle:
+    """Read a folder's Python files, its requirements, and what `include` names.
 
-    Hidden files, virtualenvs, caches, charts and Helm values are left out silently; secrets,
-    binary files and links to anything else with a warning. Raises ConfigError if git fails, if
-    requirements have a password, or if the files don't fit into a ConfigMap.
+    `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
+    hidden, in a virtualenv or ignored by git ships only if its own path is given. `outputs` never
+    ship. Raises ConfigError if git fails, if something that was asked for can't ship, if a
+    dependency list has credentials, or if the files don't fit into a ConfigMap.
     """
     folder = folder.resolve()
     bundle = Bundle()
-    paths = set(_walk(folder))
+    visible, skipped = _walk(folder)
+    candidates = visible
     if shutil.which("git"):
-        paths = _not_ignored(folder, paths)
+        candidates = _not_ignored(folder, visible)
     elif (folder / ".gitignore").exists():
         bundle.warnings.append("git is not installed, so the code includes what .gitignore lists")
-    for path in sorted(paths):
+
+    matches = {pattern: _matching(folder, pattern, candidates) for pattern in include}
+    included = {path for paths in matches.values() for path in paths}
+    lists = _read_requirements(folder, candidates | included)
+    selected = {path for path in candidates if path.endswith(".py")} | included | lists.keys()
+
+    for path in (visible | skipped) - selected:
+        bundle.left_out[path] = "" if path in candidates or path in skipped else IGNORED
+    for path in sorted(selected):
         try:
-            text = _read(folder, path, paths, exclude)
+            bundle.files[path] = lists.get(path) or _read(folder, path, selected, outputs)
         except _UnfitError as error:
-            bundle.warnings.append(f"left out {path}: {error}")
-            continue
-        if text is not None:
-            bundle.files[path] = text
-    if (folder / "pyproject.toml").exists() and "requirements.txt" not in bundle.files:
+            bundle.left_out[path] = str(error)
+
+    for pattern, paths in matches.items():
+        _check_included(pattern, paths, bundle)
+    for path, text in bundle.files.items():
+        if path in lists or is_dependency_list(path):
+            refuse_credentials(path, text)
+    if (folder / "pyproject.toml").exists() and REQUIREMENTS not in bundle.files:
         bundle.warnings.append("pods install requirements.txt, not pyproject.toml's dependencies")
     bundle.warnings.extend(_check_size(bundle.files))
     return bundle
 
 
-def _walk(folder: Path) -> Iterator[str]:
-    """Yield the relative paths of files and links, except hidden ones and those of tools."""
+def _matching(folder: Path, pattern: str, candidates: set[str]) -> set[str]:
+    """Return the files that an --include selects. Raises ConfigError."""
+    relative = Path(os.path.normpath(pattern))
+    if not pattern or relative.is_absolute() or ".." in relative.parts:
+        raise ConfigError(f"--include {pattern!r}: expected a relative path inside this folder")
+    if os.path.isfile(folder / relative):  # noqa: PTH113 - never raises
+        return {relative.as_posix()}
+
+    # Path.glob would match only folders with a final **.
+    found = set(map(Path, glob.glob(str(relative), root_dir=folder, recursive=True)))  # noqa: PTH207
+    return {path for path in candidates if found & {Path(path), *Path(path).parents}}
+
+
+def _check_included(pattern: str, paths: set[str], bundle: Bundle) -> None:
+    """Raise ConfigError if an --include ships nothing."""
+    if not paths:
+        raise ConfigError(
+            f"--include {pattern}: no file matches. Patterns start at this folder, as in"
+            " '**/*.html'; a hidden or ignored file needs its own path"
+        )
+    if not paths & bundle.files.keys():
+        first = min(paths)
+        raise ConfigError(f"--include {pattern}: {first} can't ship: {bundle.left_out[first]}")
+
+
+def _read_requirements(folder: Path, allowed: set[str]) -> dict[str, str]:
+    """Read requirements.txt and the files that it refers to. Raises ConfigError."""
+    texts: dict[str, str] = {}
+    pending = [REQUIREMENTS] if REQUIREMENTS in allowed else []
+    while pending:
+        path = pending.pop()
+        if path not in allowed:
+            raise ConfigError(
+                f"the requirements refer to {path}, which is missing, hidden, ignored or outside"
+                " this folder; correct that line, or name the file with --include"
+            )
+        try:
+            texts[path] = _read(folder, path, allowed)
+        except _UnfitError as error:
+            raise ConfigError(f"{path}: {error}; expected a text file for pip") from None
+        pending += [each for each in referenced_files(path, texts[path]) if each not in texts]
+    return texts
+
+
+def _walk(folder: Path) -> tuple[set[str], set[str]]:
+    """Return the paths of the visible files and links, and of what is hidden or a tool's."""
+    visible, skipped = set(), set()
     for parent, folders, files in os.walk(folder):
-        here = Path(parent)
-        folders[:] = [name for name in folders if not _is_tool_folder(here / name)]
-        links = [name for name in folders if (here / name).is_symlink()]
-        for name in files + links:
-            if not name.startswith("."):
-                yield (here / name).relative_to(folder).as_posix()
+        for name in folders + files:
+            entry = Path(parent, name)
+            path = entry.relative_to(folder).as_posix()
+            if name in folders and _is_tool_folder(entry):
+                folders.remove(name)
+                skipped.add(f"{path}/")
+            elif name.startswith("."):
+                skipped.add(path)
+            elif name not in folders or entry.is_symlink():
+                visible.add(path)
+    return visible, skipped
 
 
 def _is_tool_folder(folder: Path) -> bool:
@@ -117,36 +205,27 @@ def _git(folder: Path, *arguments: str) -> str:
 
 
 def _read(
-    folder: Path, path: str, paths: Collection[str], exclude: Collection[os.stat_result]
-) -> str | None:
-    """Return a file's text, or None for Helm values. Raises _UnfitError, ConfigError."""
+    folder: Path, path: str, link_targets: set[str], outputs: Collection[os.stat_result] = ()
+) -> str:
+    """Return a file's text. Raises _UnfitError."""
+    if "\\" in path or not path.isprintable():
+        raise _UnfitError("its path has a backslash or an unprintable character")
     file = Path(os.path.realpath(folder / path))
     if not file.is_relative_to(folder):
         raise _UnfitError("it is a link that leaves the folder")
-    if file.relative_to(folder).as_posix() not in paths:
+    if file.relative_to(folder).as_posix() not in link_targets:
         raise _UnfitError("it is a link to a folder, or to a file that is left out")
-    is_nested_values = "/" in path and VALUES_FILE.fullmatch(file.name)
-    if ".env" in file.suffixes or SECRET_NAME.fullmatch(file.name) or is_nested_values:
-        raise _UnfitError("it may hold secrets, which belong in a Secret")
+
     try:
         status = file.stat()
-        if VALUES_FILE.fullmatch(path) or any(os.path.samestat(status, it) for it in exclude):
-            return None
         text = _text(file, status)
     except OSError as error:
         raise _UnfitError(error.strerror) from None
-    # The file of `| tee out.yaml` is still empty.
-    if text.startswith(HEADER) or (not text and file.suffix in (".yaml", ".yml")):
-        return None
+
+    if text.startswith(HEADER) or any(os.path.samestat(status, each) for each in outputs):
+        raise _UnfitError("it is this command's output")
     if PRIVATE_KEY.search(text):
         raise _UnfitError("it holds a private key, which belongs in a Secret")
-    if file.match("*requirements*.txt") and URL_LOGIN.search(text):
-        raise ConfigError(
-            f"{path} has a password in a URL, which a ConfigMap would expose: remove it, and set"
-            " worker.packageIndex.url and worker.packageIndex.existingSecret"
-        )
-    if "\\" in path or not path.isprintable():
-        raise _UnfitError("its path has a backslash or an unprintable character")
     return text
 
 

@@ -6,6 +6,7 @@ import argparse
 import json
 import os
 import re
+import shlex
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import redirect_stdout
@@ -44,8 +45,9 @@ NOT_VALUES = "error: workers values failed: this line makes Helm stop"
 def values(arguments: argparse.Namespace) -> Exit:
     """Print the chart's values for an app: its queues, bindings, retries, workers, user and code.
 
-    It imports the app, but doesn't run it. The code is the text files of the current folder,
-    without hidden files, virtualenvs, Helm values and what git ignores.
+    It imports the app, but doesn't run it. The code is the current folder's Python files and
+    requirements.txt, without hidden files, virtualenvs and what git ignores. Anything else needs
+    --include. Standard error lists what ships and what doesn't.
 
     With --check, it compares a file instead and exits with 1 if they have drifted apart. That file
     may hold other values too, such as replicas. Its code is compared if it has any.
@@ -67,7 +69,7 @@ def _print_or_check(arguments: argparse.Namespace) -> Exit:
     if arguments.check is not None:
         return _check(app, expected, arguments)
     # Null removes the code that an upgrade would reuse from the last revision.
-    expected["worker"] = {"code": {"files": None if arguments.no_code else _code(arguments.app)}}
+    expected["worker"] = {"code": {"files": None if arguments.no_code else _code(arguments)}}
     header = bundle.HEADER + _options(arguments, has_code=not arguments.no_code)
     # Helm reads UTF-8, whatever the terminal's encoding is.
     sys.stdout.buffer.write(f"{header}\n{values_file.dump(expected)}".encode())
@@ -80,7 +82,7 @@ def _check(app: App, expected: Values, arguments: argparse.Namespace) -> Exit:
     files = _get(found, ("worker", "code", "files"))
     saved_code = files if isinstance(files, dict) and not arguments.no_code else {}
     if saved_code:
-        differences += _code_drift(_code(arguments.app, arguments.check), saved_code)
+        differences += _code_drift(_code(arguments), saved_code)
     if not differences:
         print(f"{arguments.check} matches {arguments.app}")
         return Exit.DRAINED
@@ -95,9 +97,11 @@ def _options(arguments: argparse.Namespace, *, has_code: bool) -> str:
     words = [arguments.app]
     if arguments.per_queue:
         words.append("--per-queue")
-    if not has_code:
+    if has_code:
+        words += [f"--include={pattern}" for pattern in arguments.include]
+    else:
         words.append("--no-code")
-    return " ".join(words)
+    return logs.printable(shlex.join(words))
 
 
 def _warn(warnings: Iterable[str]) -> None:
@@ -105,19 +109,24 @@ def _warn(warnings: Iterable[str]) -> None:
         print(logs.printable(f"warning: {warning}"), file=sys.stderr)
 
 
-def _code(name: str, checked: Path | None = None) -> dict[str, str]:
+def _code(arguments: argparse.Namespace) -> dict[str, str]:
     """Return the current folder's files. Raises ConfigError if the app is not among them."""
+    name = arguments.app
     module = name.partition(":")[0]
     stem = module.replace(".", "/")
     sources = [path for path in (f"{stem}.py", f"{stem}/__init__.py") if Path(path).is_file()]
     if not sources:
         why = f"there is no {stem}.py or {stem}/ here; run this in the folder that has it"
         raise loader.fault("", name, f"{why}, or pass --no-code if your image has the code")
-    exclude = [os.fstat(sys.stdout.fileno())]
-    if checked:
-        exclude.append(checked.stat())
-    code = bundle.collect(Path.cwd(), exclude)
+
+    outputs = [os.fstat(sys.stdout.fileno())]
+    if arguments.check:
+        outputs.append(arguments.check.stat())
+    code = bundle.collect(Path.cwd(), arguments.include, outputs)
+    if not arguments.check:
+        print(*map(logs.printable, code.report()), sep="\n", file=sys.stderr)
     _warn(code.warnings)
+
     if not code.files.keys() & sources:
         why = f"{sources[0]} is left out of the code; see whether git ignores it"
         raise loader.fault("", name, f"{why}, or pass --no-code if your image has the code")
@@ -126,7 +135,9 @@ def _code(name: str, checked: Path | None = None) -> dict[str, str]:
 
 def _code_drift(expected: Mapping[str, str], found: Values) -> Iterator[str]:
     for path in sorted(expected.keys() | map(str, found)):
-        if path not in expected:
+        if path not in expected and os.path.lexists(path):
+            yield f"worker.code.files has {path}, which ships only with --include"
+        elif path not in expected:
             yield f"worker.code.files has {path}; the folder doesn't"
         elif path not in found:
             yield f"worker.code.files lacks {path}"
@@ -320,7 +331,15 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         action="store_true",
         help="one Deployment for each queue, to scale them apart",
     )
-    command.add_argument(
+    code = command.add_mutually_exclusive_group()
+    code.add_argument(
+        "--include",
+        metavar="PATH",
+        action="append",
+        default=[],
+        help="also ship this file, folder or pattern, such as 'templates/*.html'; repeatable",
+    )
+    code.add_argument(
         "--no-code", action="store_true", help="leave out the code, for an image that has it"
     )
     command.add_argument("--check", metavar="FILE", type=Path, help="compare with this file")

@@ -55,7 +55,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.mark.parametrize("setup", ["repository", "no repository", "no git"])
-def test_hidden_files_virtualenvs_caches_and_values_are_left_out_silently(
+def test_hidden_files_virtualenvs_caches_and_values_are_left_out(
     folder: Path, setup: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     write(folder, dict.fromkeys(CLUTTER, "x"))
@@ -95,38 +95,39 @@ def test_broken_repository_is_an_error_instead_of_ignoring_nothing(folder: Path)
     [
         ("logo.png", b"PNG\0", "binary"),
         ("latin.txt", b"\xe9", "not UTF-8"),
-        ("prod.env", b"A=1", "secrets"),
         ("account.json", rb'"-----BEGIN PRIVATE KEY-----\nMIIE"', "private key"),
         ("kubeconfig", b"    client-key-data: LS0t", "private key"),
         ("bell\a.txt", b"", "unprintable"),
         pytest.param("dump.sql", b"x" * 1025 * KIB, "larger", id="large"),
     ],
 )
-def test_unfit_file_is_left_out_with_a_warning(
+def test_unfit_file_is_left_out_of_a_pattern_and_refused_by_name(
     folder: Path, name: str, content: bytes, reason: str
 ) -> None:
     (folder / name).write_bytes(content)
-    bundle = collect(folder)
-    [warning] = bundle.warnings
-    assert warning.startswith(f"left out {name}: ")
-    assert reason in warning
+    bundle = collect(folder, ["*"])
+    assert reason in bundle.left_out[name]
     assert bundle.files == PACKAGE
+    with pytest.raises(ConfigError, match=reason):
+        collect(folder, [name])
 
 
-@pytest.mark.parametrize("target", ["../outside.txt", "..", ".env", "shop", "link", "gone"])
+@pytest.mark.parametrize(
+    "target", ["../outside.txt", "..", ".env", "prod.yaml", "shop", "link.py", "gone"]
+)
 def test_link_to_anything_but_a_bundled_file_is_left_out(folder: Path, target: str) -> None:
-    write(folder, {"../outside.txt": "secret", ".env": "secret"})
-    (folder / "link").symlink_to(target)
-    (folder / "alias.txt").symlink_to("requirements.txt")
+    write(folder, {"../outside.txt": "secret", ".env": "secret", "prod.yaml": "secret"})
+    (folder / "link.py").symlink_to(target)
+    (folder / "alias.py").symlink_to("requirements.txt")
     bundle = collect(folder)
-    assert bundle.files == PACKAGE | {"alias.txt": "sqlalchemy\n"}
-    assert [warning.partition(":")[0] for warning in bundle.warnings] == ["left out link"]
+    assert bundle.files == PACKAGE | {"alias.py": "sqlalchemy\n"}
+    assert bundle.left_out["link.py"]
 
 
 def test_named_pipe_is_not_read(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    os.mkfifo(folder / "pipe")
+    os.mkfifo(folder / "pipe.py")
     monkeypatch.setenv("PATH", "")
-    assert collect(folder).warnings == ["left out pipe: it is not a regular file"]
+    assert collect(folder).left_out == {"pipe.py": "it is not a regular file"}
 
 
 def test_pyproject_without_requirements_gets_a_warning(folder: Path) -> None:
@@ -135,23 +136,22 @@ def test_pyproject_without_requirements_gets_a_warning(folder: Path) -> None:
 
 
 def test_large_folder_gets_a_warning_and_then_an_error_with_its_largest_files(folder: Path) -> None:
-    write(folder, {"a.csv": "x" * 49 * KIB, "b.csv": "x" * 100 * KIB})
+    write(folder, {"a.py": "x" * 49 * KIB, "b.py": "x" * 100 * KIB})
     assert collect(folder).warnings == []
-    write(folder, {"c.csv": "x" * KIB})
+    write(folder, {"c.py": "x" * KIB})
     [warning] = collect(folder).warnings
     assert "has 151 KiB; above 150 KiB" in warning
-    assert "b.csv (100 KiB), a.csv (49 KiB), c.csv (1 KiB)" in warning
-    write(folder, {"c.csv": "x" * 900 * KIB})
-    with pytest.raises(ConfigError, match=r"a ConfigMap holds 1 MiB.*c\.csv \(900 KiB\)"):
+    assert "b.py (100 KiB), a.py (49 KiB), c.py (1 KiB)" in warning
+    write(folder, {"c.py": "x" * 900 * KIB})
+    with pytest.raises(ConfigError, match=r"a ConfigMap holds 1 MiB.*c\.py \(900 KiB\)"):
         collect(folder)
 
 
 def test_output_saved_in_the_folder_is_not_bundled(folder: Path) -> None:
     with (folder / "release").open("w") as output:
-        command = [sys.executable, "-m", "workers", "values", "shop:app"]
+        command = [sys.executable, "-m", "workers", "values", "shop:app", "--include=."]
         subprocess.run(command, stdout=output, check=True)
-    (folder / "tee.yaml").touch()
-    printed = program.run("values", "shop:app").stdout
+    printed = program.run("values", "shop:app", "--include=.").stdout
     assert printed == (folder / "release").read_text()
     assert yaml.safe_load(printed)["worker"] == {"code": {"files": PACKAGE}}
 
@@ -209,20 +209,108 @@ def test_helm_reads_back_any_text(tmp_path: Path) -> None:
         assert json.loads(bytes.fromhex(rendered["hex"][1:])) == files
 
 
+def test_untracked_secrets_do_not_ship_and_both_lists_are_printed(folder: Path) -> None:
+    secrets = ["prod.yaml", "secrets/db.txt", "secrets/api/key", "shop/db.ini", "local.py"]
+    write(folder, dict.fromkeys(secrets, "hunter2") | {".gitignore": "local.py"})
+
+    done = program.run("values", "shop:app")
+
+    assert yaml.safe_load(done.stdout)["worker"]["code"]["files"] == PACKAGE
+    assert [line for line in done.stderr.splitlines() if "__pycache__" not in line] == [
+        "Shipping:",
+        *(f"  {path}" for path in PACKAGE),
+        "Leaving out (--include adds what the app needs):",
+        "  .gitignore",
+        "  local.py: git ignores it",
+        "  prod.yaml",
+        "  secrets/",
+        "  shop/db.ini",
+    ]
+
+
 @pytest.mark.parametrize(
-    "path", ["pip.conf", "secrets.yaml", "env.prod", "deploy/values-prod.yaml"]
+    ("pattern", "added"),
+    [
+        ("*.html", {"a.html"}),
+        ("**/*.html", {"a.html", "mail/b.html"}),
+        ("./mail/", {"mail/b.html", "mail/c.txt"}),
+        ("mail/**", {"mail/b.html", "mail/c.txt"}),
+        ("mail/built.html", {"mail/built.html"}),
+        ("mail/.env", {"mail/.env"}),
+    ],
 )
-def test_file_named_like_a_secret_is_left_out_with_a_warning(folder: Path, path: str) -> None:
-    write(folder, {path: "x", "migrations/env.py": "", "shop/secrets.py": ""})
-    code = collect(folder)
-    assert code.files.keys() == {*PACKAGE, "migrations/env.py", "shop/secrets.py"}
-    assert code.warnings == [f"left out {path}: it may hold secrets, which belong in a Secret"]
+def test_include_adds_hidden_and_ignored_files_only_by_their_own_path(
+    folder: Path, pattern: str, added: set[str]
+) -> None:
+    files = ["a.html", "mail/b.html", "mail/c.txt", "mail/built.html", "mail/.env"]
+    write(folder, dict.fromkeys(files, "x") | {".gitignore": "built.html"})
+    assert collect(folder, [pattern]).files.keys() == PACKAGE.keys() | added
+
+
+@pytest.mark.parametrize("pattern", ["typo/*", "", "../app", "/etc/passwd"])
+def test_include_that_names_nothing_in_the_folder_is_refused(folder: Path, pattern: str) -> None:
+    with pytest.raises(ConfigError, match=r"^--include "):
+        collect(folder, [pattern])
+
+
+def test_check_without_the_include_of_the_saved_file_says_so(folder: Path) -> None:
+    write(folder, {"a.html": "x"})
+    write(folder, {"saved": program.run("values", "shop:app", "--include=a.html").stdout})
+    check = ["values", "shop:app", "--check=saved"]
+    assert "a.html, which ships only with --include" in program.run(*check).stdout
+    assert program.run(*check, "--include=a.html").returncode == 0
+
+
+def test_files_that_the_requirements_refer_to_ship_or_are_missed(folder: Path) -> None:
+    lists = {
+        "requirements.txt": "-r deps/base",
+        "deps/base": "--constraint=../pins # a",
+        "pins": "",
+    }
+    write(folder, lists | {"requirements-dev.txt": "pytest"})
+    assert collect(folder).files == PACKAGE | lists
+
+    (folder / "pins").unlink()
+    with pytest.raises(ConfigError, match="refer to pins, which is missing"):
+        collect(folder)
+
+
+@pytest.mark.parametrize("path", ["base", "pyproject.toml"])
+@pytest.mark.parametrize(
+    "line",
+    [
+        "a @ git+https://hunter2@example.com/a",
+        "a @ https://example.com/a.whl?ref=1&private_token=hunter2",
+        "# -i https://bob:hun/ter2@example.com",
+        "-f https://${USER}:hunter2@example.com",
+        "-f https://bob:hun\\\nter2@example.com",
+    ],
+)
+def test_credentials_in_any_dependency_list_are_refused(folder: Path, path: str, line: str) -> None:
+    write(folder, {"requirements.txt": "-r base", "base": "", "pyproject.toml": ""})
+    write(folder, {path: f"six\n{line}"})
+    with pytest.raises(ConfigError, match=f"^{path}:2: a URL has credentials"):
+        collect(folder, ["pyproject.toml"])
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "a @ git+ssh://git@example.com/a@v1",
+        "a @ git+https://example.com:8443/a@v1",
+        "-f https://${USER}:${TOKEN}@example.com?token=${TOKEN}",
+        "a @ https://example.com/a.whl#sha256=00  # ask bob@example.com",
+    ],
+)
+def test_requirement_without_a_secret_ships(folder: Path, line: str) -> None:
+    write(folder, {"requirements.txt": line})
+    assert collect(folder).files["requirements.txt"] == line
 
 
 def test_password_in_the_requirements_is_refused_and_the_output_is_not_values(folder: Path) -> None:
     write(folder, {"requirements.txt": "--extra-index-url https://bob:hunter2@example.com/simple"})
     failed = program.run("values", "shop:app")
-    assert "requirements.txt has a password in a URL" in failed.stderr
+    assert "requirements.txt:1: a URL has credentials" in failed.stderr
     assert "hunter2" not in failed.stdout + failed.stderr
     with pytest.raises(yaml.YAMLError):
         yaml.safe_load(failed.stdout)
