@@ -26,6 +26,7 @@ REMOVED = (
     "GIT_CONFIG*",
     "GITHUB_*",
     "SOURCE_DATE_EPOCH",
+    "TF_BUILD",
 )
 """Patterns of variables. Those of proxies, mirrors and certificates stay: downloads need them."""
 FIXED = {

@@ -15,6 +15,15 @@ _OF_FOLDER = {"local", "worktree"}
 _WITH_HOOKS = {"commit", "merge", "push"}
 
 
+def clone_of(folder: Path) -> Path | None:
+    """Return the root of the clone around a folder, or None.
+
+    Git isn't asked: it may be missing, and a clone's `core.worktree` can name any folder.
+    """
+    real = Path(os.path.realpath(folder))
+    return next((it for it in (real, *real.parents) if (it / ".git").exists()), None)
+
+
 @dataclass(frozen=True)
 class Git:
     """Runs git in a folder. Paths are relative to it.
@@ -34,6 +43,9 @@ class Git:
         Raises ChartproofError if git isn't installed.
         """
         settings = {"core.fsmonitor": "false", **dict.fromkeys(self._own_filters, "")}
+        if clone_of(self.folder):
+            # Git would prefer a bare repository that is committed on the way to the clone's root.
+            settings["safe.bareRepository"] = "explicit"
         if words[0] not in _WITH_HOOKS:
             settings["core.hooksPath"] = os.devnull
         return self._run(words, {**_configuration(settings), **(env or {})})
@@ -93,8 +105,9 @@ class Git:
     @property
     def top(self) -> Path | None:
         """The root of the work tree, or None outside a repository."""
-        told = self.said("rev-parse", "--show-toplevel")
-        return Path(told) if told else None
+        clone = clone_of(self.folder)
+        top = clone and Git(clone).said("rev-parse", "--show-toplevel")
+        return Path(top) if top else None
 
 
 def _configuration(settings: Mapping[str, str]) -> dict[str, str]:

@@ -9,18 +9,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from chartproof.errors import ChartproofError, InputError
-from chartproof.git import Git
+from chartproof.git import Git, clone_of
 
 SETTINGS_FILE = "chartproof.yaml"
-
-
-def clone_of(folder: Path) -> Path | None:
-    """Return the root of the clone around a folder, or None.
-
-    Git isn't asked: it may be missing, and a clone's `core.worktree` can name any folder.
-    """
-    real = Path(os.path.realpath(folder))
-    return next((it for it in (real, *real.parents) if (it / ".git").exists()), None)
 
 
 def is_chart(folder: Path) -> bool:

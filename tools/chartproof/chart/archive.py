@@ -26,8 +26,13 @@ def rewritten(files: Files, change: Change) -> bytes:
 
 def unpacked(archive: bytes) -> Files:
     """Read every file of an archive."""
+    return dict(entries(archive))
+
+
+def entries(archive: bytes) -> list[tuple[str, bytes]]:
+    """Return each file's name and content, in order. A name may come twice."""
     with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-        return {entry.name: file.read() for entry in tar if (file := tar.extractfile(entry))}
+        return [(entry.name, file.read()) for entry in tar if (file := tar.extractfile(entry))]
 
 
 def packed(files: Iterable[tuple[str, bytes]]) -> bytes:

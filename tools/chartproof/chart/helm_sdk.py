@@ -23,8 +23,8 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from chartproof import yamlio
-from chartproof.chart import whole_numbers
-from chartproof.chart.archive import packed, unpacked
+from chartproof.chart import saved, whole_numbers
+from chartproof.chart.archive import entries, packed
 from chartproof.chart.options import RenderOptions
 from chartproof.errors import ChartproofError, InputError
 
@@ -57,35 +57,21 @@ class Rendered:
 
 
 def pack(path: Path) -> bytes:
-    """Read the chart folder or .tgz at `path` into the archive that `render` takes."""
-    with _quiet_sdk() as helm:
-        return packed(_files(helm, path).items())
+    """Read the chart folder or .tgz at `path` into the archive that `render` takes.
 
-
-def _files(helm: ModuleType, path: Path) -> dict[str, bytes]:
-    """Return the files of a chart that Helm doesn't ignore.
-
-    Restore what Helm drops when it saves a chart: the dependencies of an apiVersion v1 chart, and
-    additional versions of a subchart.
+    Raises SdkError, also if that archive would be another chart than Helm sees at `path`.
     """
-    with helm.Chart.load(path) as chart, tempfile.TemporaryDirectory() as folder:
-        files = dict(unpacked(Path(chart.save(folder)).read_bytes()))
-        metadata, below = chart.metadata, chart.dependencies
-    top, requirements = metadata["name"], f"{metadata['name']}/requirements.yaml"
-    asked = metadata.get("dependencies")
-    if asked and metadata["apiVersion"] == "v1" and requirements not in files:
-        files[requirements] = json.dumps({"dependencies": asked}).encode()
-    is_whole = len({one["name"] for one in below}) == len(below)
-    if path.is_file() or (is_whole and all(one["apiVersion"] != "v1" for one in below)):
-        return files
-    files = {name: it for name, it in files.items() if not name.startswith(f"{top}/charts/")}
-    for number, subchart in enumerate(sorted((path / "charts").iterdir())):
-        if subchart.suffix == ".tgz" or (subchart / "Chart.yaml").is_file():
-            own = _files(helm, subchart)
-            place = f"{top}/charts/{next(iter(own)).partition('/')[0]}"
-            place += f"-{number}" if f"{place}/Chart.yaml" in files else ""
-            files |= {f"{place}/{name.partition('/')[2]}": it for name, it in own.items()}
-    return files
+    with (
+        _quiet_sdk() as helm,
+        helm.Chart.load(path) as chart,
+        tempfile.TemporaryDirectory() as folder,
+    ):
+        archive = Path(chart.save(folder)).read_bytes()
+        try:
+            files = saved.restore(entries(archive), chart.metadata, chart.dependencies)
+        except InputError as error:
+            raise SdkError(str(error)) from error
+    return packed(files.items())
 
 
 def package(chart: Path, destination: Path, version: str | None, app_version: str | None) -> Path:

@@ -55,6 +55,8 @@ class Source:
     """The sizes of the files that Helm would load from `folder`, but git ignores."""
     stale: tuple[str, ...]
     """The `file://` dependencies that come from charts/, not from their source."""
+    differing: tuple[str, ...]
+    """The `file://` dependencies with a different copy in charts/ that git doesn't ignore."""
 
 
 def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
@@ -98,7 +100,26 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
         if name in loaded or name in _ALWAYS_READ or name.startswith("charts/")
     }
     stale = tuple(name for name in listing.local_repositories if name not in dependencies)
-    return Source(folder, archive, kept, dependencies, ignored, stale)
+    differing = tuple(name for name, it in dependencies.items() if _copy_differs(listing, name, it))
+    return Source(folder, archive, kept, dependencies, ignored, stale, differing)
+
+
+def _copy_differs(listing: Listing, dependency: str, source: Source) -> bool:
+    """Return whether Helm would find something else in charts/ than a dependency's source."""
+    copies = {
+        name: real.read_bytes()
+        for name, real in listing.readable.items()
+        if is_copy_of(dependency, name) and not listing.workspace.is_ignored(real)
+    }
+    if not copies:
+        return False
+
+    with staged(copies) as folder:
+        try:
+            archives = [helm_sdk.pack(copy) for copy in (folder / "charts").iterdir()]
+        except helm_sdk.SdkError:
+            return True
+    return any(unpacked(archive) != unpacked(source.archive) for archive in archives)
 
 
 def would_load(source: Source, name: str) -> bool:

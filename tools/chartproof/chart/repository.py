@@ -9,8 +9,8 @@ from chartproof.chart.config.file import base_case, cases_of, shared_sections
 from chartproof.chart.inputs import inputs_of
 from chartproof.chart.loader import read_metadata
 from chartproof.errors import ChartproofError, InputError
-from chartproof.git import Git
-from chartproof.workspace import SETTINGS_FILE, Workspace, clone_of, is_chart
+from chartproof.git import Git, clone_of
+from chartproof.workspace import SETTINGS_FILE, Workspace, is_chart
 
 
 def find_charts(paths: Sequence[Path]) -> list[Path]:

@@ -21,8 +21,9 @@ from chartproof.diff.reference import GIT, check_out, load_checked_out
 from chartproof.diff.reports import json_of, print_verdict
 from chartproof.diff.wording import one_line
 from chartproof.errors import InputError
+from chartproof.git import clone_of
 from chartproof.terminal import counted, say
-from chartproof.workspace import Workspace, clone_of, is_chart
+from chartproof.workspace import Workspace, is_chart
 
 _SHORTEST_MARKDOWN = 5000
 """The characters that each chart may use, however many share a comment."""

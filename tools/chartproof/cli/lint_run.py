@@ -5,6 +5,8 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
+import typer
+
 from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding, Severity
 from chartproof.cli.request import Request
@@ -48,7 +50,11 @@ class LintRun:
             Finding(str(error), rule=CHART_LOADS.id, template=str(chart / "Chart.yaml"))
             for chart, error in self.selection.errors.items()
         ]
-        say(FORMATS[output]([*broken, *self.findings], self.waived))
+        document = FORMATS[output]([*broken, *self.findings], self.waived)
+        if output == "github":
+            typer.echo(document)  # Our own workflow commands, whose texts are escaped.
+        else:
+            say(document)
 
     def _reports(self) -> Iterator[tuple[Path | None, list[str], Report]]:
         """Yield each chart with its cases and report, and then the repository's own findings."""

@@ -1,11 +1,16 @@
 """`chartproof render`."""
 
+import os
+import stat
+import sys
 from typing import Annotated
 
 import typer
 
 from chartproof.cli import options
 from chartproof.cli.request import Request, requesting
+from chartproof.errors import InputError
+from chartproof.terminal import WORKFLOW_COMMAND
 
 SkipSchema = Annotated[
     bool, typer.Option("--skip-schema-validation", help="Skip schema validation.")
@@ -25,4 +30,17 @@ def render(
         loaded = loaded.without_schema
     release = render_chart(loaded, case.values, case.options)
     release.parse()
-    typer.echo(str(release), nl=False)
+
+    manifests = str(release)
+    if WORKFLOW_COMMAND.search(manifests) and _may_reach_a_job_log():
+        # Escaping would change the manifests.
+        raise InputError(
+            f"{chart}: the manifests have text that this CI runner would take for a workflow"
+            " command; redirect the output to a file"
+        )
+    typer.echo(manifests, nl=False)
+
+
+def _may_reach_a_job_log() -> bool:
+    is_job = "GITHUB_ACTIONS" in os.environ or "TF_BUILD" in os.environ
+    return is_job and not stat.S_ISREG(os.fstat(sys.stdout.fileno()).st_mode)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, replace
 from functools import partial
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from chartproof.chart import helm_sdk
@@ -49,6 +49,12 @@ def both(old: str, new: str, source: Source) -> Iterator[tuple[Chart, Chart]]:
 def _load(reference: str, other: str, into: Path, source: Source) -> Chart:
     """Load a chart, downloading or unpacking it to `into` if needed."""
     path = Path(reference)
+    may_be_elsewhere = ":" in reference or (source.repo and "@" in reference)
+    if may_be_elsewhere and path.exists() and not reference.startswith(("/", "./", "../")):
+        raise InputError(
+            f"{reference}: is also the name of a file or folder here;"
+            f" remove that, or write ./{reference} to mean it"
+        )
     if path.is_dir():
         return Chart.load(path)
     into.mkdir()
@@ -122,8 +128,7 @@ def _at_revision(revision: str, path: str, into: Path, around: Path) -> Chart:
     """Load a chart from a revision of the repository that contains `around`. Raises InputError."""
     tree = check_out(revision, into, around)
     if path.startswith(("./", "../")) or path == ".":
-        prefix = Git(around).git("rev-parse", "--show-prefix").strip()
-        path = os.path.normpath(PurePosixPath(prefix, path))
+        path = os.path.relpath(around.resolve() / path, Git(around).top)
     if not is_chart(tree / path):
         raise InputError(f"{revision}:{path}: no Chart.yaml there{_charts_hint(tree)}")
     return load_checked_out(tree, path, revision)
@@ -135,15 +140,15 @@ def check_out(revision: str, into: Path, around: Path) -> Path:
     The whole tree is written, so that links work. The work tree and index don't change. Raises
     InputError.
     """
-    here = Git(around)
-    top = here.top
+    top = Git(around).top
     verify = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{object}}")
-    if top is None or here.said(*verify) is None:
+    if top is None or Git(top).said(*verify) is None:
         raise InputError(f"{revision}: no such revision in the repository at {around.absolute()}")
     tree, index = into / "tree", {"GIT_INDEX_FILE": str(into / "index")}
     Git(top).git("read-tree", revision, env=index)
-    Git(top).git("checkout-index", "--all", f"--prefix={tree}/", env=index)
     (tree / ".git").mkdir(parents=True)  # marks how far links may lead
+    # With --prefix instead, the .gitattributes of today's work tree would apply.
+    Git(top).git("checkout-index", "--all", env={**index, "GIT_WORK_TREE": str(tree)})
     return tree
 
 

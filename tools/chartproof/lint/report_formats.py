@@ -11,9 +11,7 @@ from xml.etree import ElementTree as Xml
 from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.explanations import EXPLAINED
 from chartproof.lint.waivers import Waived
-from chartproof.terminal import NOT_XML
-
-"""Characters that XML forbids even when escaped."""
+from chartproof.terminal import NOT_XML, legible
 
 _SARIF_SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 
@@ -111,7 +109,7 @@ def _github_properties(finding: Finding) -> Iterator[tuple[str, str]]:
 
 
 def _escaped(text: str) -> str:
-    return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
+    return legible(text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A"))
 
 
 FORMATS: Mapping[str, Callable[[Sequence[Finding], Sequence[Waived]], str]] = {

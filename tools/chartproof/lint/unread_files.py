@@ -34,3 +34,11 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
             CHART_LOADS.id,
             template=str(chart.path / "Chart.yaml"),
         )
+    for name in chart.source.differing:
+        yield Finding(
+            f"the copy of {name} in charts/ differs from its source. `helm install` would read the"
+            " copy, but chartproof reads the source: rebuild or delete the copy",
+            Severity.WARNING,
+            CHART_LOADS.id,
+            template=str(chart.path / "Chart.yaml"),
+        )
