@@ -13,7 +13,7 @@ from chartproof.errors import ChartproofError
 from tests.benchmarks.workers import environment
 from tests.benchmarks.workers.broker import VHOST, check_quorum, fresh_queue
 from tests.benchmarks.workers.sample import Foreign, Sample
-from tests.benchmarks.workers.timing import Timing
+from tests.benchmarks.workers.timing import DEFAULT_PREFETCH, PREFETCH, Timing
 from tests.support.broker import Broker
 
 HERE = Path(__file__).parent
@@ -32,6 +32,7 @@ class Contestant:
     library: str
     function: str
     argument: int
+    prefetch: int = PREFETCH
 
     @property
     def name(self) -> str:
@@ -47,7 +48,8 @@ class Contestant:
             waiting = timing.messages(FASTEST.get(self.library, FASTEST_FRAMEWORK))
             self._fill(timing.variables(url), waiting)
         foreign = Foreign.begin()
-        output = _run(self.library, self.function, self.argument, timing.variables(url, waiting))
+        variables = timing.variables(url, waiting, self.prefetch)
+        output = _run(self.library, self.function, self.argument, variables)
         sample = Sample(**json.loads(output.splitlines()[-1]))
         sample = replace(sample, foreign_cores=foreign.cores())
         check_quorum(broker, self.library)
@@ -67,7 +69,12 @@ def _publishers(callers: int) -> list[Contestant]:
 WORKLOADS = {
     "publish, 1 caller": _publishers(1),
     "publish, 32 callers": _publishers(32),
-    "typed JSON handler": [Contestant(library, "consume", 0) for library in LIBRARIES],
+    f"typed JSON handler, prefetch {DEFAULT_PREFETCH}": [
+        Contestant(library, "consume", 0, DEFAULT_PREFETCH) for library in LIBRARIES
+    ],
+    f"typed JSON handler, prefetch {PREFETCH}": [
+        Contestant(library, "consume", 0) for library in LIBRARIES
+    ],
     "async handler that waits 20 ms": [Contestant(library, "consume", 1) for library in LIBRARIES],
 }
 

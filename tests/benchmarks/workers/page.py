@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from tests.benchmarks.workers.report import Runs, markdown, ratios
-from tests.benchmarks.workers.timing import PREFETCH
+from tests.benchmarks.workers.timing import DEFAULT_PREFETCH, PREFETCH
 
 PAGE = Path(__file__).parents[3] / "docs/worker-speed.md"
 
@@ -33,8 +33,10 @@ compare them within a table.
 Where we have two ways, `publish` and `publish_async`, the ratio takes the worse one. Our aim is 2
 per CPU second and at least 1 per second, on every row; a row below that misses it.
 
-- Everybody uses one quorum queue, persistent messages, publisher confirms and a prefetch of
-  {PREFETCH}, and acknowledges after the handler. Each run checks the queue's type.
+- Everybody uses one quorum queue, persistent messages and publisher confirms, and acknowledges
+  after the handler. Each run checks the queue's type.
+- Everybody in a table has the same prefetch. Our default is {DEFAULT_PREFETCH} for a plain handler,
+  and {PREFETCH} for an async one.
 - The payload is a pydantic model of 220 bytes, which every handler validates. Task queues add
   their envelope.
 - Each caller waits for its confirm. Callers are threads, but tasks in FastStream, Taskiq and

@@ -9,6 +9,8 @@ from tests.benchmarks.workers.broker import QUEUE
 
 PREFETCH = 400
 """Our default for an async handler with a concurrency of 100."""
+DEFAULT_PREFETCH = 4
+"""Our default for a plain handler."""
 
 
 @dataclass(frozen=True)
@@ -38,12 +40,12 @@ class Timing:
         """Return how many messages last for a run, at so many a second."""
         return round(rate * (self.warm_up + self.seconds))
 
-    def variables(self, url: str, waiting: int = 0) -> dict[str, str]:
+    def variables(self, url: str, waiting: int = 0, prefetch: int = PREFETCH) -> dict[str, str]:
         """Return what a client is told by its environment."""
         return {
             "BENCH_URL": url,
             "BENCH_QUEUE": QUEUE,
-            "BENCH_PREFETCH": str(PREFETCH),
+            "BENCH_PREFETCH": str(prefetch),
             "BENCH_WARM_UP": str(self.warm_up),
             "BENCH_SECONDS": str(self.seconds),
             "BENCH_WAITING": str(waiting),
