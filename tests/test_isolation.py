@@ -1,0 +1,69 @@
+"""The tests pass however the project was fetched, and whatever the caller's shell has set."""
+
+import os
+import shlex
+import shutil
+import socket
+import subprocess
+import sys
+from contextlib import ExitStack, suppress
+from pathlib import Path
+
+import pytest
+
+from devcluster.cache import cache_dir
+from tests.support.clones import clone_project
+
+SAMPLE = (
+    "tests/test_bad_input.py",
+    "tests/apps/commands/test_dev.py::"
+    "test_dev_ignores_an_exported_broker_starts_its_own_and_removes_it_on_ctrl_c",
+    "tests/devcluster/test_docker.py::test_stop_deletes_our_cluster_only",
+    "tests/devcluster/test_programs.py::"
+    "test_ctrl_c_in_a_stalled_download_exits_at_once_with_one_line",
+    "tests/pages/test_make.py::test_make_up_passes_args_to_devcluster",
+    "tests/pages/test_readme.py::test_install_gives_workers_and_a_folder_beside_the_chart",
+    "tests/cluster/test_node_network.py",
+)
+"""Tests that use variables, signals, ports, git, their own path or the clusters' folder."""
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker", "cluster")
+def test_background_run_in_a_private_source_archive_passes_and_spares_the_users_cluster(
+    tmp_path: Path,
+) -> None:
+    project = clone_project(tmp_path / "my project")
+    shutil.rmtree(project / ".git")
+    project.chmod(0o700)
+    (tmp_path / "my venv").symlink_to(sys.prefix)
+    (tmp_path / "gitconfig").write_text("[commit]\ngpgsign = true\n")
+    cluster = cache_dir() / "clusters" / f"mine-{os.getpid()}"
+    exported = {
+        "DEVCLUSTER_NAME": cluster.name,
+        "FORCE_COLOR": "1",
+        "GIT_CONFIG_GLOBAL": str(tmp_path / "gitconfig"),
+        "KUBECONFIG": str(tmp_path / "production"),
+        "MQ_PASSWORD": "production",
+        "MQ_URL": "amqp://production@127.0.0.1:5672",
+        "TEST_CLUSTER": "tests-isolation",
+    }
+    command = shlex.join([str(tmp_path / "my venv/bin/python"), "-m", "pytest", *SAMPLE])
+
+    with ExitStack() as stack:
+        with suppress(OSError):  # It is busy already.
+            stack.enter_context(socket.create_server(("127.0.0.1", 5672)))
+        (cluster / "node").mkdir(parents=True)
+        stack.callback(shutil.rmtree, cluster)
+        done = subprocess.run(
+            ["sh", "-c", f"{command} & wait $!"],
+            cwd=project,
+            env=os.environ | exported,
+            umask=0o077,
+            start_new_session=True,
+            capture_output=True,
+            text=True,
+        )
+        assert (cluster / "node").exists()
+
+    assert done.returncode == 0, done.stdout + done.stderr
