@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -33,6 +34,10 @@ def subchart(folder: str, name: str, api: str = "v2", more: str = "") -> dict[st
         f"{folder}/Chart.yaml": f"apiVersion: {api}\nname: '{name}'\nversion: 1.0.0\n{more}",
         f"{folder}/templates/{Path(folder).name}.yaml": OLD.replace("old", folder),
     }
+
+
+def depending_on(path: str) -> str:
+    return f"{CHART_YAML}dependencies: [{{name: a, version: 1.0.0, repository: file://{path}}}]"
 
 
 def write(files: dict[str, str]) -> None:
@@ -78,6 +83,14 @@ def test_chart_that_changes_when_it_is_packaged_is_refused(run: Run, files: dict
         subchart("charts/a", "a", "v1", "dependencies: [{name: b, version: 1.0.0, tags: [b]}]")
         | subchart("charts/a/charts/b", "b")
         | {"charts/a/requirements.yaml": "{}", "values.yaml": "tags: {b: false}"},
+        subchart("charts/a", "a")
+        | subchart(
+            "charts/a/charts/b", "b", "v1", "dependencies: [{name: d, version: 1.x, tags: [d]}]"
+        )
+        | subchart("charts/a/charts/b/charts/d", "d")
+        | {"values.yaml": "tags: {d: false}"},
+        subchart("charts/a", "a")
+        | {"Chart.yaml": depending_on("charts/a"), "charts/a/.helmignore": "a.yaml"},
     ],
 )
 def test_unusual_subcharts_render_the_objects_that_helm_does(
@@ -91,13 +104,27 @@ def test_unusual_subcharts_render_the_objects_that_helm_does(
 
 
 def test_copy_of_a_local_dependency_that_differs_from_its_source_is_a_warning(run: Run) -> None:
-    dependency = "dependencies: [{name: a, version: 1.0.0, repository: file://../a}]"
-    write(subchart("../a", "a") | {"Chart.yaml": CHART_YAML + dependency})
+    write(subchart("../a", "a") | {"Chart.yaml": depending_on("../a")})
     run("package", "a", "--destination=c/charts", "--allow-dirty")
     assert "differs from its source" not in run("lint", "c").out
 
     write({"../a/templates/a.yaml": OLD})
     assert "warning: the copy of a in charts/ differs from its source" in run("lint", "c").out
+
+
+def test_diff_of_an_archive_shows_what_its_helmignore_lists(run: Run) -> None:
+    write({".helmignore": "a.yaml"})
+    archive = shutil.make_archive("c", "gztar", base_dir="c")
+    assert "ConfigMap/new" in run("diff", "main:c", archive).out
+
+
+def test_chart_that_became_a_link_is_compared_with_its_own_past(run: Run) -> None:
+    write_chart(Path("d"), {"templates/a.yaml": OLD})
+    commit(Path())
+    shutil.rmtree("c")
+    Path("c").symlink_to("d")
+    assert "ConfigMap/old" in run("diff", "git:main", "c").out
+    assert "ConfigMap/old" in run("diff", "c", "--changed-since=main").out
 
 
 def test_bare_repository_in_the_chart_does_not_redefine_a_revision(run: Run) -> None:
@@ -159,3 +186,28 @@ def test_manifest_with_a_workflow_command_is_rendered_in_ci_only_into_a_file(
     with Path("out").open("w") as file:
         subprocess.run([CHARTPROOF, "render", "c"], stdout=file, check=True)
     assert manifest in Path("out").read_text()
+
+
+def test_manifest_with_css_or_ipv6_is_rendered_in_ci(
+    run: Run, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    manifest = f"{NEW}data:\n  a: |\n    ::selection {{}}\n    ::1 fe80::1\n"
+    write({"templates/a.yaml": manifest})
+    monkeypatch.setenv("GITHUB_ACTIONS", "true")
+    assert manifest in run("render", "c").out
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"templates/#\x1b[0m#[error]x.yaml": OLD},
+        *({"chartproof.yaml": f"a: !!{tag} '##[error]x'"} for tag in ("bool", "int", "timestamp")),
+    ],
+)
+def test_command_in_a_file_name_or_a_tagged_value_is_refused(
+    run: Run, files: dict[str, str]
+) -> None:
+    write(files)
+    code, output, errors = run("lint", "c")
+    assert code == 2
+    assert not COMMAND.search(output + errors)

@@ -1,6 +1,10 @@
 """`chartproof`, and `python -m chartproof`."""
 
+import sys
+import traceback
+
 from chartproof.chart import go_runtime
+from chartproof.terminal import say
 
 
 def main() -> None:
@@ -8,7 +12,11 @@ def main() -> None:
     go_runtime.restart("lint", "coverage", "test")
     from chartproof.cli.main import main
 
-    main()
+    try:
+        main()
+    except Exception:
+        say(traceback.format_exc(), nl=False, err=True)  # A crash can quote the chart.
+        sys.exit(1)
 
 
 if __name__ == "__main__":

@@ -24,6 +24,19 @@ def clone_of(folder: Path) -> Path | None:
     return next((it for it in (real, *real.parents) if (it / ".git").exists()), None)
 
 
+def path_in(clone: Path, path: Path) -> str:
+    """Return a path relative to its clone's real root.
+
+    Links in the clone stay unresolved, because another revision may have something else there.
+    """
+    absolute = Path(os.path.normpath(path.absolute()))
+    if absolute.resolve() == path.resolve():  # Not so with `..` after a link.
+        for parent in reversed(absolute.parents):
+            if parent.resolve() == clone:
+                return absolute.relative_to(parent).as_posix()
+    return path.resolve().relative_to(clone).as_posix()
+
+
 @dataclass(frozen=True)
 class Git:
     """Runs git in a folder. Paths are relative to it.
@@ -105,7 +118,7 @@ class Git:
     @property
     def top(self) -> Path | None:
         """The root of the work tree, or None outside a repository."""
-        clone = clone_of(self.folder)
+        clone = self.folder if "GIT_DIR" in os.environ else clone_of(self.folder)
         top = clone and Git(clone).said("rev-parse", "--show-toplevel")
         return Path(top) if top else None
 

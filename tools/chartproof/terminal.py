@@ -5,7 +5,7 @@ import sys
 
 # Control characters other than tab and newline, and bidirectional overrides.
 _CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
-WORKFLOW_COMMAND = re.compile(r"(?:^|\r)[^\S\r\n]*::(?=[a-z])|##(?:vso)?\[", re.I | re.M)
+_COMMAND_START = re.compile(r"^[^\S\n]*::(?=[a-z])|##(?:vso)?\[", re.I | re.M)
 """GitHub Actions obeys `::name` after any indentation, and `##[` anywhere (ActionCommand.cs in
 its runner). Azure Pipelines obeys `##vso[`."""
 NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
@@ -15,12 +15,21 @@ NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 def legible(text: str) -> str:
     r"""Escape control characters and workflow commands: `\x1b` for ESC, `:\u003a` for `::`."""
     text = _CONTROL.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
-    return WORKFLOW_COMMAND.sub(_escape_last_character, text)
+    return _COMMAND_START.sub(_escape_last_character, text)
 
 
 def _escape_last_character(found: re.Match[str]) -> str:
     # JSON reads this escape as the same text.
     return f"{found[0][:-1]}\\u{ord(found[0][-1]):04x}"
+
+
+def find_workflow_command(text: str) -> str | None:
+    """Return the start of the first workflow command in whole lines of text, or None."""
+    for line in re.split("[\r\n]", text):
+        for found in _COMMAND_START.finditer(line):
+            if found[0].endswith("[") or "::" in line[found.end() :]:
+                return line[found.start() :].split()[0][:20]
+    return None
 
 
 def say(text: object, *, nl: bool = True, err: bool = False) -> None:

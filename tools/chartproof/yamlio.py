@@ -8,6 +8,7 @@ from typing import Any, NamedTuple, TypeVar
 import yaml
 from yaml import CSafeDumper, CSafeLoader
 from yaml.composer import ComposerError
+from yaml.constructor import ConstructorError
 from yaml.events import AliasEvent
 from yaml.nodes import MappingNode, Node, SequenceNode
 
@@ -70,6 +71,20 @@ class _PythonLoader(yaml.SafeLoader):
         if not isinstance(event, AliasEvent) and event.anchor in self.anchors:
             del self.anchors[event.anchor]
         return super().compose_node(parent, index)
+
+
+def _construct_scalar(loader: Any, node: Node) -> Any:
+    """Build a value as PyYAML does, but raise a YAMLError for one such as `!!bool maybe`."""
+    try:
+        return yaml.SafeLoader.yaml_constructors[node.tag](loader, node)
+    except (AttributeError, LookupError, ValueError) as error:
+        problem = f"expected a valid {node.tag.rpartition(':')[2]}"
+        raise ConstructorError(problem=problem, problem_mark=node.start_mark) from error
+
+
+for _tag in (*_PLAIN, "tag:yaml.org,2002:timestamp"):
+    _Loader.add_constructor(_tag, _construct_scalar)
+    _PythonLoader.add_constructor(_tag, _construct_scalar)
 
 
 def _with_loader(read: Callable[[Any], _Read]) -> _Read:

@@ -151,7 +151,7 @@ class Chart:
     @cached_property
     def local_charts(self) -> list[str]:
         """Helm's names for the folders of this chart, and its `file://` and unpacked subcharts."""
-        return [*_folders(self.name, self.source)]
+        return [*dict.fromkeys(_folders(self.name, self.source))]
 
     @contextmanager
     def on_disk(self) -> Iterator[Path]:

@@ -16,7 +16,7 @@ def inputs_of(chart: Path) -> set[Path]:
     workspace = Workspace(chart)
     inputs, pending = {workspace.folder}, [workspace.folder]
     while pending:
-        steps = {step for path in _ways_out(pending.pop()) for step in _steps_to(path)}
+        steps = {step for path in _ways_out(pending.pop()) for step in steps_to(path)}
         for step in steps - inputs:
             is_folder = os.path.isdir(step) and not step.is_symlink()  # noqa: PTH112 - never raises
             if is_folder and (step.is_relative_to(workspace.root) or is_chart(step)):
@@ -34,7 +34,7 @@ def _ways_out(folder: Path) -> Iterator[Path]:
         yield from (folder / it.removeprefix(LOCAL) for it in repositories if it.startswith(LOCAL))
 
 
-def _steps_to(path: Path, depth: int = 0) -> set[Path]:
+def steps_to(path: Path, depth: int = 0) -> set[Path]:
     """Return where a path leads, and every link on the way."""
     steps = {Path(os.path.realpath(path))}
     for place in (path, *path.parents) if depth < _MAX_LINKS else ():
@@ -42,5 +42,5 @@ def _steps_to(path: Path, depth: int = 0) -> set[Path]:
             parent = Path(os.path.realpath(place.parent))
             steps.add(parent / place.name)
             if place == path:
-                steps |= _steps_to(parent / place.readlink(), depth + 1)
+                steps |= steps_to(parent / place.readlink(), depth + 1)
     return steps

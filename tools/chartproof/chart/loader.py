@@ -48,7 +48,7 @@ class Source:
     archive: bytes = field(repr=False)
     """The chart as Helm loaded it."""
     files: Mapping[str, bytes] = field(repr=False)
-    """The files, unmodified, with an archive in charts/ for each local dependency."""
+    """The files, unmodified, with the source of each local dependency in charts/."""
     dependencies: Mapping[str, Source]
     """The `file://` dependencies, by chart name."""
     ignored: Mapping[str, int]
@@ -72,8 +72,7 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
         if source.resolve() in parents:
             raise InputError(f"{folder}/Chart.yaml: {name}: {source} is a circular dependency")
         dependencies[name] = load(source, parents)
-        files = {file: it for file, it in files.items() if not is_copy_of(name, file)}
-        files[f"charts/{name}-0.0.0.tgz"] = dependencies[name].archive
+        files = _with_dependency(files, listing, name, dependencies[name])
     # Only Helm knows what .helmignore excludes. It gets a marker for each file that we don't read.
     left_out = [*listing.refused, *filter(_is_opaque, listing.ignored)]
     left_out = [name for name in left_out if name not in files]
@@ -104,22 +103,46 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     return Source(folder, archive, kept, dependencies, ignored, stale, differing)
 
 
+def _with_dependency(
+    files: Mapping[str, bytes], listing: Listing, dependency: str, source: Source
+) -> dict[str, bytes]:
+    """Return a chart's files, with a `file://` dependency's source instead of its copies."""
+    result = {name: it for name, it in files.items() if not is_copy_of(dependency, name)}
+    if not listing.has_in_place(dependency):
+        return result | {f"charts/{dependency}-0.0.0.tgz": source.archive}
+
+    # Helm reads it in place, where its own .helmignore has no effect.
+    folder = f"charts/{dependency}/"
+    own = {name: it for name, it in files.items() if name.startswith(folder)}
+    result |= {folder + name: it for name, it in source.files.items()}
+    return result | {
+        name: it for name, it in own.items() if not name.startswith(f"{folder}charts/")
+    }
+
+
 def _copy_differs(listing: Listing, dependency: str, source: Source) -> bool:
     """Return whether Helm would find something else in charts/ than a dependency's source."""
+    in_place = f"charts/{dependency}/" if listing.has_in_place(dependency) else ()
     copies = {
         name: real.read_bytes()
         for name, real in listing.readable.items()
-        if is_copy_of(dependency, name) and not listing.workspace.is_ignored(real)
+        if is_copy_of(dependency, name)
+        and not name.startswith(in_place)
+        and not listing.workspace.is_ignored(real)
     }
+    copies.pop(f"charts/{dependency}/.helmignore", None)  # It has no effect in a subchart.
     if not copies:
         return False
+
+    def contents(archive: bytes) -> dict[str, bytes]:
+        return {**unpacked(archive), f"{dependency}/.helmignore": b""}
 
     with staged(copies) as folder:
         try:
             archives = [helm_sdk.pack(copy) for copy in (folder / "charts").iterdir()]
         except helm_sdk.SdkError:
             return True
-    return any(unpacked(archive) != unpacked(source.archive) for archive in archives)
+    return any(contents(archive) != contents(source.archive) for archive in archives)
 
 
 def would_load(source: Source, name: str) -> bool:
@@ -203,6 +226,11 @@ class Listing:
             if real and len(self.repositories[name]) == 1:
                 sources[name] = real if self.folder.is_absolute() else Path(os.path.relpath(real))
         return sources
+
+    def has_in_place(self, dependency: str) -> bool:
+        """Return whether a `file://` dependency's source is its folder in charts/."""
+        folder = os.path.realpath(self.folder / "charts" / dependency)
+        return folder == os.path.realpath(self.local_sources[dependency])
 
     def _add_folder(self, prefix: str, ancestors: tuple[Path, ...]) -> None:
         for entry in self.workspace.entries(ancestors[-1]):

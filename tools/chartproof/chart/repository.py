@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from chartproof.chart.config.file import base_case, cases_of, shared_sections
-from chartproof.chart.inputs import inputs_of
+from chartproof.chart.inputs import inputs_of, steps_to
 from chartproof.chart.loader import read_metadata
 from chartproof.errors import ChartproofError, InputError
 from chartproof.git import Git, clone_of
@@ -112,8 +112,8 @@ def _is_in_changed_submodule(inputs: Iterable[Path], changed: set[Path], clone: 
 
 
 def _inputs(chart: Path) -> Iterator[Path]:
+    yield from steps_to(chart)
     if chart.is_file():
-        yield chart.resolve()
         return
     yield from inputs_of(chart)
     for case in (base_case(chart), *cases_of(chart)):

@@ -21,7 +21,7 @@ from chartproof.diff.reference import GIT, check_out, load_checked_out
 from chartproof.diff.reports import json_of, print_verdict
 from chartproof.diff.wording import one_line
 from chartproof.errors import InputError
-from chartproof.git import clone_of
+from chartproof.git import clone_of, path_in
 from chartproof.terminal import counted, say
 from chartproof.workspace import Workspace, is_chart
 
@@ -103,14 +103,14 @@ def _pair_with_earlier(
     gone = {}
     for path in paths:
         with suppress(InputError):  # the path had no charts then
-            folder = Workspace(tree).resolve(tree / _path_in(clone, path))
+            folder = Workspace(tree).resolve(tree / path_in(clone, path))
             for chart in find_charts([folder]):
-                if not is_chart(clone / _path_in(tree.resolve(), chart)):
-                    gone[_path_in(tree.resolve(), chart)] = _name_of(chart)
+                if not is_chart(clone / path_in(tree.resolve(), chart)):
+                    gone[path_in(tree.resolve(), chart)] = _name_of(chart)
     earlier = {}
     for chart in charts:
-        if is_chart(tree / _path_in(clone, chart)):
-            earlier[chart] = _path_in(clone, chart)
+        if is_chart(tree / path_in(clone, chart)):
+            earlier[chart] = path_in(clone, chart)
         elif moved := [path for path, name in gone.items() if name == _name_of(chart)]:
             earlier[chart] = moved[0]
             del gone[moved[0]]
@@ -136,10 +136,6 @@ def _compare(
     old = load_checked_out(tree, earlier[chart], revision)
     verdict = compare_charts(old, Chart.load(chart), chosen)
     return _Upgrade(_format(verdict, output, limit), verdict.level, verdict.is_bump_enough)
-
-
-def _path_in(clone: Path, chart: Path) -> str:
-    return chart.resolve().relative_to(clone).as_posix()
 
 
 def _format(verdict: Verdict, output: str, limit: int) -> str:

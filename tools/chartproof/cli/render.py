@@ -10,7 +10,7 @@ import typer
 from chartproof.cli import options
 from chartproof.cli.request import Request, requesting
 from chartproof.errors import InputError
-from chartproof.terminal import WORKFLOW_COMMAND
+from chartproof.terminal import find_workflow_command
 
 SkipSchema = Annotated[
     bool, typer.Option("--skip-schema-validation", help="Skip schema validation.")
@@ -32,13 +32,14 @@ def render(
     release.parse()
 
     manifests = str(release)
-    if WORKFLOW_COMMAND.search(manifests) and _may_reach_a_job_log():
+    command = find_workflow_command(manifests)
+    if command and _may_reach_a_job_log():
         # Escaping would change the manifests.
         raise InputError(
-            f"{chart}: the manifests have text that this CI runner would take for a workflow"
-            " command; redirect the output to a file"
+            f"{chart}: this CI runner would obey {command!r} in the manifests;"
+            " redirect the output to a file"
         )
-    typer.echo(manifests, nl=False)
+    sys.stdout.write(manifests)
 
 
 def _may_reach_a_job_log() -> bool:

@@ -14,7 +14,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.dependencies import download_missing
 from chartproof.chart.download import ARCHIVE_MIB, INDEX_MIB, download
 from chartproof.errors import InputError
-from chartproof.git import Git
+from chartproof.git import Git, path_in
 from chartproof.registry_login import registry_config
 from chartproof.workspace import Workspace, is_chart
 
@@ -81,7 +81,8 @@ def _unpacked(archive: Path, into: Path) -> Chart:
         raise InputError(f"{archive}: not a chart archive: {error}") from error
     (folder,) = into.iterdir()
     (into / ".git").mkdir(exist_ok=True)  # marks how far the paths of cases may lead
-    return Chart.load(folder)
+    # Helm ignores some files of a folder, but none of an archive.
+    return replace(Chart.load(archive), path=folder)
 
 
 def _pulled(reference: str, into: Path, source: Source) -> Chart:
@@ -115,7 +116,7 @@ def _beside(reference: str) -> str:
         top = Git(folder).top
         if top is None:
             raise InputError(f"{folder}: git:REVISION needs a folder tracked by git")
-        return folder.resolve().relative_to(top.resolve()).as_posix()
+        return path_in(top.resolve(), folder)
     _, colon, below = reference.partition(":")
     if colon and not reference.startswith(("git:", "oci:", "http:", "https:")):
         return below

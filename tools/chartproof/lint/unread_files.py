@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.loader import Source
 from chartproof.lint.explanations import CHART_LOADS
 
 _LARGE = 256 << 10
@@ -34,11 +35,17 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
             CHART_LOADS.id,
             template=str(chart.path / "Chart.yaml"),
         )
-    for name in chart.source.differing:
+    yield from _differing_copies(chart.source)
+
+
+def _differing_copies(source: Source) -> Iterator[Finding]:
+    for dependency in source.dependencies.values():
+        yield from _differing_copies(dependency)
+    for name in source.differing:
         yield Finding(
             f"the copy of {name} in charts/ differs from its source. `helm install` would read the"
             " copy, but chartproof reads the source: rebuild or delete the copy",
             Severity.WARNING,
             CHART_LOADS.id,
-            template=str(chart.path / "Chart.yaml"),
+            template=str(source.folder / "Chart.yaml"),
         )
