@@ -46,7 +46,7 @@ def test_background_run_in_a_private_source_archive_passes_and_spares_the_users_
         "KUBECONFIG": str(tmp_path / "production"),
         "MQ_PASSWORD": "production",
         "MQ_URL": "amqp://production@127.0.0.1:5672",
-        "TEST_CLUSTER": "tests-isolation",
+        "TEST_CLUSTER": f"tests-{os.getpid()}",
     }
     command = shlex.join([str(tmp_path / "my venv/bin/python"), "-m", "pytest", *SAMPLE])
 

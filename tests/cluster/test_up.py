@@ -42,6 +42,7 @@ USER 10001
 COPY orders.py /app/
 """
 GENTLE = ("--set", f"producer.rate={GENTLE_RATE}")
+ANOTHER_CLUSTER = "https://127.0.0.1:9"
 Done = subprocess.CompletedProcess[str]
 
 
@@ -74,8 +75,7 @@ def layout() -> Iterator[ClusterLayout]:
 def brought(layout: ClusterLayout) -> str:
     """Bring the chart up on one node, and return the output."""
     assert not layout.folder.exists()
-    another_cluster = "https://127.0.0.1:9"
-    return output(make("up", "ARGS=--engine node", HELM_KUBEAPISERVER=another_cluster))
+    return output(make("up", "ARGS=--engine node", HELM_KUBEAPISERVER=ANOTHER_CLUSTER))
 
 
 @pytest.fixture
@@ -98,7 +98,11 @@ def test_up_output_fits_one_screen(brought: str) -> None:
 
 def test_next_commands_work_as_printed(brought: str, tmp_path: Path) -> None:
     logs, status, down = brought.partition("Try next:\n")[2].splitlines()
-    without_clients = {"PATH": os.devnull, "HOME": str(tmp_path)}
+    without_clients = {
+        "PATH": os.devnull,
+        "HOME": str(tmp_path),
+        "HELM_KUBEAPISERVER": ANOTHER_CLUSTER,
+    }
     for command, expected in ((logs, "Hello World"), (status, "STATUS: deployed")):
         shell = ["/bin/sh", "-c", command]
         assert expected in subprocess.check_output(

@@ -3,6 +3,7 @@
 import os
 import signal
 from fnmatch import fnmatchcase
+from pathlib import Path
 
 REMOVED = (
     # They lead to somebody's broker, cluster, database or monitoring.
@@ -20,6 +21,7 @@ REMOVED = (
     # They change what commands print or write.
     "*COLOR*",
     "COLUMNS",
+    "DEVCLUSTER_POD_NETWORK",
     "DJANGO_*",
     "GIT_AUTHOR_*",
     "GIT_COMMITTER_*",
@@ -27,11 +29,12 @@ REMOVED = (
     "GITHUB_*",
     "SOURCE_DATE_EPOCH",
     "TF_BUILD",
+    "TTY_*",
 )
 """Patterns of variables. Those of proxies, mirrors and certificates stay: downloads need them."""
 FIXED = {
     "DEVCLUSTER_NAME": "tests-unnamed",  # Never the cluster of `make up`.
-    "GIT_CONFIG_GLOBAL": os.devnull,
+    "GIT_CONFIG_GLOBAL": str(Path(__file__).with_name("gitconfig")),
     "GIT_CONFIG_SYSTEM": os.devnull,
     "KUBECONFIG": os.devnull,
 }

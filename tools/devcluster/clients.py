@@ -8,7 +8,7 @@ from pathlib import Path
 
 from chartproof.files import write
 from devcluster import REPOSITORY
-from devcluster.helm import Target
+from devcluster.helm import KUBECONFIG_OVERRIDES, Target
 from devcluster.programs import HELM, Program, kubectl
 from devcluster.progress import Progress
 
@@ -48,5 +48,6 @@ def _folder(context: str) -> Path:
 def _write_script(folder: Path, program: Program, options: Sequence[str]) -> None:
     command = shlex.join([str(program.path()), *options])
     script = folder / program.command
-    write(script, f'#!/bin/sh\nexec {command} "$@"\n'.encode())
+    overrides = " ".join(KUBECONFIG_OVERRIDES)
+    write(script, f'#!/bin/sh\nunset {overrides}\nexec {command} "$@"\n'.encode())
     script.chmod(0o755)

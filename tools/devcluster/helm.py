@@ -17,6 +17,16 @@ from devcluster.programs import HELM
 
 POLL_S = 1.0
 KEPT_REVISIONS = 5
+KUBECONFIG_OVERRIDES = (
+    "HELM_KUBEAPISERVER",
+    "HELM_KUBEASGROUPS",
+    "HELM_KUBEASUSER",
+    "HELM_KUBECAFILE",
+    "HELM_KUBEINSECURE_SKIP_TLS_VERIFY",
+    "HELM_KUBETLS_SERVER_NAME",
+    "HELM_KUBETOKEN",
+)
+"""Variables that would lead Helm to another cluster or user than its options name."""
 
 
 @dataclass(frozen=True)
@@ -107,9 +117,8 @@ class Helm:
             f"--kube-context={target.cluster.context}",
             f"--namespace={target.namespace}",
         ]
-        # HELM_KUBEAPISERVER and its like would override the kubeconfig.
         environment = {
-            name: value for name, value in os.environ.items() if not name.startswith("HELM_KUBE")
+            name: value for name, value in os.environ.items() if name not in KUBECONFIG_OVERRIDES
         }
         with subprocess.Popen(
             command,
