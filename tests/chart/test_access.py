@@ -131,7 +131,7 @@ def test_producer_without_read_permission_publishes(
     ("worker", "user", "dead"),
     [
         ("consumer", "worker", "test"),
-        ("dotted", "worker", "graveyard"),
+        ("dotted", "worker", "graveyard --exact"),
         ("mails", "mailer", "mails"),
     ],
 )
@@ -163,10 +163,12 @@ def test_consumer_annotates_lists_redrives_and_purges_dead_letters(
 
     run("produce")
     fail_once()
-    assert "broken.py" in run("dead", "list", dead)
-    assert json.loads(run("dead", "redrive", dead, "--json"))["moved"] == {variables["MQ_QUEUE"]: 1}
+    assert "broken.py" in run("dead", "list", *dead.split())
+    assert json.loads(run("dead", "redrive", *dead.split(), "--json"))["moved"] == {
+        variables["MQ_QUEUE"]: 1
+    }
     fail_once()
-    assert "purged 1" in run("dead", "purge", dead, "--yes")
+    assert "purged 1" in run("dead", "purge", *dead.split(), "--yes")
 
 
 def test_dead_letter_exchange_with_other_bindings_still_gets_the_copies(render: Render) -> None:

@@ -48,7 +48,7 @@ def test_first_step_installs_what_the_others_take(own: Path, tmp_path: Path) -> 
     lines = [it.text for it in commands([TUTORIAL]) if it.section == "1. Install"]
     assert lines[0] == f"python3 -m venv {own.name}"
     # One shell, as what one line exports the next ones have.
-    script = "; ".join([*lines[1:], "workers values shop:app", "which workers"])
+    script = "; ".join([*lines[1:], "workers values shop:app 2>&1", "which workers"])
     (outcome,) = follow(f"```console\n$ set -e; {script}\n```\n", folder, "", Path(sys.prefix))
     assert outcome.code == 0, outcome.printed
     assert outcome.printed.splitlines()[-1] == str(folder / "venv/bin/workers")
