@@ -99,6 +99,8 @@ def collect(
             bundle.files[path] = lists.get(path) or _read(folder, path, selected, outputs)
         except _UnfitError as error:
             bundle.left_out[path] = str(error)
+            if path.endswith(".py"):
+                bundle.warnings.append(f"pods can't import {path}: {error}")
 
     for pattern, paths in matches.items():
         _check_included(pattern, paths, bundle)

@@ -12,10 +12,10 @@ from contextlib import closing
 from dataclasses import asdict
 from datetime import UTC, datetime, timedelta
 from math import inf
-from time import monotonic
 from typing import Any
 
 from pika import spec
+from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 
 from workers import headers, logs
@@ -28,6 +28,7 @@ from workers.commands import dead_report as report
 from workers.commands import terminal
 from workers.commands.dead_letter import UNKNOWN, DeadLetter
 from workers.commands.scan import Scan, fingerprint
+from workers.consume.queue_check import DEAD_LETTER_KEY
 from workers.errors import ConfigError, WorkersError
 from workers.message import LONGEST_SHORT_STRING, Message, Outgoing
 from workers.settings import NO_QUEUE, load_settings, renewed
@@ -36,16 +37,15 @@ from workers.shutdown import Drain, Exit
 SUFFIX = ".dead"
 ANOTHER_QUEUE = "If the dead letters are in another queue, name that one and add --exact"
 UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
-READER_TIMEOUT_SECONDS = 3.0
-"""How long to wait for another reader to finish."""
-POLL_SECONDS = 0.1
+SECOND_LOOK_SECONDS = 0.1
+"""A classic queue doesn't show another scan for the moment in which that settles a batch."""
 
 Selected = list[tuple[Received, DeadLetter]]
 Letters = Iterator[tuple[Received, DeadLetter]]
 
 
-class BusyQueueError(WorkersError):
-    """Another reader may hold letters, so any count could be wrong."""
+class UnreadableQueueError(WorkersError):
+    """Reading the queue would harm it, or give a wrong count."""
 
 
 class Run:
@@ -155,21 +155,32 @@ def redrive(start: Callable[[], Run]) -> Exit:
     run.scan.wanted = run.arguments.limit or inf
     moved: Counter[str] = Counter()
     for batch in run.batches():
-        if run.arguments.limit:
-            del batch[run.arguments.limit - moved.total() :]
-        copies = [(received, copy) for received, it in batch if (copy := _copy(run, received, it))]
-        errors = run.scan.publish([copy for _, copy in copies])
-        for (received, copy), error in zip(copies, errors, strict=True):
-            if error is None:
-                run.scan.remove(received)
-                run.scan.wanted -= 1
-                moved[copy.routing_key] += 1
-            else:
-                run.skipped[str(error)] += 1
+        while batch and run.scan.wanted and not run.drain.requested:
+            size = int(min(len(batch), run.scan.wanted))
+            targets = _move(run, batch[:size])
+            del batch[:size]
+            moved.update(targets)
+            run.scan.wanted -= len(targets)
+
     summary = f"moved {moved.total()} from {run.scan.queue}"
     if moved:
         summary += ": " + ", ".join(f"{count} to {queue}" for queue, count in sorted(moved.items()))
     return run.finish({"moved": moved}, [summary])
+
+
+def _move(run: Run, letters: Selected) -> list[str]:
+    """Move letters or count them as skipped. Returns the target of each that moved."""
+    copies = [(received, copy) for received, it in letters if (copy := _copy(run, received, it))]
+    errors = run.scan.publish([copy for _, copy in copies])
+
+    targets = []
+    for (received, copy), error in zip(copies, errors, strict=True):
+        if error is None:
+            run.scan.remove(received)
+            targets.append(copy.routing_key)
+        else:
+            run.skipped[str(error)] += 1
+    return targets
 
 
 def _copy(run: Run, received: Received, letter: DeadLetter) -> Publication | None:
@@ -283,7 +294,7 @@ def dead(arguments: argparse.Namespace) -> Exit:
         return terminal.fail(error.fault, str(error))
     except ChannelClosedByBroker as error:
         return terminal.fail(faults.classify(error), _explain_refusal(error, queue, arguments))
-    except BusyQueueError as error:
+    except UnreadableQueueError as error:
         print(error, file=sys.stderr)
         return Exit.FAILED
 
@@ -297,19 +308,31 @@ def _dead_letter_queue(arguments: argparse.Namespace) -> str:
     return f"{name}{SUFFIX}"
 
 
+def _check_not_auto_delete(link: Link, queue: str) -> None:
+    """Raise UnreadableQueueError for such a queue. `inspect_queue` explains the method."""
+    try:
+        link.call(Channel.queue_declare, queue, durable=True, arguments={DEAD_LETTER_KEY: queue})
+    except ChannelClosedByBroker as error:
+        if "arg 'auto_delete'" in error.reply_text:
+            raise UnreadableQueueError(
+                f"{queue} is an auto-delete queue, so reading would delete it with its letters."
+                " Read them on the management page"
+            ) from None
+
+
 def _scan_alone(link: Link, publisher: BackgroundPublisher, queue: str) -> Scan:
-    """Start a scan once the queue has no other reader. Raises BusyQueueError."""
-    deadline = monotonic() + READER_TIMEOUT_SECONDS
-    while True:
-        scan = Scan(link, publisher, queue)
-        if not scan.other_readers:
-            return scan
-        if monotonic() >= deadline:
-            raise BusyQueueError(
-                f"{queue} has another reader, which may hold letters: a consumer, or a second"
-                " `workers dead`. Stop it or let it finish, and run this again"
-            )
-        link.sleep(POLL_SECONDS)
+    """Start a scan. Raises UnreadableQueueError if the queue has another reader."""
+    earlier_readers = link.call(Channel.queue_declare, queue, passive=True).consumer_count
+    _check_not_auto_delete(link, queue)
+    link.sleep(SECOND_LOOK_SECONDS)
+
+    scan = Scan(link, publisher, queue)
+    if earlier_readers or scan.other_readers:
+        raise UnreadableQueueError(
+            f"{queue} has another reader, which may hold letters: a consumer, or a second"
+            " `workers dead`. Stop it or let it finish, and run this again"
+        )
+    return scan
 
 
 def _explain_refusal(

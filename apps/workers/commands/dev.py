@@ -63,7 +63,7 @@ def dev(arguments: argparse.Namespace) -> Exit:
 
 def _start_broker(stack: ExitStack, environment: dict[str, str]) -> dict[str, str]:
     """Start an empty broker, and return the worker's environment."""
-    ignored = [name for name in ("MQ_URL", SECRETS_DIR) if name in environment]
+    ignored = [name for name in dev_worker.BROKER_VARIABLES if name in environment]
     environment = {
         name: text for name, text in environment.items() if not name.startswith("MQ_TLS_")
     }

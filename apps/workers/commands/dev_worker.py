@@ -40,6 +40,7 @@ RETRY_DELAY = 0.1
 """Seconds; the three retries wait 0.1, 0.2 and 0.3."""
 DELIVERY_LIMIT = 25
 """The chart's, so that the queue also suits `workers run`."""
+BROKER_VARIABLES = ("MQ_URL", "MQ_USERNAME", "MQ_PASSWORD", "MQ_SECRETS_DIR")
 NOT_FOUND = 404
 LOOK_AGAIN = 0.5
 
@@ -63,7 +64,9 @@ def work(name: str, queues: Sequence[str], state: Path) -> Exit:
     """Declare what an app needs, and run it with quick retries. Raises ConfigError."""
     settings = load_settings(needs_queue=False).model_copy(update={"handler": name, "queues": {}})
     logs.set_up(settings.log_level, settings.log_format)
+    broker = {variable: os.environ.get(variable, "") for variable in BROKER_VARIABLES}
     app = load_app("", name, queues or list(filter(None, [settings.queue])))
+    os.environ.update(broker)  # The app's .env file must not lead `publish` to another broker.
     specs = list(map(_with_quick_retries, select_consumers(app, queues)))
     for warning in undeclared(app):
         logs.event("undeclared", logging.WARNING, detail=warning)

@@ -20,12 +20,17 @@ OTHER_LISTS = (
     "setup.py",
     "Pipfile",
     "*.lock",
+    "pylock*.toml",
+    "environment.y*ml",
 )
-REFERENCE = re.compile(r"""\s*(?:-[rc]|--requirement|--constraint)[\s=]*(".*?"|'.*?'|\S+)""")
+REFERENCE = re.compile(
+    r"""\s*(?:-[^#]*\s)?(?:-[rc]|--requirement|--constraint)[\s=]*(".*?"|'.*?'|\S+)"""
+)
 HARMLESS = re.compile(
     r"""
     (?<=ssh://)[\w.-]+@                     # an SSH user, such as git
     | (?<=://)([^/\s:@]*:)?\$\{\w+\}@       # pip reads ${TOKEN} from the pod's environment
+    | (?<=://)\$\{\w+\}:x-oauth-basic@
     | =\$\{\w+\}
     """,
     re.VERBOSE,
@@ -34,7 +39,7 @@ CREDENTIALS = re.compile(
     r"""
     ://[^/\s]+@                             # a login or a token
     | ://[^/\s:]+:(?!\d+/)\S*@              # a password with a slash
-    | ://\S*[?&][\w-]*(auth|credential|key|pass|secret|sig|token)[\w-]*=
+    | ://\S*[?&][\w-]*(auth|code|credential|jwt|key|pass|pwd|secret|sig|token)[\w-]*=
     """,
     re.VERBOSE | re.IGNORECASE,
 )
@@ -62,7 +67,8 @@ def refuse_credentials(path: str, text: str) -> None:
         if CREDENTIALS.search(HARMLESS.sub("", line)):
             raise ConfigError(
                 f"{path}:{number}: a URL has credentials, which a ConfigMap would expose. Remove"
-                " them, and set worker.packageIndex.url and worker.packageIndex.existingSecret"
+                " them. For an index, set worker.packageIndex.url and its existingSecret; otherwise"
+                " write ${NAME}, and set that variable from a Secret in the worker's env"
             )
 
 
@@ -72,6 +78,6 @@ def _logical_lines(text: str) -> dict[int, str]:
     start = 1
     for number, line in enumerate(text.removeprefix("\ufeff").splitlines(), 1):
         lines[start] = lines.get(start, "") + line.removesuffix("\\")
-        if not line.endswith("\\"):
+        if not line.endswith("\\") or line.lstrip().startswith("#"):
             start = number + 1
     return lines

@@ -178,9 +178,10 @@ class Scan:
         """Give back what is held, and return how many fewer the queue has than it should."""
         ready = self.count_ready()
         expected = ready + sum(map(len, self._held))
-        self.link.unsubscribe()
         # One nack for all would mix up the batches.
         for number, tags in enumerate(filter(None, self._held), start=1):
+            if tags is self._held[-1]:  # Only now, so that other scans see this one to its end.
+                self.link.unsubscribe()
             self.link.channel().basic_nack(tags[-1], multiple=True, requeue=True)
             ready += len(tags)
             if number % NACKS_AT_ONCE == 0:

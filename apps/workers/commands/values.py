@@ -39,6 +39,7 @@ MIN_DELAY: float = Settings.model_fields["retry_delay"].default
 LONGEST_WORKER = 20
 """Characters; with the release's name in front, Kubernetes allows 63."""
 MISSING = object()
+NOT_INCLUDED = "which ships only with --include"
 NOT_VALUES = "error: workers values failed: this line makes Helm stop"
 
 
@@ -90,6 +91,8 @@ def _check(app: App, expected: Values, arguments: argparse.Namespace) -> Exit:
         print(logs.printable(f"{arguments.check}: {line}"))
     command = f"workers values {_options(arguments, has_code=bool(saved_code))}"
     print(f"edit these values, or replace the file with the output of `{command}`")
+    if any(line.endswith(NOT_INCLUDED) for line in differences):
+        print("to keep those files, add their --include to that command and to this check")
     return Exit.FAILED
 
 
@@ -136,7 +139,7 @@ def _code(arguments: argparse.Namespace) -> dict[str, str]:
 def _code_drift(expected: Mapping[str, str], found: Values) -> Iterator[str]:
     for path in sorted(expected.keys() | map(str, found)):
         if path not in expected and os.path.lexists(path):
-            yield f"worker.code.files has {path}, which ships only with --include"
+            yield f"worker.code.files has {path}, {NOT_INCLUDED}"
         elif path not in expected:
             yield f"worker.code.files has {path}; the folder doesn't"
         elif path not in found:

@@ -121,7 +121,9 @@ def test_link_to_anything_but_a_bundled_file_is_left_out(folder: Path, target: s
     (folder / "alias.py").symlink_to("requirements.txt")
     bundle = collect(folder)
     assert bundle.files == PACKAGE | {"alias.py": "sqlalchemy\n"}
-    assert bundle.left_out["link.py"]
+    assert [warning.partition(":")[0] for warning in bundle.warnings] == [
+        "pods can't import link.py"
+    ]
 
 
 def test_named_pipe_is_not_read(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -263,7 +265,7 @@ def test_check_without_the_include_of_the_saved_file_says_so(folder: Path) -> No
 
 def test_files_that_the_requirements_refer_to_ship_or_are_missed(folder: Path) -> None:
     lists = {
-        "requirements.txt": "-r deps/base",
+        "requirements.txt": "# a \\\n--pre -r deps/base",
         "deps/base": "--constraint=../pins # a",
         "pins": "",
     }
@@ -296,6 +298,7 @@ def test_credentials_in_any_dependency_list_are_refused(folder: Path, path: str,
 @pytest.mark.parametrize(
     "line",
     [
+        "a @ git+https://${TOKEN}:x-oauth-basic@example.com/a",
         "a @ git+ssh://git@example.com/a@v1",
         "a @ git+https://example.com:8443/a@v1",
         "-f https://${USER}:${TOKEN}@example.com?token=${TOKEN}",

@@ -231,6 +231,23 @@ def test_letters_that_another_scan_holds_are_an_error_and_not_a_count(
     assert dead(harness, "redrive").stdout.startswith("moved 2 ")
 
 
+def test_auto_delete_queue_is_refused_and_keeps_its_letters(harness: WorkerHarness) -> None:
+    harness.broker.delete(harness.dead)
+    with harness.broker.channel() as channel:
+        channel.queue_declare(harness.dead, durable=True, auto_delete=True)
+    plant(harness, ["a"])
+    assert "reading would delete it" in dead(harness, "list").stderr
+    assert harness.dead_letters == 1
+
+
+def test_skipped_letters_do_not_count_towards_the_limit(harness: WorkerHarness) -> None:
+    plant(harness, ["x", "y", "z"], x_failed_queue="missing")
+    plant(harness, ["a", "b", "c"])
+    dead(harness, "redrive", "--limit", "2")
+    assert ids(harness, harness.queue) == ["a", "b"]
+    assert ids(harness, harness.dead) == ["x", "y", "z", "c"]
+
+
 def test_show_and_limit_leave_the_later_letters_unread(harness: WorkerHarness) -> None:
     plant(harness, ["a", "b", "c", "d"])
     for words in (["show"], ["redrive", "--limit", "2"]):

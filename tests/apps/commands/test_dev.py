@@ -154,6 +154,19 @@ def test_url_option_overrides_the_broker_and_login_of_the_environment(
         terminal.expect("declared  queues=orders")
 
 
+def test_app_that_sets_mq_url_still_publishes_to_the_broker_of_dev(
+    tmp_path: Path, url: str
+) -> None:
+    save(tmp_path, "v1")
+    with (tmp_path / "shop.py").open("a") as module:
+        module.write("import os; os.environ['MQ_URL'] = 'amqp://a:b@127.0.0.1:9'\n")
+        module.write("app.consumer('relay')(lambda _: workers.publish({'n': 1}, 'orders'))")
+    with dev(tmp_path, "--url", url) as terminal:
+        terminal.expect("connected")
+        program.run("publish", "relay", "x", MQ_URL=url)
+        terminal.expect("v1 1.0")
+
+
 @pytest.mark.parametrize("invalid", ["", "http://ann:hunter2@host"])
 def test_invalid_url_option_is_refused_without_its_password(invalid: str) -> None:
     done = program.run("dev", "shop:app", "--url", invalid)
