@@ -22,7 +22,7 @@ from tests.support.servers import registry
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 INSTALL = "Try the chart"
-REFUSED = "Mistakes"
+REFUSED = "many mistakes"
 SIZES = {"broker": 1, "reconciler": 1, "producer": 1, "consumer": 1}
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"
 # Rejects what the producer of the chart's defaults sends, until it is mended.
