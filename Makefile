@@ -115,26 +115,26 @@ format: .venv/ready ## fix and format the code with ruff
 # because Python 3.11 stalls traced code while an interrupt is pending.
 coverage: .venv/ready ## measure worker coverage; select tests with ONLY; needs a broker
 	$(BIN)/coverage erase
-	$(BIN)/coverage run -m pytest -k "not uninterruptible" --ignore=tests/apps/amqp/test_leaks.py \
-	  $(or $(ONLY),tests/apps tests/pages/test_workers_page.py)
+	$(BIN)/coverage run -m pytest -k "not uninterruptible" --ignore=tests/rabbitmq_workers/amqp/test_leaks.py \
+	  $(or $(ONLY),tests/rabbitmq_workers tests/docs/test_workers_page.py)
 	$(BIN)/coverage combine --quiet
 	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)
 
 docs: .venv/ready ## regenerate the values tables and the rule reference
 	$(BIN)/chartproof docs chart
-	$(BIN)/python -m tests.pages.rules
+	$(BIN)/python -m tests.docs.rules
 
-vendor: .venv/ready ## copy apps/workers into the chart; ARGS=--upgrade also renews its pinned dependencies
+vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade also renews its pinned dependencies
 	$(BIN)/python -m tests.chart.vendored $(ARGS)
 
 screenshot: .venv/ready ## run the README's service and draw its output
-	$(BIN)/python -m tests.pages.screenshot
+	$(BIN)/python -m tests.docs.screenshot
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml
 
 faults: .venv/ready ## inject broker, network and worker faults; select with ONLY=name
-	$(PYTEST) tests/apps/faults $(if $(ONLY),-k "$(ONLY)")
+	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")
 
 mutate-rules: .venv/ready ## mutation-test the checks; select with MODULES
 	$(BIN)/python -m tests.mutation.rules $(MODULES)

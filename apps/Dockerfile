@@ -6,8 +6,8 @@ FROM ${PYTHON_IMAGE} AS build
 ARG PIP_INDEX_URL
 ARG PIP_EXTRA_INDEX_URL
 ARG PIP_TRUSTED_HOST
-COPY pyproject.toml rabbitmq_workers.py /source/
-COPY workers /source/workers
+COPY pyproject.toml _workers_launcher.py /source/
+COPY rabbitmq_workers /source/rabbitmq_workers
 # Compile now, because the root file system is read-only at runtime. Validate bytecode by hash,
 # because image builders may round file timestamps.
 RUN python3 -m venv --without-pip /opt/workers \

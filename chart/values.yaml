@@ -625,8 +625,8 @@ consumer:
   prefetch: 0
   # -- Where handlers run: threads, or processes for CPU-bound work
   pool: threads
-  # -- A workers.App as module:app, or a function to call for each message as module:function
-  handler: workers.handlers:log_message
+  # -- A rabbitmq_workers.App as module:app, or a function to call for each message as module:function
+  handler: rabbitmq_workers.handlers:log_message
   # -- Python code of the handler's module, such as --set-file consumer.handlerCode=orders.py for
   # the handler orders:handle
   handlerCode: ""
@@ -638,7 +638,7 @@ consumer:
   batch: 0
   # -- Seconds to wait for a batch to fill
   batchWaitSeconds: 0.1
-  # -- Deduplication store, as module:class; workers.dedup:Recent remembers the last 100,000 ids per
+  # -- Deduplication store, as module:class; rabbitmq_workers.dedup:Recent remembers the last 100,000 ids per
   # pod
   dedup: ""
   # -- Your own retry queue, as for an external broker before RabbitMQ 4.3. Failed messages must

@@ -16,13 +16,13 @@ from tests.support.clones import clone_project
 
 SAMPLE = (
     "tests/test_bad_input.py",
-    "tests/apps/commands/test_dev.py::"
+    "tests/rabbitmq_workers/cli/test_dev.py::"
     "test_dev_ignores_an_exported_broker_starts_its_own_and_removes_it_on_ctrl_c",
     "tests/devcluster/test_docker.py::test_stop_deletes_our_cluster_only",
     "tests/devcluster/test_programs.py::"
     "test_ctrl_c_in_a_stalled_download_exits_at_once_with_one_line",
-    "tests/pages/test_make.py::test_make_up_passes_args_to_devcluster",
-    "tests/pages/test_readme.py::test_install_gives_workers_and_a_folder_beside_the_chart",
+    "tests/docs/test_make.py::test_make_up_passes_args_to_devcluster",
+    "tests/docs/test_readme.py::test_install_gives_workers_and_a_folder_beside_the_chart",
     "tests/cluster/test_node_network.py",
 )
 """Tests that use variables, signals, ports, git, their own path or the clusters' folder."""

@@ -303,10 +303,10 @@ consumer:
   handlerTimeoutSeconds: 300
   batch: 50
   batchWaitSeconds: 0.5
-  dedup: workers.dedup:Recent
+  dedup: rabbitmq_workers.dedup:Recent
   handler: orders:handle
   handlerCode: |
-    from workers import Message
+    from rabbitmq_workers import Message
 
 
     def handle(messages: list[Message]) -> None:

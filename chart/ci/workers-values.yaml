@@ -25,7 +25,7 @@ workers:
     queue: invoices
     handler: invoices:handle
     handlerCode: |
-      from workers import Message, Reject
+      from rabbitmq_workers import Message, Reject
 
 
       def handle(message: Message) -> None:

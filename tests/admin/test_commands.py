@@ -19,7 +19,7 @@ from admin.wait import wait_for_match
 from devcluster import REPOSITORY
 from tests.admin.deployment import AUTH, OPERATOR, Deployment, Values
 from tests.admin.pod import described
-from tests.apps.worker_process import ask
+from tests.rabbitmq_workers.worker_process import ask
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")

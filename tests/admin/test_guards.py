@@ -16,7 +16,7 @@ from admin.errors import AdminError
 from admin.lease import Lease, current_holder
 from admin.management import Management
 from admin.settings import Login, Settings
-from tests.apps.management import answers_of, serving
+from tests.rabbitmq_workers.management import answers_of, serving
 from tests.support.broker import Broker
 from tests.support.certificates import Authority, be_strict_like_python_3_13
 from tests.support.waiting import wait_until

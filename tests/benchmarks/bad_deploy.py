@@ -14,9 +14,9 @@ from time import sleep, time
 from typing import Any
 
 from chartproof import Chart, render
-from tests.apps.worker_process import WorkerProcess
 from tests.chart.running import ChartBroker
 from tests.chart.workers import settings
+from tests.rabbitmq_workers.worker_process import WorkerProcess
 
 CHART = Path(__file__).parents[2] / "chart"
 CONSUMERS: dict[str, dict[str, Any]] = {

@@ -25,7 +25,7 @@ from chartproof.docs.tables.markdown import shown_default
 from chartproof.docs.tables.read import read
 from chartproof.docs.tables.value import Value, as_json, bitnami_name
 from chartproof.errors import ChartproofError
-from tests.tools.docs.peers import helm_docs_rows, readme_generator_tables
+from tests.chartproof.docs.peers import helm_docs_rows, readme_generator_tables
 
 HELM_DOCS, README_GENERATOR = "helm-docs", "readme-generator"
 _LISTED = re.compile(r"\[\d+\]")

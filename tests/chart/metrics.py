@@ -15,7 +15,7 @@ from admin.loop import Loop
 from admin.reconciler import Reconciler
 from admin.settings import Settings
 from chartproof import Release
-from tests.apps.worker_process import WorkerProcess, ask
+from tests.rabbitmq_workers.worker_process import WorkerProcess, ask
 from tests.support import promql
 from tests.support.broker import Broker, free_ports
 

@@ -12,13 +12,13 @@ from pika.exceptions import ChannelClosedByBroker
 
 from chartproof import Chart, Release
 from chartproof import render as render_chart
-from tests.apps import program
+from rabbitmq_workers.amqp.address import Address
+from rabbitmq_workers.settings import load_settings
 from tests.chart.pods import helm_test_pod
 from tests.chart.refusals import faults
 from tests.chart.running import ChartBroker
 from tests.chart.workers import pod, settings
-from workers.amqp.address import Address
-from workers.settings import load_settings
+from tests.rabbitmq_workers import program
 
 Render = Callable[..., Release]
 
@@ -51,7 +51,9 @@ VALUES: dict[str, Any] = {
         "sales": {"role": "producer", "queue": "sales", "vhost": "shop", "user": "till"},
     },
 }
-HANDLER = "import workers\ndef fail(message):\n    raise workers.Reject('no stock')\n"
+HANDLER = (
+    "import rabbitmq_workers\ndef fail(message):\n    raise rabbitmq_workers.Reject('no stock')\n"
+)
 
 
 @pytest.fixture(scope="module")

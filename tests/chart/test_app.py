@@ -11,10 +11,10 @@ import yaml
 
 from chartproof import Chart, render
 from chartproof.errors import ChartproofError
-from tests.apps import program
-from workers import App
-from workers.commands.values import chart_values, drift
-from workers.settings import for_queue, load_settings
+from rabbitmq_workers import App
+from rabbitmq_workers.cli.values.command import chart_values, drift
+from rabbitmq_workers.settings import for_queue, load_settings
+from tests.rabbitmq_workers import program
 
 
 def shop(exchange: str | None = "shop", **options: Any) -> App:
@@ -151,7 +151,7 @@ def test_check_finds_a_removed_consumer(per_queue: bool) -> None:
 def test_printed_values_pass_their_check_with_additions_until_the_app_changes(
     tmp_path: Path,
 ) -> None:
-    source = "import workers\nprint('noise')\napp = workers.App()\napp.consumer('a')(print)\n"
+    source = "import rabbitmq_workers\nprint('noise')\napp = rabbitmq_workers.App()\napp.consumer('a')(print)\n"
     (tmp_path / "shop.py").write_text(source)
     printed = program.run("values", "shop:app", "--no-code", PYTHONPATH=tmp_path)
     values = yaml.safe_load(printed.stdout)

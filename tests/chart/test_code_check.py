@@ -13,9 +13,9 @@ import pytest
 
 from chartproof import Release, RenderOptions
 from chartproof.chart.manifest import Manifest
-from tests.apps import program
 from tests.chart.pods import violations
 from tests.chart.workers import pod
+from tests.rabbitmq_workers import program
 
 Render = Callable[..., Release]
 

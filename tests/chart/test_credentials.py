@@ -12,10 +12,10 @@ import pytest
 
 from chartproof import Release, RenderOptions
 from chartproof.chart.manifest import Manifest
+from rabbitmq_workers.amqp.address import parse_address
 from tests.admin.pod import mounted
 from tests.chart.pods import containers, pod_specs
 from tests.chart.refusals import faults
-from workers.amqp.address import parse_address
 
 AWKWARD = "quote \" ' backslash \\ hash # at @ slash / colon : percent % plus + space ü"
 

@@ -96,7 +96,14 @@ def workers_dead(broker: ChartBroker, command: str) -> str:
     """Run `workers dead COMMAND test` as the workers' user, and return its output."""
     environment = {"MQ_URL": broker.url("worker", "worker-password"), "MQ_QUEUE": "test"}
     done = subprocess.run(
-        [sys.executable, "-c", "from workers.cli import main; main()", "dead", command, "test"],
+        [
+            sys.executable,
+            "-c",
+            "from rabbitmq_workers.cli.main import main; main()",
+            "dead",
+            command,
+            "test",
+        ],
         env={**os.environ, **environment},
         capture_output=True,
         text=True,

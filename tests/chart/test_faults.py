@@ -364,7 +364,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             ["consumer.handlerCode=x"],
-            ["consumer.handler is workers.handlers:log_message", "does not use that code"],
+            ["consumer.handler is rabbitmq_workers.handlers:log_message", "does not use that code"],
         ),
         (
             ["consumer.handlerCode=x", "consumer.handler=a.b:c"],

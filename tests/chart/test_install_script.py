@@ -133,7 +133,7 @@ def image(index: Index, tmp_path_factory: pytest.TempPathFactory) -> Path:
 def test_install_gives_a_working_command_and_the_pinned_versions(image: Path) -> None:
     usage = subprocess.check_output([image / "bin/workers", "--help"], text=True, env={})
     assert usage == subprocess.check_output(
-        [sys.executable, "-m", "workers", "--help"], text=True, env={}
+        [sys.executable, "-m", "rabbitmq_workers", "--help"], text=True, env={}
     )
     for name, version in pinned_versions().items():
         assert (image / f"site-packages/{name.replace('-', '_')}-{version}.dist-info").is_dir()

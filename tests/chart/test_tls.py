@@ -14,11 +14,11 @@ import pytest
 from cryptography import x509
 
 from chartproof import Release, RenderOptions, ValuesError, merge
+from rabbitmq_workers.settings import variables
 from tests.admin.pod import pod_spec
 from tests.chart.pods import container, helm_test_pod, pod_specs
 from tests.chart.refusals import faults
 from tests.chart.running import erlang
-from workers.settings import variables
 
 Render = Callable[..., Release]
 Values = dict[str, Any]

@@ -12,12 +12,12 @@ import pytest
 
 from chartproof import Chart, Release
 from chartproof import render as render_chart
+from rabbitmq_workers.settings import for_queue, load_settings, variables
 from tests.admin.pod import desired
 from tests.chart.pods import container, helm_test_pod
 from tests.chart.refusals import faults
 from tests.chart.workers import pod, settings
 from tests.support.charts import rendering_cases
-from workers.settings import for_queue, load_settings, variables
 
 Render = Callable[..., Release]
 ROLES = ("producer", "consumer")

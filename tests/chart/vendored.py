@@ -25,7 +25,7 @@ APPS = REPOSITORY / "apps"
 ARCHIVE = CHART / "files/installer/workers.tar.bz2"
 PINS = CHART / "files/installer/requirements.txt"
 # `workers --help` prints the docstrings of these.
-HAS_HELP = ("workers/cli.py", "workers/commands/")
+HAS_HELP = ("rabbitmq_workers/cli/",)
 ONLY_FOR_LAPTOPS = {"watchfiles"}
 # Pure Python, or CPython 3.11 to 3.14 on Linux for amd64 and arm64.
 WHEEL_TAG = re.compile(r"py3-none-any|cp3\d+-(abi3|cp31[1-4])-(many|musl)linux.*_(x86_64|aarch64)")
@@ -67,7 +67,7 @@ def source_files() -> dict[str, bytes]:
 
     Helm stores the archive twice in a Secret of at most 1 MiB, so it has only what runs.
     """
-    paths = [APPS / "rabbitmq_workers.py", *(APPS / "workers").rglob("*.py")]
+    paths = [APPS / "_workers_launcher.py", *(APPS / "rabbitmq_workers").rglob("*.py")]
     files = {}
     for path in paths:
         name, source = path.relative_to(APPS).as_posix(), without_comments(path.read_text("utf-8"))

@@ -39,7 +39,7 @@ from tests.cluster.releases import (
     wait_for,
     worker_image,
 )
-from tests.pages.guide import Command, section, steps
+from tests.docs.guide import Command, section, steps
 from tests.support.tools import KUBECTL
 
 pytestmark = pytest.mark.needs("cluster", "helm4")

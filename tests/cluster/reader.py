@@ -15,7 +15,7 @@ from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch, connect
 from tests.cluster.conftest import REPOSITORY
-from tests.pages.guide import Outcome, follow
+from tests.docs.guide import Outcome, follow
 from tests.support.helm import homes
 from tests.support.tools import HELM4, KUBECTL
 

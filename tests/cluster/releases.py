@@ -23,8 +23,8 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.node.machine import ctr
 from devcluster.programs import Program
 from devcluster.watch import Watch, connect, container_statuses
+from rabbitmq_workers.settings import RENAMED
 from tests.cluster.node_logs import following
-from workers.settings import RENAMED
 
 # Far more than anything takes, also where other tests share the processors.
 PATIENCE_S = 300

@@ -21,11 +21,11 @@ from chartproof.lint.dry_run import dry_run
 from chartproof.lint.options import LintOptions
 from chartproof.lint.run import lint
 from devcluster.node.cluster import NodeCluster
+from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, write_table
 from tests.cluster.releases import helm
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4, KUBECTL
 from tests.support.waiting import wait_until
-from tests.tools.lint.refusals.verdicts import ROWS, WIDGETS, write_table
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 

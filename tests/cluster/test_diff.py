@@ -14,11 +14,11 @@ from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
 from devcluster.programs import Program
 from devcluster.watch import connect
+from tests.chartproof.diff.planted import planted
 from tests.cluster.releases import namespace_of
 from tests.support.inline import write_chart
 from tests.support.tools import HELM3, HELM4
 from tests.support.words import Words
-from tests.tools.diff.planted import planted
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
 

@@ -29,7 +29,7 @@ from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, QUEU
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import PATIENCE_S, end, helm, image_of_workers, wait_for
 from tests.cluster.visitors import reached, visitor
-from tests.pages.guide import section
+from tests.docs.guide import section
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4
 

@@ -14,8 +14,8 @@ from tests.cluster.conftest import REPOSITORY
 from tests.cluster.package_index import package_index
 from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
 from tests.cluster.releases import end, sizes, wait_for, worker_image
-from tests.pages.commands import ROOT, commands
-from tests.pages.guide import Outcome, section
+from tests.docs.commands import ROOT, commands
+from tests.docs.guide import Outcome, section
 from tests.support.certificates import Authority
 from tests.support.servers import registry
 
@@ -27,13 +27,13 @@ SIZES = {"broker": 1, "reconciler": 1, "producer": 1, "consumer": 1}
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"
 # Rejects what the producer of the chart's defaults sends, until it is mended.
 PICKY = """\
-from workers import Message, Reject
+from rabbitmq_workers import Message, Reject
 
 
 def handle(message: Message) -> None:
     raise Reject("this is no order")
 """
-MENDED = "workers.handlers:log_message"
+MENDED = "rabbitmq_workers.handlers:log_message"
 
 
 def page(name: str) -> str:
@@ -76,7 +76,7 @@ def assert_readme_service_runs_without_an_image(cluster: NodeCluster, folder: Pa
     """Install the module of README.md from a folder beside the chart, and send it an order."""
     text = section(page("README.md"), "Run a service")
     text = text.replace("`shop.py`:", "`shop/shop.py`:")
-    text = text.replace("$ workers dev shop:app\n", "")  # tests/pages/test_readme.py runs it.
+    text = text.replace("$ workers dev shop:app\n", "")  # tests/docs/test_readme.py runs it.
     text = text.replace("$ workers values", "$ cd shop && workers values")
     text = text.replace(
         " --wait", f" --wait --set worker.packageIndex.url={package_index(cluster)}"
@@ -97,7 +97,7 @@ def test_values_that_do_not_go_together_are_refused_with_what_readme_shows(demo:
 
 
 def test_a_worker_starts_without_compiling_anything(demo: Reader) -> None:
-    said = demo.runs(f"kubectl exec {CONSUMER} -- python -v -c 'import workers.cli'")
+    said = demo.runs(f"kubectl exec {CONSUMER} -- python -v -c 'import rabbitmq_workers.cli.main'")
     loaded = re.findall(r"^# code object from '?([^'\n]+)", said, re.M)
     assert {Path(file).suffix for file in loaded} == {".pyc"}
 

@@ -25,8 +25,8 @@ from devcluster.watch import connect
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.package_index import package_index
 from tests.cluster.releases import wait_for
-from tests.pages.guide import follow, section
-from tests.pages.test_publishing_page import INSTALL, PAGE, REGISTRY
+from tests.docs.guide import follow, section
+from tests.docs.test_publishing_page import INSTALL, PAGE, REGISTRY
 from tests.support.helm import Helm, homes
 from tests.support.keys import OWNER, Key, new_key
 from tests.support.servers import registry, web_server

@@ -12,7 +12,7 @@ from devcluster.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end
-from tests.pages.guide import section
+from tests.docs.guide import section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 

@@ -19,7 +19,7 @@ from tests.cluster.everything import tag
 from tests.cluster.package_index import package_index
 from tests.cluster.reader import FULLNAME, Reader, reader
 from tests.cluster.releases import end, wait_for
-from tests.pages.guide import File, section, steps
+from tests.docs.guide import File, section, steps
 from tests.support.broker import free_ports
 from tests.support.tools import KUBECTL
 

@@ -15,10 +15,10 @@ from tests.devcluster.standins import StandIns
 def context(tmp_path: Path) -> Path:
     """Give a build context."""
     folder = tmp_path / "apps"
-    (folder / "workers" / "__pycache__").mkdir(parents=True)
+    (folder / "rabbitmq_workers" / "__pycache__").mkdir(parents=True)
     shutil.copy(Path(__file__).parents[2] / "apps/.dockerignore", folder)
     (folder / "Dockerfile").write_text("FROM scratch\n")
-    (folder / "workers" / "cli.py").write_text("print()\n")
+    (folder / "rabbitmq_workers" / "cli.py").write_text("print()\n")
     return folder
 
 
@@ -26,16 +26,16 @@ def test_the_hash_changes_with_what_a_build_sees(context: Path, tmp_path: Path) 
     first = context_hash(context, "docker")
     context = context.rename(tmp_path / "elsewhere")
     os.utime(context / "Dockerfile", (0, 0))
-    (context / "workers/__pycache__/cli.pyc").write_text("bytes")
+    (context / "rabbitmq_workers/__pycache__/cli.pyc").write_text("bytes")
     (context / "examples").mkdir()
     (context / "examples/pyproject.toml").write_text("not in the image")
     assert context_hash(context, "docker") == first
     seen = {first, context_hash(context, "buildah")}
-    (context / "workers/cli.py").chmod(0o755)
+    (context / "rabbitmq_workers/cli.py").chmod(0o755)
     seen.add(context_hash(context, "docker"))
-    (context / "workers/cli.py").write_text("changed")
+    (context / "rabbitmq_workers/cli.py").write_text("changed")
     seen.add(context_hash(context, "docker"))
-    (context / "workers/cli.py").rename(context / "workers/main.py")
+    (context / "rabbitmq_workers/cli.py").rename(context / "workers/main.py")
     seen.add(context_hash(context, "docker"))
     (context / "Dockerfile").write_text("FROM other")
     seen.add(context_hash(context, "docker"))
@@ -72,7 +72,7 @@ def test_the_oldest_archives_are_thrown_away(
     context: Path, cache: Path, progress: Progress
 ) -> None:
     for change in range(4):
-        (context / "workers" / "cli.py").write_text(str(change))
+        (context / "rabbitmq_workers" / "cli.py").write_text(str(change))
         newest = build_worker_image(progress, context).archive
         os.utime(newest, (change, change))
     left = sorted((cache / "images").glob("*/*.tar"))
@@ -88,7 +88,7 @@ def test_extended_image_is_rebuilt_when_the_worker_image_changes(
     own.mkdir()
     (own / "Dockerfile").write_text("FROM rabbitmq-workers")
     first = extend_worker_image(build_worker_image(progress, context), own, progress)
-    (context / "workers/cli.py").write_text("changed")
+    (context / "rabbitmq_workers/cli.py").write_text("changed")
     second = extend_worker_image(build_worker_image(progress, context), own, progress)
     assert first.tag != second.tag
 

@@ -18,22 +18,24 @@ import yaml
 
 from tests.mutation.trial import Result, Trial, modules_of
 
-_LINT = ("tests/tools/lint/rules",)
-_SNAPSHOTS = ("tests/tools/testing/test_*.py",)
+_LINT = ("tests/chartproof/lint/rules",)
+_SNAPSHOTS = ("tests/chartproof/testing/test_*.py",)
 TESTS = {
     "chartproof.lint.rules": _LINT,
     "chartproof.lint.nearest_pods": _LINT,
     "chartproof.lint.value_origin": _LINT,
-    "chartproof.kubernetes": (*_LINT, "tests/tools/kubernetes/test_schemas.py"),
+    "chartproof.kubernetes": (*_LINT, "tests/chartproof/kubernetes/test_schemas.py"),
     "chartproof.testing.snapshots": _SNAPSHOTS,
     "chartproof.chart.nondeterminism": _SNAPSHOTS,
     "chartproof.lint.probe": _LINT,
-    "chartproof.testing.coverage": ("tests/tools/testing/coverage",),
-    "chartproof.chart.template": ("tests/tools/testing/coverage",),
+    "chartproof.testing.coverage": ("tests/chartproof/testing/coverage",),
+    "chartproof.chart.template": ("tests/chartproof/testing/coverage",),
 }
 """The packages and modules that are broken, and the tests that are to notice."""
 # It holds a page against its source, and does not tell a bad check.
-NOT_TESTS = ("tests/tools/lint/rules/test_rules_page.py::test_the_page_is_what_make_docs_makes",)
+NOT_TESTS = (
+    "tests/chartproof/lint/rules/test_rules_page.py::test_the_page_is_what_make_docs_makes",
+)
 LONGEST_S = 180  # a test that a mutant makes run for ever has noticed it
 EQUIVALENT = Path(__file__).with_name("equivalent.yaml")
 

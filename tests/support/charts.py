@@ -8,7 +8,7 @@ from chartproof import Chart
 from chartproof.chart.cases import Case
 from chartproof.chart.config.file import cases_of
 
-CHARTS = Path(__file__).parents[1] / "tools" / "charts"
+CHARTS = Path(__file__).parents[1] / "chartproof" / "charts"
 
 
 def chart(name: str) -> Chart:

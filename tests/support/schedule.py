@@ -9,9 +9,9 @@ import pytest
 TESTS = Path(__file__).parents[1]
 GROUPS = {
     # They stop, block or disconnect their broker, so they share a second one.
-    "apps/faults": "faults",
-    "apps/commands/test_move.py": "faults",
-    "apps/test_steady_load.py": "faults",
+    "rabbitmq_workers/faults": "faults",
+    "rabbitmq_workers/cli/test_move.py": "faults",
+    "rabbitmq_workers/test_steady_load.py": "faults",
     "cluster/production": "production",  # They share a release.
 }
 """Folders and files that run in one process."""

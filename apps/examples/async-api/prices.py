@@ -3,7 +3,7 @@ from urllib.parse import quote
 
 import httpx
 
-from workers import Message, Reject
+from rabbitmq_workers import Message, Reject
 
 # All calls run on one event loop, so they can share a connection pool.
 client = httpx.AsyncClient(base_url=os.environ["API_URL"], timeout=10)

@@ -5,7 +5,7 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-from workers import Message, Publishing
+from rabbitmq_workers import Message, Publishing
 
 TABLE = "create table if not exists orders (id integer primary key, customer text, cents integer)"
 INSERT = "insert into orders values (:id, :customer, :cents) on conflict (id) do nothing"

@@ -1,6 +1,6 @@
 import time
 
-from workers import Message
+from rabbitmq_workers import Message
 
 first_seen: dict[str, float] = {}
 

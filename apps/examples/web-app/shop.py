@@ -1,6 +1,6 @@
 from flask import Flask, request
 
-import workers
+import rabbitmq_workers
 
 app = Flask(__name__)
 
@@ -9,12 +9,12 @@ app = Flask(__name__)
 def order(number: int) -> tuple[str, int]:
     try:
         # A client that retries sends the same id, so the handler can spot the duplicate.
-        workers.publish(request.get_data(), "checkout", id=f"order-{number}")
-    except workers.PublishError:
+        rabbitmq_workers.publish(request.get_data(), "checkout", id=f"order-{number}")
+    except rabbitmq_workers.PublishError:
         app.logger.exception("order %d was not confirmed", number)
         return "try again later\n", 503
     return "accepted\n", 202
 
 
-def ship(message: workers.Message) -> None:
+def ship(message: rabbitmq_workers.Message) -> None:
     print(f"shipping {message.id}: {message.body.decode()}")

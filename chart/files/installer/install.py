@@ -149,7 +149,7 @@ class Environment:
                     file.parent.mkdir(parents=True, exist_ok=True)
                     file.write_bytes(content.read())
         command = self.folder / "bin" / "workers"
-        command.write_text(f"#!{self.python}\nfrom rabbitmq_workers import main\nmain()\n")
+        command.write_text(f"#!{self.python}\nfrom _workers_launcher import main\nmain()\n")
         command.chmod(0o755)
 
     def inherit_image_packages(self) -> None:

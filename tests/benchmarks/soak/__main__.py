@@ -16,10 +16,10 @@ from random import Random
 from time import monotonic, sleep
 
 from chartproof.errors import ChartproofError
-from tests.apps.conftest import WorkerHarness
-from tests.apps.fault_proxy import FaultProxy
 from tests.benchmarks.soak.crowd import IMPATIENT, Crowd
 from tests.benchmarks.soak.faults import FAULTS, Scene
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.support.broker import Broker
 
 DELIVERY_LIMIT = 20

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from time import monotonic, sleep
 from typing import Any
 
-from tests.apps.conftest import WorkerHarness
-from tests.apps.worker_process import WorkerProcess
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.worker_process import WorkerProcess
 
 IMPATIENT = {"reconnect_wait": 1, "heartbeat": 2, "connect_timeout": 2, "confirm_timeout": 5}
 """Variables of workers that find out soon what is wrong."""

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from random import Random
 from time import sleep
 
-from tests.apps.fault_proxy import FaultProxy, Way
 from tests.benchmarks.soak.crowd import Crowd
+from tests.rabbitmq_workers.fault_proxy import FaultProxy, Way
 from tests.support.broker import Broker
 from tests.support.frozen import frozen
 

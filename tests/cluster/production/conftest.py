@@ -27,7 +27,7 @@ from tests.cluster.releases import (
 )
 from tests.cluster.rotation import rotates_without_loss
 from tests.cluster.visitors import reached, visitor
-from tests.pages.guide import section
+from tests.docs.guide import section
 from tests.support.tools import HELM4
 
 CHART = REPOSITORY / "chart"

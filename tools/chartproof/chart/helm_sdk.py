@@ -1,6 +1,6 @@
 """The only module that calls the Helm SDK, which is loaded on first use.
 
-It works around three quirks, each tested in tests/tools/chart/test_helm_sdk.py. A render
+It works around three quirks, each tested in tests/chartproof/chart/test_helm_sdk.py. A render
 permanently removes disabled subcharts from its chart handle, so such charts are reloaded each time.
 `Chart.render` doesn't accept a Kubernetes version, although the underlying C call does. And Helm
 logs to file descriptor 2 regardless of the SDK's logging settings.

@@ -10,21 +10,21 @@ from clients.callers import in_tasks, in_threads
 from clients.meter import METER, PREFETCH, QUEUE, URL, WAIT
 from clients.payload import ORDER, Order
 
-import workers
-from workers.cli import main
+import rabbitmq_workers
+from rabbitmq_workers.cli.main import main
 
 os.environ.update(MQ_URL=URL, MQ_HEALTH_PORT="0")
-app = workers.App()
+app = rabbitmq_workers.App()
 
 
 def publish(callers: int) -> None:
     """Call `publish` from threads."""
-    in_threads(callers, lambda: workers.publish(ORDER, QUEUE))
+    in_threads(callers, lambda: rabbitmq_workers.publish(ORDER, QUEUE))
 
 
 def publish_async(callers: int) -> None:
     """Call `publish_async` from tasks."""
-    asyncio.run(in_tasks(callers, lambda: workers.publish_async(ORDER, QUEUE)))
+    asyncio.run(in_tasks(callers, lambda: rabbitmq_workers.publish_async(ORDER, QUEUE)))
 
 
 def consume(waits: int) -> None:

@@ -22,7 +22,7 @@ data:
   MQ_CONNECT_TIMEOUT: '7.5'
   MQ_DEAD_LETTER_ROUTING_KEY: orders.urgent.dead
   MQ_DEAD_LETTER_TRACEBACK: 'false'
-  MQ_DEDUP: workers.dedup:Recent
+  MQ_DEDUP: rabbitmq_workers.dedup:Recent
   MQ_DELAYED_RETRY: 'true'
   MQ_HANDLER: orders:handle
   MQ_HANDLER_TIMEOUT: '300'

@@ -27,8 +27,8 @@ spec:
     metadata:
       annotations:
         checksum/address: 30a6245fb086bd02c0bd1092eb22face723a77e1a9658b634058f62431a605c5
-        checksum/configmap: 08397a660f8579a7b6e9573d00450b9c88fb54cc3d9e141b6308ddf71233f513
-        checksum/handler-code: b992ec9c3a116cabb989893b242d899308456dff1995898771b1478fb05c0f9a
+        checksum/configmap: 01d61b009d8a29ad9cc29b06af7a1f3404f65549b48f1a2ae5bdd44a9452e02b
+        checksum/handler-code: 47caee2cd01b079629cbbbef47174a8913f2a3c1e6ee53f546bb9c2b770c6cdc
         example.com/owner: orders
       labels:
         app.kubernetes.io/component: consumer

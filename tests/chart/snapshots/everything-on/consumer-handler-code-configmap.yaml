@@ -15,7 +15,7 @@ metadata:
     team: orders
 data:
   orders.py: |
-    from workers import Message
+    from rabbitmq_workers import Message
 
 
     def handle(messages: list[Message]) -> None:

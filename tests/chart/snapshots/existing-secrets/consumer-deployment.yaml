@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: d2b050e3e65a0d373bd69a9548a94cf87bb8284e189c32458538374073592a87
+        checksum/configmap: a78d3af5ca741d3442b64ee8ef9426566bc9b29c28f0b1262fe05f4c19455ffc
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer

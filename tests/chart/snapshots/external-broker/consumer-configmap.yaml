@@ -16,7 +16,7 @@ data:
   MQ_BATCH_WAIT: '0.1'
   MQ_CONNECT_TIMEOUT: '10'
   MQ_DEAD_LETTER_TRACEBACK: 'true'
-  MQ_HANDLER: workers.handlers:log_message
+  MQ_HANDLER: rabbitmq_workers.handlers:log_message
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'
   MQ_LOG_FORMAT: json

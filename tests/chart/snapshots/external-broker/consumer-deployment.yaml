@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 6bd2ba7451f46dee047edacefbcdf5d6d414e6406e6ba9b164ba44cd3b41593b
-        checksum/configmap: a6286a36b22accbfdaa37f16691b17f4a38212e35babbdceb6bc06405cf9546f
+        checksum/configmap: acf1bfbdc9595fee8382b770b72de2d2bf24745f65dfb89db894f91977c07b29
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

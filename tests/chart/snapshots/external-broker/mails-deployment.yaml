@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 6bd2ba7451f46dee047edacefbcdf5d6d414e6406e6ba9b164ba44cd3b41593b
-        checksum/configmap: 20adc199f6ae4a82104656ab1b57baad661d6fac9e6c276b64d684a0fcc62f06
+        checksum/configmap: 0791ce5521056ffbf06b711772cfdaa8cb575eaaf34793c7d05fb7f20eda3aef
       labels:
         app.kubernetes.io/component: mails
         app.kubernetes.io/instance: release-name

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: d6b6a25d2c04ba28f2f4e3a9d7c6873def975fc2d440d81fdca0eeaea41bd401
+        checksum/configmap: 3578cf4ba4b698e395fa478bcc17d58142129434e173a6aadb2df2a4dcf24053
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer

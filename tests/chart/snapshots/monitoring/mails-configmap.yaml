@@ -18,7 +18,7 @@ data:
   MQ_DEAD_LETTER_ROUTING_KEY: mails.dead
   MQ_DEAD_LETTER_TRACEBACK: 'true'
   MQ_DELAYED_RETRY: 'true'
-  MQ_HANDLER: workers.handlers:log_message
+  MQ_HANDLER: rabbitmq_workers.handlers:log_message
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'
   MQ_LOG_FORMAT: json

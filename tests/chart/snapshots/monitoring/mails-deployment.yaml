@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: 38aae86f8a503d21ade11e253318337c5a636e82676bbd91478bd1bde7792f24
+        checksum/configmap: 44d11c050b3a0c4d52bdc6d5b02735478033261443fb9d927c593dd1e11ec77c
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: mails

@@ -20,7 +20,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: d2b050e3e65a0d373bd69a9548a94cf87bb8284e189c32458538374073592a87
+        checksum/configmap: a78d3af5ca741d3442b64ee8ef9426566bc9b29c28f0b1262fe05f4c19455ffc
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer

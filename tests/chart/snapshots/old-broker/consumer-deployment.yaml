@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: d86b6f7da9692af2a76318d3977770e21f891099793c69e0900856e80550800b
+        checksum/configmap: b5f31b57a2fc1de31eee8ae30b1cd2b363eb5f6a6bc8641f1fd3a2fe44ac52f7
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer

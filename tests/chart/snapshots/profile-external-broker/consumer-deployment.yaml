@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: c75c0b446bcc46afe662108f80af6ea123a855de9086b3d4e70df858e313c907
+        checksum/configmap: 823ef78c0be945c2d45f018bc24946e9a6f680f0b0ec89c0796a27383c6e0a60
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer

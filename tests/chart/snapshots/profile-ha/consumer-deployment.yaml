@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: d2b050e3e65a0d373bd69a9548a94cf87bb8284e189c32458538374073592a87
+        checksum/configmap: a78d3af5ca741d3442b64ee8ef9426566bc9b29c28f0b1262fe05f4c19455ffc
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer

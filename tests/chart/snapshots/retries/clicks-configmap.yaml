@@ -17,7 +17,7 @@ data:
   MQ_CONNECT_TIMEOUT: '10'
   MQ_DEAD_LETTER_ROUTING_KEY: clicks.dead
   MQ_DEAD_LETTER_TRACEBACK: 'true'
-  MQ_HANDLER: workers.handlers:log_message
+  MQ_HANDLER: rabbitmq_workers.handlers:log_message
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'
   MQ_LOG_FORMAT: json

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 3b7342e625ce60a1c514124186c87eedfd6248e9967d2caeab2bc786824174bd
+        checksum/configmap: 89ebcd873e8b4b8e9547373d45f4727dee13691496a04d14984ac2a0687e8800
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: clicks

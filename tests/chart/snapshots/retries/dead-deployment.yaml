@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: affeb16bf33fc1e6e46f52446693e331f9c4e130eae4ece93503852685eb9b4a
+        checksum/configmap: 53d674fd1c463cb940bf8f7e53d4be0cd76e4779d0d9b140316f35c078ec5252
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: dead

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: f425db75d1591bac597a42b90aab7618dbff6245ba4d2353fc053e2fd01e0d53
+        checksum/configmap: 2d83d8d6eccc5da42af4348038e3e02e842ea36a8ab7ddfe3b223aaf4d7f0e1c
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: ledger

@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 43a60aa4bbfec52706c3d6cc14730882534b0066e45153c91660a68e1cbb4377
+        checksum/configmap: 5170e3cd1070e4f899926537f23563645fef94b1d3acdf18203ca8447bbf92af
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: mails

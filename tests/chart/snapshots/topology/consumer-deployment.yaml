@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 60f90f5be81447ccce81541f4bfd3eb0ccc4ac0ca478849772392dd9c7376df8
+        checksum/configmap: 2ff4d29e214cda8e75e8217b37f4c24c8ba6d40c6bc91857240fb8d7157ecfea
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer

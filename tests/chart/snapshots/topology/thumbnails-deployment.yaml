@@ -21,7 +21,7 @@ spec:
     metadata:
       annotations:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 057ca5126dcf45e7057f5d92b6bd0b430539c58ec593b5dbc1108f8084caf926
+        checksum/configmap: a709561e86e916db8b6bb7a98888f565e8d81c7fc035fbd81c8881205bf64201
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: thumbnails

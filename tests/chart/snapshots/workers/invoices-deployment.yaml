@@ -22,7 +22,7 @@ spec:
         checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
         checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
         checksum/configmap: 6aa6800e68dd9f3b5e93ab1c3a39768cb24597b373af71e37293d5553f3b552e
-        checksum/handler-code: ff29a85157b52dbc8d96882b47f1a1f7c4d8611300718833e02ce4a4e796024f
+        checksum/handler-code: 7c7f587533d814cef53973dd56e09d4b78a5dc1bab5b469716dfa58d2987c7be
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: invoices

@@ -12,7 +12,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
 data:
   invoices.py: |
-    from workers import Message, Reject
+    from rabbitmq_workers import Message, Reject
 
 
     def handle(message: Message) -> None:

@@ -1,0 +1,52 @@
+"""Producers and consumers for RabbitMQ, with at-least-once delivery."""
+
+from rabbitmq_workers.app import App
+from rabbitmq_workers.dedup import Dedup
+from rabbitmq_workers.errors import (
+    BadMessageError,
+    ConfigError,
+    HandlerTimeout,
+    InvalidPayloadError,
+    LifespanError,
+    PartialBatchFailure,
+    PublishError,
+    RefusedError,
+    Reject,
+    UnconfirmedError,
+    UnroutableError,
+    WorkersError,
+)
+from rabbitmq_workers.message import Body, Message, Payload, Publishing
+from rabbitmq_workers.produce.source import PositionedSource, Source
+from rabbitmq_workers.publishing import Publisher, publish, publish_async, publish_many
+from rabbitmq_workers.runtime.shutdown import is_shutting_down
+from rabbitmq_workers.telemetry.tracing import TraceContext
+
+__all__ = [
+    "App",
+    "BadMessageError",
+    "Body",
+    "ConfigError",
+    "Dedup",
+    "HandlerTimeout",
+    "InvalidPayloadError",
+    "LifespanError",
+    "Message",
+    "PartialBatchFailure",
+    "Payload",
+    "PositionedSource",
+    "PublishError",
+    "Publisher",
+    "Publishing",
+    "RefusedError",
+    "Reject",
+    "Source",
+    "TraceContext",
+    "UnconfirmedError",
+    "UnroutableError",
+    "WorkersError",
+    "is_shutting_down",
+    "publish",
+    "publish_async",
+    "publish_many",
+]

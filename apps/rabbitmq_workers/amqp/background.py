@@ -1,0 +1,175 @@
+"""A publisher with a thread and a connection of its own."""
+
+from __future__ import annotations
+
+import logging
+import os
+
+# gevent may patch these modules after this import, so look their names up at each use.
+import threading
+import time
+from collections.abc import Callable, Iterable
+from concurrent.futures import Future, InvalidStateError
+from contextlib import suppress
+
+from rabbitmq_workers.amqp import faults
+from rabbitmq_workers.amqp.connection import Disconnect, reconnect
+from rabbitmq_workers.amqp.faults import Retry
+from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, Publication
+from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Forked, Role, Session
+from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry import logs
+
+MAX_BACKOFF = 2.0
+"""Seconds between connection attempts. Short, because a caller is waiting."""
+MAX_UNCONFIRMED = 500
+MESSAGE_FAULTS = {reason for reason, _ in faults.CHANNEL_REASONS.values()}
+"""Faults caused by one message. Its caller gets the error, and the others are resent at once."""
+SILENT = "the broker is not responding"
+BLOCKED = "the broker is low on memory or disk and is blocking publishers"
+
+
+class BackgroundPublisher(Role):
+    """Publishes for any thread of one process. It connects on demand, with fresh settings.
+
+    The connection never consumes: during an alarm, the broker stops reading from connections that
+    publish, and would miss their acks.
+    """
+
+    def __init__(self, load_settings: Callable[[], Settings]) -> None:
+        self.trouble = SILENT
+        """Why confirms may be late."""
+        self._load_settings = load_settings
+        self._publisher = ConfirmingPublisher(self._on_answered, MAX_UNCONFIRMED)
+        self._process_id = os.getpid()
+        self._lock = threading.Lock()
+        self._session: Session | None = None
+        self._thread: threading.Thread | None = None
+        self._is_woken = False
+
+    @property
+    def blocked(self) -> bool:
+        """True while a resource alarm blocks the connection."""
+        session = self._session
+        return session is not None and session.blocked
+
+    def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
+        """Queue messages, and return a future for each confirm. Cancel one to give up.
+
+        A future fails with PublishError or ConfigError. Raises PublishError in the publisher's own
+        thread, where waiting would deadlock.
+        """
+        if threading.current_thread() is self._thread:
+            raise PublishError("a logging handler can't publish the publisher's own log records")
+        futures: list[Future[None]] = []
+        queued = list(publications)
+        for each in queued:
+            each.future = Future()
+            futures.append(each.future)
+        with self._lock:
+            self._publisher.waiting.extend(queued)
+            if self._thread is None:
+                self._thread = threading.Thread(target=self._run, name="publisher", daemon=True)
+                self._thread.start()
+        # A wake-up is a system call. One serves all callers, who must not queue up for the lock.
+        session = self._session
+        if session is not None and not self._is_woken:
+            self._is_woken = True
+            session.call_threadsafe(self.tick)
+        return futures
+
+    def close(self) -> None:
+        """Close the connection, if this process has one."""
+        thread, session = self._thread, self._session
+        if thread is None or session is None or os.getpid() != self._process_id:
+            return
+        session.call_threadsafe(session.close)
+        if thread is not threading.current_thread():
+            thread.join(2 * CLOSE_WITHIN)
+
+    def begin(self, session: Session) -> None:
+        """Enable confirms, then publish."""
+
+        def ready() -> None:
+            self._session = session
+            self.tick()
+
+        logs.event("publisher_connected", logging.DEBUG, broker=session.broker)
+        self._publisher.attach(session.channel, ready)
+
+    def tick(self) -> None:
+        """Publish queued messages."""
+        self._is_woken = False
+        session = self._session
+        if session is None or not session.open:
+            return
+        self.trouble = BLOCKED if session.blocked else SILENT
+        if session.blocked:
+            self._drop_abandoned()
+        else:
+            self._publisher.flush()
+
+    def end(self) -> None:
+        """Keep unconfirmed messages for the next session."""
+        self._session = None
+        self._publisher.detach()
+
+    def _run(self) -> None:
+        with suppress(Forked):
+            try:
+                self._stay_connected()
+            except Exception as error:  # If this thread just died, callers would hang.
+                with self._lock:
+                    self._fail_waiting(PublishError(f"{type(error).__name__}: {error}"))
+                    self._thread = None
+
+    def _stay_connected(self) -> None:
+        """Reconnect for as long as a caller is waiting."""
+        for disconnect in reconnect(self, self._load_settings, lambda _: self.tick(), MAX_BACKOFF):
+            delay = self._on_disconnect(disconnect)
+            self._drop_abandoned()
+            with self._lock:
+                if not self._publisher.waiting:
+                    self._thread = None
+                    return
+            time.sleep(delay)
+            if os.getpid() != self._process_id:
+                raise Forked
+
+    def _on_disconnect(self, disconnect: Disconnect) -> float:
+        """Pass a refusal on to the callers. Returns the seconds to wait."""
+        fault = disconnect.fault
+        was_connected = disconnect.lasted is not None
+        if fault is None or (was_connected and fault.reason in MESSAGE_FAULTS):
+            return 0.0
+        self.trouble = f"{fault.reason}: {fault.text}"
+        if fault.reason == faults.MISCONFIGURED:
+            self._fail_waiting(ConfigError(fault.text))
+        elif not was_connected and fault.retry is not Retry.ALWAYS:
+            self._fail_waiting(RefusedError(fault.text))
+        return disconnect.delay
+
+    def _drop_abandoned(self) -> None:
+        waiting = self._publisher.waiting
+        while waiting and waiting[0].is_abandoned:
+            waiting.popleft()
+
+    def _fail_waiting(self, error: Exception) -> None:
+        while self._publisher.waiting:
+            _resolve(self._publisher.waiting.popleft(), error)
+
+    def _on_answered(self, publications: list[Publication]) -> None:
+        for each in publications:
+            _resolve(each, each.error)
+        self.tick()
+
+
+def _resolve(publication: Publication, error: Exception | None) -> None:
+    if publication.future is None:
+        return
+    with suppress(InvalidStateError):  # The caller has given up.
+        if error is None:
+            publication.future.set_result(None)
+        else:
+            publication.future.set_exception(error)

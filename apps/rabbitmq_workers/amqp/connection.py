@@ -1,0 +1,64 @@
+"""The reconnect loop."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from time import monotonic
+from typing import NamedTuple
+
+from rabbitmq_workers.amqp import faults
+from rabbitmq_workers.amqp.address import HostSelector
+from rabbitmq_workers.amqp.faults import Backoff, Fault, Retry
+from rabbitmq_workers.amqp.session import Role, Session
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.settings import Settings
+
+
+class Disconnect(NamedTuple):
+    """How a session ended."""
+
+    fault: Fault | None
+    """None if the role closed it."""
+    broker: str | None
+    """The last broker that was tried, as host:port/vhost."""
+    lasted: float | None
+    """Seconds of work, or None if the role never began."""
+    delay: float
+    """Seconds to wait before the next session."""
+
+
+def reconnect(
+    role: Role,
+    load_settings: Callable[[], Settings],
+    on_tick: Callable[[Session], None],
+    max_backoff: float,
+) -> Iterator[Disconnect]:
+    """Run a role in one session after another, for as long as the caller iterates.
+
+    Each session gets fresh settings and the next host. The caller waits for each `delay`, which is
+    0 until all hosts were tried and at most `max_backoff` seconds.
+    """
+    hosts = HostSelector()
+    backoff = Backoff(cap=max_backoff)
+    broker = None
+    while True:
+        lasted = None
+        fault: Fault | None
+        try:
+            settings = load_settings()
+            host = hosts.take(settings.broker.hosts)
+            broker = settings.broker.at(host)
+            session = Session(settings, host, role)
+        except ConfigError as error:
+            hosts.renew()  # No other host can help, so back off now.
+            fault = Fault(faults.MISCONFIGURED, str(error), Retry.FOR_A_WHILE)
+        except OSError as error:
+            fault = faults.classify(error)
+        else:
+            started = monotonic()
+            fault = session.run(on_tick)
+            if session.begun:
+                hosts.renew()
+                lasted = monotonic() - started
+        delay = backoff.delay(lasted or 0.0) if fault and hosts.over else 0.0
+        yield Disconnect(fault, broker, lasted, delay)

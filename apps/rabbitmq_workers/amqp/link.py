@@ -1,0 +1,194 @@
+"""Blocking calls on a session, for commands that run step by step and don't reconnect.
+
+pika's own blocking connections don't fit: BlockingConnection waits for each confirm, and
+Connection doesn't say why the broker closed a channel.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing, contextmanager, suppress
+from time import monotonic
+from typing import Any, NamedTuple
+
+from pika.adapters.select_connection import IOLoop
+from pika.channel import Channel
+from pika.exceptions import ChannelClosedByBroker
+
+from rabbitmq_workers.amqp import faults
+from rabbitmq_workers.amqp.address import Host
+from rabbitmq_workers.amqp.faults import Fault
+from rabbitmq_workers.amqp.properties import ReceivedProperties
+from rabbitmq_workers.amqp.session import CLOSE_WITHIN, TICK, Role, Session
+from rabbitmq_workers.errors import WorkersError
+from rabbitmq_workers.settings import NO_QUEUE, Settings
+
+LULL = 2.0
+"""Seconds without a delivery that end a batch: messages can expire after they were counted."""
+
+
+class LinkError(WorkersError):
+    """A connection can't be used any longer."""
+
+    def __init__(self, broker: str, fault: Fault) -> None:
+        super().__init__(f"{broker}: {fault.text}")
+        self.fault = fault
+
+
+class Received(NamedTuple):
+    """The arguments of pika's delivery callback, under `keeping_bytes()`."""
+
+    method: Any
+    properties: ReceivedProperties
+    body: bytes
+
+
+@contextmanager
+def shared_loop() -> Iterator[IOLoop]:
+    """Give an I/O loop for links."""
+    with closing(IOLoop()) as loop:
+        loop.activate_poller()
+        yield loop
+
+
+@contextmanager
+def open_link(settings: Settings, hosts: Sequence[Host] = ()) -> Iterator[Link]:
+    """Give a link with a loop of its own. Raises LinkError."""
+    with shared_loop() as loop, closing(Link(settings, loop, hosts)) as link:
+        yield link
+
+
+class Link:
+    """A session with the first of `hosts` that answers, by default those of the settings.
+
+    Waiting on one link serves all of its loop. Everything but `close` raises LinkError.
+    """
+
+    def __init__(self, settings: Settings, loop: IOLoop, hosts: Sequence[Host] = ()) -> None:
+        self.is_stopped: Callable[[], bool] = lambda: False
+        """Returns True to stop waiting for the end of a resource alarm."""
+        self._settings = settings.model_copy(update={"queue": NO_QUEUE})
+        self.timeout = settings.confirm_timeout
+        """Seconds that the broker has to answer."""
+        self._loop = loop
+        self._channel: Channel | None = None
+        self._consumer_tag = ""
+        self._refusal: ChannelClosedByBroker | None = None
+        *others, last = hosts or settings.broker.hosts
+        for host in others:
+            with suppress(LinkError):
+                self._connect(host)
+                return
+        self._connect(last)
+
+    def _connect(self, host: Host) -> None:
+        self.host = host
+        self.session = Session(self._settings, host, Role(), self._loop)
+        self.expect(lambda: self.session.begun)
+
+    def channel(self) -> Channel:
+        """Return the link's channel, or a new one if the broker has closed it."""
+        self._check()
+        if self._channel is None or not self._channel.is_open:
+            opened: list[Channel] = []
+            self.session.open_channel(opened.append)
+            self.expect(lambda: opened)
+            self._channel = opened[0]
+            self._channel.add_on_close_callback(self._on_channel_closed)
+        return self._channel
+
+    def call(self, method: Callable[..., object], *arguments: Any, **options: Any) -> Any:
+        """Call a method of Channel and return the broker's reply. Raises like `expect`."""
+        frames: list[Any] = []
+        method(self.channel(), *arguments, **options, callback=frames.append)
+        self.expect(lambda: frames)
+        return frames[0].method
+
+    def receive(self, queue: str, count: int, *, keep: bool = False) -> Iterator[Received]:
+        """Yield up to `count` messages. Settle them only after the last, or more would come.
+
+        It subscribes, because a quorum queue with a single active consumer refuses `basic.get`.
+        With `keep`, the subscription lasts until the next one; `unsubscribe` before you settle.
+        """
+        arrived: deque[Received] = deque()
+        self.call(Channel.basic_qos, prefetch_count=count)
+        reply = self.call(
+            Channel.basic_consume, queue, lambda _, *message: arrived.append(Received(*message))
+        )
+        self.unsubscribe()
+        self._consumer_tag = reply.consumer_tag
+
+        for _ in range(count):
+            if not self.wait(lambda: arrived, LULL):
+                self.unsubscribe()
+                yield from arrived  # On a slow network, the lull was not the end.
+                return
+            yield arrived.popleft()
+        if not keep:
+            self.unsubscribe()
+
+    def unsubscribe(self) -> None:
+        """Cancel the subscription of `receive`, unless it has ended."""
+        if self._consumer_tag in self.channel().consumer_tags:
+            self.call(Channel.basic_cancel, self._consumer_tag)
+
+    def expect(self, condition: Callable[[], object]) -> None:
+        """Like `wait`, but raise LinkError after MQ_CONFIRM_TIMEOUT."""
+        seconds = self.timeout
+        if not self.wait(condition, seconds):
+            raise LinkError(self.session.broker, Fault("timeout", f"no answer in {seconds:g} s"))
+
+    def wait(self, condition: Callable[[], object], seconds: float) -> bool:
+        """Run the loop until the condition holds, and return False if it times out.
+
+        Time under a resource alarm doesn't count. Raises ChannelClosedByBroker once per channel.
+        """
+        deadline = monotonic() + seconds
+        while not condition():
+            self._check()
+            if self.session.blocked:
+                if self.is_stopped():
+                    fault = Fault("blocked", "stopped during a resource alarm")
+                    raise LinkError(self.session.broker, fault)
+                deadline = monotonic() + seconds
+            elif monotonic() >= deadline:
+                return False
+            self._poll(min(seconds, TICK))
+        return True
+
+    def sleep(self, seconds: float) -> None:
+        """Run the loop for a while."""
+        self.wait(lambda: False, seconds)
+
+    def keep_alive(self) -> None:
+        """Run the loop once. That sends heartbeats, but takes in few deliveries."""
+        self._poll(0.0)
+        self._check()
+
+    def close(self) -> None:
+        """Close the connection, without waiting long for a broker that doesn't answer."""
+        self.session.close(within=0.0 if self.session.blocked else CLOSE_WITHIN)
+        deadline = monotonic() + 2 * CLOSE_WITHIN
+        while not self.session.closed and monotonic() < deadline:
+            self._poll(TICK)
+
+    def _poll(self, seconds: float) -> None:
+        timer = self._loop.call_later(seconds, lambda: None)  # ends the poll
+        try:
+            self._loop.poll()
+            self._loop.process_timeouts()
+        except ValueError as error:
+            self.session.fault = faults.classify(faults.behind(error))
+        self._loop.remove_timeout(timer)
+
+    def _check(self) -> None:
+        if self.session.fault:
+            raise LinkError(self.session.broker, self.session.fault)
+        if refusal := self._refusal:
+            self._refusal = None
+            raise refusal
+
+    def _on_channel_closed(self, _channel: Channel, error: Exception) -> None:
+        if isinstance(error, ChannelClosedByBroker):
+            self._refusal = error

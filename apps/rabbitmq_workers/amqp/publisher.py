@@ -1,0 +1,202 @@
+"""Publishing with confirms. Every message that this package sends goes through here."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import Future
+from dataclasses import dataclass
+from itertools import takewhile
+from time import monotonic
+from typing import Any, Generic, Protocol, TypeVar
+
+from pika.channel import Channel
+from pika.exceptions import ChannelClosedByBroker
+from pika.spec import Basic
+
+from rabbitmq_workers.errors import PublishError, RefusedError, UnroutableError
+from rabbitmq_workers.message import Outgoing
+
+Item = TypeVar("Item")
+
+
+class NackedError(RefusedError):
+    """A queue refused the message."""
+
+
+@dataclass(eq=False, slots=True)
+class Publication:
+    """A message, its destination, and the broker's answer."""
+
+    message: Outgoing
+    routing_key: str
+    exchange: str = ""
+    mandatory: bool = True
+    """False lets the broker drop a message that reaches no queue."""
+    future: Future[None] | None = None
+    """For a caller in another thread. Once it is done or cancelled, the message isn't sent."""
+    sent_at: float = 0.0
+    error: PublishError | None = None
+    """Why the broker didn't take it; None after a confirm."""
+
+    @property
+    def is_abandoned(self) -> bool:
+        """True if nobody waits for the answer any longer."""
+        return self.future is not None and self.future.done()
+
+
+class Sender(Protocol):
+    """Publishes for any thread, like BackgroundPublisher."""
+
+    trouble: str
+    """Why confirms may be late."""
+
+    @property
+    def blocked(self) -> bool:
+        """True during a resource alarm."""
+
+    def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
+        """Return a future for each confirm."""
+
+
+class ConfirmingPublisher:
+    """Publishes in order, and keeps each message until the broker has answered.
+
+    It outlives its channels: what one leaves unconfirmed goes first on the next, marked as a
+    possible duplicate. `on_answered` gets the publications that each answer covers.
+    """
+
+    def __init__(
+        self, on_answered: Callable[[list[Publication]], None], max_unconfirmed: int
+    ) -> None:
+        self.waiting: deque[Publication] = deque()
+        """What `flush` sends next. Any thread may append."""
+        self.unconfirmed: Unconfirmed[Publication] = Unconfirmed()
+        self._on_answered = on_answered
+        self._max_unconfirmed = max_unconfirmed
+        self._channel: Channel | None = None
+        self._suspects = 0
+        """How many messages to resend singly, to find the one that the broker refuses."""
+
+    def __len__(self) -> int:
+        return len(self.waiting) + len(self.unconfirmed)
+
+    def attach(self, channel: Channel, on_ready: Callable[[], None]) -> None:
+        """Enable confirms on a new channel."""
+
+        def ready(_frame: object) -> None:
+            self._channel = channel
+            on_ready()
+
+        channel.add_on_close_callback(self._on_close)
+        channel.add_on_return_callback(self._on_return)
+        channel.confirm_delivery(self._on_confirm, callback=ready)
+
+    def detach(self) -> None:
+        """Forget a channel that is gone."""
+        self._channel = None
+        self.resend(self.unconfirmed.lose())
+
+    def resend(self, publications: Iterable[Publication]) -> None:
+        """Queue messages to go first, with the same ids and marked as possible duplicates."""
+        for each in reversed(list(publications)):
+            each.message, each.error = each.message.republished(), None
+            self.waiting.appendleft(each)
+
+    def flush(self) -> int:
+        """Send the waiting messages that fit, and return how many."""
+        channel, now, count = self._channel, monotonic(), 0
+        if channel is None or not channel.is_open:
+            return 0
+        while self.waiting and self._has_room:
+            each = self.waiting.popleft()
+            if self._suspects:
+                self._suspects -= 1
+            if each.is_abandoned:
+                continue
+            each.sent_at = now
+            self.unconfirmed.add(each)
+            body, properties, _ = each.message
+            channel.basic_publish(each.exchange, each.routing_key, body, properties, each.mandatory)
+            count += 1
+        return count
+
+    @property
+    def _has_room(self) -> bool:
+        return len(self.unconfirmed) < (1 if self._suspects else self._max_unconfirmed)
+
+    def _on_confirm(self, frame: Any) -> None:
+        answered = self.unconfirmed.settle(frame.method)
+        if isinstance(frame.method, Basic.Nack):
+            why = "the broker refused the message: its queue is full or has lost its quorum"
+            for each in answered:
+                each.error = NackedError(why)
+        if answered:
+            self._on_answered(answered)
+
+    def _on_return(self, _channel: object, method: Any, properties: Any, _body: bytes) -> None:
+        """Fail an unroutable message before its confirm arrives."""
+        why = f"there is no queue {method.routing_key!r}"
+        if method.exchange:
+            why = f"exchange {method.exchange!r} has no queue for the key {method.routing_key!r}"
+        # A return has no delivery tag, so all messages with the same id and route fail.
+        returned = (properties.message_id, method.routing_key, method.exchange)
+        for each in self.unconfirmed:
+            sent = (each.message.properties.message_id, each.routing_key, each.exchange)
+            if each.mandatory and sent == returned:
+                each.error = UnroutableError(why)
+
+    def _on_close(self, _channel: object, error: Exception) -> None:
+        """Fail the message that made the broker close the channel."""
+        if not isinstance(error, ChannelClosedByBroker):
+            return
+        sent = self.unconfirmed.lose()
+        for each in sent:
+            each.error = None
+            if len(sent) == 1 or _is_named(each, error.reply_text):
+                each.error = RefusedError(error.reply_text)
+        refused = [each for each in sent if each.error]
+        self.resend(each for each in sent if not each.error)
+        self._suspects = 0 if refused else len(sent)
+        if refused:
+            self._on_answered(refused)
+
+
+def _is_named(publication: Publication, reply: str) -> bool:
+    """Return True if a channel error fits this message. It only names an exchange or a size."""
+    exchange = publication.exchange or "amq.default"
+    return f"exchange '{exchange}'" in reply or f"size {len(publication.message.body)} " in reply
+
+
+class Unconfirmed(Generic[Item]):
+    """Messages that await a confirm, in publish order."""
+
+    def __init__(self) -> None:
+        self._items: dict[int, Item] = {}
+        """By delivery tag."""
+        self._last_tag = 0
+
+    def __len__(self) -> int:
+        return len(self._items)
+
+    def __iter__(self) -> Iterator[Item]:
+        return iter(self._items.values())
+
+    def add(self, item: Item) -> None:
+        """Track the next publish. Delivery tags count from 1."""
+        self._last_tag += 1
+        self._items[self._last_tag] = item
+
+    def settle(self, answer: Basic.Ack | Basic.Nack) -> list[Item]:
+        """Remove and return the messages that an ack or nack covers."""
+        tags = [answer.delivery_tag]
+        if answer.multiple:
+            tags = list(takewhile(lambda tag: tag <= answer.delivery_tag, self._items))
+        return [self._items.pop(tag) for tag in tags if tag in self._items]
+
+    def lose(self) -> list[Item]:
+        """Remove and return everything, and reset the tags for the next channel."""
+        lost = list(self)
+        self._items.clear()
+        self._last_tag = 0
+        return lost

@@ -1,0 +1,261 @@
+"""One connection to the broker."""
+
+from __future__ import annotations
+
+import logging
+import os
+import re
+from collections.abc import Callable
+from functools import partial
+from time import monotonic
+from typing import Any
+
+import pika
+from pika.adapters.select_connection import IOLoop
+from pika.channel import Channel
+
+from rabbitmq_workers.amqp import faults
+from rabbitmq_workers.amqp.address import Host
+from rabbitmq_workers.amqp.beyond_pika import hang_up
+from rabbitmq_workers.amqp.faults import Fault
+from rabbitmq_workers.runtime.shutdown import disown, own
+from rabbitmq_workers.settings import NO_QUEUE, Settings
+from rabbitmq_workers.telemetry import logs
+
+TICK = 0.1
+"""Seconds between checks of signals, deadlines and pending acks."""
+CLOSE_WITHIN = 2.0
+"""Seconds that the broker has to answer a close; a dead peer never does."""
+LINGER = 0.5
+"""Seconds to wait before closing: a quorum queue may miss acks that the channel still buffers."""
+ADDRESSES = 3
+"""A host's addresses share the connect timeout; there is time to try this many."""
+
+
+class Role:
+    """What a worker does in each session. All methods run on the I/O thread."""
+
+    @property
+    def in_flight(self) -> int:
+        """How many messages would be left half-done if the worker ended now."""
+        return 0
+
+    def begin(self, session: Session) -> None:
+        """Start work: the channel is open and the queue exists."""
+
+    def tick(self) -> None:
+        """Do periodic work. Called every TICK seconds, also between sessions."""
+
+    def drain(self) -> None:
+        """Finish in-flight messages, take no new ones, then close the session. Idempotent."""
+
+    def end(self) -> None:
+        """Clean up after a session. Its in-flight messages are unsettled."""
+
+
+class Forked(BaseException):
+    """Ends the copy of a loop in a fork. Threads don't survive a fork, but greenlets do."""
+
+
+class OwnLoop(IOLoop):
+    """An I/O loop that shares its sockets with no fork."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._process_id = os.getpid()
+
+    def add_handler(self, fd: int, handler: Callable[[int, int], None], events: int) -> None:
+        """Watch a socket."""
+
+        def handle(fd: int, events: int) -> None:
+            self._check_process()
+            handler(fd, events)
+
+        own(fd)
+        super().add_handler(fd, handle, events)
+
+    def process_timeouts(self) -> None:
+        """Run the callbacks that are due."""
+        self._check_process()
+        super().process_timeouts()
+
+    def _check_process(self) -> None:
+        if os.getpid() != self._process_id:
+            raise Forked
+
+    def remove_handler(self, fd: int) -> None:
+        """Stop watching a socket."""
+        disown(fd)
+        super().remove_handler(fd)
+
+
+class Session:
+    """A single-use connection with one channel. Raises OSError for unreadable TLS files.
+
+    By default each has its own I/O loop, so no timer or callback of a lost connection reaches the
+    next.
+    """
+
+    def __init__(
+        self, settings: Settings, host: Host, role: Role, loop: IOLoop | None = None
+    ) -> None:
+        self.begun = False
+        """True once the role has started."""
+        self.ready = False
+        """Set by the role when messages can flow."""
+        self.blocked = False
+        """True while a memory or disk alarm blocks publishing."""
+        self.unblocked_at = 0.0
+        self.closes_abruptly = False
+        """Set by a role whose subscription must not be cancelled, as pika does before a close."""
+        self._role = role
+        self.queue = settings.queue
+        """The queue's name, or NO_QUEUE. The role starts only if the queue exists."""
+        self._address = settings.broker
+        self.broker = self._address.at(host)
+        """Its address as host:port/vhost."""
+        self.fault: Fault | None = None
+        self._closing = False
+        self._connect_timeout = settings.connect_timeout
+        self._stage = "the connection"
+        """What the broker has to answer next, for logs."""
+        parameters = connection_parameters(settings, host)
+        self._loop = loop or OwnLoop()
+        self._connection = pika.SelectConnection(
+            parameters,
+            on_open_callback=self._on_open,
+            on_open_error_callback=self._on_closed,
+            on_close_callback=self._on_closed,
+            custom_ioloop=self._loop,
+        )
+        self.channel: Channel
+        self._loop.call_later(self._connect_timeout, self._on_late)
+
+    @property
+    def open(self) -> bool:
+        """True if the channel is usable."""
+        return self.channel.is_open and not self._closing
+
+    @property
+    def closed(self) -> bool:
+        """True once the connection is gone."""
+        return self._connection.is_closed
+
+    @property
+    def frame_max(self) -> int:
+        """The largest frame that the broker accepts, in bytes."""
+        return self._connection.params.frame_max
+
+    @property
+    def version(self) -> tuple[int, ...]:
+        """The broker's version, such as (4, 3, 6)."""
+        text = (self._connection.server_properties or {}).get("version", "")
+        return tuple(map(int, re.findall(r"\d+", text)))
+
+    def run(self, on_tick: Callable[[Session], None]) -> Fault | None:
+        """Run until the connection closes. Returns None if the role finished; raises its errors."""
+        self._tick(on_tick)
+        try:
+            self._loop.start()
+        except ValueError as error:
+            self.fault = faults.classify(faults.behind(error))
+        finally:
+            self._role.end()
+            self._loop.close()
+        return self.fault
+
+    def open_channel(self, on_open: Callable[[Channel], None]) -> None:
+        """Open a second channel, for requests that may close it."""
+        self._connection.channel(on_open_callback=on_open)
+
+    def call_later(self, seconds: float, callback: Callable[[], None]) -> None:
+        """Run a callback on the I/O thread after a delay, unless the session ends first."""
+        self._loop.call_later(seconds, callback)
+
+    def call_threadsafe(self, callback: Callable[[], None]) -> None:
+        """Schedule a callback on the I/O thread. This is the only thread-safe method."""
+        self._loop.add_callback_threadsafe(callback)
+
+    def _on_late(self) -> None:
+        """Give up on a host that exceeds the connect timeout."""
+        if not self.begun:
+            text = f"no answer to {self._stage} in {self._connect_timeout:g} s"
+            self.close(Fault("connect_timeout", text), within=0.0)
+
+    def _on_open(self, connection: Any) -> None:
+        self._stage = "the channel request"
+        connection.add_on_connection_blocked_callback(self._on_blocked)
+        connection.add_on_connection_unblocked_callback(self._on_unblocked)
+        connection.channel(on_open_callback=self._on_channel)
+
+    def _on_channel(self, channel: Channel) -> None:
+        self.channel = channel
+        channel.add_on_close_callback(self._on_channel_closed)
+        if self.queue == NO_QUEUE:
+            self._begin()
+            return
+        self._stage = "the queue lookup"
+        channel.queue_declare(self.queue, passive=True, callback=lambda _frame: self._begin())
+
+    def _begin(self) -> None:
+        if self.open:
+            self.begun = True
+            if self.queue != NO_QUEUE:
+                logs.event("connected", broker=self.broker, queue=self.queue)
+            self._role.begin(self)
+
+    def _on_blocked(self, _connection: object, frame: Any) -> None:
+        self.blocked = True
+        logs.event("blocked", logging.WARNING, broker=self.broker, reason=frame.method.reason)
+
+    def _on_unblocked(self, _connection: object, _frame: object) -> None:
+        self.blocked = False
+        self.unblocked_at = monotonic()
+        logs.event("unblocked", broker=self.broker)
+        self._role.tick()
+
+    def _on_channel_closed(self, _channel: Channel, error: Exception) -> None:
+        self.close(faults.classify(error))
+
+    def _on_closed(self, _connection: object, error: BaseException) -> None:
+        if not self._closing:
+            self.fault = faults.explain_login(faults.classify(error), self._address)
+        self._loop.stop()
+
+    def close(self, fault: Fault | None = None, within: float = CLOSE_WITHIN) -> None:
+        """Close gracefully, and abort if the broker doesn't answer `within` seconds."""
+        if self._closing:
+            return
+        self._closing = True
+        self.fault = fault
+        # Stop even if pika is still waiting for something.
+        self._loop.call_later(within + CLOSE_WITHIN, self._loop.stop)
+        if self.closes_abruptly:
+            within = 0.0
+        elif not (self._connection.is_closing or self._connection.is_closed):
+            self._connection.close()
+        self._loop.call_later(within, partial(hang_up, self._connection))
+
+    def _tick(self, on_tick: Callable[[Session], None]) -> None:
+        on_tick(self)
+        self._loop.call_later(TICK, partial(self._tick, on_tick))
+
+
+def connection_parameters(settings: Settings, host: Host) -> pika.ConnectionParameters:
+    """Return pika's parameters for one host. Raises OSError for unreadable TLS files."""
+    broker = settings.broker
+    server_name = settings.tls_server_name or host.name
+    return pika.ConnectionParameters(
+        host=host.name,
+        port=host.port,
+        virtual_host=broker.vhost,
+        credentials=pika.PlainCredentials(broker.username or "", broker.password or ""),
+        heartbeat=settings.heartbeat,
+        socket_timeout=settings.connect_timeout / ADDRESSES,
+        stack_timeout=settings.connect_timeout,
+        max_inbound_message_body_size=pika.ConnectionParameters.MAX_INBOUND_MESSAGE_BODY_SIZE_LIMIT,
+        ssl_options=(
+            pika.SSLOptions(settings.tls_files.context(), server_name) if broker.tls else None
+        ),
+        client_properties={"connection_name": settings.name, "product": "workers"},
+    )

@@ -1,0 +1,316 @@
+"""An app: the one description of a service's consumers and the queues that they use."""
+
+from __future__ import annotations
+
+import difflib
+import inspect
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, get_args
+
+from rabbitmq_workers import handlers
+from rabbitmq_workers.contexts import Lifespan, MessageContext
+from rabbitmq_workers.errors import BadMessageError, ConfigError
+from rabbitmq_workers.message import check_text
+from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.settings import invalid_fields
+
+Function = TypeVar("Function", bound=Callable[..., object])
+ExchangeType: TypeAlias = Literal["topic", "direct", "fanout"]
+
+BUILT_IN_EXCHANGES: dict[str, ExchangeType] = {
+    "amq.direct": "direct",
+    "amq.fanout": "fanout",
+    "amq.topic": "topic",
+}
+OPTION_NAMES = {"handler_timeout": "timeout"}
+"""The options of `App.consumer` whose settings have another name."""
+
+
+class Binding(NamedTuple):
+    """Routes an exchange's messages to a queue."""
+
+    exchange: str
+    routing_key: str
+    queue: str
+
+
+@dataclass(frozen=True)
+class ConsumerSpec:
+    """What an app says about one queue."""
+
+    queue: str
+    handler: Callable[..., Any]
+    options: Mapping[str, Any] = field(default_factory=dict)
+    """The settings that it overrides, by field."""
+    context: MessageContext | None = None
+    exchange: str | None = None
+    routing_keys: tuple[str, ...] = ()
+
+    @property
+    def name(self) -> str:
+        """The handler's name."""
+        return loader.name(self.handler)
+
+
+class App:
+    """A service: handlers for one or more queues. Run it with `workers run module:app`.
+
+    `lifespan` returns a context manager, plain or async. It opens before the first message and
+    closes after the last. An async one runs on the event loop of the async handlers. With
+    `pool="processes"`, each process has its own. If it fails, the worker exits with code 1.
+    Handlers run in other threads or tasks, so share pools with them, not thread-bound connections
+    or context variables.
+
+    `message_context` returns a context manager that wraps each handler call, such as a
+    transaction. If it fails, so does the message. It can't suppress a handler's exception.
+
+    Both may be generators that yield once. `lifespan` may take the app, and `message_context` the
+    Message, or the list of a batch.
+    """
+
+    def __init__(
+        self, *, lifespan: Lifespan | None = None, message_context: MessageContext | None = None
+    ) -> None:
+        self.lifespan = lifespan
+        self.consumers: dict[str, ConsumerSpec] = {}
+        """By queue, in the order of their definitions."""
+        self._message_context = message_context
+        self._queues: list[str] = []
+        self._exchanges: dict[str, ExchangeType] = {}
+
+    def consumer(
+        self,
+        queue: str,
+        *,
+        exchange: str | None = None,
+        routing_key: str | Sequence[str] = (),
+        concurrency: int | None = None,
+        prefetch: int | None = None,
+        timeout: float | None = None,
+        retries: int | None = None,
+        retry_delay: float | None = None,
+        retry_max_delay: float | None = None,
+        batch: int | None = None,
+        batch_wait: float | None = None,
+        pool: Literal["threads", "processes"] | None = None,
+        single_active_consumer: bool | None = None,
+        message_context: MessageContext | None = None,
+    ) -> Callable[[Function], Function]:
+        """Return a decorator that makes a function the handler of a queue, and leaves it as it is.
+
+        The annotation of the function's first parameter decides what it gets: a pydantic model,
+        dataclass, union or `dict` from JSON, or `str`, `bytes` or Message. `list[...]` of one of
+        these is a batch. A second parameter gets the Message, or the list of them.
+
+        An option that you leave out comes from its MQ_ variable. Times are in seconds.
+
+        Args:
+            queue: The queue's name.
+            exchange: An exchange to bind the queue to; a topic exchange unless you declare it.
+            routing_key: The binding's key, or several. Default: every message, or on a direct
+                exchange the queue's name.
+            concurrency: Calls that run at the same time. Default: 1, or 100 if it is async.
+            prefetch: Maximum unacknowledged messages. Default: 4 x concurrency.
+            timeout: Interrupt a call and fail its message after this long. Default: no limit.
+            retries: Retries before a message is dead-lettered; -1: no limit. The chart's is 20.
+            retry_delay: Delay of the first retry; each further one waits this much longer.
+            retry_max_delay: Maximum delay of a retry.
+            batch: Maximum batch size. Default: 50.
+            batch_wait: How long to wait for a full batch. Default: 0.1.
+            pool: `processes` runs CPU-bound handlers in processes of their own.
+            single_active_consumer: Handle messages one at a time and in order, across all pods.
+            message_context: Replaces the app's for this handler.
+
+        Raises:
+            ConfigError: The queue already has a consumer, or an option is invalid.
+        """
+        if callable(queue):
+            raise ConfigError('@app.consumer has no queue; expected @app.consumer("orders")')
+        _check_queue(queue)
+        routing_keys = (routing_key,) if isinstance(routing_key, str) else tuple(routing_key)
+        _check_binding(exchange, routing_keys)
+        options = _checked_options(
+            concurrency=concurrency,
+            prefetch=prefetch,
+            handler_timeout=timeout,
+            retries=retries,
+            retry_delay=retry_delay,
+            retry_max_delay=retry_max_delay,
+            batch=batch,
+            batch_wait=batch_wait,
+            pool=pool,
+            single_active_consumer=single_active_consumer,
+        )
+        context = self._message_context if message_context is None else message_context
+
+        def register(handler: Function) -> Function:
+            if other := self.consumers.get(queue):
+                raise ConfigError(
+                    f"queue {queue!r} already has the consumer {other.name}"
+                    f"{loader.where(other.handler)}; give {loader.name(handler)} its own queue"
+                )
+            spec = ConsumerSpec(queue, handler, options, context, exchange, routing_keys)
+            self.consumers[queue] = spec
+            return handler
+
+        return register
+
+    def declare_queue(self, name: str) -> None:
+        """Add a queue that the app publishes to, for `workers dev` and `workers values`."""
+        _check_queue(name)
+        self._queues.append(name)
+
+    def declare_exchange(self, name: str, type: ExchangeType = "topic") -> None:  # noqa: A002 (AMQP's word)
+        """Add an exchange that the app publishes to, or set the type of one that it binds."""
+        _check_binding(name, ())
+        if type not in get_args(ExchangeType):
+            raise ConfigError(f"type={type!r}: expected topic, direct or fanout")
+        known = BUILT_IN_EXCHANGES.get(name) or self._exchanges.setdefault(name, type)
+        if known != type:
+            raise ConfigError(f"exchange {name!r} already has the type {known}; expected one type")
+        self._exchanges[name] = type
+
+    @property
+    def queues(self) -> list[str]:
+        """The queues that it consumes, then those that it only publishes to."""
+        return list(dict.fromkeys([*self.consumers, *self._queues]))
+
+    @property
+    def exchanges(self) -> dict[str, ExchangeType]:
+        """The type of each exchange that it binds or publishes to."""
+        bound = [spec.exchange for spec in self.consumers.values() if spec.exchange]
+        return {name: BUILT_IN_EXCHANGES.get(name, "topic") for name in bound} | self._exchanges
+
+    @property
+    def bindings(self) -> list[Binding]:
+        """The bindings of its queues."""
+        bindings = []
+        for queue, spec in self.consumers.items():
+            if spec.exchange:
+                default = {"topic": "#", "direct": queue, "fanout": ""}
+                keys = spec.routing_keys or [default[self.exchanges[spec.exchange]]]
+                bindings += [Binding(spec.exchange, key, queue) for key in dict.fromkeys(keys)]
+        return bindings
+
+
+class FunctionApp(App):
+    """A plain function as the handler of each of these queues."""
+
+    def __init__(self, handler: Callable[..., Any], queues: Sequence[str]) -> None:
+        super().__init__()
+        self.consumers = {queue: ConsumerSpec(queue, handler) for queue in queues}
+
+
+def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
+    """Import `module:app`. A `module:function` becomes an app that consumes `queues` with it.
+
+    `variable` is where the name came from, for errors. Raises ConfigError.
+    """
+    found = loader.find(variable, name)
+    if isinstance(found, App):
+        check_app(found, variable, name)
+        return found
+    if not callable(found):
+        kind = type(found).__name__
+        raise loader.fault(variable, name, f"it is of type {kind}; expected an App or a function")
+    if why := handlers.fault(found):
+        raise loader.fault(variable, name, why)
+    if not queues:
+        why = "it is a function, so it needs a queue; name one, or set MQ_QUEUE"
+        raise loader.fault(variable, name, why)
+    return FunctionApp(found, queues)
+
+
+def check_app(app: App, variable: str = "", name: str = "the app") -> None:
+    """Raise ConfigError for an invalid handler.
+
+    The decorator can't do this: an annotation may name a class that is defined further down.
+    """
+    if not app.consumers:
+        why = "it has no consumer; add one with @app.consumer, and import the module that does"
+        raise loader.fault(variable, name, why)
+    for spec in app.consumers.values():
+        fault = handlers.fault(spec.handler, spec.context) or _batch_fault(spec)
+        if not isinstance(app, FunctionApp):
+            fault = fault or _unannotated(spec.handler)
+        if fault:
+            raise loader.fault(variable, name, f"{spec.name}: {fault}")
+
+
+def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
+    """Return the consumers of these queues, or all if there are none. Raises ConfigError."""
+    for queue in queues:
+        if queue not in app.consumers:
+            nearest = difflib.get_close_matches(queue, app.consumers, n=1)
+            known = ", ".join(app.consumers)
+            hint = f"did you mean {nearest[0]!r}?" if nearest else f"it consumes {known}"
+            raise ConfigError(f"the app has no consumer for the queue {queue!r}; {hint}")
+    return [app.consumers[queue] for queue in dict.fromkeys(queues or app.consumers)]
+
+
+def with_options(spec: ConsumerSpec, **options: Any) -> ConsumerSpec:
+    """Return a copy in which these settings replace the consumer's own."""
+    return replace(spec, options={**spec.options, **options})
+
+
+def _unannotated(handler: Callable[..., Any]) -> str | None:
+    """Other frameworks pass the decoded body to such a parameter, and we would pass a Message."""
+    if not inspect.isfunction(handler):
+        return None
+    for first in (loader.parameters(handler) or [])[:1]:
+        is_plain = first.name.lstrip("_") in ("", "message") or first.kind is first.VAR_POSITIONAL
+        if first.annotation is first.empty and not is_plain:
+            place = loader.where(handler)
+            return f"its parameter {first.name!r} has no annotation; {handlers.TYPES}{place}"
+    return None
+
+
+def _batch_fault(spec: ConsumerSpec) -> str | None:
+    given = sorted(spec.options.keys() & {"batch", "batch_wait"})
+    if not given or handlers.takes_batches(spec.handler):
+        return None
+    place = loader.where(spec.handler)
+    return f"{given[0]} is set, but it takes one message; annotate its parameter list[...]{place}"
+
+
+def _checked_options(**given: Any) -> dict[str, Any]:
+    options = {name: value for name, value in given.items() if value is not None}
+    faults = [
+        f"{OPTION_NAMES.get(name, name)}={options[name]!r}: {why}"
+        for name, why in invalid_fields(options).items()
+    ]
+    if faults:
+        raise ConfigError("; ".join(faults))
+    batch, prefetch = options.get("batch"), options.get("prefetch")
+    if batch and prefetch and batch > prefetch:
+        raise ConfigError(f"batch={batch}: it could never fill with prefetch={prefetch}; lower it")
+    return options
+
+
+def _check_queue(name: str) -> None:
+    _check_text("queue name", name)
+    if name.startswith("amq."):
+        raise ConfigError(f"queue {name!r}: RabbitMQ reserves names that begin with amq.")
+
+
+def _check_binding(exchange: str | None, routing_keys: Sequence[str]) -> None:
+    if exchange is None:
+        if routing_keys:
+            raise ConfigError("routing_key is set, but exchange is not; set both, or neither")
+        return
+    _check_text("exchange name", exchange)
+    if exchange.startswith("amq.") and exchange not in BUILT_IN_EXCHANGES:
+        known = ", ".join(BUILT_IN_EXCHANGES)
+        raise ConfigError(f"exchange {exchange!r}: expected a name without amq., or one of {known}")
+    for key in routing_keys:
+        _check_text("routing key", key, least=0)
+
+
+def _check_text(what: str, text: object, least: int = 1) -> None:
+    if text is None:
+        raise ConfigError(f"the {what} is None; expected str")
+    try:
+        check_text(what, text, least)
+    except BadMessageError as error:
+        raise ConfigError(str(error)) from None

@@ -1,0 +1,1 @@
+"""`workers dead`: list, show, redrive and purge dead letters."""

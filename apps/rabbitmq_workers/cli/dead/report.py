@@ -1,0 +1,107 @@
+"""The output of `workers dead`: plain data for --json, and lines for people."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Iterable
+from dataclasses import asdict
+from datetime import datetime
+from typing import Any
+
+from rabbitmq_workers import headers
+from rabbitmq_workers.cli import terminal
+from rabbitmq_workers.cli.dead.letter import DeadLetter
+from rabbitmq_workers.message import Message
+
+Row = dict[str, Any]
+SHOWN_MESSAGE = 60
+"""Characters of an exception's message in a table."""
+SHOWN_BODY = 10_000
+"""Characters. --json has the whole body."""
+HIDDEN = (*headers.CAUSE, *headers.COUNTS, *headers.DEATHS)
+"""Headers that `show` leaves out, since it has their meaning."""
+
+
+def group(letters: Iterable[DeadLetter]) -> list[Row]:
+    """Return a row per cause, the most frequent first."""
+    groups: dict[str, Row] = {}
+    for letter in letters:
+        empty = {"cause": letter.cause, "count": 0, "first": None, "last": None}
+        row = groups.setdefault(letter.cause, {**empty, "message": letter.message})
+        row["count"] += 1
+        if letter.time is not None:
+            row["first"] = min(row["first"] or letter.time, letter.time)
+            row["last"] = max(row["last"] or letter.time, letter.time)
+    return sorted(groups.values(), key=lambda row: -row["count"])
+
+
+def without_traceback(letter: DeadLetter) -> Row:
+    """Return a letter's row."""
+    row = asdict(letter) | {"cause": letter.cause}
+    del row["traceback"]
+    return row
+
+
+def contents(message: Message) -> Row:
+    """Return a message's own headers and its body, as text or else as Base64."""
+    own = {name: value for name, value in message.headers.items() if name not in HIDDEN}
+    row: Row = {"content_type": message.content_type, "headers": _with_text_keys(own)}
+    try:
+        return row | {"body": message.body.decode()}
+    except UnicodeDecodeError:
+        return row | {"body_base64": base64.b64encode(message.body).decode()}
+
+
+def cause_table(groups: list[Row]) -> list[str]:
+    """Return the lines of `list`."""
+    return _table(groups, ("cause", "count", "first", "last", "message"))
+
+
+def letter_table(letters: list[Row]) -> list[str]:
+    """Return the lines of `list --each`."""
+    return _table(letters, ("id", "cause", "attempts", "time", "redrives", "queue", "message"))
+
+
+def detail_lines(details: Row) -> list[str]:
+    """Return the lines of `show`."""
+    blocks = ("traceback", "body", "body_base64")
+    fields = [(name, value) for name, value in details.items() if name not in (*blocks, "headers")]
+    fields += details["headers"].items()
+    lines = list(terminal.table([(name, _text(it)) for name, it in fields if it not in (None, "")]))
+    for name in blocks:
+        if text := details.get(name):
+            lines += ["", f"{name}:", *(f"  {line}" for line in text[:SHOWN_BODY].splitlines())]
+            if len(text) > SHOWN_BODY:
+                lines.append(f"  ... {len(text) - SHOWN_BODY} more characters; see --json")
+    return lines
+
+
+def plural(count: int) -> str:
+    """Return "1 dead letter" or "2 dead letters"."""
+    return f"{count} dead letter{'' if count == 1 else 's'}"
+
+
+def to_json(value: object) -> str:
+    """Convert what JSON has no type for."""
+    return value.isoformat() if isinstance(value, datetime) else str(value)
+
+
+def _table(rows: list[Row], columns: tuple[str, ...]) -> list[str]:
+    if not rows:
+        return []
+    shortened = [{**row, "message": (row["message"] or "")[:SHOWN_MESSAGE]} for row in rows]
+    cells = [[_text(row[name]) for name in columns] for row in shortened]
+    return list(terminal.table([[name.upper() for name in columns], *cells]))
+
+
+def _text(value: object) -> str:
+    if isinstance(value, datetime):
+        return f"{value:%Y-%m-%dT%H:%M:%SZ}"
+    return "-" if value is None else str(value)
+
+
+def _with_text_keys(value: Any) -> Any:
+    """pika leaves a name that isn't UTF-8 as bytes, which JSON refuses as a key."""
+    if isinstance(value, dict):
+        return {str(name): _with_text_keys(each) for name, each in value.items()}
+    return [_with_text_keys(each) for each in value] if isinstance(value, list) else value

@@ -1,0 +1,1 @@
+"""`workers dev`: a local broker, and an app that restarts on every save."""

@@ -1,0 +1,159 @@
+"""The RabbitMQ that `workers dev` starts: in Docker or Podman, or else this repository's own."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from importlib import metadata
+from importlib.util import find_spec
+from pathlib import Path
+from tempfile import TemporaryFile
+from typing import IO, NamedTuple
+from urllib.parse import urlsplit
+from urllib.request import url2pathname
+
+from rabbitmq_workers.amqp.link import LinkError, open_link
+from rabbitmq_workers.cli.terminal import ignore_signals
+from rabbitmq_workers.errors import ConfigError, WorkersError
+from rabbitmq_workers.settings import NO_QUEUE, checked
+
+IMAGE = "docker.io/library/rabbitmq:4.3-management"
+AMQP_PORT, MANAGEMENT_PORT = 5672, 15672
+URL = "amqp://guest:guest@127.0.0.1:{port}/"
+DEFAULT_URL = URL.format(port=AMQP_PORT)
+LOOK_AGAIN = 0.2
+START_WITHIN = 900.0
+"""Seconds, with the first download."""
+STOP_WITHIN = 10.0
+LAST_LINES = 5
+
+
+class BrokerError(WorkersError):
+    """The broker did not start."""
+
+
+class Launch(NamedTuple):
+    """A way to run a broker."""
+
+    name: str
+    command: list[str]
+    """Runs until `remove`, or without one until its standard input closes."""
+    remove: list[str] | None = None
+
+
+class DevBroker(NamedTuple):
+    """A running broker, whose login is guest:guest."""
+
+    url: str
+    management_url: str
+
+
+@contextmanager
+def dev_broker() -> Iterator[DevBroker]:
+    """Run an empty broker on loopback. Raises BrokerError, or ConfigError if there is no way to."""
+    amqp, management = _port(AMQP_PORT), _port(MANAGEMENT_PORT)
+    launch = _container(amqp, management) or _rootless(amqp, management)
+    print(f"Starting RabbitMQ {launch.name}. The first time, it is downloaded.", flush=True)
+    broker = DevBroker(URL.format(port=amqp), f"http://127.0.0.1:{management}")
+    with TemporaryFile() as log:
+        # In a session of its own, so that Ctrl-C lets the worker finish first.
+        process = subprocess.Popen(
+            launch.command, stdin=subprocess.PIPE, stdout=log, stderr=log, start_new_session=True
+        )
+        try:
+            _wait_for(broker.url, process, log)
+            yield broker
+        finally:
+            ignore_signals()
+            _stop(launch, process)
+
+
+def _container(amqp: int, management: int) -> Launch | None:
+    engine = next(filter(_works, ("docker", "podman")), None)
+    if engine is None:
+        return None
+    name = f"workers-dev-{os.getpid()}"
+    ports = [
+        f"--publish=127.0.0.1:{amqp}:{AMQP_PORT}",
+        f"--publish=127.0.0.1:{management}:{MANAGEMENT_PORT}",
+    ]
+    command = [engine, "run", "--rm", f"--name={name}", *ports, IMAGE]
+    return Launch(f"with {engine}", command, [engine, "rm", "--force", "--volumes", name])
+
+
+def _works(engine: str) -> bool:
+    """An installed client may have no daemon."""
+    if not shutil.which(engine):
+        return False
+    with suppress(subprocess.TimeoutExpired):
+        asked = subprocess.run([engine, "info"], capture_output=True, timeout=20, check=False)
+        return asked.returncode == 0
+    return False
+
+
+def _rootless(amqp: int, management: int) -> Launch:
+    arguments = ["-P", "-m", "devcluster", "broker", str(amqp), str(management)]
+    if find_spec("devcluster"):
+        return Launch("without a container", [sys.executable, *arguments])
+    clone = _clone()
+    if clone is None or sys.platform != "linux" or not shutil.which("make"):
+        raise ConfigError(
+            "neither Docker nor Podman is running; start one of them, or name a RabbitMQ of your"
+            " own with --url"
+        )
+    make = ["make", "--silent", "-C", str(clone), "broker", f"PORTS={amqp} {management}"]
+    return Launch(f"from {clone}", make)
+
+
+def _clone() -> Path | None:
+    """Return the repository that this package was installed from. See PEP 610."""
+    with suppress(metadata.PackageNotFoundError):
+        origin = metadata.distribution("rabbitmq-workers").read_text("direct_url.json")
+        address = urlsplit(json.loads(origin or "{}").get("url", ""))
+        clone = Path(url2pathname(address.path)).parent
+        if address.scheme == "file" and (clone / "tools/devcluster").is_dir():
+            return clone
+    return None
+
+
+def _port(preferred: int) -> int:
+    """Return this port if it is free, or else another."""
+    try:
+        trial = socket.create_server(("127.0.0.1", preferred))
+    except OSError:
+        trial = socket.create_server(("127.0.0.1", 0))
+    with trial:
+        return int(trial.getsockname()[1])
+
+
+def _wait_for(url: str, process: subprocess.Popen[bytes], log: IO[bytes]) -> None:
+    settings = checked({"url": url, "queue": NO_QUEUE})
+    deadline = time.monotonic() + START_WITHIN
+    while process.poll() is None and time.monotonic() < deadline:
+        with suppress(LinkError), open_link(settings):
+            return
+        time.sleep(LOOK_AGAIN)
+    log.seek(0)
+    lines = log.read().decode(errors="replace").splitlines()[-LAST_LINES:]
+    raise BrokerError("\n".join(["RabbitMQ did not start; name your own with --url", *lines]))
+
+
+def _stop(launch: Launch, process: subprocess.Popen[bytes]) -> None:
+    if process.stdin:
+        process.stdin.close()
+    if launch.remove:
+        process.kill()  # First, or a client that is still pulling would start it afterwards.
+        subprocess.run(launch.remove, capture_output=True, check=False, start_new_session=True)
+    try:
+        process.wait(STOP_WITHIN)
+    except subprocess.TimeoutExpired:  # `make` may still be installing.
+        os.killpg(process.pid, signal.SIGKILL)
+        process.wait()

@@ -1,0 +1,163 @@
+"""The `workers dev` command."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import ExitStack, suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from rabbitmq_workers.amqp.address import parse_address
+from rabbitmq_workers.cli import terminal
+from rabbitmq_workers.cli.dev import worker as dev_worker
+from rabbitmq_workers.cli.dev.broker import DEFAULT_URL, BrokerError, dev_broker
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.runtime.shutdown import Exit
+from rabbitmq_workers.settings import NO_QUEUE, SECRETS_DIR, load_settings
+from rabbitmq_workers.telemetry import logs
+
+DEFAULTS = {
+    "MQ_LOG_FORMAT": "human",
+    "MQ_HEALTH_PORT": "0",
+    "MQ_SHUTDOWN_TIMEOUT": "5",
+    "MQ_RECONNECT_WAIT": "2",
+    # Python compares a file's size and second, so it would miss a quick second save.
+    "PYTHONDONTWRITEBYTECODE": "1",
+}
+LOOK_AGAIN_MS = 200
+
+
+def dev(arguments: argparse.Namespace) -> Exit:
+    """Run an app on your own machine, and reload it when you save a Python file.
+
+    It starts an empty RabbitMQ and removes it at the end. It ignores MQ_URL: only --url names
+    another broker. It declares the app's queues, and retries a failed message three times within a
+    second. Stop it with Ctrl-C.
+    """
+    loader.split("", arguments.app)
+    logs.set_up("warning", "human")
+    for name in ("SIGINT", "SIGTERM", "SIGHUP"):
+        if hasattr(signal, name):
+            signal.signal(getattr(signal, name), signal.default_int_handler)
+    environment = DEFAULTS | {name: text for name, text in os.environ.items() if text}
+    try:
+        with ExitStack() as stack:
+            if arguments.url is None:
+                environment = _start_broker(stack, environment)
+            else:
+                environment = _use_broker(arguments.url, environment)
+            state = stack.enter_context(TemporaryDirectory(prefix="workers-dev-"))
+            command = dev_worker.command(arguments.app, arguments.queues, Path(state))
+            _reload_on_save(command, environment)
+    except BrokerError as error:
+        print("\n".join(map(logs.printable, str(error).splitlines())), file=sys.stderr)
+        return Exit.FAILED
+    except KeyboardInterrupt:
+        pass
+    return Exit.DRAINED
+
+
+def _start_broker(stack: ExitStack, environment: dict[str, str]) -> dict[str, str]:
+    """Start an empty broker, and return the worker's environment."""
+    ignored = [name for name in dev_worker.BROKER_VARIABLES if name in environment]
+    environment = {
+        name: text for name, text in environment.items() if not name.startswith("MQ_TLS_")
+    }
+    load_settings(_with_url(environment, DEFAULT_URL), NO_QUEUE)  # Fail before the long start.
+    for name in ignored:
+        print(f"Ignoring {name}; `workers publish` and `workers dead` still use it.")
+
+    broker = stack.enter_context(dev_broker())
+    print(f"Management page: {broker.management_url} (user guest, password guest)")
+    print(f"For other programs: export MQ_URL={broker.url}")
+    if broker.url != DEFAULT_URL:
+        print("Its usual port is taken, so `workers publish` needs that variable too.")
+    sys.stdout.flush()
+    return _with_url(environment, broker.url)
+
+
+def _use_broker(url: str, environment: dict[str, str]) -> dict[str, str]:
+    """Return the worker's environment for the broker of --url. Raises ConfigError."""
+    try:
+        environment = _with_url(environment, url)
+    except ValueError as error:
+        raise ConfigError(f"--url: {error}") from None
+
+    address = load_settings(environment, NO_QUEUE).broker
+    print(f"Using the broker at {address.at(address.hosts[0])}.", flush=True)
+    return environment
+
+
+def _with_url(environment: dict[str, str], url: str) -> dict[str, str]:
+    """Return an environment in which nothing overrides this URL. Raises ValueError."""
+    address = parse_address(url)
+    # Empty counts as unset, and keeps an app's .env file from setting it.
+    variables = {"MQ_URL": url, SECRETS_DIR: ""}
+    if address.username:
+        variables["MQ_USERNAME"] = address.username
+    if address.password:
+        variables["MQ_PASSWORD"] = address.password
+    return environment | variables
+
+
+def _reload_on_save(command: list[str], environment: dict[str, str]) -> None:
+    """Keep one worker running, until KeyboardInterrupt."""
+    worker: subprocess.Popen[bytes] | None = None
+    has_started = False
+    try:
+        for changed in _changes():
+            if changed or not has_started:  # The watch comes first, so that no save is missed.
+                if changed:
+                    print(logs.printable(f"Reloading: {', '.join(changed)} changed."), flush=True)
+                _stop(worker)
+                worker, has_started = subprocess.Popen(command, env=environment), True
+            elif worker and worker.poll() is not None:
+                worker = None
+                print("Waiting for the next save.", flush=True)
+    finally:
+        terminal.ignore_signals()  # A second Ctrl-C still reaches the worker, and ends it at once.
+        _stop(worker)
+
+
+def _changes() -> Iterator[list[str]]:
+    """Yield the Python files below this folder that were saved; regularly none."""
+    import watchfiles  # Workers don't need it.
+
+    for changes in watchfiles.watch(
+        Path.cwd(),
+        watch_filter=watchfiles.PythonFilter(),
+        rust_timeout=LOOK_AGAIN_MS,
+        yield_on_timeout=True,
+        ignore_permission_denied=True,
+    ):
+        yield sorted({os.path.relpath(file) for _, file in changes})
+
+
+def _stop(worker: subprocess.Popen[bytes] | None) -> None:
+    """A worker ends by itself after MQ_SHUTDOWN_TIMEOUT."""
+    if worker:
+        with suppress(ProcessLookupError):
+            worker.terminate()
+        worker.wait()
+
+
+def add_arguments(command: argparse.ArgumentParser) -> None:
+    """Add the arguments of `dev`."""
+    command.add_argument("app", metavar="module:app", help="an App, or a function")
+    command.add_argument(
+        "queues",
+        nargs="*",
+        metavar="QUEUE",
+        type=terminal.name,
+        help="the queues to consume; default: all of the app's",
+    )
+    command.add_argument(
+        "--url",
+        help="consume from this broker instead of starting one; MQ_PASSWORD may hold its password",
+    )

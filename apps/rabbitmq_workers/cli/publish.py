@@ -1,0 +1,82 @@
+"""The `workers publish` command."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import sys
+from uuid import uuid4
+
+from rabbitmq_workers.cli import terminal
+from rabbitmq_workers.cli.dev.broker import DEFAULT_URL
+from rabbitmq_workers.errors import BadMessageError, ConfigError, PublishError, UnconfirmedError
+from rabbitmq_workers.message import BINARY, JSON, TEXT
+from rabbitmq_workers.publishing import Publisher
+from rabbitmq_workers.runtime.shutdown import Exit
+from rabbitmq_workers.settings import SECRETS_DIR, publisher_settings
+from rabbitmq_workers.telemetry import logs
+
+
+def publish(arguments: argparse.Namespace) -> Exit:
+    """Publish one message, and wait until the broker has it.
+
+    Without MQ_URL, it uses the broker that `workers dev` starts. The content type is
+    application/json if the body is JSON.
+    """
+    is_configured = os.environ.get("MQ_URL") or os.environ.get(SECRETS_DIR)
+    url = None if is_configured else DEFAULT_URL
+    broker = publisher_settings(url).broker
+    body = sys.stdin.buffer.read() if arguments.body == "-" else os.fsencode(arguments.body)
+    message_id = arguments.id or uuid4().hex
+    try:
+        with Publisher(url) as publisher:
+            publisher.publish(
+                body,
+                arguments.queue,
+                arguments.exchange,
+                id=message_id,
+                type=arguments.type,
+                headers=dict(map(terminal.header, arguments.header)),
+                content_type=content_type(body),
+                timeout=arguments.timeout,
+            )
+    except BadMessageError as error:
+        raise ConfigError(str(error)) from None
+    except PublishError as error:
+        hint = "" if is_configured else "; start `workers dev`, or set MQ_URL"
+        print(logs.printable(f"{broker.at(broker.hosts[0])}: {error}{hint}"), file=sys.stderr)
+        return Exit.FAILED if isinstance(error, UnconfirmedError) else Exit.REFUSED
+    target = " on ".join(filter(None, [arguments.queue, arguments.exchange]))
+    print(logs.printable(f"published {message_id} to {target}"))
+    return Exit.DRAINED
+
+
+def content_type(body: bytes) -> str:
+    """Guess a body's MIME type."""
+    try:
+        json.loads(body.decode())
+    except UnicodeDecodeError:
+        return BINARY
+    except (ValueError, RecursionError):
+        return TEXT
+    return JSON
+
+
+def add_arguments(command: argparse.ArgumentParser) -> None:
+    """Add the arguments of `publish`."""
+    command.add_argument("queue", metavar="QUEUE", help="the queue; with --exchange, a routing key")
+    command.add_argument("body", metavar="BODY", help="the body, or - for standard input")
+    command.add_argument("--exchange", default="", help="publish to this exchange")
+    command.add_argument("--id", help="the message's id; default: a random one")
+    command.add_argument("--type", help="the message's type, such as a class name in a union")
+    command.add_argument(
+        "--header", metavar="NAME=VALUE", action="append", default=[], help="add a header"
+    )
+    command.add_argument(
+        "--timeout",
+        metavar="SECONDS",
+        type=terminal.positive(float),
+        default=5.0,
+        help="how long to wait for the broker (default %(default)g)",
+    )

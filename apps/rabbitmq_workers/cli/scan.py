@@ -1,0 +1,231 @@
+"""Reads a queue, and gives back in order what isn't removed."""
+
+from __future__ import annotations
+
+import logging
+from collections import Counter
+from collections.abc import Hashable, Iterator
+from functools import cached_property
+from math import inf
+from time import monotonic
+
+from pika.channel import Channel
+
+from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.amqp.link import Link, Received
+from rabbitmq_workers.amqp.properties import VerbatimProperties, forwarded
+from rabbitmq_workers.amqp.publisher import Publication
+from rabbitmq_workers.amqp.session import LINGER
+from rabbitmq_workers.headers import (
+    COUNTS,
+    DELIVERY_COUNT,
+    ORIGINAL_USER_ID,
+    REPUBLISHED,
+    read_count,
+)
+from rabbitmq_workers.message import Outgoing
+from rabbitmq_workers.telemetry import logs
+
+BATCH = 200
+FRAME_OVERHEAD = 20
+"""Bytes of a content header frame beside its properties (AMQP 0-9-1, 4.2.3 and 4.2.6.1)."""
+AT_RISK = 2
+"""Failed deliveries. Every rejected message has one, and keeping those too would cost memory."""
+RETURN_WITHIN = 3.0
+"""Seconds for returned messages to be counted again."""
+RECOUNT_EVERY = 0.02
+"""Seconds."""
+NACKS_AT_ONCE = 8
+"""With over 32 commands pending for a quorum queue, the broker sends the rest in any order."""
+PROGRESS_EVERY = 5.0
+"""Seconds."""
+
+
+def fingerprint(received: Received) -> Hashable:
+    """Return what recognizes a message in another pass."""
+    properties = VerbatimProperties(received.properties.encoded)
+    properties.drop_headers(*COUNTS)
+    return hash((received.body, *properties.encode()))
+
+
+class Scan:
+    """One pass over the messages that a queue holds now. Its methods raise like Link's.
+
+    Pass the queue's `delivery_limit` if it is known: fewer messages are then kept in memory.
+    """
+
+    def __init__(
+        self,
+        link: Link,
+        publisher: BackgroundPublisher,
+        queue: str,
+        delivery_limit: float | None = None,
+    ) -> None:
+        self.queue = queue
+        self.link = link
+        self._publisher = publisher
+        counts = link.call(Channel.queue_declare, queue, passive=True)
+        self.total: int = counts.message_count
+        self.other_readers: int = counts.consumer_count
+        """What they hold is missing from `total`. A quorum queue counts everybody who holds a
+        message; a classic one only subscribers, so a scan stays subscribed."""
+        self.wanted: float = inf
+        """How many more messages the caller needs. At 0, `batches` stops as soon as it can."""
+        self.seen = 0
+        self.unread = 0
+        """Messages of `total` that `batches` asked for and didn't get."""
+        self.not_returned = 0
+        """Messages that were given back but are not in the queue."""
+        self.largest_properties = link.session.frame_max - FRAME_OVERHEAD
+        self._held: list[list[int]] = []
+        """The delivery tags to give back, by batch."""
+        self._at_risk: dict[int, Received] = {}
+        """Messages that a delivery limit may drop when they are given back, by tag."""
+        self._delivery_limit = delivery_limit
+        self._logged_at = monotonic()
+
+    def batches(self) -> Iterator[list[Received]]:
+        """Yield the messages in order, then give them back. Call `remove` between batches."""
+        while self.seen < self.total:
+            size = min(BATCH, self.total - self.seen)
+            if self.wanted and not any(self._held):
+                size = int(min(size, self.wanted))
+
+            batch = [self._note(each) for each in self._receive(size)]
+            if not batch:
+                self.unread = self.total - self.seen
+                break
+            yield batch
+
+            if not self.wanted and self._can_stop_after(batch[-1]):
+                break
+        self.give_back()
+
+    def messages(self) -> Iterator[Received]:
+        """Yield the messages in order, with one in memory at a time. Then call `give_back`."""
+        return map(self._note, self._read(self.total))
+
+    def count_ready(self) -> int:
+        """Return how many messages the queue could deliver now."""
+        return int(self.link.call(Channel.queue_declare, self.queue, passive=True).message_count)
+
+    def remove(self, received: Received) -> None:
+        """Delete a message of the current batch from the queue."""
+        tag = received.method.delivery_tag
+        self.link.unsubscribe()
+        self.link.channel().basic_ack(tag)
+        self._held[-1].remove(tag)
+        self._at_risk.pop(tag, None)
+
+    def publish(self, publications: list[Publication]) -> list[BaseException | None]:
+        """Publish, and return each error, or None for a confirm."""
+        futures = self._publisher.send(publications)
+        for future in futures:
+            future.add_done_callback(lambda _: self.link.session.call_threadsafe(lambda: None))
+        self.link.wait(lambda: all(each.done() for each in futures), self.link.timeout)
+        late = TimeoutError(f"no confirm: {self._publisher.trouble}")
+        return [late if each.cancel() else each.exception() for each in futures]
+
+    def _can_stop_after(self, last: Received) -> bool:
+        """Return whether giving back now keeps the order.
+
+        A quorum queue puts returned messages behind those that an earlier pass returned. It
+        delivers those first, so none is left once a message comes for the first time.
+        """
+        return not any(self._held) or not last.method.redelivered
+
+    def _read(self, count: int) -> Iterator[Received]:
+        """Yield up to `count` messages, of which the caller removes none."""
+        while count:
+            yield from self._receive(min(BATCH, count))
+            if not self._held[-1]:
+                return
+            count -= len(self._held[-1])
+
+    def _receive(self, count: int) -> Iterator[Received]:
+        """Yield one batch as it arrives."""
+        self._held.append([])
+        for each in self.link.receive(self.queue, count, keep=True):
+            self._held[-1].append(each.method.delivery_tag)
+            yield each
+
+    def _note(self, received: Received) -> Received:
+        """Count a message, and keep it if a delivery limit may drop it."""
+        self.seen += 1
+        if read_count(received.properties.headers or {}, DELIVERY_COUNT) >= self._risky_count:
+            self._at_risk[received.method.delivery_tag] = received
+        if monotonic() >= self._logged_at + PROGRESS_EVERY:
+            self._logged_at = monotonic()
+            logs.event("progress", read=self.seen, total=self.total)
+        return received
+
+    @cached_property
+    def _risky_count(self) -> float:
+        """The number of failed deliveries from which a message is at risk."""
+        if self._delivery_limit is not None:
+            return self._delivery_limit
+        # Before RabbitMQ 4.3, giving a message back is itself a failed delivery.
+        return AT_RISK if self.link.session.version >= (4, 3) else 0
+
+    def give_back(self) -> None:
+        """Return the messages that were read and not removed."""
+        if not self.seen:
+            return
+        at_risk = list(self._at_risk.values())
+        missing = self._nack_all()
+        if at_risk and self.link.session.version >= (4, 3):
+            # New arrivals can hide a loss from the count. Before 4.3, this look would cause more.
+            at_risk = self._find_dropped(at_risk)
+            missing = max(missing, len(at_risk))
+        if missing > 0:
+            self._restore(at_risk, missing)
+
+    def _nack_all(self) -> int:
+        """Give back what is held, and return how many fewer the queue has than it should."""
+        ready = self.count_ready()
+        expected = ready + sum(map(len, self._held))
+        # One nack for all would mix up the batches.
+        for number, tags in enumerate(filter(None, self._held), start=1):
+            if tags is self._held[-1]:  # Only now, so that other scans see this one to its end.
+                self.link.unsubscribe()
+            self.link.channel().basic_nack(tags[-1], multiple=True, requeue=True)
+            ready += len(tags)
+            if number % NACKS_AT_ONCE == 0:
+                ready = self._wait_for_ready(ready)
+        self.link.sleep(LINGER)
+        return expected - self._wait_for_ready(expected)
+
+    def _wait_for_ready(self, expected: int) -> int:
+        """Wait a while for the queue to count this many messages, and return its count."""
+        deadline = monotonic() + RETURN_WITHIN
+        while (ready := self.count_ready()) < expected and monotonic() < deadline:
+            self.link.sleep(RECOUNT_EVERY)
+        return ready
+
+    def _find_dropped(self, at_risk: list[Received]) -> list[Received]:
+        """Read the queue again, and return those that are no longer in it."""
+        self._held = []
+        present = Counter(map(fingerprint, self._read(self.count_ready())))
+        self._nack_all()
+        dropped = []
+        for each in at_risk:
+            present[fingerprint(each)] -= 1
+            if present[fingerprint(each)] < 0:
+                dropped.append(each)
+        return dropped
+
+    def _restore(self, dropped: list[Received], missing: int) -> None:
+        """Publish again what a delivery limit dropped: a dead letter keeps its delivery count."""
+        copies = []
+        for method, properties, body in dropped:
+            copy = forwarded(method, properties.encoded)
+            copy.move_to_header(copy.FLAG_USER_ID, ORIGINAL_USER_ID)
+            copy.add_header(REPUBLISHED, True)
+            copies.append(Publication(Outgoing(body, copy), self.queue))
+        restored = self.publish(copies).count(None) if copies else 0
+        self.not_returned = max(0, missing - restored)
+        detail = (
+            "another reader took them, or the queue's delivery limit dropped them;"
+            " give a dead-letter queue the delivery limit -1, or none on RabbitMQ 3"
+        )
+        logs.event("not_returned", logging.WARNING, count=missing, restored=restored, detail=detail)

@@ -1,0 +1,96 @@
+"""Arguments and output of the commands that people run by hand."""
+
+from __future__ import annotations
+
+import argparse
+import logging
+import os
+import signal
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from math import inf
+from threading import Thread
+
+from rabbitmq_workers.amqp.faults import Fault, Retry
+from rabbitmq_workers.amqp.link import Link
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.message import LONGEST_SHORT_STRING
+from rabbitmq_workers.runtime.shutdown import Exit
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry import logs
+
+
+def positive(kind: type[float]) -> Callable[[str], float]:
+    """Return an argparse type for a finite int or float above 0."""
+
+    def parse(text: str) -> float:
+        with suppress(ValueError):
+            if 0 < kind(text) < inf:
+                return kind(text)
+        raise argparse.ArgumentTypeError(f"{text}: expected a positive {kind.__name__}")
+
+    return parse
+
+
+def name(text: str) -> str:
+    """Parse a queue's name, as an argparse type."""
+    if not text.isprintable() or not 0 < len(text.encode()) <= LONGEST_SHORT_STRING:
+        expected = f"expected a name of 1 to {LONGEST_SHORT_STRING} bytes"
+        raise argparse.ArgumentTypeError(f"{text!r}: {expected}")
+    return text
+
+
+def header(text: str) -> tuple[str, str]:
+    """Parse `--header NAME=VALUE`. Raises ConfigError."""
+    key, equals, value = text.partition("=")
+    if not (key and equals):
+        raise ConfigError(f"--header {text}: expected NAME=VALUE")
+    return key, value
+
+
+def confirm(question: str, link: Link, is_stopped: Callable[[], bool]) -> bool:
+    """Ask on standard error, and return True for yes. The link keeps its heartbeats meanwhile."""
+    answers: list[bytes] = []
+
+    def read() -> None:
+        # Not sys.stdin: Python crashes at exit if a thread is blocked reading it.
+        with suppress(OSError):
+            answers.append(os.read(0, 1024))
+        answers.append(b"")
+
+    print(logs.printable(question), end="", file=sys.stderr, flush=True)
+    Thread(target=read, daemon=True).start()
+    link.wait(lambda: answers or is_stopped(), inf)
+    return bool(answers) and answers[0].strip().lower() in (b"y", b"yes")
+
+
+def ignore_signals() -> None:
+    """Let a clean-up finish, whatever is typed or sent."""
+    for each in ("SIGINT", "SIGTERM", "SIGHUP"):
+        if hasattr(signal, each):
+            signal.signal(getattr(signal, each), signal.SIG_IGN)
+
+
+def log_to_stderr(settings: Settings) -> None:
+    """Log in the human format, unless MQ_LOG_FORMAT is set."""
+    is_set = "log_format" in settings.model_fields_set
+    logs.set_up(settings.log_level, settings.log_format if is_set else "human", sys.stderr)
+
+
+def fail(fault: Fault, detail: str | None = None) -> Exit:
+    """Log the fault that ended a command, and return its exit code."""
+    # A missing queue is usually a typo, so a retry can't help.
+    is_final = fault.retry is not Retry.ALWAYS or fault.reason == "no_queue"
+    event = "refused" if is_final else "disconnected"
+    logs.event(event, logging.ERROR, reason=fault.reason, detail=detail or fault.text)
+    return Exit.REFUSED if is_final else Exit.FAILED
+
+
+def table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
+    """Yield one line per row, with aligned columns and escaped control characters."""
+    cells = [[logs.printable(str(cell)) for cell in row] for row in rows]
+    widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
+    for line in cells:
+        padded = [cell.ljust(width) for cell, width in zip(line, widths, strict=True)]
+        yield "  ".join(padded).rstrip()

@@ -1,0 +1,1 @@
+"""`workers move`, `dump` and `load`: messages between brokers and files."""

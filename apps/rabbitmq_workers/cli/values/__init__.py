@@ -1,0 +1,1 @@
+"""`workers values`: the chart's values for an app."""

@@ -1,0 +1,264 @@
+"""The files of an app's folder, for the chart's `worker.code.files`."""
+
+from __future__ import annotations
+
+import glob
+import os
+import re
+import shutil
+import stat
+import subprocess
+import tempfile
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path, PurePosixPath
+
+from rabbitmq_workers.cli.values.requirements import (
+    REQUIREMENTS,
+    is_dependency_list,
+    referenced_files,
+    refuse_credentials,
+)
+from rabbitmq_workers.errors import ConfigError
+
+KIB = 1024
+WARN_ABOVE = 150 * KIB
+"""Helm keeps the code twice in a release's Secret, which holds 1 MiB together with the chart."""
+CONFIG_MAP_LIMIT = 1024 * KIB
+HEADER = "# From: workers values "
+"""The start of the command's output, by which a later run recognizes a saved copy."""
+TOOL_FOLDERS = ("__pycache__", "node_modules", "*.egg-info")
+TOOL_MARKERS = ("pyvenv.cfg", "conda-meta", "CACHEDIR.TAG", "Chart.yaml")
+"""A folder with one of these is a virtualenv, a cache or a Helm chart."""
+PRIVATE_KEY = re.compile(
+    r"-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----(\s|\\[rn])+\w|client-key-data: \w"
+)
+"""As in a PEM file, a service account's JSON, or a kubeconfig."""
+IGNORED = "git ignores it"
+USE_AN_IMAGE = "include less, or build an image and pass --no-code"
+
+
+@dataclass
+class Bundle:
+    """What a folder ships, by relative path."""
+
+    files: dict[str, str] = field(default_factory=dict)
+    left_out: dict[str, str] = field(default_factory=dict)
+    """The reasons, empty if nothing selects a file. A skipped folder's path ends with a slash."""
+    warnings: list[str] = field(default_factory=list)
+
+    def report(self) -> Iterator[str]:
+        """Yield lines that list both. A folder from which nothing ships takes one line."""
+        yield "Shipping:"
+        yield from (f"  {path}" for path in self.files)
+        if not self.left_out:
+            return
+
+        used = {folder for path in self.files for folder in PurePosixPath(path).parents}
+        lines = set()
+        for path, reason in self.left_out.items():
+            unused = [folder for folder in PurePosixPath(path).parents[:-1] if folder not in used]
+            name = f"{unused[-1]}/" if unused and reason in ("", IGNORED) else path
+            lines.add(f"  {name}: {reason}" if reason else f"  {name}")
+        yield "Leaving out (--include adds what the app needs):"
+        yield from sorted(lines)
+
+
+class _UnfitError(Exception):
+    """A file can't be bundled. The message says why."""
+
+
+def collect(
+    folder: Path, include: Sequence[str] = (), outputs: Collection[os.stat_result] = ()
+) -> Bundle:
+    """Read a folder's Python files, its requirements, and what `include` names.
+
+    `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
+    hidden, in a virtualenv or ignored by git ships only if its own path is given. `outputs` never
+    ship. Raises ConfigError if git fails, if something that was asked for can't ship, if a
+    dependency list has credentials, or if the files don't fit into a ConfigMap.
+    """
+    folder = folder.resolve()
+    bundle = Bundle()
+    visible, skipped = _walk(folder)
+    candidates = visible
+    if shutil.which("git"):
+        candidates = _not_ignored(folder, visible)
+    elif (folder / ".gitignore").exists():
+        bundle.warnings.append("git is not installed, so the code includes what .gitignore lists")
+
+    matches = {pattern: _matching(folder, pattern, candidates) for pattern in include}
+    included = {path for paths in matches.values() for path in paths}
+    lists = _read_requirements(folder, candidates | included)
+    selected = {path for path in candidates if path.endswith(".py")} | included | lists.keys()
+
+    for path in (visible | skipped) - selected:
+        bundle.left_out[path] = "" if path in candidates or path in skipped else IGNORED
+    for path in sorted(selected):
+        try:
+            bundle.files[path] = lists.get(path) or _read(folder, path, selected, outputs)
+        except _UnfitError as error:
+            bundle.left_out[path] = str(error)
+            if path.endswith(".py"):
+                bundle.warnings.append(f"pods can't import {path}: {error}")
+
+    for pattern, paths in matches.items():
+        _check_included(pattern, paths, bundle)
+    for path, text in bundle.files.items():
+        if path in lists or is_dependency_list(path):
+            refuse_credentials(path, text)
+    if (folder / "pyproject.toml").exists() and REQUIREMENTS not in bundle.files:
+        bundle.warnings.append("pods install requirements.txt, not pyproject.toml's dependencies")
+    bundle.warnings.extend(_check_size(bundle.files))
+    return bundle
+
+
+def _matching(folder: Path, pattern: str, candidates: set[str]) -> set[str]:
+    """Return the files that an --include selects. Raises ConfigError."""
+    relative = Path(os.path.normpath(pattern))
+    if not pattern or relative.is_absolute() or ".." in relative.parts:
+        raise ConfigError(f"--include {pattern!r}: expected a relative path inside this folder")
+    if os.path.isfile(folder / relative):  # noqa: PTH113 - never raises
+        return {relative.as_posix()}
+
+    # Path.glob would match only folders with a final **.
+    found = set(map(Path, glob.glob(str(relative), root_dir=folder, recursive=True)))  # noqa: PTH207
+    return {path for path in candidates if found & {Path(path), *Path(path).parents}}
+
+
+def _check_included(pattern: str, paths: set[str], bundle: Bundle) -> None:
+    """Raise ConfigError if an --include ships nothing."""
+    if not paths:
+        raise ConfigError(
+            f"--include {pattern}: no file matches. Patterns start at this folder, as in"
+            " '**/*.html'; a hidden or ignored file needs its own path"
+        )
+    if not paths & bundle.files.keys():
+        first = min(paths)
+        raise ConfigError(f"--include {pattern}: {first} can't ship: {bundle.left_out[first]}")
+
+
+def _read_requirements(folder: Path, allowed: set[str]) -> dict[str, str]:
+    """Read requirements.txt and the files that it refers to. Raises ConfigError."""
+    texts: dict[str, str] = {}
+    pending = [REQUIREMENTS] if REQUIREMENTS in allowed else []
+    while pending:
+        path = pending.pop()
+        if path not in allowed:
+            raise ConfigError(
+                f"the requirements refer to {path}, which is missing, hidden, ignored or outside"
+                " this folder; correct that line, or name the file with --include"
+            )
+        try:
+            texts[path] = _read(folder, path, allowed)
+        except _UnfitError as error:
+            raise ConfigError(f"{path}: {error}; expected a text file for pip") from None
+        pending += [each for each in referenced_files(path, texts[path]) if each not in texts]
+    return texts
+
+
+def _walk(folder: Path) -> tuple[set[str], set[str]]:
+    """Return the paths of the visible files and links, and of what is hidden or a tool's."""
+    visible, skipped = set(), set()
+    for parent, folders, files in os.walk(folder):
+        for name in folders + files:
+            entry = Path(parent, name)
+            path = entry.relative_to(folder).as_posix()
+            if name in folders and _is_tool_folder(entry):
+                folders.remove(name)
+                skipped.add(f"{path}/")
+            elif name.startswith("."):
+                skipped.add(path)
+            elif name not in folders or entry.is_symlink():
+                visible.add(path)
+    return visible, skipped
+
+
+def _is_tool_folder(folder: Path) -> bool:
+    if folder.name.startswith(".") or any(map(folder.match, TOOL_FOLDERS)):
+        return True
+    return any(os.path.lexists(folder / marker) for marker in TOOL_MARKERS)
+
+
+def _not_ignored(folder: Path, paths: set[str]) -> set[str]:
+    """Return the paths that git tracks, or would add. A nested repository has its own rules."""
+    command = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    if any((each / ".git").exists() for each in (folder, *folder.parents)):
+        output = _git(folder, *command)
+    else:
+        with tempfile.TemporaryDirectory() as empty:  # A .gitignore counts before `git init` too.
+            _git(folder, f"--git-dir={empty}", "--work-tree=.", "init")
+            output = _git(folder, f"--git-dir={empty}", "--work-tree=.", *command)
+    listed = {entry.rstrip("/") for entry in output.split("\0") if entry}
+    kept = paths & listed
+    for entry in listed - paths:
+        inner = {it.removeprefix(f"{entry}/") for it in paths if it.startswith(f"{entry}/")}
+        if inner:
+            kept |= {f"{entry}/{path}" for path in _not_ignored(folder / entry, inner)}
+    return kept
+
+
+def _git(folder: Path, *arguments: str) -> str:
+    done = subprocess.run(["git", *arguments], cwd=folder, capture_output=True, check=False)
+    if done.returncode:
+        reason = os.fsdecode(done.stderr).partition("\n")[0]
+        raise ConfigError(f"git can't list the files of {folder}: {reason}; or pass --no-code")
+    return os.fsdecode(done.stdout)
+
+
+def _read(
+    folder: Path, path: str, link_targets: set[str], outputs: Collection[os.stat_result] = ()
+) -> str:
+    """Return a file's text. Raises _UnfitError."""
+    if "\\" in path or not path.isprintable():
+        raise _UnfitError("its path has a backslash or an unprintable character")
+    file = Path(os.path.realpath(folder / path))
+    if not file.is_relative_to(folder):
+        raise _UnfitError("it is a link that leaves the folder")
+    if file.relative_to(folder).as_posix() not in link_targets:
+        raise _UnfitError("it is a link to a folder, or to a file that is left out")
+
+    try:
+        status = file.stat()
+        text = _text(file, status)
+    except OSError as error:
+        raise _UnfitError(error.strerror) from None
+
+    if text.startswith(HEADER) or any(os.path.samestat(status, each) for each in outputs):
+        raise _UnfitError("it is this command's output")
+    if PRIVATE_KEY.search(text):
+        raise _UnfitError("it holds a private key, which belongs in a Secret")
+    return text
+
+
+def _text(file: Path, status: os.stat_result) -> str:
+    if not stat.S_ISREG(status.st_mode):
+        raise _UnfitError("it is not a regular file")
+    if status.st_size > CONFIG_MAP_LIMIT:
+        raise _UnfitError("it is larger than the 1 MiB that a ConfigMap holds")
+    content = file.read_bytes()
+    if b"\0" in content:
+        raise _UnfitError("it is binary")
+    try:
+        return content.decode()
+    except UnicodeDecodeError:
+        raise _UnfitError("it is not UTF-8 text") from None
+
+
+def _check_size(files: dict[str, str]) -> list[str]:
+    """Return a warning if the files are large. Raises ConfigError if they can't be installed."""
+    sizes = {path: len(text.encode()) for path, text in files.items()}
+    total = sum(sizes.values())
+    if total <= WARN_ABOVE:
+        return []
+    largest = sorted(sizes, key=lambda path: -sizes[path])[:3]
+    listed = ", ".join(f"{path} ({_kib(sizes[path])})" for path in largest)
+    advice = f"The largest files: {listed}. To shrink it, {USE_AN_IMAGE}"
+    if total > CONFIG_MAP_LIMIT:
+        raise ConfigError(f"the code has {_kib(total)}, but a ConfigMap holds 1 MiB. {advice}")
+    limit = _kib(WARN_ABOVE)
+    return [f"the code has {_kib(total)}; above {limit}, Helm may fail to store it. {advice}"]
+
+
+def _kib(size: int) -> str:
+    return f"{-(-size // KIB)} KiB"

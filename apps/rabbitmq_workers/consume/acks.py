@@ -1,0 +1,176 @@
+"""Acks, nacks and rejects, and their audit lines."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from itertools import takewhile
+from time import monotonic
+
+from rabbitmq_workers.amqp.session import LINGER, Session
+from rabbitmq_workers.consume.results import Delivery
+from rabbitmq_workers.headers import AUDIT_ID
+from rabbitmq_workers.message import Message
+from rabbitmq_workers.telemetry import logs
+
+
+class OpenTags:
+    """The unsettled delivery tags of one channel, in order.
+
+    A multiple ack must name an unsettled tag, and tag 0 would acknowledge everything.
+    """
+
+    def __init__(self) -> None:
+        self.handled = 0
+        """How many deliveries are ready to acknowledge."""
+        self._open: dict[int, bool] = {}
+
+    def add(self, tag: int) -> None:
+        """Track a delivery."""
+        self._open[tag] = False
+
+    def handle(self, tag: int) -> None:
+        """Mark a delivery as ready to acknowledge."""
+        self._open[tag] = True
+        self.handled += 1
+
+    def remove(self, tag: int) -> None:
+        """Forget a delivery that was rejected or nacked."""
+        del self._open[tag]
+
+    def take(self) -> tuple[int | None, list[int]]:
+        """Remove the handled tags. Returns one for a multiple ack, and those to ack singly."""
+        through = list(takewhile(self._open.__getitem__, self._open))
+        beyond = [tag for tag, handled in self._open.items() if handled][len(through) :]
+        for tag in (*through, *beyond):
+            del self._open[tag]
+        self.handled = 0
+        return through[-1] if through else None, beyond
+
+
+ACK_SHARE = 10
+"""Acks are batched: one per tenth of the prefetch, or sooner when idle or at a tick."""
+
+
+class Acks:
+    """Settles the deliveries of the current session.
+
+    Failed messages are rejected, which counts towards the delivery limit and delays their retry.
+    Messages that no handler started are nacked, which does neither since RabbitMQ 4.3.
+    """
+
+    def __init__(self, prefetch: int, audits: bool) -> None:
+        self.answered_at = 0.0
+        """The time of the last ack, nack or reject."""
+        self.ack_every = max(1, prefetch // ACK_SHARE)
+        self._audits = audits
+        self._unaudited: list[Message] = []
+        self._session: Session | None = None
+        self._tags = OpenTags()
+
+    @property
+    def session(self) -> Session | None:
+        """The current session, or None if it is closed."""
+        session = self._session
+        return session if session is not None and session.open else None
+
+    @property
+    def due(self) -> bool:
+        """True if a batch of acks is ready to send."""
+        return self._tags.handled >= self.ack_every
+
+    @property
+    def have_arrived(self) -> bool:
+        """True once the queue has had time to apply every answer."""
+        return not self._tags.handled and monotonic() >= self.answered_at + LINGER
+
+    def begin(self, session: Session) -> None:
+        """Switch to a new session. Delivery tags restart at 1."""
+        self._session = session
+        self._tags = OpenTags()
+
+    def end(self) -> None:
+        """Forget unsettled messages: the broker redelivers them."""
+        self._session = None
+
+    def expect(self, delivery: Delivery) -> None:
+        """Track a delivery."""
+        self._tags.add(delivery.tag)
+
+    def audit(self, message: Message) -> None:
+        """Name a handled message in the next audit line, with MQ_AUDIT."""
+        if self._audits:
+            self._unaudited.append(message)
+
+    def ack(self, delivery: Delivery) -> None:
+        """Acknowledge a message with the next `flush`."""
+        self._tags.handle(delivery.tag)
+
+    def reject(self, delivery: Delivery, requeue: bool) -> None:
+        """Return a message as failed, or have the broker dead-letter it."""
+        if delivery.session is self.session:
+            delivery.session.channel.basic_reject(delivery.tag, requeue=requeue)
+            self._settled(delivery.tag)
+
+    def requeue(self, deliveries: Iterable[Delivery]) -> None:
+        """Return messages that no handler started."""
+        for delivery in deliveries:
+            if delivery.session is self.session:
+                delivery.session.channel.basic_nack(delivery.tag, requeue=True)
+                self._settled(delivery.tag)
+
+    def flush(self) -> None:
+        """Acknowledge handled messages, after writing their audit line."""
+        session = self.session
+        if session is None:
+            return
+        if self._unaudited:
+            audit_handled(self._unaudited)
+            self._unaudited.clear()
+        if self._tags.handled:
+            through, beyond = self._tags.take()
+            if through:
+                session.channel.basic_ack(through, multiple=True)
+            for tag in beyond:
+                session.channel.basic_ack(tag)
+            self.answered_at = monotonic()
+
+    def _settled(self, tag: int) -> None:
+        self._tags.remove(tag)
+        self.answered_at = monotonic()
+
+
+def audit_handled(messages: list[Message]) -> None:
+    """Log which messages were handled. `marked` are those that may be duplicates."""
+    marked = ranges(each for each in messages if each.repeated)
+    redelivered = sum(each.redelivered for each in messages)
+    logs.audit("handled", ranges=ranges(messages), marked=marked, redelivered=redelivered)
+
+
+def audit_dead_letter(message: Message) -> None:
+    """Log that a message is about to be dead-lettered."""
+    if ids := ranges([message]):
+        logs.audit("dead_lettered", ranges=ids)
+
+
+def ranges(messages: Iterable[Message]) -> dict[str, list[list[int]]]:
+    """Compress ids of the form `<instance>-<sequence>` into `[first, last]` runs by instance.
+
+    Other ids are left out. A duplicate id appears in two runs.
+    """
+    sequences: defaultdict[str, list[int]] = defaultdict(list)
+    for each in messages:
+        instance, _, sequence = str(each.headers.get(AUDIT_ID) or each.id).rpartition("-")
+        if instance and sequence.isdecimal():
+            sequences[instance].append(int(sequence))
+    return {instance: _runs(numbers) for instance, numbers in sequences.items()}
+
+
+def _runs(numbers: Iterable[int]) -> list[list[int]]:
+    runs: list[list[int]] = []
+    for number in sorted(numbers):
+        if runs and number == runs[-1][1] + 1:
+            runs[-1][1] = number
+        else:
+            runs.append([number, number])
+    return runs

@@ -1,0 +1,111 @@
+"""Deliveries that wait for their turn: for the throttle, or for a batch to fill."""
+
+from __future__ import annotations
+
+import logging
+from collections import deque
+from time import monotonic
+
+from rabbitmq_workers.consume.results import Delivery, Result
+from rabbitmq_workers.telemetry import logs
+
+IN_A_ROW = 10
+
+
+class Throttle:
+    """Slows first attempts to `rate` per second while handlers keep failing; 0 disables it.
+
+    An outage then doesn't turn a whole queue into retries. Retries are never slowed: the broker
+    delivers them first, so they would starve the fresh messages behind them.
+    """
+
+    def __init__(self, rate: float, queue: str) -> None:
+        self.is_on = False
+        self.next_at = 0.0
+        """When the next first attempt may start."""
+        self._rate = rate
+        self._queue = queue
+        self._failures = 0
+
+    def count(self, result: Result) -> None:
+        """Turn on after IN_A_ROW failures, and off with a success."""
+        if result is Result.HANDLED:
+            self._failures = 0
+            if self.is_on:
+                self.is_on = False
+                logs.event("unthrottled", queue=self._queue)
+        elif result.failed:
+            self._failures += 1
+            if self._failures == IN_A_ROW and self._rate:
+                self.is_on = True
+                detail = f"{IN_A_ROW} failures in a row: new messages are slowed until one succeeds"
+                logs.event(
+                    "throttled",
+                    logging.WARNING,
+                    queue=self._queue,
+                    per_second=self._rate,
+                    detail=detail,
+                )
+
+    def admits(self) -> bool:
+        """Return True, and count it, if a first attempt may start now."""
+        if not self.is_on:
+            return True
+        now, interval = monotonic(), 1 / self._rate
+        if now < self.next_at:
+            return False
+        self.next_at = max(self.next_at, now - interval) + interval  # Makes up for a late timer.
+        return True
+
+
+class Backlog:
+    """Forms jobs of up to `batch` deliveries. A partial one waits for `batch_wait` seconds."""
+
+    def __init__(self, batch: int, batch_wait: float, throttle: Throttle) -> None:
+        self._batch = batch
+        self._batch_wait = batch_wait
+        self._throttle = throttle
+        self._throttled: deque[Delivery] = deque()
+        self._ready: deque[Delivery] = deque()
+        self._partial_at = 0.0
+        """When the ready deliveries have waited long enough for more."""
+
+    def __len__(self) -> int:
+        return len(self._throttled) + len(self._ready)
+
+    @property
+    def due_in(self) -> float | None:
+        """Seconds until `take` may return more, or None if waiting won't help."""
+        now = monotonic()
+        times = [self._throttle.next_at] if self._throttled else []
+        if self._ready and self._partial_at > now:
+            times.append(self._partial_at)
+        return max(0.0, min(times) - now) if times else None
+
+    def add(self, delivery: Delivery) -> None:
+        """Queue a delivery."""
+        if delivery.attempt == 1:
+            self._throttled.append(delivery)
+        else:
+            self._make_ready(delivery)
+
+    def take(self, most: int, partial: bool) -> list[Delivery]:
+        """Return the next job, of at most `most` deliveries. `partial` allows a smaller batch."""
+        while self._throttled and self._throttle.admits():
+            self._make_ready(self._throttled.popleft())
+        size = min(self._batch, most)
+        if len(self._ready) < size and not (partial and monotonic() >= self._partial_at):
+            return []
+        return [self._ready.popleft() for _ in range(min(size, len(self._ready)))]
+
+    def clear(self) -> list[Delivery]:
+        """Remove and return everything."""
+        deliveries = [*self._ready, *self._throttled]
+        self._ready.clear()
+        self._throttled.clear()
+        return deliveries
+
+    def _make_ready(self, delivery: Delivery) -> None:
+        if not self._ready:
+            self._partial_at = monotonic() + self._batch_wait
+        self._ready.append(delivery)

@@ -1,0 +1,217 @@
+"""The consumer. A message's path is `_on_delivery`, `_dispatch`, its runner, then `settle`."""
+
+from __future__ import annotations
+
+from time import monotonic
+from typing import Any
+
+from rabbitmq_workers.amqp.faults import Fault
+from rabbitmq_workers.amqp.publisher import Sender
+from rabbitmq_workers.amqp.session import Role, Session
+from rabbitmq_workers.consume.acks import Acks
+from rabbitmq_workers.consume.backlog import Backlog, Throttle
+from rabbitmq_workers.consume.failures import FailurePath
+from rabbitmq_workers.consume.queue_check import inspect_queue
+from rabbitmq_workers.consume.results import Delivery, Outcome, Result
+from rabbitmq_workers.consume.runners.base import Runner
+from rabbitmq_workers.consume.subscription import Isolation, Subscription
+from rabbitmq_workers.message import Message
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
+
+CANCELLED = (
+    "the broker ended the subscription: the queue is gone, or a message was held for longer than"
+    " the queue's consumer timeout"
+)
+
+
+class Consumer(Role):
+    """Acknowledges each message after its handler has returned. Run it under `keeping_bytes()`."""
+
+    def __init__(
+        self, settings: Settings, runner: Runner, metrics: ConsumerMetrics, sender: Sender
+    ) -> None:
+        limits = runner.limits
+        self._settings = settings
+        self._runner = runner
+        self._metrics = metrics
+        self._acks = Acks(limits.prefetch, settings.audit)
+        self._failures = FailurePath(settings, self._acks, sender, metrics)
+        self._throttle = Throttle(settings.throttle_rate, settings.queue)
+        self._backlog = Backlog(limits.batch, settings.batch_wait, self._throttle)
+        self._subscription = Subscription(self._on_delivery)
+        retries = self._failures.policy.retries
+        self._isolation = Isolation(self._subscription, limits.prefetch, retries)
+        self._handled = 0
+        self._busy_at = 0.0
+        self._draining = False
+        self._timer_is_set = False
+        self._is_inspected = False
+        runner.start(self._wake, max(1, self._acks.ack_every // limits.batch))
+        metrics.gauge("in_flight", "Messages passed to handlers", lambda: runner.in_flight)
+        metrics.gauge("concurrency", "Handlers that can run at once", lambda: limits.concurrency)
+        metrics.gauge("throttled", "1 while failures slow it down", lambda: self._throttle.is_on)
+
+    def _on_delivery(self, _channel: object, method: Any, properties: Any, body: bytes) -> None:
+        """Step 1: a message arrives, and joins the backlog."""
+        session = self._acks.session
+        if session is None:
+            return
+        message = Message.delivered(method, properties, body)
+        message.attempt = self._failures.attempt(message)
+        delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
+        self._acks.expect(delivery)
+        if message.redelivered:
+            self._metrics.redelivered.inc()
+        if self._draining or not self._subscription.prefetch:
+            self._give_back([delivery])
+        elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
+            self._metrics.count(failure.result, 0.0)
+        elif not self._settings.single_active_consumer and self._isolation.intercept(delivery):
+            self._give_back(self._take_back())
+        else:
+            self._backlog.add(delivery)
+            self._dispatch()
+
+    def _dispatch(self) -> None:
+        """Step 2: the runner gets what the throttle, the batch size and MQ_COUNT allow."""
+        while self._backlog and (job := self._backlog.take(self._wanted, self._runner.has_room)):
+            self._runner.submit(job)
+        session = self._acks.session
+        if session and self._backlog and not self._timer_is_set:
+            seconds = self._backlog.due_in
+            if seconds is not None:
+                self._timer_is_set = True
+                session.call_later(seconds, self._on_timer)
+
+    def settle(self, outcome: Outcome) -> None:
+        """Step 3: the handler has ended, so the message is acknowledged, retried or given up."""
+        delivery, result, seconds, failure = outcome
+        self._metrics.count(result, seconds)
+        self._throttle.count(result)
+        if result is Result.HANDLED:
+            self._acks.audit(delivery.message)
+        if delivery.session is not self._acks.session:
+            self._metrics.stale.inc()  # Its channel is closed, so the broker redelivers it.
+        elif failure is None:
+            self._acks.ack(delivery)
+            self._handled += result is Result.HANDLED
+        else:
+            self._failures.settle(delivery, failure)
+            self._isolation.end(delivery.session)
+
+    @property
+    def in_flight(self) -> int:
+        """How many messages are with handlers, or wait for the confirm of their copies."""
+        return self._runner.in_flight + len(self._failures.copying)
+
+    def begin(self, session: Session) -> None:
+        """Subscribe, unless draining."""
+        self._acks.begin(session)
+        self._busy_at = monotonic()
+        session.closes_abruptly = self._settings.single_active_consumer  # See `drain`.
+        if self._draining:
+            session.ready = True
+            return
+        session.channel.add_on_cancel_callback(self._on_broker_cancel)
+        if not self._is_inspected:
+            self._is_inspected = True
+            inspect_queue(session)
+        self._subscription.start(session, self._runner.limits.prefetch)
+
+    def tick(self) -> None:
+        """Enforce timeouts, flush acks, and go on once everything is settled."""
+        self._metrics.status.wedged = self._runner.enforce_deadlines()
+        self._failures.tick()
+        self._collect()
+        self._acks.flush()
+        if self._is_idle():
+            self.drain()
+        if (session := self._acks.session) and self._is_settled:
+            self._continue(session)
+
+    def drain(self) -> None:
+        """Take no more messages, and give back those that no handler has started."""
+        if self._draining:
+            return
+        self._draining = True
+        self._runner.drain()
+        waiting = self._take_back()
+        if suspect := self._isolation.suspect:
+            waiting.append(suspect)
+        # A cancel activates the next single consumer, which would overtake what is held here.
+        if (session := self._acks.session) and not self._settings.single_active_consumer:
+            self._subscription.cancel(session)
+        self._give_back(waiting)
+
+    def end(self) -> None:
+        """Drop waiting messages: the broker redelivers them."""
+        self._take_back()
+        self._acks.end()
+        self._failures.end()
+        self._subscription.forget()
+        self._isolation.suspect = None
+        self._timer_is_set = False
+
+    @property
+    def _wanted(self) -> int:
+        """How many more messages handlers may get."""
+        if not self._settings.count:
+            return self._runner.limits.batch
+        return max(0, self._settings.count - self._handled - self._runner.in_flight)
+
+    @property
+    def _is_settled(self) -> bool:
+        """True if no message is on its way here, to a handler or back to the queue."""
+        is_busy = self.in_flight or self._backlog or self._subscription.is_cancelling
+        return not is_busy and self._acks.have_arrived
+
+    def _continue(self, session: Session) -> None:
+        """Finish a drain, or take the next step of an isolation."""
+        if self._draining:
+            session.close()
+        elif not self._subscription.prefetch and (suspect := self._isolation.advance(session)):
+            self._backlog.add(suspect)
+            self._dispatch()
+
+    def _is_idle(self) -> bool:
+        """Return True after MQ_IDLE_EXIT without work. Time while disconnected doesn't count."""
+        now, limit = monotonic(), self._settings.idle_exit
+        has_work = self.in_flight or self._backlog or self._failures.delayed
+        if has_work or not self._subscription.prefetch:
+            self._busy_at = now
+        return limit is not None and now - max(self._busy_at, self._acks.answered_at) >= limit
+
+    def _wake(self) -> None:
+        """Schedule `_collect`. Runs in a handler's thread."""
+        if session := self._acks.session:
+            session.call_threadsafe(self._collect)
+
+    def _collect(self) -> None:
+        for outcome in self._runner.collect():
+            self.settle(outcome)
+        if 0 < self._settings.count <= self._handled:
+            self.drain()
+        self._dispatch()
+        if self._acks.due or not self._runner.in_flight:
+            self._acks.flush()
+
+    def _on_timer(self) -> None:
+        self._timer_is_set = False
+        self._dispatch()
+
+    def _take_back(self) -> list[Delivery]:
+        return [*self._runner.take_back(), *self._backlog.clear()]
+
+    def _give_back(self, deliveries: list[Delivery]) -> None:
+        """Requeue messages. Without a cancel they would return here, so the close does it."""
+        if not self._subscription.prefetch:
+            self._acks.requeue(deliveries)
+
+    def _on_broker_cancel(self, _frame: object) -> None:
+        if session := self._acks.session:
+            self._take_back()
+            self._collect()
+            self._acks.flush()
+            self._failures.note_taken_back(self._runner.deliveries)
+            session.close(Fault("cancelled", CANCELLED))

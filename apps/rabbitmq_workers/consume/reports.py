@@ -1,0 +1,135 @@
+"""Describes and logs a handler's errors where they happen, so that Sentry gets their context."""
+
+from __future__ import annotations
+
+import logging
+import sysconfig
+import traceback
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from rabbitmq_workers.consume.results import Failure, Failures, Result
+from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.errors import HandlerTimeout, PartialBatchFailure, Reject
+from rabbitmq_workers.message import Message
+from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry import logs
+
+LONGEST_MESSAGE = 1000
+"""Characters of an exception's message to keep."""
+MOST_CAUSES = 100
+LIBRARIES = ("site-packages", "dist-packages")
+
+
+class Reporter:
+    """Logs a line per failed attempt. None of its methods raises.
+
+    A message's first failure is an error with a traceback. Its retries are warnings without one,
+    unless their cause is new to this worker.
+    """
+
+    def __init__(self, settings: Settings, in_batches: bool) -> None:
+        self.causes: set[tuple[str, str]] = set()
+        """The type and location of each error that was logged with its traceback."""
+        self.is_muted = False
+        """True once the worker has given up on its handlers and cancels them."""
+        self._policy = RetryPolicy(settings)
+        self._queue = settings.queue
+        self._in_batches = in_batches
+
+    def report(self, messages: list[Message], error: BaseException) -> Failures:
+        """Return the failure of each message that a call's exception applies to."""
+        described: dict[int, Failure] = {}
+        failures: Failures = {}
+        for message, own in self._by_message(messages, error).items():
+            is_logged = id(own) in described  # A batch may share one exception.
+            if not is_logged:
+                described[id(own)] = describe(own)
+            failures[message] = described[id(own)]
+            self._log(message, failures[message], is_logged)
+        return failures
+
+    def remember(self, failure: Failure) -> None:
+        """Note that a cause has been logged with its traceback."""
+        if len(self.causes) >= MOST_CAUSES:
+            self.causes = set()
+        self.causes.add((failure.type, failure.location))
+
+    def _by_message(
+        self, messages: list[Message], error: BaseException
+    ) -> Mapping[Message, BaseException]:
+        if not (self._in_batches and isinstance(error, PartialBatchFailure)):
+            return dict.fromkeys(messages, error)
+        if not error.errors.keys() <= set(messages):
+            unknown = ValueError("PartialBatchFailure names messages that are not in the batch")
+            return dict.fromkeys(messages, _as_exception(unknown, error))
+        return {message: _as_exception(own, error) for message, own in error.errors.items()}
+
+    def _log(self, message: Message, failure: Failure, is_logged: bool) -> None:
+        if self.is_muted:
+            return
+        if failure.result is Result.REJECTED:
+            return  # Its dead letter gets the line.
+        fields: dict[str, Any] = {"queue": self._queue}
+        with suppress(BaseException):  # The handler may have modified the message.
+            fields |= logs.about(message)
+            fields |= {"attempt": message.attempt, "retry": self._policy.describe(message.attempt)}
+        name = failure.result.value
+        is_new = fields.get("attempt") == 1 or (failure.type, failure.location) not in self.causes
+        if is_logged or not is_new:
+            logs.event(name, logging.WARNING, **fields, detail=failure.detail)
+            return
+        self.remember(failure)
+        logs.event(name, logging.ERROR, error=failure.error, **fields, detail=failure.detail)
+
+
+def describe(error: BaseException) -> Failure:
+    """Turn an exception into text. This removes the worker's own frames from its traceback."""
+    trace, location = "", ""
+    with suppress(BaseException):  # An exception's attributes can raise anything.
+        frames = error.__traceback__
+        while frames is not None and frames.tb_frame.f_code.co_filename.startswith(loader.OWN):
+            frames = frames.tb_next
+        error.__traceback__ = frames
+        location = _location(traceback.extract_tb(frames))
+        trace = "".join(traceback.format_exception(error))
+    text = logs.text(error)[:LONGEST_MESSAGE]
+    return Failure(_result(error), _type_name(type(error)), text, location, trace, error)
+
+
+def _result(error: BaseException) -> Result:
+    if isinstance(error, Reject):
+        return Result.REJECTED
+    return Result.TIMEOUT if isinstance(error, HandlerTimeout) else Result.FAILED
+
+
+def _type_name(kind: type) -> str:
+    is_ours = str(kind.__module__).partition(".")[0] in ("builtins", "rabbitmq_workers")
+    return kind.__name__ if is_ours else f"{kind.__module__}.{kind.__name__}"
+
+
+def _location(frames: traceback.StackSummary) -> str:
+    """Return the innermost line of the application, or else of a library."""
+    foreign = [each for each in frames if not each.filename.startswith(loader.OWN)]
+    application = [each for each in foreign if not _is_library(each.filename)]
+    if not foreign:
+        return ""
+    frame = (application or foreign)[-1]
+    return f"{Path(frame.filename).name}:{frame.lineno}"
+
+
+def _is_library(file: str) -> bool:
+    return file.startswith(sysconfig.get_path("stdlib")) or any(it in file for it in LIBRARIES)
+
+
+def _as_exception(given: object, batch_error: BaseException) -> BaseException:
+    """Coerce a value of PartialBatchFailure. One that was never raised gets the batch's place."""
+    if isinstance(given, type) and issubclass(given, BaseException):
+        given = given.__new__(given)  # Its constructor may need arguments.
+    error = given if isinstance(given, BaseException) else ValueError(given)
+    if error.__traceback__ is None:
+        BaseException.with_traceback(error, batch_error.__traceback__)
+    return error

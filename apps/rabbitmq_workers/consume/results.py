@@ -1,0 +1,73 @@
+"""A delivery, and how its handler ended."""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import Any, NamedTuple
+
+from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.message import Message
+
+
+class Result(Enum):
+    """How a handler ended; the value is the metric's label."""
+
+    HANDLED = "handled"
+    FAILED = "failed"
+    REJECTED = "rejected"
+    TIMEOUT = "timeout"
+    """It exceeded its timeout, which counts as a failure."""
+    DUPLICATE = "duplicate"
+    """The deduplication store has seen it, so the handler was skipped."""
+
+    @property
+    def failed(self) -> bool:
+        """True if the message should be retried."""
+        return self in (Result.FAILED, Result.TIMEOUT)
+
+
+class Delivery(NamedTuple):
+    """A message as it arrived. Handlers may change `message`, so copies use the other fields."""
+
+    session: Session
+    method: Any
+    properties: bytes
+    body: bytes
+    attempt: int
+    message: Message
+
+    @property
+    def tag(self) -> int:
+        """The delivery tag, which is valid only in its session."""
+        return int(self.method.delivery_tag)
+
+
+class Failure(NamedTuple):
+    """An exception as text, which can leave its process and be written on a dead letter."""
+
+    result: Result
+    type: str
+    message: str
+    location: str
+    """Where it was raised, such as orders.py:12; empty if unknown."""
+    traceback: str
+    error: BaseException | None = None
+    """The exception itself, unless it was raised in another process."""
+
+    @property
+    def detail(self) -> str:
+        """The type and the message."""
+        return f"{self.type}: {self.message}"
+
+
+Failures = dict[Message, Failure]
+
+
+class Outcome(NamedTuple):
+    """A delivery and its result."""
+
+    delivery: Delivery
+    result: Result
+    seconds: float = 0.0
+    """The handler's duration, divided by the batch size."""
+    failure: Failure | None = None

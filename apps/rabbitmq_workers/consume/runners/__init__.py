@@ -1,0 +1,24 @@
+"""Runners call handlers off the I/O thread: in threads, as asyncio tasks or in processes."""
+
+from __future__ import annotations
+
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.runners.asyncio import AsyncRunner
+from rabbitmq_workers.consume.runners.base import Runner
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.consume.runners.processes import ProcessRunner
+from rabbitmq_workers.consume.runners.threads import ThreadRunner
+from rabbitmq_workers.dedup import Dedup
+from rabbitmq_workers.handlers import is_async
+from rabbitmq_workers.settings import Settings
+
+
+def create_runner(
+    settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
+) -> Runner:
+    """Return the runner for a consumer. Raises ConfigError if the settings don't fit it."""
+    if settings.pool == "processes":
+        return ProcessRunner(settings, spec, dedup, loop)
+    if is_async(spec.handler):
+        return AsyncRunner(settings, spec, dedup, loop)
+    return ThreadRunner(settings, spec, dedup, loop)

@@ -1,0 +1,94 @@
+"""Runs async handlers as tasks on one event loop."""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import suppress
+from functools import partial
+from queue import Empty
+from time import monotonic
+
+from rabbitmq_workers import dedup as deduplication
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.runners.base import Job, Runner, stuck
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.dedup import Dedup
+from rabbitmq_workers.settings import Settings
+
+CANCEL_WITHIN = 1.0
+"""Seconds that cancelled handlers get for their `finally` blocks."""
+
+
+class AsyncRunner(Runner):
+    """A task for each running job. Waiting jobs have none, so a drain can take them back."""
+
+    def __init__(
+        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
+    ) -> None:
+        super().__init__(settings, spec, dedup, loop)
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._unstarted: set[object] = set()
+        self._is_woken = False
+        self._closed = False
+
+    def submit(self, job: Job) -> None:
+        """Queue a job, and start it if a slot is free."""
+        super().submit(job)
+        # Waking the loop costs a system call. If it is full, the next task to end starts the job.
+        if not self._is_woken and len(self._tasks) < self.limits.concurrency:
+            self._is_woken = True
+            self._loop.call_soon(self._start_tasks)
+
+    def enforce_deadlines(self) -> str | None:
+        """Return a reason if a handler ignores its cancellation or blocks the loop."""
+        return stuck(self._awaiter.stuck_for(monotonic()))
+
+    def close(self) -> None:
+        """Cancel the handlers that are still running. The broker redelivers their messages."""
+        self._closed = self._invocation.reporter.is_muted = True
+        if self._tasks:
+            self._loop.call_soon(self._cancel_tasks)
+
+    def join(self, seconds: float) -> None:
+        """Wait for the cancelled handlers, which may hold what the lifespan is about to close."""
+        if tasks := self._tasks.copy():
+            with suppress(TimeoutError):
+                self._loop.run(asyncio.wait(tasks), min(seconds / 2, CANCEL_WITHIN))
+
+    def _cancel_tasks(self) -> None:
+        for task in self._tasks:
+            task.cancel()
+
+    def _start_tasks(self) -> None:
+        self._is_woken = False
+        while len(self._tasks) < self.limits.concurrency and not self._closed:
+            try:
+                job = self._waiting.get_nowait()
+            except Empty:
+                return
+            task = asyncio.create_task(self._run_job(job))
+            self._tasks.add(task)
+            self._unstarted.add(task)
+            task.add_done_callback(partial(self._on_done, job))
+
+    def _on_done(self, job: Job, task: asyncio.Task[None]) -> None:
+        self._tasks.remove(task)
+        if task in self._unstarted:  # Another handler has cancelled it.
+            self._unstarted.remove(task)
+            self._waiting.put(job)
+        self._start_tasks()
+
+    async def _run_job(self, job: Job) -> None:
+        self._unstarted.discard(asyncio.current_task())
+        started = monotonic()
+        fresh = [delivery.message for delivery in job]
+        try:
+            if self._dedup is not None:  # The store may block.
+                fresh = await asyncio.to_thread(deduplication.unseen, self._dedup, fresh)
+            failures = await self._invocation.run_async(fresh) if fresh else {}
+            if self._dedup is not None:
+                handled = [each for each in fresh if each not in failures]
+                await asyncio.to_thread(deduplication.record, self._dedup, handled)
+        except BaseException as error:
+            failures = self._invocation.reporter.report(fresh, error)
+        self._finish(job, fresh, failures, started)

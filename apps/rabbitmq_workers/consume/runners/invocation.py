@@ -1,0 +1,174 @@
+"""One call of a handler: decode the payloads, enter the message context, call, and report."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import (
+    AbstractAsyncContextManager,
+    AbstractContextManager,
+    AsyncExitStack,
+    nullcontext,
+)
+from typing import Any, NamedTuple
+
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.reports import Reporter
+from rabbitmq_workers.consume.results import Failures
+from rabbitmq_workers.consume.runners.event_loop import Awaiter, completed
+from rabbitmq_workers.contexts import ManagerFactory
+from rabbitmq_workers.handlers import Signature, is_async
+from rabbitmq_workers.message import Message
+from rabbitmq_workers.runtime.shutdown import end_fork
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry.spans import Spans
+
+NO_SPAN = nullcontext()
+
+
+class Call(NamedTuple):
+    """The messages that fit the handler, and their payloads."""
+
+    messages: list[Message]
+    payloads: list[Any]
+
+
+class Invocation:
+    """A handler with what each call needs, in the process that runs it."""
+
+    def __init__(self, settings: Settings, spec: ConsumerSpec, awaiter: Awaiter) -> None:
+        self._handler = spec.handler
+        self._signature = Signature.of(spec.handler)
+        self._is_async = is_async(spec.handler)
+        self._context = None if spec.context is None else ManagerFactory(spec.context)
+        self._awaiter = awaiter
+        self._spans = Spans(settings.queue) if settings.trace else None
+        self.reporter = Reporter(settings, self._signature.takes_batches)
+
+    def run(self, invoke: Callable[[Call], object], messages: list[Message]) -> Failures:
+        """Handle messages with `invoke`, and block until its result is awaited. Never raises."""
+        call, failures = self._decode(messages)
+        while call.messages:
+            try:
+                with self._span(call):  # Outside the deadline, which must not interrupt its end.
+                    self._awaiter.wait_for(invoke(call))
+                break
+            except BaseException as error:  # sys.exit() too
+                call = self._fail(call, error, failures)
+        return failures
+
+    async def run_async(self, messages: list[Message]) -> Failures:
+        """Like `run`, on the event loop."""
+        call, failures = self._decode(messages)
+        while call.messages:
+            try:
+                with self._span(call):
+                    try:
+                        await self._awaiter.complete(self.invoke(call))
+                    finally:
+                        end_fork()
+                break
+            except BaseException as error:  # SystemExit would stop the loop.
+                call = self._fail(call, error, failures)
+        return failures
+
+    def invoke(self, call: Call) -> object:
+        """Call the handler in its message context. Returns what is left to await."""
+        if self._context is None:
+            return self._call_handler(call)
+        manager = self._context(self._one_or_all(call.messages))
+        if self._is_async:
+            return self._within_async(manager, call)
+        if not isinstance(manager, AbstractContextManager):
+            raise TypeError("the message context is async, but the handler is not")
+        return self._within(manager, call)
+
+    def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
+        """Fail the messages whose bodies don't fit, so that the rest of a batch goes on."""
+        decode = self._signature.decode
+        if decode is None:
+            return Call(messages, messages), {}
+        call = Call([], [])
+        failures: Failures = {}
+        for message in messages:
+            try:
+                call.payloads.append(decode(message))
+            except BaseException as error:  # A validator may raise anything.
+                failures |= self.reporter.report([message], error)
+            else:
+                call.messages.append(message)
+        return call, failures
+
+    def _one_or_all(self, items: list[Any]) -> Any:
+        """Return what user code gets. A batch is a copy, which it may change."""
+        return list(items) if self._signature.takes_batches else items[0]
+
+    def _call_handler(self, call: Call) -> object:
+        payload = self._one_or_all(call.payloads)
+        try:
+            if self._signature.takes_message:
+                return self._handler(payload, self._one_or_all(call.messages))
+            return self._handler(payload)
+        finally:
+            end_fork()
+
+    def _span(self, call: Call) -> AbstractContextManager[object]:
+        if self._spans is None:
+            return NO_SPAN
+        return self._spans.processing(self._one_or_all(call.messages))
+
+    def _fail(self, call: Call, error: BaseException, failures: Failures) -> Call:
+        """Add the messages that an exception fails to `failures`, and return those to run again.
+
+        A message context has rolled back the rest of a partly failed batch, so these can't be
+        acknowledged yet. Hiding the exception from it wouldn't help: PostgreSQL turns the commit of
+        a failed transaction into a silent rollback.
+        """
+        own = self.reporter.report(call.messages, error)
+        rest = Call([], [])
+        if self._context is not None and not own:
+            empty = ValueError(
+                "PartialBatchFailure names no message, but ended the message context"
+            )
+            own = self.reporter.report(call.messages, empty)
+        failures |= own
+        for message, payload in zip(*call, strict=True):
+            if self._context is not None and message not in own:
+                rest.messages.append(message)
+                rest.payloads.append(payload)
+        return rest
+
+    def _within(self, manager: AbstractContextManager[object], call: Call) -> object:
+        guard = _ErrorGuard()
+        with manager, guard:
+            self._awaiter.wait_for(self._call_handler(call))
+        guard.raise_error()
+        return None
+
+    async def _within_async(self, manager: Any, call: Call) -> None:
+        guard = _ErrorGuard()
+        async with AsyncExitStack() as stack:
+            if isinstance(manager, AbstractAsyncContextManager):
+                await stack.enter_async_context(manager)
+            else:
+                stack.enter_context(manager)
+            with guard:
+                await completed(self._call_handler(call))
+        guard.raise_error()
+
+
+class _ErrorGuard:
+    """Keeps a handler's exception: a context that suppressed it would lose the message."""
+
+    def __init__(self) -> None:
+        self._error: BaseException | None = None
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, _kind: object, error: BaseException | None, _trace: object) -> None:
+        self._error = error
+
+    def raise_error(self) -> None:
+        """Raise the handler's exception, if there was one."""
+        if self._error is not None:
+            raise self._error

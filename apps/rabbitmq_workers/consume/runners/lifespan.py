@@ -1,0 +1,100 @@
+"""Runs an app's lifespan beside its handlers."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from concurrent.futures import Future, InvalidStateError, wait
+from contextlib import AbstractAsyncContextManager, suppress
+from contextvars import copy_context
+from threading import Thread
+
+from rabbitmq_workers.app import App
+from rabbitmq_workers.consume.reports import describe
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.contexts import ManagerFactory
+from rabbitmq_workers.errors import LifespanError
+
+URL_PASSWORD = re.compile(r"(://[^\s:/@]*:)\S*@")
+"""Errors at the start often quote a connection string."""
+
+
+class RunningLifespan:
+    """Holds a lifespan open from its creation until `stop`.
+
+    A plain one runs in a thread of its own, so that its caller can give up on it. An async one is a
+    single task on the handlers' loop, as task groups require.
+    """
+
+    def __init__(self, app: App, loop: EventLoop) -> None:
+        self._app = app
+        self._loop = loop
+        self._started: Future[None] = Future()
+        self._stopping: Future[None] = Future()
+        self._stopping.set_running_or_notify_cancel()  # A cancelled task must not cancel it.
+        self._ended: Future[LifespanError | None] = Future()
+        Thread(target=copy_context().run, args=[self._run], name="lifespan", daemon=True).start()
+
+    @property
+    def has_crashed(self) -> bool:
+        """True if it has failed after its start, as a task group does with one of its tasks."""
+        return self._ended.done() and self._ended.result() is not None
+
+    def wait_until_started(self, seconds: float | None = None) -> bool:
+        """Return True once it is open, or False after `seconds`. Raises LifespanError."""
+        if not wait([self._started], seconds).done:
+            return False
+        self._started.result()
+        return True
+
+    def stop(self, seconds: float) -> None:
+        """Close it. Raises LifespanError if it failed, or TimeoutError after `seconds`."""
+        with suppress(InvalidStateError):
+            self._stopping.set_result(None)
+        if error := self._ended.result(seconds):
+            raise error
+
+    def _run(self) -> None:
+        try:
+            self._hold()
+        except BaseException as error:  # sys.exit() too
+            self._fail(error)
+        else:
+            self._ended.set_result(None)
+
+    def _hold(self) -> None:
+        if self._app.lifespan is None:
+            self._started.set_result(None)
+            self._stopping.result()
+            return
+        manager = ManagerFactory(self._app.lifespan)(self._app)
+        if isinstance(manager, AbstractAsyncContextManager):
+            self._loop.run(self._hold_async(manager))
+        else:
+            with manager:
+                self._started.set_result(None)
+                self._stopping.result()
+        if not self._stopping.done():
+            raise RuntimeError("it was cancelled before the worker stopped")
+
+    async def _hold_async(self, manager: AbstractAsyncContextManager[object]) -> None:
+        async with manager:
+            self._started.set_result(None)
+            await asyncio.wrap_future(self._stopping)
+
+    def _fail(self, cause: BaseException) -> None:
+        while isinstance(cause, BaseExceptionGroup) and len(cause.exceptions) == 1:
+            cause = cause.exceptions[0]
+        failure = describe(cause)
+        place = f" ({failure.location})" if failure.location else ""
+        detail = URL_PASSWORD.sub(r"\1***@", failure.detail)
+        stage = "start"
+        if self._started.done():
+            stage = "stop" if self._stopping.done() else "keep running"
+        error = LifespanError(f"the lifespan failed to {stage}: {detail}{place}")
+        error.__cause__ = cause
+        if stage == "start":
+            self._ended.set_result(None)
+            self._started.set_exception(error)
+        else:
+            self._ended.set_result(error)

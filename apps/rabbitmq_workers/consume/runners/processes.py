@@ -1,0 +1,270 @@
+"""Runs handlers in child processes, for CPU-bound work and code that may crash."""
+
+from __future__ import annotations
+
+import os
+import select
+import signal
+import socket
+import subprocess
+import sys
+import time
+from contextlib import suppress
+from multiprocessing.connection import Connection
+from threading import Lock, Thread
+from typing import Any
+
+from rabbitmq_workers import handlers
+from rabbitmq_workers.app import load_app
+from rabbitmq_workers.consume.reports import Reporter
+from rabbitmq_workers.consume.results import Failure, Failures
+from rabbitmq_workers.consume.runners.deadline import too_late
+from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
+from rabbitmq_workers.consume.runners.invocation import Invocation
+from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
+from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
+from rabbitmq_workers.errors import ConfigError, LifespanError, WorkersError
+from rabbitmq_workers.message import Message
+from rabbitmq_workers.runtime.shutdown import (
+    SIGNALS,
+    begin_shutdown,
+    guard_forks,
+    is_shutting_down,
+    own,
+)
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry import logs
+
+END_WITHIN = 5.0
+"""Seconds to wait for a process to exit before killing it."""
+LEAVE_WITHIN = 0.5
+"""Seconds that a process gets to exit cleanly once its worker is gone."""
+LOOK_AGAIN_MS = 100
+LIFESPAN_FAILED = 70
+"""A process's exit code."""
+
+
+class ProcessCrashError(WorkersError):
+    """A handler's process ended during a call."""
+
+
+class ProcessRunner(ThreadRunner):
+    """Each thread passes its jobs to a process of its own."""
+
+    @property
+    def has_lost_lifespan(self) -> bool:
+        """True if the lifespan of one of its processes has failed."""
+        return any(process.has_lost_lifespan for process in self._processes)
+
+    def drain(self) -> None:
+        """Pass a shutdown on to the processes."""
+        if is_shutting_down():
+            for process in self._processes:
+                process.announce_shutdown()
+
+    def close(self) -> None:
+        """Make each process close its lifespan and exit, even during a handler."""
+        super().close()
+        for process in self._processes:
+            process.hang_up()
+
+    def join(self, seconds: float) -> None:
+        """Wait for the processes, and kill those that are late."""
+        deadline = time.monotonic() + seconds
+        codes = [
+            each.wait(max(LEAVE_WITHIN, deadline - time.monotonic())) for each in self._processes
+        ]
+        if self.has_lost_lifespan:
+            raise LifespanError("the lifespan failed in a handler's process")
+        if None in codes and not self.in_flight:
+            raise TimeoutError
+
+    def _create_calls(self) -> list[Handle]:
+        reporter = self._invocation.reporter
+        count = self.limits.concurrency
+        self._processes = [Process(self._settings, reporter) for _ in range(count)]
+        try:
+            for process in self._processes:
+                process.wait_until_ready()
+        except WorkersError:
+            for process in self._processes:
+                process.hang_up()
+            for process in self._processes:
+                process.wait(END_WITHIN)
+            raise
+        return [process.handle for process in self._processes]
+
+
+class Process:
+    """One thread's child process. If it dies or times out, the next message replaces it."""
+
+    def __init__(self, settings: Settings, reporter: Reporter) -> None:
+        self._settings = settings
+        self._reporter = reporter
+        self._has_lost_lifespan = False
+        self._start()
+
+    @property
+    def has_lost_lifespan(self) -> bool:
+        """True if a child's lifespan has failed. A new child would only use up retries."""
+        return self._has_lost_lifespan or self._child.poll() == LIFESPAN_FAILED
+
+    def wait_until_ready(self) -> None:
+        """Wait for the handler and the lifespan. Raises ConfigError or LifespanError."""
+        try:
+            fault: WorkersError | None = self._connection.recv()
+        except (EOFError, OSError):
+            raise ConfigError(f"MQ_HANDLER={self._settings.handler}: {self._end()}") from None
+        if fault:
+            self._has_lost_lifespan |= isinstance(fault, LifespanError)
+            self._end()
+            raise fault
+        self._is_ready = True
+        if is_shutting_down():
+            self.announce_shutdown()
+
+    def announce_shutdown(self) -> None:
+        """Signal the child, unless it is still starting and would die of it."""
+        if self._is_ready:
+            self._child.send_signal(signal.SIGTERM)
+
+    def handle(self, messages: list[Message]) -> Failures:
+        """Call the handler in the child, which logs its errors.
+
+        Raises HandlerTimeout, ProcessCrashError, or what `wait_until_ready` does for a new child.
+        """
+        if self._child.poll() is not None:
+            self._end()
+            self._start()
+            self.wait_until_ready()
+        timeout = self._settings.handler_timeout
+        try:
+            self._connection.send((messages, self._reporter.causes.copy()))
+            if not self._connection.poll(timeout):
+                self._kill()
+                self._end()
+                raise too_late(timeout)
+            failures: dict[int, Failure] = self._connection.recv()
+        except (EOFError, OSError):
+            raise ProcessCrashError(self._end()) from None
+        for failure in failures.values():
+            self._reporter.remember(failure)
+        return {messages[index]: failure for index, failure in failures.items()}
+
+    def hang_up(self) -> None:
+        """Make the child exit soon, even during a handler. Thread-safe."""
+        with suppress(OSError):
+            self._socket.shutdown(socket.SHUT_RDWR)
+
+    def wait(self, seconds: float) -> int | None:
+        """Return the child's exit code, or kill it after `seconds` and return None."""
+        try:
+            return self._child.wait(seconds)
+        except subprocess.TimeoutExpired:
+            self._kill()
+            self._child.wait()
+            return None
+
+    def _kill(self) -> None:
+        """Kill the child's process group."""
+        with suppress(ProcessLookupError):
+            os.killpg(self._child.pid, signal.SIGKILL)
+
+    def _start(self) -> None:
+        self._is_ready = False
+        self._socket, theirs = socket.socketpair()
+        for each in (self._socket, theirs):
+            each.setblocking(True)  # even if a handler's module has set a default timeout
+        with theirs:
+            # -P keeps the working directory from hiding our modules. It follows in sys.path.
+            script = f"from {__name__} import serve; serve({theirs.fileno()})"
+            self._child = subprocess.Popen(
+                [sys.executable, "-P", "-c", script],
+                pass_fds=[theirs.fileno()],
+                process_group=0,
+            )
+        self._connection: Connection[Any, Any] = Connection(os.dup(self._socket.fileno()))
+        self._connection.send((self._settings, sys.path))
+
+    def _end(self) -> str:
+        """Clean up the child and describe its exit."""
+        self._connection.close()
+        self.hang_up()
+        self.wait(END_WITHIN)
+        self._socket.close()
+        code = self._child.wait()
+        # The next message may replace the child before the service has seen its exit code.
+        self._has_lost_lifespan |= code == LIFESPAN_FAILED
+        self._kill()
+        how = signal.Signals(-code).name if code < 0 else f"exit code {code}"
+        return f"the handler's process ended with {how}"
+
+
+def serve(descriptor: int) -> None:
+    """Handle messages from a connection until it closes. Runs in the child."""
+    for number in SIGNALS:
+        # The parent lets the handler finish. Not SIG_IGN, which its programs would inherit.
+        signal.signal(number, lambda *_: begin_shutdown())
+    # A grandchild that kept the connection would hide this process's exit.
+    os.set_inheritable(descriptor, False)
+    own(descriptor)
+    guard_forks()
+    child = Child(Connection(descriptor))
+    Thread(target=child.end_with_worker, daemon=True).start()
+    with suppress(EOFError, OSError):
+        child.run()
+    child.close_lifespan()
+
+
+class Child:
+    """The other end of a Process."""
+
+    def __init__(self, connection: Connection[Any, Any]) -> None:
+        self._connection = connection
+        self._lifespan: RunningLifespan | None = None
+        self._shutdown_timeout = 0.0
+        self._closing = Lock()
+
+    def run(self) -> None:
+        """Load the handler, open the lifespan and answer calls. Raises EOFError at the end."""
+        settings, sys.path[:] = self._connection.recv()
+        self._shutdown_timeout = settings.shutdown_timeout
+        logs.set_up(settings.log_level, settings.log_format)
+        loop = EventLoop()
+        try:
+            app = load_app(handlers.VARIABLE, settings.handler, [settings.queue])
+            self._lifespan = RunningLifespan(app, loop)
+            self._lifespan.wait_until_started()
+        except WorkersError as error:
+            self._connection.send(error)
+            return
+        invocation = Invocation(settings, app.consumers[settings.queue], Awaiter(loop, None))
+        self._connection.send(None)
+        while True:
+            # All children share what is known, or each would log a retry's traceback again.
+            messages, invocation.reporter.causes = self._connection.recv()
+            failures = invocation.run(invocation.invoke, messages)
+            # The worker may not be able to unpickle an exception's class.
+            by_index = {messages.index(it): failures[it]._replace(error=None) for it in failures}
+            self._connection.send(by_index)
+
+    def close_lifespan(self) -> None:
+        """Close the lifespan, and exit at once if that fails. Thread-safe."""
+        with self._closing, suppress(TimeoutError):  # The worker reports a timeout.
+            try:
+                if self._lifespan:
+                    self._lifespan.stop(self._shutdown_timeout)
+            except LifespanError as error:
+                logs.lifespan_failed(error)
+                os._exit(LIFESPAN_FAILED)
+
+    def end_with_worker(self) -> None:
+        """Close the lifespan and kill this process group, once the worker or lifespan is gone."""
+        watch = select.poll()
+        watch.register(self._connection, 0)  # only report a hangup
+        while not watch.poll(LOOK_AGAIN_MS):
+            if self._lifespan and self._lifespan.has_crashed:
+                break
+        self.close_lifespan()
+        time.sleep(LEAVE_WITHIN)
+        os.killpg(0, signal.SIGKILL)

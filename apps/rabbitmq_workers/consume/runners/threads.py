@@ -1,0 +1,84 @@
+"""Runs plain handlers in threads."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextvars import copy_context
+from functools import partial
+from threading import Thread
+from time import monotonic
+
+from rabbitmq_workers import dedup as deduplication
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.results import Failures
+from rabbitmq_workers.consume.runners.base import Job, Runner, stuck
+from rabbitmq_workers.consume.runners.deadline import Deadline
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.consume.runners.invocation import Call
+from rabbitmq_workers.dedup import Dedup
+from rabbitmq_workers.message import Message
+from rabbitmq_workers.settings import Settings
+
+Handle = Callable[[list[Message]], Failures]
+
+
+class ThreadRunner(Runner):
+    """A thread for each handler that may run at the same time."""
+
+    def __init__(
+        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
+    ) -> None:
+        super().__init__(settings, spec, dedup, loop)
+        self._deadlines: list[Deadline] = []
+        self._closed = False
+        self._threads = [
+            Thread(
+                target=copy_context().run,
+                args=(self._run, call),
+                name=f"handler-{number}",
+                daemon=True,
+            )
+            for number, call in enumerate(self._create_calls())
+        ]
+        for thread in self._threads:
+            thread.start()
+
+    def enforce_deadlines(self) -> str | None:
+        """Interrupt overdue handlers. Returns a reason if the worker needs a restart."""
+        if not self._closed and not all(each.is_alive() for each in self._threads):
+            return "a thread that runs handlers has ended"
+        now = monotonic()
+        overdue = [self._awaiter.stuck_for(now), *(each.enforce(now) for each in self._deadlines)]
+        return stuck(max(filter(None, overdue), default=None))
+
+    def close(self) -> None:
+        """Stop the threads once they are idle."""
+        self._closed = True
+        for _ in self._threads:
+            self._waiting.put([])
+
+    def _create_calls(self) -> list[Handle]:
+        """Return each thread's way to call the handler."""
+        invoke = self._invocation.invoke
+        ways: list[Callable[[Call], object]] = [invoke] * self.limits.concurrency
+        if (timeout := self._settings.handler_timeout) is not None:
+            self._deadlines = [Deadline(timeout) for _ in ways]
+            ways = [each.limit(invoke) for each in self._deadlines]
+        return [partial(self._invocation.run, each) for each in ways]
+
+    def _run(self, call: Handle) -> None:
+        while job := self._waiting.get():
+            self._run_job(call, job)
+
+    def _run_job(self, call: Handle, job: Job) -> None:
+        started = monotonic()
+        fresh = [delivery.message for delivery in job]
+        try:
+            if self._dedup is not None:
+                fresh = deduplication.unseen(self._dedup, fresh)
+            failures = call(fresh) if fresh else {}
+            if self._dedup is not None:
+                deduplication.record(self._dedup, [it for it in fresh if it not in failures])
+        except BaseException as error:  # Even sys.exit() in the store must not end this thread.
+            failures = self._invocation.reporter.report(fresh, error)
+        self._finish(job, fresh, failures, started)

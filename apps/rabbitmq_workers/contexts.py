@@ -1,0 +1,51 @@
+"""The two context managers that an app may have: its lifespan, and one around each message."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import (
+    AbstractAsyncContextManager,
+    AbstractContextManager,
+    asynccontextmanager,
+    contextmanager,
+)
+from typing import Any, TypeAlias
+
+from rabbitmq_workers.runtime import loader
+
+Manager: TypeAlias = AbstractContextManager[object] | AbstractAsyncContextManager[object]
+_Made: TypeAlias = Manager | Iterator[object] | AsyncIterator[object]
+Lifespan: TypeAlias = Callable[[], _Made] | Callable[[Any], _Made]
+MessageContext: TypeAlias = Callable[[], _Made] | Callable[[Any], _Made]
+
+
+class ManagerFactory:
+    """Calls a user's function for a context manager, with an argument only if it needs one."""
+
+    def __init__(self, function: Callable[..., object]) -> None:
+        self._function = function
+        self._takes_argument = loader.misfit(function, arguments=0) is not None
+
+    def __call__(self, argument: object) -> Manager:
+        """Return a new context manager. Raises TypeError if the function returns none."""
+        made = self._function(argument) if self._takes_argument else self._function()
+        if inspect.isgenerator(made):
+            return contextmanager(lambda: made)()
+        if inspect.isasyncgen(made):
+            return asynccontextmanager(lambda: made)()
+        if isinstance(made, AbstractContextManager | AbstractAsyncContextManager):
+            return made
+        if inspect.iscoroutine(made):
+            made.close()
+        raise TypeError(
+            f"{loader.name(self._function)} returned {type(made).__name__}; expected a context"
+            f" manager, or a function that yields once{loader.where(self._function)}"
+        )
+
+
+def is_async_only(function: Callable[..., object]) -> bool:
+    """Return True if a function is known to make a context manager that needs `async with`."""
+    if inspect.isclass(function):
+        return hasattr(function, "__aenter__") and not hasattr(function, "__enter__")
+    return inspect.isasyncgenfunction(inspect.unwrap(function))

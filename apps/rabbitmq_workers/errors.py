@@ -1,0 +1,81 @@
+"""Every exception of the package.
+
+WorkersError
+    ConfigError
+    LifespanError
+    BadMessageError
+    PublishError
+        UnroutableError
+        RefusedError
+        UnconfirmedError
+    Reject                  raised by handlers
+        InvalidPayloadError
+    PartialBatchFailure     raised by batch handlers
+HandlerTimeout              raised in handlers, so `except Exception` must not catch it
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from rabbitmq_workers.message import Message
+
+
+class WorkersError(Exception):
+    """The base class of this package's exceptions."""
+
+
+class ConfigError(WorkersError):
+    """The settings are invalid. The message has one line per error."""
+
+
+class LifespanError(WorkersError):
+    """An app's lifespan raised an exception, which is the cause of this one."""
+
+
+class BadMessageError(WorkersError, ValueError):
+    """A message is invalid, so it can't be published or read."""
+
+
+class PublishError(WorkersError):
+    """A message was not confirmed."""
+
+
+class UnroutableError(PublishError):
+    """The message was not routed to any queue."""
+
+
+class RefusedError(PublishError):
+    """The broker refused the login, the exchange or the message."""
+
+
+class UnconfirmedError(PublishError, TimeoutError):
+    """The confirm timed out. The message may have arrived: publish it again with the same id."""
+
+
+class Reject(WorkersError):  # noqa: N818 (an instruction, not an error)
+    """Raise this in a handler to dead-letter a message without retries."""
+
+
+class InvalidPayloadError(Reject):
+    """A body doesn't fit the handler's annotation. The message names the invalid fields."""
+
+
+class PartialBatchFailure(WorkersError):  # noqa: N818 (the name in AWS Lambda and Powertools)
+    """Raise this in a batch handler to fail some messages and acknowledge the rest.
+
+    `errors` maps messages to exceptions. Reject dead-letters one; anything else retries it.
+    """
+
+    def __init__(self, errors: Mapping[Message, Exception]) -> None:
+        super().__init__(f"{len(errors)} messages failed")
+        self.errors = dict(errors)
+
+
+class HandlerTimeout(BaseException):
+    """Raised in a handler that exceeds its timeout. `except Exception` doesn't catch it.
+
+    A handler that is blocked in C code, such as `time.sleep`, gets it when that call returns.
+    """

@@ -1,0 +1,132 @@
+"""What a handler may look like, and what its signature asks for."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable
+from dataclasses import dataclass
+from inspect import Parameter
+from typing import Any, get_args, get_origin
+
+from pydantic import PydanticUndefinedAnnotation, PydanticUserError
+
+from rabbitmq_workers import contexts, payloads
+from rabbitmq_workers.contexts import MessageContext
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.message import Message
+from rabbitmq_workers.payloads import Decoder, type_name
+from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.telemetry import logs
+
+VARIABLE = "MQ_HANDLER"
+LOGGED_BYTES = 1000
+SHAPE = "expected a payload, and optionally message: Message"
+TYPES = "expected a pydantic model, dataclass, dict, str, bytes or Message, or a list of them"
+POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
+
+
+def log_message(message: Message) -> None:
+    """Log the start of the body and its size: the default handler."""
+    start = message.body[:LOGGED_BYTES].decode(errors="replace")
+    logs.event("message", body=start, size=len(message.body), **logs.about(message))
+
+
+@dataclass(frozen=True)
+class Signature:
+    """What a handler's parameters ask for."""
+
+    payload: Any = Message
+    """The type of one message's payload."""
+    decode: Decoder | None = None
+    """None if the payload is the Message itself."""
+    takes_batches: bool = False
+    takes_message: bool = False
+    """True if a second parameter gets the Message, or the list of them."""
+
+    @classmethod
+    def of(cls, handler: Callable[..., Any]) -> Signature:
+        """Read a handler's signature. Raises ConfigError, without a location, if it is invalid."""
+        _check_callable(handler)
+        parameters = [it for it in loader.parameters(handler) or [] if it.kind in POSITIONAL]
+        annotation = _annotation(handler, parameters[0]) if parameters else Message
+        is_batch = (get_origin(annotation) or annotation) is list
+        takes_message = len(parameters) > 1 and _is_for_message(handler, parameters[1], is_batch)
+        if takes := loader.misfit(handler, arguments=1 + takes_message):
+            raise ConfigError(f"it {takes}; {SHAPE}")
+        try:
+            [payload] = get_args(annotation) if is_batch else [annotation]
+            return cls(payload, payloads.create_decoder(payload), is_batch, takes_message)
+        except PydanticUndefinedAnnotation as error:
+            why = f"in which {error.name!r} is not defined; import it in that class's module"
+        except (PydanticUserError, TypeError, ValueError):
+            why = f"which can't be read from a body; {TYPES}"
+        name = parameters[0].name
+        raise ConfigError(f"its parameter {name!r} is annotated {type_name(annotation)}, {why}")
+
+
+def fault(handler: Callable[..., Any], context: MessageContext | None = None) -> str | None:
+    """Return why a callable can't be a handler within this context, with its location."""
+    try:
+        Signature.of(handler)
+    except ConfigError as error:
+        return f"{error}{loader.where(handler)}"
+    if context is not None and contexts.is_async_only(context) and not is_async(handler):
+        return (
+            f"it is not async, but the message context {loader.name(context)} is; make it and"
+            f" its decorators async, or give it a message_context of its own{loader.where(handler)}"
+        )
+    return None
+
+
+def is_async(handler: Callable[..., Any]) -> bool:
+    """Return True for an `async def`, also in a partial or as an object's `__call__`."""
+    return inspect.iscoroutinefunction(loader.routine(handler))
+
+
+def takes_batches(handler: Callable[..., Any]) -> bool:
+    """Return True if a valid handler's first parameter is annotated as a list."""
+    return Signature.of(handler).takes_batches
+
+
+def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
+    """Return True if a parameter's annotation or name suggests messages."""
+    annotation = loader.hints(function).get(parameter.name, parameter.annotation)
+    if annotation is parameter.empty or isinstance(annotation, str):
+        return parameter.name in ("message", "messages")
+    return Message in (annotation, *get_args(annotation))
+
+
+def _check_callable(handler: Callable[..., Any]) -> None:
+    if inspect.isclass(handler):
+        raise ConfigError("it is a class; expected a function")
+    function = loader.routine(handler)
+    # Their messages would be acknowledged without being handled.
+    if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+        raise ConfigError("it is a generator, so its body would never run")
+
+
+def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bool) -> bool:
+    """Return True if the second parameter asks for the messages. Raises ConfigError."""
+    if not is_message(handler, second):
+        return False
+    annotation = _annotation(handler, second)
+    if second.annotation is not second.empty and (get_origin(annotation) is list) != is_batch:
+        expected = "list[Message], like the batch" if is_batch else "Message"
+        found = type_name(annotation)
+        raise ConfigError(
+            f"its parameter {second.name!r} is annotated {found}; expected {expected}"
+        )
+    return True
+
+
+def _annotation(handler: Callable[..., Any], parameter: Parameter) -> Any:
+    """Return a parameter's type; Message if it has none. Raises ConfigError."""
+    if parameter.annotation is parameter.empty:
+        return Message
+    try:
+        return payloads.unalias(loader.resolve(handler, parameter.annotation, {"Message": Message}))
+    except Exception as error:
+        raise ConfigError(
+            f"its parameter {parameter.name!r} is annotated {parameter.annotation}, but {error};"
+            " define or import it at the top of the module, outside of TYPE_CHECKING"
+        ) from None

@@ -1,0 +1,177 @@
+"""Publishing from any program: a web app, a script or a handler."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import threading
+import weakref
+from collections.abc import Iterable
+from concurrent.futures import Future
+from contextvars import ContextVar
+from functools import cache, partial
+from random import Random
+from time import monotonic
+from typing import Self, Unpack
+
+from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.amqp.publisher import Publication, Sender
+from rabbitmq_workers.errors import BadMessageError, UnconfirmedError
+from rabbitmq_workers.message import (
+    ONE_PAYLOAD,
+    Body,
+    Payload,
+    Properties,
+    Publishing,
+    check_text,
+    outgoing,
+)
+from rabbitmq_workers.settings import publisher_app_id, publisher_settings
+
+TIMEOUT = 10.0
+"""Seconds; less than a web server's usual 30."""
+
+replacements: list[Sender] = []
+"""For `rabbitmq_workers.testing`: the last of these gets all messages of the process."""
+replacement: ContextVar[Sender | None] = ContextVar("replacement", default=None)
+"""For `rabbitmq_workers.testing`: it gets the messages of a handler that outlives its test."""
+
+
+class Publisher:
+    """A confirming publisher that is safe across threads, forks, event loops and gevent.
+
+    It connects on demand using the MQ_ variables. `url` overrides MQ_URL and the login. Use it in
+    a `with` block, or keep it for the life of the program.
+    """
+
+    def __init__(self, url: str | None = None) -> None:
+        self._settings = partial(publisher_settings, url)
+        self._by_process: dict[object, BackgroundPublisher] = {}
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self.close()
+
+    def publish(
+        self,
+        body: Payload,
+        routing_key: str,
+        exchange: str = "",
+        *,
+        mandatory: bool = True,
+        timeout: float = TIMEOUT,
+        **properties: Unpack[Properties],
+    ) -> None:
+        """Publish a message, and return once the broker has confirmed it.
+
+        Models, dataclasses, dicts and lists are sent as JSON.
+        Without an exchange, the routing key is a queue's name. See Publishing for the properties.
+        After a lost connection the message is resent with the same id and the x-republished header.
+        With `mandatory=False`, a message that reaches no queue is dropped without an error.
+
+        Raises UnroutableError, RefusedError, UnconfirmedError after `timeout` seconds,
+        BadMessageError or ConfigError.
+        """
+        messages = [Publishing(body, **properties)]
+        self.publish_many(messages, routing_key, exchange, mandatory=mandatory, timeout=timeout)
+
+    def publish_many(
+        self,
+        messages: Iterable[Body],
+        routing_key: str,
+        exchange: str = "",
+        *,
+        mandatory: bool = True,
+        timeout: float = TIMEOUT,
+    ) -> None:
+        """Publish many messages, and return once the broker has confirmed them all.
+
+        Raises like `publish` for the first failure. Other messages may have arrived.
+        """
+        if isinstance(messages, ONE_PAYLOAD):
+            raise TypeError("expected an iterable of messages; use publish() for a single one")
+        deadline = monotonic() + timeout
+        confirms = self._send(messages, routing_key, exchange, mandatory)
+        try:
+            for confirm in confirms:
+                confirm.result(max(0.0, deadline - monotonic()))
+        except TimeoutError:
+            raise self._unconfirmed(timeout) from None
+        finally:
+            for confirm in confirms:
+                confirm.cancel()  # Don't resend after the caller has given up.
+
+    async def publish_async(
+        self,
+        body: Payload,
+        routing_key: str,
+        exchange: str = "",
+        *,
+        mandatory: bool = True,
+        timeout: float = TIMEOUT,
+        **properties: Unpack[Properties],
+    ) -> None:
+        """Like `publish`, without blocking the asyncio event loop."""
+        [confirm] = self._send([Publishing(body, **properties)], routing_key, exchange, mandatory)
+        try:
+            async with asyncio.timeout(timeout):
+                await asyncio.wrap_future(confirm)
+        except TimeoutError:
+            raise self._unconfirmed(timeout) from None
+
+    def close(self) -> None:
+        """Close the connection. The next message reopens it. Also happens at exit."""
+        for background in list(self._by_process.values()):
+            background.close()
+
+    @property
+    def _sender(self) -> Sender:
+        if replacements:
+            return replacements[-1]
+        return replacement.get() or self._background
+
+    @property
+    def _background(self) -> BackgroundPublisher:
+        """This process's connection. A thread or lock from before a fork or gevent would hang."""
+        key = (os.getpid(), threading.Lock)
+        if key not in self._by_process:
+            created = BackgroundPublisher(self._settings)
+            if self._by_process.setdefault(key, created) is created:  # Threads may race here.
+                weakref.finalize(self, created.close)
+        return self._by_process[key]
+
+    def _send(
+        self, messages: Iterable[Body], routing_key: str, exchange: str, mandatory: bool
+    ) -> list[Future[None]]:
+        if routing_key is None or exchange is None:  # such as a missing reply_to
+            raise BadMessageError("the routing key or the exchange is None; expected str")
+        check_text("routing key", routing_key, least=0)
+        check_text("exchange name", exchange, least=0)
+        app_id = publisher_app_id()
+        publications = [
+            Publication(outgoing(each, _new_id(), app_id), routing_key, exchange, mandatory)
+            for each in messages
+        ]
+        return self._sender.send(publications)
+
+    def _unconfirmed(self, timeout: float) -> UnconfirmedError:
+        return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.trouble}")
+
+
+def _new_id() -> str:
+    """Return 128 random bits. uuid4() would release the GIL, which is slow among many callers."""
+    return f"{_generator(os.getpid()).getrandbits(128):032x}"
+
+
+@cache
+def _generator(_process_id: int) -> Random:
+    """Return a generator that the system has seeded, and that no fork shares."""
+    return Random()  # noqa: S311 (an id is no secret)
+
+
+_publisher = Publisher()
+publish = _publisher.publish
+publish_many = _publisher.publish_many
+publish_async = _publisher.publish_async

@@ -1,0 +1,1 @@
+"""The process that runs an app: loading, health and shutdown."""

@@ -1,0 +1,174 @@
+"""Imports user functions and explains their errors."""
+
+from __future__ import annotations
+
+import _thread
+import difflib
+import importlib
+import inspect
+import pkgutil
+import traceback
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any, get_type_hints
+
+from rabbitmq_workers.errors import ConfigError
+
+OWN = (f"{Path(__file__).parents[1]}/", f"{Path(importlib.__file__).parent}/", "<frozen ")
+"""Path prefixes of frames that are not user code."""
+
+
+def load(variable: str, spec: str) -> Callable[..., Any]:
+    """Like `find`, for something that must be callable."""
+    found = find(variable, spec)
+    if not callable(found):
+        why = f"{spec.partition(':')[2]!r} is of type {type(found).__name__}, not a function"
+        raise fault(variable, spec, why)
+    return found
+
+
+def find(variable: str, spec: str) -> object:
+    """Import `module:name`. Raises ConfigError with the cause and its file and line."""
+    module_name, function = split(variable, spec)
+    try:
+        module = importlib.import_module(module_name)
+    except (Exception, SystemExit) as error:
+        why = import_fault(module_name, error)
+        raise fault(variable, spec, why) from (None if isinstance(error, ImportError) else error)
+    if not inspect.isbuiltin(_thread.start_new_thread):
+        why = (
+            "it replaces Python's threads, which the worker needs; remove gevent.monkey.patch_all()"
+            " or its equivalent, and use MQ_CONCURRENCY or async def"
+        )
+        raise fault(variable, spec, why)
+    found = getattr(module, function, None)
+    if found is None:
+        why = missing_function(module_name, function, vars(module), getattr(module, "__file__", ""))
+        raise fault(variable, spec, why)
+    return found
+
+
+def split(variable: str, spec: str) -> tuple[str, str]:
+    """Return the two names in `module:function`. Raises ConfigError."""
+    module_name, _, function = spec.partition(":")
+    if not (module_name and function):
+        raise fault(variable, spec, "expected module:function or module:app")
+    return module_name, function
+
+
+def missing_function(module_name: str, function: str, names: Iterable[str], file: str) -> str:
+    """Explain that a module has only other names."""
+    nearest = difflib.get_close_matches(function, names, n=1)
+    hint = f"; did you mean {nearest[0]!r}?" if nearest else ""
+    place = f" ({file})" if file else ""
+    return f"module {module_name!r} has no {function!r}{hint}{place}"
+
+
+def call(variable: str, spec: str, function: Callable[..., Any], **arguments: Any) -> Any:
+    """Call a user function. Wraps its exceptions in ConfigError, with file and line."""
+    try:
+        return function(**arguments)
+    except (Exception, SystemExit) as error:
+        why = f"it raised {type(error).__name__}: {error}{raised_at(error)}"
+        raise fault(variable, spec, why) from error
+
+
+def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
+    """Return a function's parameters, or None for a C function without a signature."""
+    try:
+        return list(inspect.signature(function).parameters.values())
+    except (TypeError, ValueError):
+        return None
+
+
+def routine(function: Callable[..., Any]) -> Any:
+    """Return what a call runs: the function itself, or an object's `__call__`."""
+    is_plain = inspect.isroutine(function) or isinstance(function, partial)
+    return function if is_plain else type(function).__call__
+
+
+def hints(function: Callable[..., Any]) -> dict[str, Any]:
+    """Return a function's type hints, or none if they can't be resolved."""
+    try:
+        return get_type_hints(inspect.unwrap(routine(function)))
+    except Exception:  # A name may be imported for type checkers only.
+        return {}
+
+
+def resolve(function: Callable[..., Any], annotation: Any, fallbacks: Mapping[str, Any]) -> Any:
+    """Evaluate one of a function's annotations, in its module or else with `fallbacks`.
+
+    Its others may name what only type checkers import. Raises whatever the evaluation raises.
+    """
+    while isinstance(function, partial):
+        function = function.func
+    names = {**fallbacks, **getattr(inspect.unwrap(routine(function)), "__globals__", {})}
+    holder = SimpleNamespace(__annotations__={"it": annotation})
+    return get_type_hints(holder, names, include_extras=True)["it"]
+
+
+def name(function: Callable[..., Any]) -> str:
+    """Return the name of a function, or of an object's class."""
+    inner = function.func if isinstance(function, partial) else function
+    return getattr(inner, "__name__", type(inner).__name__)
+
+
+def misfit(function: Callable[..., Any], arguments: int = 1) -> str | None:
+    """Describe a function's parameters, unless it can be called with this many arguments."""
+    try:
+        inspect.signature(function).bind(*[None] * arguments)
+    except TypeError:
+        names = [each.name for each in parameters(function) or []]
+        return f"takes ({', '.join(names)})"
+    except ValueError:  # A C function may have no signature.
+        pass
+    return None
+
+
+def where(thing: Any) -> str:
+    """Return " (file:line)" for a definition, or "" if unknown."""
+    inner = inspect.unwrap(thing)
+    inner = getattr(inner, "func", inner)
+    try:
+        file = inspect.getsourcefile(inner)
+        line = inspect.getsourcelines(inner)[1]
+    except TypeError:  # An instance: use its class.
+        return where(type(inner)) if not inspect.isclass(inner) else ""
+    except OSError:
+        return ""
+    return f" ({file}:{line})"
+
+
+def raised_at(error: BaseException) -> str:
+    """Return " (file:line)" for the user code that raised, or ""."""
+    if isinstance(error, SyntaxError) and error.filename:
+        return f" ({error.filename}:{error.lineno})"
+    frames = traceback.extract_tb(error.__traceback__)
+    theirs = [each for each in frames if not each.filename.startswith(OWN)]
+    return "".join(f" ({each.filename}:{each.lineno})" for each in theirs[-1:])
+
+
+def import_fault(module_name: str, error: BaseException) -> str:
+    """Explain why a module cannot be imported."""
+    if isinstance(error, ConfigError):
+        return f"{error}{raised_at(error)}"
+    if not isinstance(error, ModuleNotFoundError):
+        text = error.msg if isinstance(error, SyntaxError) else error
+        return f"its module raised {type(error).__name__}: {text}{raised_at(error)}"
+    if not (error.name and f"{module_name}.".startswith(f"{error.name}.")):
+        return f"its module imports {error.name!r}, which is not installed{raised_at(error)}"
+    importable = [each.name for each in pkgutil.iter_modules()]
+    if module_name.endswith(".py"):
+        return f"{module_name!r} is a file's name; leave out .py"
+    if nearest := difflib.get_close_matches(error.name, importable, n=1, cutoff=0.75):
+        hint = f"did you mean {nearest[0]!r}?"
+    else:
+        hint = "is it installed, in this folder or on PYTHONPATH?"
+    return f"there is no module {error.name!r}; {hint}"
+
+
+def fault(variable: str, spec: str, why: str) -> ConfigError:
+    """Return a ConfigError that names the variable and its value."""
+    return ConfigError(f"{variable}={spec}: {why}" if variable else f"{spec}: {why}")

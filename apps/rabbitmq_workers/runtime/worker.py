@@ -1,0 +1,114 @@
+"""A worker process: it keeps its role connected, reports its health and drains on request."""
+
+from __future__ import annotations
+
+import logging
+from functools import partial
+from time import monotonic, sleep
+from typing import Any
+
+from rabbitmq_workers.amqp.connection import reconnect
+from rabbitmq_workers.amqp.faults import Backoff, Fault, Retry
+from rabbitmq_workers.amqp.session import TICK, Role, Session
+from rabbitmq_workers.runtime.shutdown import Drain, Exit
+from rabbitmq_workers.settings import Settings, renewed
+from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.metrics import Metrics
+
+NO_QUEUE_HINT = "; declare it in the chart's values, or with `workers dev`"
+
+
+class Worker:
+    """Runs a role in one session after another. Retries refusals for `timeout` seconds."""
+
+    def __init__(
+        self, settings: Settings, role: Role, drain: Drain, metrics: Metrics, timeout: float
+    ) -> None:
+        self._settings = settings
+        self._role = role
+        self._drain = drain
+        self._status = metrics.status
+        self._metrics = metrics
+        self._timeout = timeout
+        self._refused_since: float | None = None
+
+    def run(self) -> Exit:
+        """Work and reconnect until the role finishes or the broker refuses for good."""
+        try:
+            return self._run()
+        finally:
+            self._status.has_ended = True
+
+    def _run(self) -> Exit:
+        self._status.ticked_at = monotonic()
+        settings, max_backoff = partial(renewed, self._settings), self._settings.reconnect_wait
+        for fault, broker, lasted, delay in reconnect(
+            self._role, settings, self._tick, max_backoff
+        ):
+            self._status.connected = False
+            if fault is None or self._over:
+                break
+            self._metrics.disconnects.labels(fault.reason).inc()
+            fields: dict[str, Any] = {
+                "reason": fault.reason,
+                "detail": fault.text + (NO_QUEUE_HINT if fault.reason == "no_queue" else ""),
+                "broker": broker,
+                "queue": self._settings.queue,
+            }
+            if self._is_final(fault, lasted or 0.0):
+                logs.event("refused", logging.ERROR, **fields)
+                return Exit.REFUSED
+            logs.event("disconnected", logging.WARNING, **fields, retry_in=round(delay, 2))
+            self._pause(delay)
+            if self._over:
+                break
+        return self._end()
+
+    @property
+    def _over(self) -> bool:
+        """True once draining has finished or timed out."""
+        return self._drain.expired or (self._drain.requested and not self._role.in_flight)
+
+    def _tick(self, session: Session) -> None:
+        self._status.connected = session.ready
+        self._status.blocked = session.blocked
+        self._beat()
+        if self._over and not session.ready:
+            session.close(Fault("stopped", "stopped while connecting"))
+        elif self._drain.expired:
+            session.close(Fault("stopped", "the grace period is over"))
+
+    def _beat(self) -> None:
+        """Run the role's periodic work, and warn if the loop stalled."""
+        silent, self._status.ticked_at = monotonic() - self._status.ticked_at, monotonic()
+        if silent > self._settings.heartbeat:
+            detail = (
+                f"no heartbeat was sent for {silent:.0f} s; if a handler holds the GIL,"
+                " set MQ_POOL=processes"
+            )
+            logs.event("stalled", logging.WARNING, detail=detail)
+        if self._drain.requested:
+            self._status.draining = True
+            self._role.drain()
+        self._role.tick()
+
+    def _pause(self, seconds: float) -> None:
+        until = monotonic() + seconds
+        while not self._over and (left := until - monotonic()) > 0:
+            sleep(min(left, TICK))
+            self._beat()
+
+    def _is_final(self, fault: Fault, lasted: float) -> bool:
+        """Return True if a refusal is permanent. A stable session resets the timeout."""
+        if lasted >= Backoff.stable or fault.retry is not Retry.FOR_A_WHILE:
+            self._refused_since = None
+        if fault.retry is Retry.FOR_A_WHILE:
+            self._refused_since = self._refused_since or monotonic()
+            return monotonic() - self._refused_since >= self._timeout
+        return fault.retry is Retry.NEVER
+
+    def _end(self) -> Exit:
+        if left := self._role.in_flight:
+            logs.event("undrained", logging.ERROR, in_flight=left, queue=self._settings.queue)
+            return Exit.UNDRAINED
+        return Exit.DRAINED

@@ -1,0 +1,503 @@
+"""Settings from MQ_ variables. Errors are one line each and never show a password."""
+
+from __future__ import annotations
+
+import difflib
+import json
+import os
+import socket
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from pathlib import Path
+from typing import Annotated, Any, Literal
+
+from pydantic import (
+    AfterValidator,
+    BaseModel,
+    BeforeValidator,
+    ConfigDict,
+    Field,
+    SecretStr,
+    ValidationError,
+    field_validator,
+)
+from pydantic_core import ErrorDetails
+
+from rabbitmq_workers.amqp.address import SHAPE, Address, TlsFiles, parse_address
+from rabbitmq_workers.errors import ConfigError
+
+PREFIX = "MQ_"
+APP_ID = "workers"
+LARGEST_PREFETCH = 65535
+"""AMQP 0-9-1 has 16 bits for it."""
+
+Seconds = Annotated[float, Field(gt=0, allow_inf_nan=False)]
+Delay = Annotated[float, Field(ge=0, allow_inf_nan=False)]
+File = Annotated[Path, AfterValidator(Path.absolute)]
+"""Absolute, since a handler's module may change the working directory."""
+
+
+def _from_json(given: object) -> object:
+    try:
+        return json.loads(given) if isinstance(given, str) else given
+    except ValueError as error:
+        raise ValueError(f'it is not JSON ({error}); expected {{"orders": {{}}}}') from None
+
+
+class Settings(BaseModel):
+    """A worker's settings. Times are in seconds."""
+
+    model_config = ConfigDict(frozen=True, extra="forbid")
+
+    url: SecretStr = Field(description=f"the broker: {SHAPE}; several: host,other:5672")
+    username: str | None = Field(None, description="the user; overrides the URL's")
+    password: SecretStr | None = Field(None, description="the password; overrides the URL's")
+    secrets_dir: File | None = Field(
+        None,
+        description="folder whose files MQ_URL, MQ_USERNAME and MQ_PASSWORD are read for each"
+        " connection and override the variables",
+    )
+    tls_ca: File | None = Field(
+        None,
+        description="CA certificates to verify the broker with; default: the system's",
+    )
+    tls_cert: File | None = Field(
+        None,
+        description="client certificate file, with its chain",
+    )
+    tls_key: File | None = Field(None, description="private key file of the client certificate")
+    tls_server_name: str | None = Field(
+        None,
+        description="name to expect in the broker's certificate; default: the URL's host",
+    )
+    queue: str = Field(max_length=255, description="the queue's name")
+    count: int = Field(0, ge=0, description="exit after this many messages of each queue; 0: never")
+    rate: float = Field(
+        1.0, ge=0, allow_inf_nan=False, description="messages to publish per second; 0: no limit"
+    )
+    source: str = Field(
+        "counter",
+        min_length=1,
+        description="what to publish: counter, lines:PATH, lines:- (standard input) or"
+        " module:function",
+    )
+    checkpoint_file: File | None = Field(
+        None,
+        description="checkpoint file to resume from after a crash; needs a resumable source",
+    )
+    max_body: int = Field(
+        16 * 1024 * 1024,
+        ge=1,
+        description="maximum body size in bytes; the default matches RabbitMQ's max_message_size",
+    )
+    max_unconfirmed: int = Field(500, ge=1, description="maximum unconfirmed messages")
+    max_buffer_bytes: int = Field(
+        64 * 1024 * 1024,
+        ge=1,
+        description="maximum bytes of unconfirmed bodies; one body is always allowed",
+    )
+    confirm_timeout: Seconds = Field(
+        30.0, description="reconnect after this long without a confirm"
+    )
+    handler: str = Field(
+        "rabbitmq_workers.handlers:log_message",
+        description="what to run: module:app or module:function",
+    )
+    queues: Annotated[dict[str, dict[str, Any]], BeforeValidator(_from_json)] = Field(
+        {},
+        description="several queues instead of MQ_QUEUE, as JSON, with variables for each:"
+        ' {"orders": {"MQ_RETRIES": 5}, "mails": {}}',
+    )
+    concurrency: int | None = Field(
+        None,
+        ge=1,
+        le=10_000,
+        description="handlers that run at the same time; default: 1, or 100 for an async handler",
+    )
+    prefetch: int | None = Field(
+        None,
+        ge=1,
+        le=LARGEST_PREFETCH,
+        description="maximum unacknowledged messages; default: 4 x MQ_CONCURRENCY, or with"
+        " batches 2 x MQ_CONCURRENCY x MQ_BATCH",
+    )
+    single_active_consumer: bool = Field(
+        False,
+        description="the queue has x-single-active-consumer, so keep the order; MQ_CONCURRENCY"
+        " defaults to 1, and MQ_PREFETCH to one message or batch",
+    )
+    pool: Literal["threads", "processes"] = Field(
+        "threads",
+        description="threads, or processes for CPU-bound handlers",
+    )
+    batch: int | None = Field(
+        None,
+        ge=1,
+        description="maximum batch size; default: 50, or half of MQ_PREFETCH if that is less",
+    )
+    batch_wait: Seconds = Field(0.1, description="how long to wait for a full batch")
+    handler_timeout: Seconds | None = Field(
+        None,
+        description="interrupt a handler and fail its message after this long; default: no limit",
+    )
+    idle_exit: Seconds | None = Field(
+        None,
+        description="leave a queue that is idle this long, and exit after the last; default: never",
+    )
+    dedup: str | None = Field(
+        None,
+        description="deduplication store, as module:class; rabbitmq_workers.dedup:Recent"
+        " remembers the last 100000 ids",
+    )
+    retries: int | None = Field(
+        None,
+        ge=-1,
+        description="retries before the worker dead-letters a message; keep the queue's delivery"
+        " limit a few higher; -1: no limit; default: 20 with MQ_RETRY_QUEUE, otherwise the"
+        " broker decides",
+    )
+    retry_delay: Delay = Field(
+        10.0, description="delay of the first retry; each further one waits this much longer"
+    )
+    retry_max_delay: Delay = Field(300.0, description="maximum delay of a retry")
+    delayed_retry: bool = Field(
+        False,
+        description="the queue delays retries (x-delayed-retry-type, RabbitMQ 4.3); without this"
+        " or MQ_RETRY_QUEUE, failed messages wait in the worker",
+    )
+    retry_queue: str | None = Field(
+        None,
+        max_length=255,
+        description="queue that failed messages wait in; it must dead-letter them back to MQ_QUEUE",
+    )
+    dead_letter_exchange: str | None = Field(
+        None,
+        max_length=255,
+        description="the queue's dead-letter exchange; set this or the routing key to record the"
+        " cause on each dead letter",
+    )
+    dead_letter_routing_key: str | None = Field(
+        None,
+        max_length=255,
+        description="the queue's dead-letter routing key; without an exchange, a queue's name",
+    )
+    dead_letter_traceback: bool = Field(True, description="record the traceback on dead letters")
+    throttle_rate: float = Field(
+        20.0,
+        ge=0,
+        allow_inf_nan=False,
+        description="first attempts per second after ten failures in a row; 0: no limit",
+    )
+    shutdown_timeout: Seconds = Field(25.0, description="time to drain after SIGTERM")
+    refusal_grace: Seconds = Field(
+        30.0, description="how long to retry a refused login or permission"
+    )
+    wait_timeout: Seconds = Field(300.0, description="time after which `workers wait` gives up")
+    connect_timeout: Seconds = Field(
+        10.0,
+        description="time to connect and find the queue before trying the next host",
+    )
+    reconnect_wait: Seconds = Field(
+        30.0,
+        description="maximum backoff before retrying all hosts; starts below 0.5 and doubles",
+    )
+    heartbeat: int = Field(10, ge=1, le=65535, description="heartbeat timeout")
+    health_port: int | None = Field(
+        None,
+        ge=0,
+        le=65535,
+        description="port of /livez, /readyz and /metrics; 0: any free one; default: 8080, or any"
+        " free one if that is taken",
+    )
+    log_level: Literal["debug", "info", "warning", "error"] = Field(
+        "info", description="debug, info, warning or error"
+    )
+    log_format: Literal["json", "human"] = Field("json", description="json or human")
+    name: str = Field(
+        default_factory=socket.gethostname, description="connection name; default: the hostname"
+    )
+    app_id: str = Field(APP_ID, max_length=255, description="the app_id of each message")
+    trace: bool = Field(
+        False,
+        description="add a W3C trace context to messages and logs, and create OpenTelemetry spans",
+    )
+    audit: bool = Field(False, description="log which message ids were confirmed and handled")
+
+    @field_validator("url")
+    @classmethod
+    def _url_is_an_address(cls, url: SecretStr) -> SecretStr:
+        parse_address(url.get_secret_value())
+        return url
+
+    @property
+    def broker(self) -> Address:
+        """The broker's address with the effective login."""
+        parsed = parse_address(self.url.get_secret_value())
+        password = self.password.get_secret_value() if self.password else parsed.password
+        return replace(parsed, username=self.username or parsed.username, password=password)
+
+    @property
+    def tls_files(self) -> TlsFiles:
+        """The TLS files for an amqps:// URL."""
+        return TlsFiles(self.tls_ca, self.tls_cert, self.tls_key)
+
+
+SECRETS = {"MQ_URL", "MQ_PASSWORD"}
+SECRETS_DIR = "MQ_SECRETS_DIR"
+GROUPS = {
+    "url": "the broker",
+    "tls_ca": "TLS, for amqps:// URLs",
+    "queue": "the queue",
+    "rate": "workers produce",
+    "handler": "workers run",
+    "retries": "workers run, when a handler fails",
+    "shutdown_timeout": "every command",
+}
+"""Headings in the help, by the first field of each group."""
+QUEUE_ALIAS = "MQ_CH"
+RENAMED = {
+    "MQ_GRACE": "MQ_SHUTDOWN_TIMEOUT",
+    "MQ_MAX_HELD": "MQ_MAX_BUFFER_BYTES",
+    "MQ_RESUME": "MQ_CHECKPOINT_FILE",
+    "MQ_RETRY_LIMIT": "MQ_RETRIES",
+    "MQ_THREADS": "MQ_CONCURRENCY",
+    "MQ_WINDOW": "MQ_MAX_UNCONFIRMED",
+}
+"""Variables of version 0.2, for the error that names their successors."""
+FOR_EACH_QUEUE = (
+    "concurrency",
+    "prefetch",
+    "single_active_consumer",
+    "pool",
+    "batch",
+    "batch_wait",
+    "handler_timeout",
+    "retries",
+    "retry_delay",
+    "retry_max_delay",
+    "delayed_retry",
+    "retry_queue",
+    "dead_letter_exchange",
+    "dead_letter_routing_key",
+    "dead_letter_traceback",
+    "throttle_rate",
+)
+"""The fields that MQ_QUEUES can set."""
+IN_FILES = ("url", "username", "password")
+REQUIRED = " (required)"
+NO_QUEUE = ""
+"""The queue name of a publisher that is not tied to one queue."""
+
+
+def load_settings(
+    environ: Mapping[str, str] = os.environ, queue: str | None = None, needs_queue: bool = True
+) -> Settings:
+    """Read variables and secret files. `queue` overrides MQ_QUEUE. Raises ConfigError."""
+    faults = list(_unknown_names(environ))
+    if queue is not None:
+        return checked({**_read(environ), "queue": queue}, faults)
+    name, alias = environ.get("MQ_QUEUE"), environ.get(QUEUE_ALIAS)
+    if name and alias and name != alias:
+        faults.append(f"{QUEUE_ALIAS}={alias}: it contradicts MQ_QUEUE={name}; set only MQ_QUEUE")
+    fallback = {} if needs_queue else {"queue": NO_QUEUE}
+    return checked(fallback | _read(environ), faults)
+
+
+def for_queue(settings: Settings, queue: str, options: Mapping[str, Any]) -> Settings:
+    """Return one queue's settings. Raises ConfigError.
+
+    Its entry in MQ_QUEUES overrides its consumer's `options`, which override the variables.
+    """
+    fields = {_name(field): field for field in FOR_EACH_QUEUE}
+    entry = settings.queues.get(queue, {})
+    if unknown := sorted(entry.keys() - fields.keys()):
+        raise ConfigError(
+            f"MQ_QUEUES: {unknown[0]} can't be set for the queue {queue!r}; choose from"
+            f" {', '.join(fields)}"
+        )
+    given = settings.model_dump(exclude_unset=True) | dict(options)
+    given |= {fields[name]: value for name, value in entry.items()}
+    try:
+        return checked(given | {"queue": queue})
+    except ConfigError as error:
+        lines = [f"queue {queue!r}: {line}" for line in str(error).splitlines()]
+        raise ConfigError("\n".join(lines)) from None
+
+
+def invalid_fields(given: Mapping[str, Any]) -> dict[str, str]:
+    """Return what is wrong with each of these settings, by field. Types must match exactly."""
+    try:
+        Settings.model_validate(given, strict=True)
+    except ValidationError as error:
+        invalid = [each for each in error.errors() if each["type"] != "missing"]
+        return {str(each["loc"][0]): _fault(each) for each in invalid}
+    return {}
+
+
+def publisher_settings(url: str | None) -> Settings:
+    """Read the settings for `publish`, ignoring unknown MQ_ variables.
+
+    `url` overrides MQ_URL, and its login overrides any other. Raises ConfigError.
+    """
+    if url is None:
+        return checked({**_read(os.environ), "queue": NO_QUEUE})
+    try:
+        login = parse_address(url)
+    except ValueError as error:
+        raise ConfigError(f"url: {error}") from None
+    given: dict[str, Any] = {"url": url, "queue": NO_QUEUE, "secrets_dir": None}
+    if login.username:
+        given |= {"username": login.username, "password": login.password}
+    return checked({**_of_variables(os.environ), **given})
+
+
+def publisher_app_id() -> str:
+    """Return MQ_APP_ID, which `publish` needs before it connects."""
+    return os.environ.get(_name("app_id")) or APP_ID
+
+
+def checked(given: Mapping[str, Any], faults_before: Iterable[str] = ()) -> Settings:
+    """Validate settings given by field name. Raises ConfigError with every error."""
+    faults = list(faults_before)
+    try:
+        settings = Settings.model_validate(given)
+    except ValidationError as error:
+        faults += [_line(details) for details in error.errors()]
+    else:
+        faults += _unusable_together(settings)
+    if faults:
+        raise ConfigError("\n".join(faults))
+    return settings
+
+
+def renewed(settings: Settings) -> Settings:
+    """Reread MQ_SECRETS_DIR, but not the variables, which user code may change.
+
+    Raises ConfigError.
+    """
+    if not settings.secrets_dir:
+        return settings
+    given = settings.model_dump(exclude_unset=True)
+    return checked({**given, **_secrets(str(settings.secrets_dir))})
+
+
+def _read(environ: Mapping[str, str]) -> dict[str, str]:
+    """Return the raw settings by field. Files override variables."""
+    return _of_variables(environ) | _secrets(environ.get(SECRETS_DIR))
+
+
+def _of_variables(environ: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables by field. An empty one counts as unset."""
+    given = {field: environ.get(_name(field)) for field in Settings.model_fields}
+    given["queue"] = given["queue"] or environ.get(QUEUE_ALIAS)
+    return {field: text for field, text in given.items() if text}
+
+
+def _secrets(folder: str | None) -> dict[str, str]:
+    """Read the files in MQ_SECRETS_DIR by field, skipping missing and empty ones.
+
+    A trailing newline is part of a password, as it is for the broker.
+    """
+    if not folder:
+        return {}
+    found = {}
+    for field in IN_FILES:
+        file = Path(folder) / _name(field)
+        try:
+            found[field] = file.read_bytes().decode()
+        except FileNotFoundError:
+            continue
+        except UnicodeDecodeError:
+            raise ConfigError(f"{file}: it is not UTF-8") from None
+        except OSError as error:
+            raise ConfigError(f"{file}: {error.strerror}") from None
+    if not Path(folder).is_dir():  # Last, because it raises OSError for an unreadable path.
+        raise ConfigError(f"{SECRETS_DIR}={folder}: there is no such folder")
+    return {field: text for field, text in found.items() if text}
+
+
+def variable_groups() -> dict[str, dict[str, str]]:
+    """Return each variable's help and default, by group."""
+    table: dict[str, dict[str, str]] = {}
+    title = ""
+    for field, info in Settings.model_fields.items():
+        title = GROUPS.get(field, title)
+        default = str(info.default).lower() if isinstance(info.default, bool) else info.default
+        more = f" (default {default})" if isinstance(default, str | float | int) else ""
+        required = REQUIRED if info.is_required() else ""
+        name = _name(field)
+        table.setdefault(title, {})[name] = f"{info.description}{more}{required}"
+    return table
+
+
+def variables() -> dict[str, str]:
+    """Return what each variable means, in the order of Settings."""
+    return {name: text for group in variable_groups().values() for name, text in group.items()}
+
+
+def _name(field: object) -> str:
+    """Return the name of a field's variable."""
+    return f"{PREFIX}{field}".upper()
+
+
+def _unknown_names(environ: Mapping[str, str]) -> Iterator[str]:
+    """Find misspelled variables, but not those that Kubernetes sets for a Service called mq-*."""
+    known = variables()
+    services = tuple(
+        name.removesuffix("SERVICE_HOST") for name in environ if name.endswith("_SERVICE_HOST")
+    )
+    for name in sorted(environ.keys() - known.keys() - {QUEUE_ALIAS}):
+        if not name.startswith(PREFIX) or name.startswith(services) or not environ[name]:
+            continue
+        if name in RENAMED:
+            yield f"{name}: it was renamed; set {RENAMED[name]}"
+            continue
+        nearest = difflib.get_close_matches(name, known, n=1)
+        hint = f"did you mean {nearest[0]}?" if nearest else f"choose from {', '.join(known)}"
+        yield f"{name}: there is no such variable; {hint}"
+
+
+def _line(details: ErrorDetails) -> str:
+    """Format one of pydantic's errors."""
+    name = _name(details["loc"][0])
+    if details["type"] == "missing":
+        return f"{name} is not set; expected {variables()[name].removesuffix(REQUIRED)}"
+    found = "" if name in SECRETS else f"={details['input']}"
+    return f"{name}{found}: {_fault(details)}"
+
+
+def _fault(details: ErrorDetails) -> str:
+    return details["msg"].removeprefix("Value error, ").replace("Input should", "it should")
+
+
+def _unusable_together(settings: Settings) -> Iterator[str]:
+    """Yield errors that involve several fields."""
+    broker = settings.broker
+    if not broker.username:
+        yield f"MQ_URL: it has no username; expected {SHAPE}, or MQ_USERNAME"
+    if not broker.password:
+        yield f"MQ_URL: it has no password; expected {SHAPE}, or MQ_PASSWORD"
+    given = [name for name in settings.model_fields_set if name.startswith("tls_")]
+    if broker.tls:
+        for name, why in settings.tls_files.faults():
+            yield f"{_name(f'tls_{name}')}={getattr(settings.tls_files, name)}: {why}"
+    elif given:
+        names = " and ".join(map(_name, sorted(given)))
+        yield f"{names}: unused, since MQ_URL has no TLS; expected one that begins with amqps://"
+    if settings.pool == "processes" and not hasattr(os, "fork"):
+        yield "MQ_POOL=processes: not supported on Windows; expected threads"
+    if settings.batch and settings.prefetch and settings.batch > settings.prefetch:
+        yield (
+            f"MQ_BATCH={settings.batch}: larger than MQ_PREFETCH={settings.prefetch}, so a batch"
+            " could never fill; lower it or raise MQ_PREFETCH"
+        )
+    if settings.dead_letter_routing_key == settings.queue and not settings.dead_letter_exchange:
+        yield (
+            f"MQ_DEAD_LETTER_ROUTING_KEY={settings.queue}: it is the same queue as MQ_QUEUE;"
+            " expected the dead-letter queue"
+        )
+    if settings.retry_queue == settings.queue:
+        yield (
+            f"MQ_RETRY_QUEUE={settings.retry_queue}: it is the same queue as MQ_QUEUE; expected one"
+            " that dead-letters to it"
+        )

@@ -1,0 +1,187 @@
+"""The worker's log: one line per event, on standard output."""
+
+from __future__ import annotations
+
+import json
+import logging
+import sys
+from datetime import UTC, datetime
+from io import TextIOWrapper
+from typing import Any, TextIO
+
+from rabbitmq_workers.errors import LifespanError
+from rabbitmq_workers.message import Message
+from rabbitmq_workers.telemetry.tracing import current_trace
+
+NAME = "workers"
+OWN_FIELDS = ("time", "level", "event", "logger", "traceback")
+RECORD_ATTRIBUTES = {*vars(logging.makeLogRecord({})), "message", "asctime"}
+_handler: logging.Handler | None = None
+_output: TextIO | None = None
+"""The log's stream; None for the current sys.stdout."""
+
+
+def event(
+    name: str,
+    /,
+    level: int = logging.INFO,
+    error: BaseException | None = None,
+    **fields: Any,
+) -> None:
+    """Log an event to the logger `workers`, with a traceback for `error`.
+
+    The record has the attributes `event` and `fields`. In a worker, no configuration of `logging`
+    can silence it: if no other handler writes it to the console, the worker's own does.
+    """
+    logger = logging.getLogger(NAME)
+    if not (logger.isEnabledFor(level) if _handler is None else level >= _handler.level):
+        return
+    record = _record(logger, name, level, error, fields)
+    if _handler is None:
+        logger.handle(record)
+        return
+    logger.disabled = False  # dictConfig() disables every logger that it doesn't name.
+    try:
+        logger.handle(record)
+        is_written = _reaches_console(logger, record)
+    except Exception:  # A broken handler must not stop the worker.
+        is_written = False
+    if not is_written:
+        _handler.handle(record)
+
+
+def _record(
+    logger: logging.Logger,
+    name: str,
+    level: int,
+    error: BaseException | None,
+    fields: dict[str, Any],
+) -> logging.LogRecord:
+    """Return a record whose message has the fields too, for formatters other than ours."""
+    template = name.replace("%", "%%") + "".join(f"  {field}=%s" for field in fields)
+    values = tuple(printable(str(value)) for value in fields.values())
+    trace = None if error is None else (type(error), error, error.__traceback__)
+    try:
+        record = logger.makeRecord(NAME, level, "", 0, template, values, trace)
+    except Exception:  # A user's record factory is broken.
+        record = logging.LogRecord(NAME, level, "", 0, template, values, trace)
+    vars(record).update(event=name, fields=fields)
+    return record
+
+
+def _reaches_console(logger: logging.Logger | None, record: logging.LogRecord) -> bool:
+    if logger is None or (logger.name == NAME and not logger.filter(record)):
+        return False
+    for handler in logger.handlers:
+        is_console = getattr(handler, "stream", None) in (_output, sys.stdout, sys.stderr)
+        if is_console and record.levelno >= handler.level and handler.filter(record):
+            return True
+    return logger.propagate and _reaches_console(logger.parent, record)
+
+
+def lifespan_failed(error: LifespanError) -> None:
+    """Log the reason in one line. The traceback, which would bury it, needs MQ_LOG_LEVEL=debug."""
+    event("lifespan_traceback", logging.DEBUG, error=error.__cause__)
+    event("lifespan_failed", logging.ERROR, detail=str(error))
+
+
+def about(message: Message) -> dict[str, Any]:
+    """Return the log fields that identify a message."""
+    context = message.trace
+    return {"id": message.id, **(context.fields if context else {})}
+
+
+def text(error: BaseException) -> str:
+    """Return an exception's message, even if its `__str__` raises."""
+    try:
+        return str(error)
+    except BaseException as worse:
+        return f"(its text raises {type(worse).__name__})"
+
+
+def set_up(level: str, form: str, stream: TextIO | None = None) -> None:
+    """Send all logs to `stream`, by default standard output, in `json` or `human` format."""
+    global _handler, _output
+    _output = stream or sys.stdout
+    if isinstance(_output, TextIOWrapper):
+        # Don't lose unencodable lines, or what a handler printed before a kill.
+        _output.reconfigure(errors="backslashreplace", line_buffering=True)
+    _handler = logging.StreamHandler(_output)
+    _handler.setLevel(level.upper())
+    _handler.setFormatter(JsonFormatter() if form == "json" else HumanFormatter())
+    logging.basicConfig(level=level.upper(), handlers=[_handler], force=True)
+    # We already log pika's errors as events, so its own lines would only add noise.
+    logging.getLogger("pika").setLevel("INFO" if level == "debug" else "CRITICAL")
+
+
+def _name(record: logging.LogRecord) -> str:
+    is_event = record.name == NAME and hasattr(record, "event")
+    return str(vars(record)["event"]) if is_event else record.getMessage()
+
+
+def _fields(record: logging.LogRecord) -> dict[str, Any]:
+    """Return an event's fields, or those that a user passed as `extra`."""
+    context = current_trace()  # This runs in the thread that logs, so it is the right one.
+    fields: dict[str, Any] = dict(context.fields) if context else {}
+    if record.name == NAME and hasattr(record, "event"):
+        return fields | dict(vars(record)["fields"])
+    for name, value in vars(record).items():
+        if name not in RECORD_ATTRIBUTES:
+            fields[f"extra_{name}" if name in OWN_FIELDS else str(name)] = value
+    return fields | {"logger": record.name}
+
+
+class JsonFormatter(logging.Formatter):
+    """Formats a record as one JSON object, including any traceback."""
+
+    def format(self, record: logging.LogRecord) -> str:
+        """Return the line."""
+        line = {
+            "time": datetime.fromtimestamp(record.created, UTC).isoformat(),
+            "level": record.levelname.lower(),
+            "event": _name(record),
+            **_fields(record),
+        }
+        if record.exc_info:
+            line["traceback"] = self.formatException(record.exc_info)
+        return _json(line)
+
+
+def _json(line: dict[str, Any]) -> str:
+    try:
+        encoded = json.dumps(line, default=str, ensure_ascii=False, allow_nan=False)
+    except (TypeError, ValueError):  # JSON has no NaN, no cycles and only plain keys.
+        encoded = json.dumps({name: str(value) for name, value in line.items()})
+    if encoded.isprintable():
+        return encoded
+    # JSON allows raw C1 controls, which terminals obey.
+    return "".join(each if each.isprintable() else json.dumps(each)[1:-1] for each in encoded)
+
+
+class HumanFormatter(logging.Formatter):
+    """Formats a record for reading in a terminal."""
+
+    def format(self, record: logging.LogRecord) -> str:
+        """Return the line, and the traceback below it."""
+        clock = self.formatTime(record, "%H:%M:%S")
+        fields = "".join(f"  {name}={value}" for name, value in _fields(record).items())
+        line = printable(f"{clock} {record.levelname.lower():7} {_name(record)}{fields}")
+        if record.exc_info:
+            trace = self.formatException(record.exc_info).splitlines()
+            line += "".join(f"\n  {printable(each)}" for each in trace)
+        return line
+
+
+def printable(text: str) -> str:
+    """Escape line breaks and control characters in untrusted text."""
+    if text.isprintable():
+        return text
+    return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
+
+
+def audit(name: str, **fields: Any) -> None:
+    """Write a line for MQ_AUDIT, as JSON in every log format."""
+    # Bypass logging, which swallows write errors. If this fails, the ack must not be sent.
+    output = _output or sys.stdout
+    output.write(json.dumps({"event": name, **fields}) + "\n")
+    output.flush()

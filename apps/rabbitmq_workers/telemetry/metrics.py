@@ -1,0 +1,110 @@
+"""The workers' Prometheus metrics."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+
+from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, Metric
+from prometheus_client.registry import Collector
+
+from rabbitmq_workers.consume.results import Result
+from rabbitmq_workers.runtime.health import ProcessStatus, Status
+
+NAMESPACE = "workers"
+LATENCIES = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60)
+
+
+class Metrics:
+    """The connection metrics of producers and consumers."""
+
+    def __init__(self) -> None:
+        self.status = status = Status()
+        """The state behind the probes."""
+        self.registry = CollectorRegistry()
+        self.disconnects = self._counter(
+            "disconnects_total", "Connections that ended with an error", "reason"
+        )
+        self.gauge("connected", "1 while a session is open", lambda: status.connected)
+        self.gauge("blocked", "1 while the broker blocks publishers", lambda: status.blocked)
+
+    def gauge(self, name: str, text: str, value: Callable[[], float]) -> None:
+        """Register a gauge that calls `value` at each scrape."""
+        Gauge(name, text, namespace=NAMESPACE, registry=self.registry).set_function(value)
+
+    def _counter(self, name: str, text: str, *labels: str) -> Counter:
+        return Counter(name, text, labels, namespace=NAMESPACE, registry=self.registry)
+
+    def _histogram(self, name: str, text: str) -> Histogram:
+        return Histogram(name, text, namespace=NAMESPACE, registry=self.registry, buckets=LATENCIES)
+
+
+class ProducerMetrics(Metrics):
+    """A producer's metrics."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.published = self._counter("published_total", "Messages sent, including resends")
+        self.expected = self._counter(
+            "expected_published_total", "Messages expected at MQ_RATE; 0 without a limit"
+        )
+        self.republished = self._counter("republished_total", "Messages sent again")
+        self.confirmed = self._counter("confirmed_total", "Messages the broker confirmed")
+        self.nacked = self._counter("nacked_total", "Messages the broker refused")
+        self.returned = self._counter("returned_total", "Messages that reached no queue")
+        self.backpressure_seconds = self._counter(
+            "backpressure_seconds_total",
+            "Time spent blocked by an alarm or backing off",
+            "reason",
+        )
+        self.confirm_seconds = self._histogram(
+            "confirm_seconds", "Confirm latency, for the oldest message in each confirm"
+        )
+
+
+class ConsumerMetrics(Metrics):
+    """A consumer's metrics."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.consumed = self._counter("consumed_total", "Messages by result", "result")
+        self.redelivered = self._counter("redelivered_total", "Redelivered messages")
+        self.duplicates = self._counter("duplicates_total", "Duplicates that were skipped")
+        self.retried = self._counter("retried_total", "Failed messages that get another attempt")
+        self.dead_lettered = self._counter(
+            "dead_lettered_total", "Dead letters, with or without their cause", "annotated"
+        )
+        for annotated in ("true", "false"):  # An alert needs a 0 to see the first increase.
+            self.dead_lettered.labels(annotated)
+        self.stale = self._counter("stale_acks_total", "Messages finished after a disconnect")
+        self.handler_seconds = self._histogram("handler_seconds", "How long a handler ran")
+        self._results: dict[Result, Counter] = {Result.DUPLICATE: self.duplicates}
+        for result in set(Result) - {Result.DUPLICATE}:
+            self._results[result] = self.consumed.labels(result.value)
+
+    def count(self, result: Result, seconds: float) -> None:
+        """Count a result and the handler's duration."""
+        self._results[result].inc()
+        self.handler_seconds.observe(seconds)
+
+
+class ProcessMetrics(Collector):
+    """The metrics of all queues of a process, with the label `queue`, and its readiness."""
+
+    def __init__(self, by_queue: Mapping[str, Metrics]) -> None:
+        self._by_queue = by_queue
+        self.status = ProcessStatus({queue: each.status for queue, each in by_queue.items()})
+        self.registry = CollectorRegistry()
+        self.registry.register(self)
+        text = "1 while messages can flow on every queue"
+        ready = Gauge("ready", text, namespace=NAMESPACE, registry=self.registry)
+        ready.set_function(lambda: self.status.unready is None)
+
+    def collect(self) -> Iterator[Metric]:
+        """Yield each metric once, with the samples of every queue."""
+        merged: dict[str, Metric] = {}
+        for queue, metrics in self._by_queue.items():
+            for own in metrics.registry.collect():
+                metric = merged.setdefault(own.name, Metric(own.name, own.documentation, own.type))
+                for sample in own.samples:
+                    metric.add_sample(sample.name, {**sample.labels, "queue": queue}, sample.value)
+        yield from merged.values()

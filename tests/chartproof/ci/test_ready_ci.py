@@ -1,0 +1,161 @@
+"""The CI templates work in other repositories. Installing is slow, so each test checks a lot."""
+
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from chartproof.cli.scaffold import create
+from tests.chartproof.ci.steps import Machine, Step, action_steps, gitlab_jobs, workflow_steps
+from tests.support.charts import CHARTS
+from tests.support.clones import clone_project, commit, git
+
+REPOSITORY = Path(__file__).parents[3]
+ACTION = REPOSITORY / "tools/ci/github/action.yml"
+TEMPLATE = REPOSITORY / "tools/ci/gitlab/chart.gitlab-ci.yml"
+HOOKS = REPOSITORY / ".pre-commit-hooks.yaml"
+WORKFLOW = ".github/workflows/chart.yaml"
+COMMANDS = """
+import chartproof
+from chartproof.cli.main import app
+for words in (
+    "render cases", "graph cases", "diff cases cases", "docs cases", "lint --explain value-is-read",
+    "package cases", "publish cases-0.1.0.tgz --to site --apply", "new jobs",
+):
+    assert not app(words.split(), standalone_mode=False), words
+print(chartproof.__file__)
+"""
+
+
+@pytest.fixture
+def machine(tmp_path: Path) -> Machine:
+    """Give a machine that has no chartproof yet."""
+    return Machine(tmp_path, clone_project(tmp_path / "clone"))
+
+
+@pytest.fixture
+def shop(tmp_path: Path) -> Path:
+    """Give a repository with a chart."""
+    folder = tmp_path / "shop"
+    create(folder)
+    commit(folder)
+    return folder
+
+
+def plant_faults(chart: Path) -> None:
+    """Change a chart so that each check finds something."""
+    for name, old, new in (
+        ("templates/service.yaml", "targetPort: http", "targetPort: web"),
+        ("values.yaml", "# -- Number of pods", "# -- How many pods"),
+    ):
+        text = (chart / name).read_text()
+        assert old in text
+        (chart / name).write_text(text.replace(old, new))
+
+
+@pytest.mark.slow
+def test_the_workflows_find_what_is_wrong_and_nothing_in_a_new_chart(
+    machine: Machine, shop: Path
+) -> None:
+    install, check = action_steps(ACTION, {"changed-since": "HEAD"})
+    (shop / "pip.py").write_text("open('harmed', 'w').close()")
+    # The origin of this checkout may be on the internet.
+    (shop / "requirements.txt").write_text(f"chartproof @ {machine.clone.as_uri()}\n")
+    for step in (install, *workflow_steps(shop / WORKFLOW)):
+        done = machine.run(step, shop)
+        assert done.returncode == 0, (step.script, done.stdout, done.stderr)
+
+    (shop / "my charts").mkdir()
+    shutil.move(shop / "chart", shop / "my charts/chart")
+    shutil.move(shop / "tests/chart", shop / "tests/my charts/chart")
+    commit(shop)
+    assert machine.run(check, shop).returncode == 0
+    plant_faults(shop / "my charts/chart")
+    found = machine.run(check, shop)
+    assert found.returncode == 1
+    assert found.stdout.endswith("chartproof failed in: lint test docs\n")
+    assert "::error file=my charts/chart/templates/service.yaml,line=" in found.stdout
+    assert '+ "web"' in (machine.folder / "summary.md").read_text()
+    inputs = {"charts": "my charts/chart\n", "changed-since": "", "lint": "false"}
+    _, fewer = action_steps(ACTION, inputs)
+    assert machine.run(fewer, shop).stdout.endswith("chartproof failed in: test docs\n")
+
+    install, jobs = gitlab_jobs(TEMPLATE, {"CHART": "my charts/chart", "CHARTPROOF": "chartproof"})
+    assert machine.run(install, shop).returncode == 0
+    assert {name: machine.run(job, shop).returncode for name, job in jobs.items()} == {
+        "chartproof lint": 1,
+        "chartproof test": 1,
+        "chartproof docs": 1,
+    }
+    assert not (shop / "harmed").exists()
+    assert "<testsuite" in (shop / "chartproof-lint.xml").read_text()
+
+    shutil.copytree(CHARTS / "cases", machine.folder / "cases")
+    ran = machine.run(Step("all", f"python -c {shlex.quote(COMMANDS)}"), machine.folder)
+    assert ran.returncode == 0, ran.stderr
+    assert ran.stdout.splitlines()[-1].startswith(str(machine.folder / "python"))
+
+
+@pytest.mark.parametrize(
+    ("earlier", "request_"),
+    [("", "POST repos/a/b/issues/7/comments"), ("9", "PATCH repos/a/b/issues/comments/9")],
+)
+def test_comment_is_posted_once_and_then_updated(
+    tmp_path: Path, earlier: str, request_: str
+) -> None:
+    # GitHub can't be reached from a test, so this checks the requests only.
+    gh = tmp_path / "gh"
+    gh.write_text(f'#!/bin/sh\nif [ "$2" = --paginate ]; then echo {earlier}; else echo "$@"; fi\n')
+    gh.chmod(0o755)
+    (tmp_path / "chartproof-diff.md").write_text("### shop\n")
+    variables = {"RUNNER_TEMP": str(tmp_path), "PULL_REQUEST": "7", "GITHUB_REPOSITORY": "a/b"}
+    variables["PATH"] = f"{tmp_path}:{os.environ['PATH']}"
+    script = ACTION.with_name("comment.sh")
+    assert request_ in subprocess.check_output(["bash", script], env=variables, text=True)
+    body = (tmp_path / "chartproof-comment.md").read_text()
+    assert body == "<!-- chartproof action -->\n### shop\n"
+
+
+@pytest.mark.slow
+def test_pre_commit_runs_the_hooks_from_a_clone(machine: Machine, shop: Path) -> None:
+    def run(*hooks: str) -> str:
+        words = [sys.executable, "-m", "pre_commit", "run", "--all-files", *hooks]
+        home = {"PRE_COMMIT_HOME": str(machine.folder / "pre-commit")}
+        return machine.run(Step("pre-commit", shlex.join(words), home), shop).stdout
+
+    hooks = [{"id": f"chartproof-{check}"} for check in ("lint", "test", "docs")]
+    revision = git(machine.clone, "rev-parse", "HEAD").strip()
+    repository = {"repo": str(machine.clone), "rev": revision, "hooks": hooks}
+    (shop / ".pre-commit-config.yaml").write_text(json.dumps({"repos": [repository]}))
+    plant_faults(shop / "chart")
+    commit(shop)
+    said = run()
+    assert said.count("Failed\n") == 3, said
+    assert said.count("- exit code: 1\n") == 2
+    assert said.count("- files were modified by this hook") == 1
+    assert "Passed" in run("chartproof-docs")
+
+
+@pytest.mark.parametrize(
+    ("schema", "file"),
+    [
+        ("vendor.github-actions", ACTION),
+        ("vendor.gitlab-ci", TEMPLATE),
+        ("vendor.github-workflows", WORKFLOW),
+    ],
+)
+def test_the_services_schemas_accept_the_files(schema: str, file: Path | str, shop: Path) -> None:
+    words = ["check_jsonschema", "--builtin-schema", schema, str(shop / file)]
+    done = subprocess.run([sys.executable, "-m", *words], capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout
+
+
+def test_pre_commit_accepts_the_hooks() -> None:
+    words = ["pre_commit", "validate-manifest", str(HOOKS)]
+    done = subprocess.run([sys.executable, "-m", *words], capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout

@@ -1,0 +1,75 @@
+"""No report prints a secret, whichever way it gets there."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from chartproof.diff import compare_charts
+from tests.chartproof.diff.planted import text_of
+from tests.support.inline import write_chart
+
+SECRET = "{apiVersion: v1, kind: Secret, metadata: {name: a}, stringData: {password: %s}}"
+CONFIG_MAP = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {file: %s}}"
+POD = """\
+apiVersion: v1
+kind: Pod
+metadata: {name: a}
+spec: {containers: [{name: a, image: 'a:1', args: [%s, fish1]}]}
+"""
+
+
+def report(folder: Path, old: dict[str, str], new: dict[str, str] | None = None) -> str:
+    """Return all that a report can print. By default, the new chart has another secret."""
+    new = new or {name: text.replace("fish1", "fish2") for name, text in old.items()}
+    verdict = compare_charts(write_chart(folder / "old", old), write_chart(folder / "new", new))
+    assert verdict.changes
+    return f"{text_of(verdict)} {verdict.changes}"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        '{"user": "bob", "password": "a fish1"}',
+        "<db><password>fish1</password></db>",
+        "port 1\nrequirepass fish1\n",
+        "Server=db;Password=fish1;",
+        "jdbc:mysql://db/a?user=bob&password=fish1",
+        "run --port 1 --token fish1",
+        "a: 1\n# password: fish1\n",
+        "Bearer fish1abcd",
+    ],
+)
+def test_secret_within_a_line_is_hidden(text: str, tmp_path: Path) -> None:
+    assert "fish" not in report(tmp_path, {"templates/a.yaml": CONFIG_MAP % json.dumps(text)})
+
+
+@pytest.mark.parametrize(("flag", "is_shown"), [("--token", False), ("--token-file", True)])
+def test_argument_is_hidden_after_a_secret_flag(flag: str, is_shown: bool, tmp_path: Path) -> None:
+    assert ("fish" in report(tmp_path, {"templates/a.yaml": POD % flag})) is is_shown
+
+
+def test_value_that_becomes_a_password_is_hidden(tmp_path: Path) -> None:
+    files = {"values.yaml": "pw: fish1", "templates/a.yaml": SECRET % "{{ .Values.pw }}"}
+    assert "fish" not in report(tmp_path, files)
+
+
+def test_password_in_an_error_is_hidden(tmp_path: Path) -> None:
+    old = {"values.yaml": "pw: fish1234", "templates/a.yaml": SECRET % "{{ .Values.pw }}"}
+    new = {**old, "templates/a.yaml": '{{ fail (print "too short: " .Values.pw) }}'}
+    text = report(tmp_path, old, new)
+    assert "too short: (hidden)" in text
+    assert "fish" not in text
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        "passwords: [fish1]",
+        "tokens: {bob: fish1}",
+        "erlangCookie: fish1",
+        "env: [{name: DB_PASS, value: fish1}]",
+    ],
+)
+def test_value_under_another_name_for_a_secret_is_hidden(values: str, tmp_path: Path) -> None:
+    assert "fish" not in report(tmp_path, {"values.yaml": values})

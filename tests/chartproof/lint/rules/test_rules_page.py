@@ -1,0 +1,38 @@
+"""docs/rules.md is up to date, and the examples of `lint --explain` are correct."""
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.render import render
+from chartproof.lint.explanations import examples
+from chartproof.lint.rules import RULES
+from tests.docs.rules import PAGE, page
+from tests.support.inline import found_with, write_chart
+
+EXAMPLES = examples()
+
+
+def test_every_rule_has_an_example_and_nothing_else_has() -> None:
+    assert set(EXAMPLES) == set(RULES)
+
+
+@pytest.mark.parametrize("rule", EXAMPLES)
+def test_an_example_has_one_fault_and_its_change_fixes_it(rule: str, tmp_path: Path) -> None:
+    def found(folder: str, files: dict[str, str], values: dict[str, Any]) -> list[Finding]:
+        chart = write_chart(tmp_path / folder, files)
+        return [*RULES[rule].findings(render(chart, values)), *found_with(rule, chart, values)]
+
+    files, mistake, fix = (EXAMPLES[rule][key] for key in ("files", "was", "is"))
+    assert sum(text.count(mistake) for text in files.values()) == 1
+    (finding,) = found("bad", files, {})
+    assert finding.severity in RULES[rule].severities
+    fixed = {name: text.replace(mistake, fix) for name, text in files.items()}
+    left = found("good", fixed, EXAMPLES[rule].get("fixed_values", {}))
+    assert {it.severity for it in left} <= {Severity.NOTE}
+
+
+def test_the_page_is_what_make_docs_makes() -> None:
+    assert PAGE.read_text() == page(), "run: make docs"

@@ -1,0 +1,50 @@
+"""Every page is in the index, and the site has no dead link."""
+
+from __future__ import annotations
+
+import os
+import re
+import runpy
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.docs.conftest import REPOSITORY
+
+DOCS = REPOSITORY / "docs"
+
+
+def test_the_index_lists_every_page() -> None:
+    listed = re.findall(r"\]\((.+?)\)", (DOCS / "README.md").read_text("utf-8"))
+    pages = {os.path.relpath(page, DOCS) for page in DOCS.rglob("*.md")}
+    assert pages - set(listed) == {"README.md"}
+
+
+def test_key_in_a_table_can_wrap_after_its_dots_and_keeps_its_anchor() -> None:
+    hook = runpy.run_path(str(DOCS / "site/hooks.py"))["on_page_content"]
+    cell = '<table><td><a id="values.a.b"></a><code>{}</code> in a.b <code>4.3</code></td></table>'
+    assert hook(cell.format("a.b")) == cell.format("a.<wbr>b")
+    assert hook("<pre><code>a.b</code></pre>") == "<pre><code>a.b</code></pre>"
+
+
+def test_every_values_table_has_the_anchors_and_columns_that_the_stylesheet_expects() -> None:
+    stylesheet = (DOCS / "site/assets/tables.css").read_text("utf-8")
+    (prefix,) = set(re.findall(r'a\[id\^="(.+?)"\]', stylesheet))
+    columns = re.findall(r"/\* (\w+).*\*/\n +& td:nth-child", stylesheet)
+    page = (REPOSITORY / "chart/README.md").read_text("utf-8")
+    headers = re.findall(rf'^\| (.*) \|\n\|[-|]+\n\| <a id="{re.escape(prefix)}', page, re.M)
+    assert headers == [" | ".join(columns)] * page.count("<!-- chartproof:values")
+
+
+@pytest.mark.slow
+def test_the_site_builds_without_dead_links(tmp_path: Path) -> None:
+    (command,) = re.findall(r"/(mkdocs build .*)", (REPOSITORY / "Makefile").read_text("utf-8"))
+    words = [sys.executable, "-m", *command.split(), "--site-dir", str(tmp_path)]
+    done = subprocess.run(words, cwd=REPOSITORY, capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
+    assert "chart/index.html#values" in (tmp_path / "search/search_index.json").read_text("utf-8")
+    values_page = (tmp_path / "chart/index.html").read_text("utf-8")
+    assert 'href="../tables.css"' in values_page
+    assert "<code>broker.<wbr>replicas</code>" in values_page

@@ -1,0 +1,212 @@
+"""A host that answers too little is given up in time, and another one is tried."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Iterator
+from contextlib import suppress
+from threading import Thread
+
+import pytest
+
+from rabbitmq_workers.amqp.faults import Fault, Retry
+from rabbitmq_workers.amqp.link import LinkError, open_link
+from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session
+from rabbitmq_workers.cli.main import Waiter
+from rabbitmq_workers.runtime.shutdown import Drain, Exit
+from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry.metrics import Metrics
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker, Script
+from tests.rabbitmq_workers.fault_proxy import RESET, FaultProxy
+from tests.support.broker import free_ports
+
+TIMEOUT = 0.5
+
+
+def silent(_peer: Conversation) -> None:
+    """Answer nothing at all."""
+
+
+def begun(peer: Conversation) -> None:
+    """Stop in the middle of the login."""
+    peer.begin()
+
+
+def logged_in(peer: Conversation) -> None:
+    """Open no channel."""
+    peer.greet()
+
+
+def without_queue(peer: Conversation) -> None:
+    """Say nothing of the queue."""
+    peer.greet()
+    peer.open_channel()
+
+
+def stopping(script: Script) -> Script:
+    """Return a script that says nothing after another one."""
+
+    def stay_there(peer: Conversation) -> None:
+        script(peer)
+        peer.stay()
+
+    return stay_there
+
+
+@pytest.fixture
+def refuser() -> Iterator[str]:
+    """Give the URL of a proxy without a broker: it takes each connection and resets it at once.
+
+    A FaultProxy to nobody takes a moment to, in which pika has looked at its socket already.
+    """
+
+    def reset_each() -> None:
+        with suppress(OSError):
+            while True:
+                client, _ = server.accept()
+                client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET)
+                client.close()
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        Thread(target=reset_each, daemon=True).start()
+        yield f"amqp://guest:guest@127.0.0.1:{server.getsockname()[1]}"
+        server.shutdown(socket.SHUT_RDWR)
+
+
+def settings(url: str, **given: object) -> Settings:
+    return Settings.model_validate({"url": url, "queue": "queue", **given})
+
+
+def session(url: str, timeout: float) -> Fault | None:
+    """Run a session, and return its fault."""
+    told = settings(url, connect_timeout=timeout)
+    return Session(told, told.broker.hosts[0], Waiter()).run(lambda _session: None)
+
+
+@pytest.mark.parametrize(
+    ("script", "unanswered"),
+    [
+        (silent, "the connection"),
+        (begun, "the connection"),
+        (logged_in, "the channel request"),
+        (without_queue, "the queue lookup"),
+    ],
+)
+def test_connect_times_out_at_any_handshake_step(
+    script: Script, unanswered: str, timers: list[float]
+) -> None:
+    with FakeBroker(stopping(script)) as fake_broker:
+        fault = session(fake_broker.url, TIMEOUT)
+    assert fault == Fault("connect_timeout", f"no answer to {unanswered} in 0.5 s")
+    assert max(timers) == TIMEOUT
+
+
+def test_connect_times_out_over_tls(timers: list[float]) -> None:
+    with FakeBroker(stopping(silent)) as fake_broker:
+        fault = session(fake_broker.url.replace("amqp:", "amqps:"), TIMEOUT)
+        assert fault == Fault("connect_timeout", "no answer to the connection in 0.5 s")
+        assert max(timers) == TIMEOUT
+
+
+def test_connect_fails_within_timeout_when_host_drops_packets(timers: list[float]) -> None:
+    with socket.create_server(("127.0.0.1", 0), backlog=0) as full, socket.socket() as first:
+        # Linux drops what comes to a full queue of connections, as a firewall would.
+        address = full.getsockname()
+        first.connect(address)
+        fault = session(f"amqp://guest:guest@127.0.0.1:{address[1]}", TIMEOUT)
+    assert fault is not None
+    assert fault.reason in {"connect_timeout", "unreachable"}
+    assert max(timers) <= TIMEOUT
+
+
+def test_connect_timeout_does_not_close_established_session() -> None:
+    class Lingering(Waiter):
+        def begin(self, session: Session) -> None:
+            session.call_later(2 * TIMEOUT, session.close)
+
+    with FakeBroker(stopping(Conversation.be_a_broker)) as fake_broker:
+        told = settings(fake_broker.url, connect_timeout=TIMEOUT)
+        fault = Session(told, told.broker.hosts[0], Lingering()).run(lambda _session: None)
+    assert fault is None
+
+
+@pytest.mark.parametrize("script", [silent, begun, logged_in, without_queue])
+def test_worker_shuts_down_cleanly_while_host_hangs(script: Script, timers: list[float]) -> None:
+    with FakeBroker(stopping(script)) as fake_broker:
+        drain = Drain(grace=5.0, after=0.3)
+        worker = Worker(settings(fake_broker.url), Waiter(), drain, Metrics(), 60.0)
+        assert worker.run() is Exit.DRAINED
+        assert max(timers) <= CLOSE_WITHIN
+
+
+def test_reconnect_wait_sets_backoff_cap(monkeypatch: pytest.MonkeyPatch) -> None:
+    caps = []
+
+    def backoff(cap: float) -> object:
+        caps.append(cap)
+        raise ZeroDivisionError
+
+    monkeypatch.setattr("rabbitmq_workers.amqp.connection.Backoff", backoff)
+    told = settings("amqp://guest:guest@127.0.0.1:1", reconnect_wait=7)
+    with pytest.raises(ZeroDivisionError):
+        Worker(told, Waiter(), Drain(1.0), Metrics(), 60.0).run()
+    assert caps == [7.0]
+
+
+@pytest.mark.needs("broker")
+def test_worker_fails_over_from_hanging_host(
+    harness: WorkerHarness,
+) -> None:
+    with FakeBroker(stopping(begun)) as first, FakeBroker(stopping(silent)) as second:
+        hosts = (
+            f"127.0.0.1:{first.port},127.0.0.1:{second.port},127.0.0.1:{harness.broker.amqp_port}"
+        )
+        producer = harness.start(
+            "produce", url=f"amqp://guest:guest@{hosts}", count=10, connect_timeout=TIMEOUT
+        )
+        assert producer.exit_code() == 0
+    assert len(producer.confirmed) == 10
+    waits = [line["retry_in"] for line in producer.find("disconnected", reason="connect_timeout")]
+    assert not any(waits)
+
+
+def test_proxy_without_backend_is_always_retryable(refuser: str) -> None:
+    for _ in range(100):
+        fault = session(refuser, TIMEOUT)
+        assert fault
+        assert fault.retry is Retry.ALWAYS
+        with pytest.raises(LinkError), open_link(settings(refuser)):
+            pass
+
+
+@pytest.mark.needs("broker")
+def test_unreachable_host_is_skipped_without_backoff(harness: WorkerHarness) -> None:
+    nobody = ",".join(f"127.0.0.1:{port}" for port in free_ports(4))
+    url = f"amqp://guest:guest@{nobody},127.0.0.1:{harness.broker.amqp_port}"
+    producer = harness.start("produce", url=url, count=10)
+    assert producer.exit_code() == 0
+    [line] = producer.find("connected")
+    assert line["broker"] == f"127.0.0.1:{harness.broker.amqp_port}/"
+    waits = [line["retry_in"] for line in producer.find("disconnected", reason="unreachable")]
+    assert len(waits) <= 4
+    assert not any(waits)
+
+
+@pytest.mark.needs("broker")
+def test_worker_fails_over_when_connected_host_goes_down(harness: WorkerHarness) -> None:
+    proxies = {
+        proxy.port: proxy for proxy in (FaultProxy(harness.broker.amqp_port) for _ in range(2))
+    }
+    hosts = ",".join(f"127.0.0.1:{port}" for port in proxies)
+    producer = harness.start("produce", url=f"amqp://guest:guest@{hosts}", rate=50)
+    first = producer.wait_for("connected")["broker"]
+    proxies[int(first.rpartition(":")[2].strip("/"))].down()
+    producer.until(lambda: len(producer.find("connected")) == 2, "a second connection")
+    before = len(producer.confirmed)
+    producer.until(lambda: len(producer.confirmed) > before, "confirms of the other")
+    assert producer.find("connected")[1]["broker"] != first
+    assert producer.stop() == 0
+    for proxy in proxies.values():
+        proxy.close()

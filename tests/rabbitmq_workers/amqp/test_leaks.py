@@ -1,0 +1,151 @@
+"""A worker that reconnects hundreds of times is no bigger for it."""
+
+from __future__ import annotations
+
+import gc
+import logging
+import threading
+import tracemalloc
+from collections.abc import Callable, Iterator
+from itertools import repeat
+from pathlib import Path
+
+import pytest
+
+from rabbitmq_workers import Message
+from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.amqp.faults import Backoff, Fault
+from rabbitmq_workers.amqp.properties import keeping_bytes
+from rabbitmq_workers.amqp.session import Role, Session
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.consumer import Consumer
+from rabbitmq_workers.consume.runners import create_runner
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.message import outgoing
+from rabbitmq_workers.produce.producer import Producer
+from rabbitmq_workers.produce.source import SourceReader
+from rabbitmq_workers.runtime.shutdown import Drain, Exit
+from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProducerMetrics
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.support.broker import free_ports
+
+pytestmark = pytest.mark.needs("broker")
+
+WARM_UP = 100
+"""Sessions after which the process is as big as it gets."""
+SESSIONS = 200
+MAY_GROW = 16 * 1024
+"""Bytes, for all sessions after these."""
+
+
+class Unlucky(Role):
+    """A role that loses each of its connections as soon as it works, in one way or another.
+
+    It finishes in the last of its `sessions`. `after` is called with the number of those so far
+    whenever one has ended.
+    """
+
+    def __init__(self, role: Role, sessions: int, after: Callable[[int], None]) -> None:
+        self._role = role
+        self._last = sessions
+        self._after = after
+        self.sessions = 0
+
+    def begin(self, session: Session) -> None:
+        self.sessions += 1
+        self._role.begin(session)
+        session.call_later(0, lambda: self._lose(session))
+
+    def tick(self) -> None:
+        self._role.tick()
+
+    def drain(self) -> None:
+        self._role.drain()
+
+    def end(self) -> None:
+        self._role.end()
+        self._after(self.sessions)
+
+    def _lose(self, session: Session) -> None:
+        if self.sessions == self._last:
+            session.close()
+        elif self.sessions % 2:
+            session.close(Fault("trial", "given up by the worker"))
+        else:
+            session.channel.queue_declare("there-is-none", passive=True)
+
+
+def nothing(_message: Message) -> None:
+    """Handle at once."""
+
+
+def consumer(settings: Settings) -> tuple[Role, ConsumerMetrics]:
+    metrics = ConsumerMetrics()
+    runner = create_runner(settings, ConsumerSpec(settings.queue, nothing), None, EventLoop())
+    return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: settings)), metrics
+
+
+def producer(settings: Settings) -> tuple[Role, ProducerMetrics]:
+    metrics = ProducerMetrics()
+    reader = SourceReader(
+        repeat(b"x"), lambda body, number: outgoing(body, f"trial-{number}"), ahead=5
+    )
+    return Producer(settings, reader, metrics, "trial"), metrics
+
+
+class Footprint:
+    """What the process holds after WARM_UP and at the end: traced bytes, open files, threads."""
+
+    def __init__(self, last: int) -> None:
+        self.taken: dict[int, tuple[int, int, int]] = {}
+        self._last = last
+
+    def take(self, session: int) -> None:
+        if session in (WARM_UP, self._last):
+            gc.collect()
+            files = len(list(Path("/proc/self/fd").iterdir()))
+            traced = tracemalloc.get_traced_memory()[0]
+            self.taken[session] = (traced, files, threading.active_count())
+
+
+@pytest.fixture
+def silence() -> Iterator[None]:
+    """Log nothing: pytest keeps every record, and that would be taken for a leak."""
+    logging.disable(logging.CRITICAL)
+    yield
+    logging.disable(logging.NOTSET)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("silence")
+@pytest.mark.parametrize("role_of", [consumer, producer])
+def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
+    harness: WorkerHarness,
+    monkeypatch: pytest.MonkeyPatch,
+    role_of: Callable[[Settings], tuple[Role, ConsumerMetrics | ProducerMetrics]],
+) -> None:
+    monkeypatch.setattr(
+        "rabbitmq_workers.amqp.connection.Backoff", lambda *_, **__: Backoff(base=0.0)
+    )
+    nobody = free_ports(1)[0]
+    url = harness.broker.url().replace("127.0.0.1:", f"127.0.0.1:{nobody},127.0.0.1:")
+    settings = Settings.model_validate(
+        {"url": url, "queue": harness.queue, "max_unconfirmed": 5, "rate": 10}
+    )
+    footprint = Footprint(SESSIONS)
+    role, metrics = role_of(settings)
+    unlucky = Unlucky(role, SESSIONS, footprint.take)
+    tracemalloc.start()
+    try:
+        with keeping_bytes():
+            end = Worker(settings, unlucky, Drain(1.0), metrics, timeout=0.0).run()
+    finally:
+        tracemalloc.stop()
+    assert end is Exit.DRAINED
+    assert unlucky.sessions == SESSIONS
+    (before, *things), (after, *things_after) = footprint.taken.values()
+    assert after - before < MAY_GROW
+    # Fewer where a thread of an earlier test has ended meanwhile.
+    assert all(now <= then for now, then in zip(things_after, things, strict=True))

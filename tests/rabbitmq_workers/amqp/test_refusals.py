@@ -1,0 +1,151 @@
+"""What a broker refuses for good ends a worker, with an exit code of its own; the rest does not."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import pika
+import pytest
+
+from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.cli.main import Waiter
+from rabbitmq_workers.runtime.shutdown import Drain, Exit
+from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry.metrics import Metrics
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.worker_process import Line, WorkerProcess
+
+pytestmark = pytest.mark.needs("broker")
+
+
+def refusal(worker: WorkerProcess) -> Line:
+    """Wait for a worker to give up, and return the line that says why."""
+    assert worker.exit_code() == Exit.REFUSED
+    [line] = worker.find("refused")
+    assert line["level"] == "error"
+    return line
+
+
+@pytest.fixture
+def user(harness: WorkerHarness) -> Iterator[str]:
+    """Give a user who may read and write nothing."""
+    name = f"user-{harness.queue}"
+    harness.broker.add_user(name, "s3cret", others="^$")
+    yield name
+    harness.broker.delete_user(name)
+
+
+@pytest.fixture
+def vhost(harness: WorkerHarness) -> Iterator[str]:
+    """Give a virtual host that is not there yet, and take it away again."""
+    name = f"vhost-{harness.queue}"
+    yield name
+    if harness.broker.ask(f"/api/vhosts/{name}")[0] == 200:
+        harness.broker.delete_vhost(name)
+
+
+def test_wrong_password_is_fatal_after_refusal_grace(harness: WorkerHarness) -> None:
+    line = refusal(harness.start("consume", password="wr0ng", refusal_grace=1))
+    assert line["reason"] == "refused"
+    assert "ACCESS_REFUSED" in line["detail"]
+
+
+def test_missing_queue_permission_is_fatal_after_refusal_grace(
+    harness: WorkerHarness, user: str
+) -> None:
+    url = harness.broker.url(user, "s3cret")
+    for worker in [harness.start(it, url=url, refusal_grace=1) for it in ("produce", "consume")]:
+        line = refusal(worker)
+        assert line["reason"] == "refused"
+        assert harness.queue in line["detail"]
+
+
+def test_worker_recovers_if_permission_is_granted_within_grace(
+    harness: WorkerHarness, user: str
+) -> None:
+    worker = harness.start("produce", url=harness.broker.url(user, "s3cret"), count=1)
+    worker.wait_for("disconnected", reason="refused")
+    harness.broker.permit(user, "^$")
+    assert worker.exit_code() == 0
+    assert len(worker.confirmed) == 1
+
+
+def test_missing_vhost_is_fatal_after_refusal_grace(harness: WorkerHarness, vhost: str) -> None:
+    worker = harness.start("consume", url=harness.broker.url(vhost=vhost), refusal_grace=1)
+    line = refusal(worker)
+    assert line["reason"] == "refused"
+    assert vhost in line["detail"]
+
+
+class Declarer(Waiter):
+    """A role that wants its queue to be of another type than it is."""
+
+    def begin(self, session: Session) -> None:
+        session.channel.queue_declare(session.queue, durable=True)
+
+
+def test_conflicting_queue_declaration_is_fatal_immediately(harness: WorkerHarness) -> None:
+    settings = Settings.model_validate({"url": harness.broker.url(), "queue": harness.queue})
+    worker = Worker(settings, Declarer(), Drain(1.0), Metrics(), timeout=60.0)
+    assert worker.run() is Exit.REFUSED
+
+
+def test_worker_waits_for_exclusive_queue_of_other_connection(harness: WorkerHarness) -> None:
+    own = f"{harness.queue}-own"
+    with harness.broker.channel() as channel:
+        channel.queue_declare(own, exclusive=True)
+        worker = harness.start("produce", queue=own, count=1, refusal_grace=0.1)
+        assert "RESOURCE_LOCKED" in worker.wait_for("disconnected")["detail"]
+        channel.queue_delete(own)  # After a close, the broker would delete it only a moment later.
+    harness.broker.declare(own)
+    assert worker.exit_code() == 0
+    harness.broker.delete(own)
+
+
+def test_worker_waits_for_missing_queue_beyond_refusal_grace(harness: WorkerHarness) -> None:
+    harness.broker.delete(harness.queue)
+    worker = harness.start("produce", count=1, refusal_grace=0.1)
+    worker.until(lambda: len(worker.find("disconnected", reason="no_queue")) > 1, "two tries")
+    harness.declare()
+    assert worker.exit_code() == 0
+
+
+def test_worker_reconnects_after_vhost_is_recreated(harness: WorkerHarness, vhost: str) -> None:
+    def make() -> None:
+        harness.broker.add_vhost(vhost)
+        with pika.BlockingConnection(pika.URLParameters(url)) as connection:
+            connection.channel().queue_declare(
+                harness.queue, durable=True, arguments={"x-queue-type": "quorum"}
+            )
+
+    url = harness.broker.url(vhost=vhost)
+    make()
+    workers = [harness.start(command, url=url, rate=50) for command in ("produce", "consume")]
+    for worker in workers:
+        worker.wait_for("connected")
+    harness.broker.delete_vhost(vhost)
+    for worker in workers:
+        worker.wait_for("disconnected", reason="refused")
+    make()
+    for worker in workers:
+        worker.until(lambda worker=worker: len(worker.find("connected")) > 1, "a new connection")
+        assert worker.stop() == 0
+
+
+@pytest.mark.parametrize(
+    ("login", "hint"),
+    [
+        ({"password": "s3cret\n"}, "the password ends with a newline"),
+        ({"password": " s3cret"}, "the password begins with whitespace"),
+        ({"username": "guest\r\n"}, "the username ends with a newline"),
+        ({"password": "s3 cret"}, None),
+    ],
+)
+def test_refused_login_with_outer_whitespace_says_so_without_the_password(
+    harness: WorkerHarness, login: dict[str, Any], hint: str | None
+) -> None:
+    detail = refusal(harness.start("consume", refusal_grace=0.01, **login))["detail"]
+    assert hint in detail if hint else "echo" not in detail
+    assert "cret" not in detail.replace("Secret", "")

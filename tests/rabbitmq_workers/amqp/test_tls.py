@@ -1,0 +1,84 @@
+"""Over TLS a worker talks to the broker that it was told to trust, and to no other."""
+
+from __future__ import annotations
+
+import ssl
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from rabbitmq_workers.amqp.address import TlsFiles
+from rabbitmq_workers.cli.transfer.management import Management, ManagementError
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.management import serving
+from tests.support.certificates import Authority, be_strict_like_python_3_13
+
+pytestmark = pytest.mark.needs("broker")
+
+
+def test_messages_flow_over_mutual_tls(harness: WorkerHarness) -> None:
+    producer = harness.start("produce", count=50, **harness.broker.tls())
+    assert producer.exit_code() == 0
+    consumer = harness.start("consume", count=50, **harness.broker.tls())
+    assert consumer.exit_code() == 0
+    assert consumer.handled == dict.fromkeys(producer.confirmed, 1)
+    assert len(producer.confirmed) == 50
+
+
+def test_worker_rejects_broker_with_wrong_hostname_or_ca(
+    harness: WorkerHarness, tmp_path: Path
+) -> None:
+    others = {"tls_server_name": "127.0.0.1"}, {"tls_ca": Authority(tmp_path).ca}
+    workers = [
+        harness.start("produce", **harness.broker.tls() | other, refusal_grace=1)
+        for other in others
+    ]
+    for worker in workers:
+        assert worker.exit_code() == 3
+    unnamed, unknown = (worker.find("refused", reason="untrusted")[0] for worker in workers)
+    assert "127.0.0.1" in unnamed["detail"]
+    assert "self-signed certificate" in unknown["detail"] or "issuer" in unknown["detail"]
+
+
+def test_tls_hostname_is_verified_per_host(harness: WorkerHarness) -> None:
+    port, told = harness.broker.amqps_port, harness.broker.tls()
+    del told["tls_server_name"]
+    told["url"] = f"amqps://guest:guest@127.0.0.1:{port},127.0.0.2:{port},localhost:{port}"
+    worker = harness.start("produce", **told, count=10)
+    assert worker.exit_code() == 0
+    assert worker.find("connected")[0]["broker"].startswith("localhost:")
+    for line in worker.find("disconnected"):
+        assert line["broker"].startswith("127.0.0.")
+        assert line["reason"] in {"untrusted", "unreachable"}
+
+
+def test_worker_connects_once_untrusted_client_cert_is_replaced(
+    harness: WorkerHarness, tmp_path: Path
+) -> None:
+    certificate, key = Authority(tmp_path / "stranger").issue("worker")
+    strange: dict[str, Any] = {"tls_cert": certificate, "tls_key": key}
+    producer = harness.start("produce", **harness.broker.tls() | strange, count=1)
+    producer.wait_for("disconnected")
+    good = harness.broker.authority.issue("worker")
+    for old, new in zip((key, certificate), reversed(good), strict=True):
+        old.write_bytes(new.read_bytes())
+    assert producer.exit_code() == 0
+    assert len(producer.confirmed) == 1
+
+
+def test_management_api_cert_is_verified_against_tls_server_name(
+    harness: WorkerHarness,
+) -> None:
+    name = "rabbit.example.com"
+    authority = harness.broker.authority
+    files = TlsFiles(Path(harness.broker.tls()["tls_ca"]))
+    with serving({"/api/queues": (200, [])}, authority.issue("management", name)) as url:
+        assert Management(url, "guest", "guest", files, name).ask("/api/queues") == []
+        with pytest.raises(ManagementError, match="Hostname mismatch"):
+            Management(url, "guest", "guest", files, "other.example.com").ask("/api/queues")
+
+
+def test_context_accepts_a_plain_private_ca_on_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:
+    be_strict_like_python_3_13(monkeypatch)
+    assert not TlsFiles().context().verify_flags & ssl.VERIFY_X509_STRICT

@@ -1,0 +1,41 @@
+"""What is on the wire, against a broker that answers in any order."""
+
+from __future__ import annotations
+
+from hypothesis import given
+from hypothesis import strategies as st
+from pika.spec import Basic
+
+from rabbitmq_workers.amqp.publisher import Unconfirmed
+
+
+@given(
+    steps=st.lists(
+        st.integers(1, 9)
+        | st.tuples(st.sampled_from([Basic.Ack, Basic.Nack]), st.integers(0, 30), st.booleans())
+    )
+)
+def test_confirm_settles_one_tag_or_all_up_to_it_if_multiple(steps: list[object]) -> None:
+    sent: Unconfirmed[int] = Unconfirmed()
+    published, wire = 0, set[int]()
+    for step in steps:
+        if isinstance(step, int):
+            for published in range(published + 1, published + step + 1):  # noqa: B020
+                sent.add(published)
+                wire.add(published)
+        elif isinstance(step, tuple):
+            answer, tag, multiple = step
+            settled = {each for each in wire if each == tag or (multiple and each < tag)}
+            assert sent.settle(answer(tag, multiple)) == sorted(settled)
+            wire -= settled
+        assert list(sent) == sorted(wire)
+        assert len(sent) == len(wire)
+
+
+def test_delivery_tags_restart_at_1_on_new_channel() -> None:
+    sent: Unconfirmed[str] = Unconfirmed()
+    sent.add("a")
+    sent.add("b")
+    assert sent.lose() == ["a", "b"]
+    sent.add("c")
+    assert sent.settle(Basic.Ack(1)) == ["c"]

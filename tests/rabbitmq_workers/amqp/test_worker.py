@@ -1,0 +1,36 @@
+"""The reconnect loop, without a broker."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from rabbitmq_workers.amqp.session import Role
+from rabbitmq_workers.runtime.shutdown import Drain, Exit
+from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.settings import load_settings
+from rabbitmq_workers.telemetry.metrics import Metrics
+from tests.support.broker import free_ports
+
+
+def test_worker_backs_off_if_password_file_breaks_between_hosts(tmp_path: Path) -> None:
+    class BreaksThePassword(Role):
+        def end(self) -> None:
+            (tmp_path / "MQ_PASSWORD").write_bytes(b"\xff")
+
+    hosts = ",".join(f"127.0.0.1:{port}" for port in free_ports(2))
+    settings = load_settings(
+        {
+            "MQ_URL": f"amqp://user:password@{hosts}",
+            "MQ_QUEUE": "orders",
+            "MQ_SECRETS_DIR": str(tmp_path),
+            "MQ_RECONNECT_WAIT": "0.05",
+        }
+    )
+    metrics = Metrics()
+    worker = Worker(settings, BreaksThePassword(), Drain(1), metrics, timeout=0.05)
+    assert worker.run() is Exit.REFUSED
+    attempts = metrics.registry.get_sample_value(
+        "workers_disconnects_total", {"reason": "misconfigured"}
+    )
+    assert attempts is not None
+    assert attempts < 15  # Three or four on average; without a backoff, about 100.

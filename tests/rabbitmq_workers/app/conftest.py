@@ -1,0 +1,71 @@
+"""Runs apps, given as source text, on the shared broker."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from textwrap import dedent
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.worker_process import WorkerProcess
+
+if TYPE_CHECKING:
+    from tests.support.broker import Broker
+
+PRELUDE = """\
+import asyncio, logging, os, time
+from contextlib import asynccontextmanager, contextmanager
+import rabbitmq_workers
+from rabbitmq_workers import App, Message
+
+def say(event, **fields):
+    logging.getLogger("shop").info(event, extra=fields)
+
+"""
+
+
+@dataclass
+class AppHarness:
+    """Two queues, which an app's source knows as FIRST and SECOND."""
+
+    first: WorkerHarness
+    second: WorkerHarness
+    folder: Path
+    _started: list[WorkerProcess] = field(default_factory=list)
+
+    def write(self, source: str) -> None:
+        """Write shop.py."""
+        names = f"FIRST, SECOND = {self.first.queue!r}, {self.second.queue!r}\n"
+        (self.folder / "shop.py").write_text(PRELUDE + names + dedent(source))
+
+    def run(self, source: str, arguments: str = "", **variables: Any) -> WorkerProcess:
+        """Write shop.py and start `workers run shop:app`. Variables have no MQ_."""
+        self.write(source)
+        settings = {"url": self.first.broker.url(), "health_port": 0, "retry_delay": 0, **variables}
+        worker = WorkerProcess(f"run shop:app {arguments}", settings, PYTHONPATH=str(self.folder))
+        self._started.append(worker)
+        return worker
+
+    def end(self) -> None:
+        """Stop all workers and delete the second queue."""
+        for worker in self._started:
+            worker.end()
+        self.second.end()
+
+
+@pytest.fixture
+def shop(broker: Broker, harness: WorkerHarness, tmp_path: Path) -> Iterator[AppHarness]:
+    """Provide two fresh queues and a folder for an app."""
+    shop = AppHarness(harness, WorkerHarness(broker), tmp_path)
+    shop.second.declare()
+    yield shop
+    shop.end()
+
+
+def events(worker: WorkerProcess, *names: str) -> list[str]:
+    """Return those of a worker's events that have these names, in order."""
+    return [line["event"] for line in worker.lines if line["event"] in names]

@@ -1,0 +1,190 @@
+"""Defining an app, and the context around each message."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import AsyncIterator, Iterator
+from contextlib import asynccontextmanager, contextmanager, nullcontext, suppress
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from rabbitmq_workers import App, ConfigError, Message, PartialBatchFailure, Reject
+from rabbitmq_workers.handlers import TYPES
+from rabbitmq_workers.testing import MemoryBroker
+from tests.rabbitmq_workers import program
+
+
+def book(body: str) -> str:
+    return body.upper()
+
+
+def test_decorated_function_stays_the_same_function() -> None:
+    assert App().consumer("orders")(book) is book
+
+
+@pytest.mark.parametrize(
+    ("options", "error"),
+    [
+        ({"queue": book}, '@app.consumer has no queue; expected @app.consumer("orders")'),
+        ({"queue": ""}, "the queue name takes 0 bytes"),
+        ({"queue": "amq.x"}, "RabbitMQ reserves"),
+        ({"concurrency": 0}, "concurrency=0: it should be greater than or equal to 1"),
+        ({"timeout": "5"}, "timeout='5': it should be a valid number"),
+        ({"retries": True}, "retries=True: it should be a valid integer"),
+        ({"pool": "gevent"}, "pool='gevent': it should be 'threads' or 'processes'"),
+        ({"batch": 9, "prefetch": 2}, "batch=9: it could never fill with prefetch=2"),
+        ({"routing_key": "a"}, "routing_key is set, but exchange is not"),
+    ],
+)
+def test_invalid_option_is_named_as_written(options: dict[str, Any], error: str) -> None:
+    with pytest.raises(ConfigError) as caught:
+        App().consumer(**{"queue": "orders", **options})
+    assert error in str(caught.value)
+
+
+@pytest.mark.parametrize(
+    ("source", "error"),
+    [
+        (
+            "@app.consumer('a')\ndef one(x: str): ...\n@app.consumer('a')\ndef two(x: str): ...",
+            "queue 'a' already has the consumer one (shop.py:3); give two its own queue"
+            " (shop.py:5)",
+        ),
+        (
+            "@app.consumer('a', batch=5)\ndef one(body: str): ...",
+            "one: batch is set, but it takes one message; annotate its parameter list[...]"
+            " (shop.py:3)",
+        ),
+        (
+            "@app.consumer('a')\ndef one(order): ...",
+            f"one: its parameter 'order' has no annotation; {TYPES} (shop.py:3)",
+        ),
+        ("", "it has no consumer; add one with @app.consumer, and import the module that does"),
+    ],
+)
+def test_invalid_app_is_one_line_and_exits_with_2(tmp_path: Path, source: str, error: str) -> None:
+    (tmp_path / "shop.py").write_text(
+        f"import rabbitmq_workers\napp = rabbitmq_workers.App()\n{source}"
+    )
+    done = program.run("run", "shop:app", PYTHONPATH=tmp_path, MQ_URL="amqp://u:p@h")
+    assert done.stderr.replace(f"{tmp_path}/", "") == f"shop:app: {error}\n"
+    assert done.returncode == 2
+
+
+def test_python_m_workers_checks_an_app_without_publishing(tmp_path: Path) -> None:
+    (tmp_path / "shop.py").write_text(
+        "from __future__ import annotations\n"
+        "import dataclasses, rabbitmq_workers\n"
+        "rabbitmq_workers.publish('at import', 'news')\n"
+        "app = rabbitmq_workers.App()\n"
+        "@app.consumer('orders')\n"
+        "def book(order: Order): rabbitmq_workers.publish(order, 'receipts')\n"
+        "@dataclasses.dataclass\n"
+        "class Order: id: int\n"
+    )
+    done = subprocess.run(
+        [sys.executable, "-m", "rabbitmq_workers", "check", "shop:app", "--body", '{"id": 1}'],
+        cwd=tmp_path,
+        env=program.environment(MQ_URL="amqp://u:p@127.0.0.1:1"),
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert "orders: book takes Order" in done.stdout
+    assert "would publish to receipts  8 bytes  application/json" in done.stdout
+
+
+class Database:
+    """Keeps rows, unless their transaction sees an exception."""
+
+    def __init__(self) -> None:
+        self.rows: list[str] = []
+        self.pending: list[str] = []
+
+    @contextmanager
+    def transaction(self) -> Iterator[None]:
+        self.pending = []
+        yield
+        if "unique" in self.pending:
+            raise OSError("the commit failed")
+        self.rows += self.pending
+
+    @asynccontextmanager
+    async def async_transaction(self) -> AsyncIterator[None]:
+        with self.transaction():
+            yield
+
+
+@pytest.mark.parametrize("kind", ["plain", "async", "async handler", "returns a coroutine"])
+def test_message_context_commits_only_what_is_acknowledged(kind: str) -> None:
+    database = Database()
+
+    def write(body: str) -> None:
+        database.pending.append(body)
+        if body == "bad":
+            raise KeyError(body)
+
+    async def write_async(body: str) -> None:
+        write(body)
+
+    def write_later(body: str) -> object:
+        return write_async(body)
+
+    app = App(
+        message_context=database.async_transaction if kind == "async" else database.transaction
+    )
+    handlers: dict[str, Any] = {"plain": write, "returns a coroutine": write_later}
+    app.consumer("rows", concurrency=1, retries=0)(handlers.get(kind, write_async))
+    with MemoryBroker(app) as broker:
+        consumed = broker.deliver("rows", ["good", "bad", "unique"])
+    assert database.rows == ["good"]
+    assert [each.body for each in consumed.dead] == [b"bad", b"unique"]
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_partial_batch_failure_rolls_back_and_runs_the_rest_again(is_async: bool) -> None:
+    database = Database()
+    app = App(message_context=database.transaction)
+
+    def write(bodies: list[str], messages: list[Message]) -> None:
+        database.pending += bodies
+        if "bad" in bodies:
+            raise PartialBatchFailure({messages[bodies.index("bad")]: Reject("no")})
+        if "empty" in bodies:
+            raise PartialBatchFailure({})
+
+    async def write_async(bodies: list[str], messages: list[Message]) -> None:
+        write(bodies, messages)
+
+    app.consumer("rows", retries=0)(write_async if is_async else write)
+    with MemoryBroker(app) as broker:
+        assert len(broker.deliver("rows", ["one", "bad", "two", "bad"]).acked) == 2
+        assert not broker.deliver("rows", ["empty"]).acked
+    assert database.rows == ["one", "two"]
+
+
+def test_message_context_cannot_suppress_a_failure() -> None:
+    seen = []
+
+    def swallow(message: Message) -> Iterator[None]:
+        seen.append(message.attempt)
+        with suppress(Exception):
+            yield
+
+    app = App(message_context=swallow)
+    app.consumer("rows", retries=1)(lambda _: 1 / 0)
+    with MemoryBroker(app) as broker:
+        assert broker.deliver("rows", ["one"]).dead
+    assert seen == [1, 2]
+
+
+def test_plain_handler_in_async_context_needs_its_own() -> None:
+    app = App(message_context=Database().async_transaction)
+    app.consumer("fine", message_context=nullcontext)(book)
+    MemoryBroker(app)
+    app.consumer("orders")(book)
+    with pytest.raises(ConfigError, match="book: it is not async, but the message context"):
+        MemoryBroker(app)

@@ -1,0 +1,243 @@
+"""What a handler gets for its annotation, and what `publish` makes of each type."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from decimal import Decimal
+from typing import TYPE_CHECKING, Annotated, Any, Literal
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+from pydantic import AfterValidator, BaseModel, Field, field_validator
+from typing_extensions import TypeAliasType
+
+import rabbitmq_workers
+from rabbitmq_workers import (
+    BadMessageError,
+    ConfigError,
+    Message,
+    PartialBatchFailure,
+    Publishing,
+    Reject,
+)
+from rabbitmq_workers.testing import MemoryBroker, consume
+
+if TYPE_CHECKING:
+    from fractions import Fraction
+
+
+class Item(BaseModel):
+    price: Decimal = Field(alias="unitPrice")
+
+
+class Order(BaseModel):
+    id: int
+    items: list[Item] = []
+
+
+@dataclass
+class Placed:
+    id: int
+
+
+@dataclass
+class Cancelled:
+    id: int
+
+
+@dataclass
+class Shipped:
+    kind: Literal["shipped"]
+    at: datetime
+
+
+class Connection:
+    """pydantic can't validate this."""
+
+
+def received(annotation: Any, body: Any) -> object:
+    """Return what a handler with this annotation gets, or its dead letter's cause."""
+    got = []
+
+    def handle(payload: Any) -> None:
+        got.append(payload)
+
+    handle.__annotations__["payload"] = annotation
+    [result] = consume(handle, [body]).results
+    assert len(result.attempts) == 1
+    return result.dead.headers["x-exception-message"] if result.dead else got[0]
+
+
+SHIPPED = Shipped("shipped", datetime(2026, 1, 1, tzinfo=UTC))
+ORDER = Order(id=1, items=[Item(unitPrice=Decimal("0.10"))])
+
+
+@pytest.mark.parametrize(
+    ("annotation", "payload"),
+    [
+        (Order, ORDER),
+        (Shipped, SHIPPED),
+        (Placed | Cancelled, Cancelled(7)),
+        (Placed | Cancelled | None, Placed(7)),
+        (Annotated[Placed | Cancelled, "an event"], Cancelled(7)),
+        (TypeAliasType("Event", Placed | Cancelled), Cancelled(7)),
+        (Annotated[Placed, "new"] | Annotated[Cancelled, "gone"], Cancelled(7)),
+        (TypeAliasType("Raw", bytes), b"\xff"),
+        (dict, {"a": [1]}),
+        (dict[str, int], {"a": 1}),
+        (str, "grüß"),
+        (str, '"quoted"'),
+        (Annotated[str, Field(max_length=5)], "short"),
+        (bytes, b"\xff"),
+    ],
+)
+def test_published_payload_arrives_equal(annotation: Any, payload: Any) -> None:
+    assert received(annotation, payload) == payload
+
+
+def test_union_runs_its_validators_and_takes_subclasses_of_members() -> None:
+    class Refunded(Cancelled):
+        pass
+
+    annotation = Annotated[Placed | Cancelled, AfterValidator(lambda event: [event])]
+    assert received(annotation, Refunded(7)) == [Cancelled(7)]
+
+
+def test_union_without_a_type_takes_the_member_that_fits() -> None:
+    body = '{"kind": "shipped", "at": "2026-01-01T00:00:00Z"}'
+    assert received(Placed | Shipped, Publishing(body, type="order.shipped")) == SHIPPED
+
+
+@pytest.mark.parametrize(
+    ("annotation", "body", "cause"),
+    [
+        (
+            Order,
+            '{"id": 1, "items": [{}]}',
+            "the body is not Order: items.0.unitPrice: Field required",
+        ),
+        (Order, "three", "the body is not Order: Invalid JSON: "),
+        (Placed, '{"id": "s3cret"}', "the body is not Placed: id: Input should be a valid integer"),
+        (
+            Placed | Shipped,
+            Cancelled(1),
+            "the message's type is Cancelled; expected Placed | Shipped",
+        ),
+        (dict, "[]", "the body is not dict: Input should be an object"),
+        (str, b"a\xff", "the body is not str: byte 1 is not UTF-8"),
+        (Placed | Cancelled, '{"id": 1}', "the body fits Placed and Cancelled; set the message's"),
+        (
+            Placed | Shipped,
+            Publishing('{"id": 1}', type="Shipped"),
+            "the body is not Shipped: kind",
+        ),
+    ],
+)
+def test_misfit_is_dead_lettered_at_once_with_its_field(
+    annotation: Any, body: Any, cause: str
+) -> None:
+    assert str(received(annotation, body)).startswith(cause)
+
+
+def test_dead_letter_of_a_misfit_does_not_quote_the_body() -> None:
+    def handle(_order: Order) -> None: ...
+
+    [result] = consume(handle, ['{"id": "s3cret"}']).results
+    assert result.dead is not None
+    assert result.dead.headers["x-exception-type"] == "InvalidPayloadError"
+    assert "s3cret" not in str(result.dead.headers)
+
+
+@settings(max_examples=25, deadline=None)
+@given(st.binary(max_size=30) | st.sampled_from([b"[" * 100_000, b'{"id": 1e999}', b"null"]))
+def test_any_body_is_handled_or_rejected_without_a_retry(body: bytes) -> None:
+    assert isinstance(received(Order | Shipped, body), Order | str)
+
+
+class Looked(BaseModel):
+    id: int
+
+    @field_validator("id")
+    @classmethod
+    def _look_up(cls, _id: int) -> int:
+        raise OSError("the database is down")
+
+
+def test_validator_that_crashes_is_retried() -> None:
+    def handle(_looked: Looked) -> None: ...
+
+    assert len(consume(handle, [{"id": 1}], retries=2).results[0].attempts) == 3
+
+
+def test_batch_drops_only_its_misfits_and_gets_matching_messages() -> None:
+    def store(orders: list[Order], messages: list[Message]) -> None:
+        pairs = zip(orders, messages, strict=True)
+        raise PartialBatchFailure({it: Reject("odd") for order, it in pairs if order.id % 2})
+
+    consumed = consume(store, [Order(id=1), "junk", Order(id=2)])
+    assert [each.id for each in consumed.acked] == ["test-3"]
+    assert [each.id for each in consumed.dead] == ["test-1", "test-2"]
+
+
+def unknown(_amount: Fraction) -> None: ...
+def opaque(_connection: Connection) -> None: ...
+def bare_list(_orders: list) -> None: ...  # type: ignore[type-arg]
+def mixed(_order: Order | Message) -> None: ...
+def text_or_json(_order: Order | str) -> None: ...
+def swapped(_message: Message, _order: Order) -> None: ...
+def half_batch(_orders: list[Order], _message: Message) -> None: ...
+
+
+@pytest.mark.parametrize(
+    ("handler", "error"),
+    [
+        (unknown, "annotated Fraction, but name 'Fraction' is not defined; define or import it"),
+        (opaque, "annotated Connection, which can't be read from a body; expected a pydantic"),
+        (bare_list, "annotated list, which can't be read from a body"),
+        (mixed, "annotated Order | Message, which can't be read from a body"),
+        (text_or_json, "annotated Order | str, which can't be read from a body"),
+        (swapped, "it takes (_message, _order); expected a payload, and optionally message"),
+        (half_batch, "annotated Message; expected list[Message], like the batch"),
+    ],
+)
+def test_wrong_annotation_is_one_line_with_its_place(handler: Any, error: str) -> None:
+    with pytest.raises(ConfigError) as caught:
+        consume(handler, [])
+    [line] = str(caught.value).splitlines()
+    assert error in line
+    assert "test_payloads.py:" in line
+
+
+@pytest.mark.parametrize(
+    ("payload", "content_type", "kind", "body"),
+    [
+        (ORDER, "application/json", "Order", b'{"id":1,"items":[{"unitPrice":"0.10"}]}'),
+        (Placed(1), "application/json", "Placed", b'{"id":1}'),
+        ({"at": SHIPPED.at}, "application/json", None, b'{"at":"2026-01-01T00:00:00Z"}'),
+        ([1], "application/json", None, b"[1]"),
+        ("one", "text/plain", None, b"one"),
+        (b"one", "application/octet-stream", None, b"one"),
+        (Message(b"<a/>", "old", content_type="text/xml"), "text/xml", None, b"<a/>"),
+    ],
+)
+def test_publish_sets_content_type_and_type(
+    payload: Any, content_type: str, kind: str | None, body: bytes
+) -> None:
+    with MemoryBroker() as broker:
+        rabbitmq_workers.publish(payload, "orders")
+    [message] = broker.published()
+    assert (message.content_type, message.type, message.body) == (content_type, kind, body)
+
+
+@pytest.mark.parametrize("payload", [7, None, Placed, {"a": Connection()}, Publishing("one")])
+def test_publish_refuses_what_is_no_payload(payload: Any) -> None:
+    with MemoryBroker(), pytest.raises(BadMessageError):
+        rabbitmq_workers.publish(payload, "orders")
+
+
+@pytest.mark.parametrize("payload", [ORDER, {"id": 1}])
+def test_publish_many_refuses_a_single_iterable_payload(payload: Any) -> None:
+    with MemoryBroker(), pytest.raises(TypeError, match="use publish"):
+        rabbitmq_workers.publish_many(payload, "orders")

@@ -1,0 +1,136 @@
+"""Several consumers in one process, on a real broker."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from pika import BasicProperties
+
+from rabbitmq_workers.runtime.shutdown import Exit
+from tests.rabbitmq_workers.app.conftest import AppHarness
+
+pytestmark = pytest.mark.needs("broker")
+
+TWO = """
+    app = App()
+
+    @app.consumer(FIRST, concurrency=2, retries=1)
+    def first(body: str) -> None:
+        if body == "hang":
+            time.sleep(600)
+        if body == "fail":
+            raise KeyError(body)
+        say("first", body=body)
+
+    @app.consumer(SECOND, batch=3, batch_wait=0.5)
+    async def second(bodies: list[dict]) -> None:
+        say("second", bodies=bodies)
+"""
+
+
+def test_each_queue_has_its_own_handler_options_and_metrics(shop: AppHarness) -> None:
+    shop.first.publish(b"one", b"fail")
+    shop.second.publish(b'{"n": 1}', b"junk", b'{"n": 2}')
+    worker = shop.run(TWO)
+    worker.wait_for("second", bodies=[{"n": 1}, {"n": 2}])
+    worker.wait_for("dead_lettered", queue=shop.first.queue, attempts=2)
+    worker.wait_for("dead_lettered", queue=shop.second.queue, attempts=1)
+    assert worker.metric("concurrency", queue=shop.first.queue) == 2
+    assert worker.metric("concurrency", queue=shop.second.queue) == 1
+    assert worker.metric("consumed_total", queue=shop.second.queue, result="handled") == 2
+    assert worker.ask("/metrics")[1].count("# TYPE workers_consumed_total") == 1
+    assert worker.stop() == 0
+    assert (shop.first.dead_letters, shop.second.dead_letters) == (1, 1)
+
+
+def test_blocked_queue_does_not_starve_the_other(shop: AppHarness) -> None:
+    shop.first.publish(*[b"hang"] * 20)
+    worker = shop.run(TWO)
+    worker.until(lambda: worker.find("connected", queue=shop.first.queue), "connection")
+    shop.second.publish(b"{}")
+    worker.wait_for("second")
+    assert not worker.find("first")
+
+
+def test_missing_queue_is_unready_while_others_flow_and_recovers_twice(shop: AppHarness) -> None:
+    worker = shop.run(TWO, reconnect_wait=0.2)
+    reason = f"queue {shop.second.queue!r}: not connected\n"
+    for round_number in (1, 2):
+        worker.until(lambda: worker.ask("/readyz")[0] == 200, "readiness")
+        shop.first.broker.delete(shop.second.queue)
+        worker.until(lambda: worker.ask("/readyz") == (503, reason), "the missing queue")
+        line = worker.wait_for("disconnected", reason="no_queue", queue=shop.second.queue)
+        assert "declare it in the chart's values" in line["detail"]
+        shop.first.publish(b"%d" % round_number)
+        worker.wait_for("first", body=str(round_number))
+        assert (worker.ask("/livez")[0], worker.metric("ready")) == (200, 0)
+        shop.second.declare()
+    assert not worker.find("disconnected", queue=shop.first.queue)
+
+
+def test_named_queue_is_the_only_one_consumed(shop: AppHarness) -> None:
+    shop.first.publish(b"one")
+    shop.second.publish(b"{}")
+    assert shop.run(TWO, shop.first.queue, count=1).exit_code() == 0
+    depth = shop.first.broker.depth
+    assert (depth(shop.first.queue), depth(shop.second.queue)) == (0, 1)
+
+
+def test_function_consumes_several_queues(shop: AppHarness) -> None:
+    shop.first.publish(b"one")
+    shop.second.publish(b"two")
+    source = "def app(body: str): say('got', body=body)"
+    worker = shop.run(source, f"{shop.first.queue} {shop.second.queue}", count=1)
+    assert worker.exit_code() == 0
+    assert {line["body"] for line in worker.find("got")} == {"one", "two"}
+
+
+def test_chart_variables_override_decorator_with_a_warning(shop: AppHarness) -> None:
+    shop.first.publish(b"fail")
+    own = {"MQ_RETRIES": 0, "MQ_DEAD_LETTER_ROUTING_KEY": shop.first.dead}
+    worker = shop.run(TWO, queues=json.dumps({shop.first.queue: own}), concurrency=7)
+    worker.wait_for("dead_lettered", attempts=1, annotated=True)
+    assert "asks for 1 retries, but MQ_QUEUES has 0" in worker.wait_for("values_differ")["detail"]
+    assert worker.metric("concurrency") == 2
+    assert not worker.find("connected", queue=shop.second.queue)
+
+
+def test_refused_queue_drains_the_others_and_exits_with_3(shop: AppHarness) -> None:
+    broker, user = shop.first.broker, shop.first.queue
+    broker.add_user(user, "secret", others=f"^{shop.first.queue}$")
+    try:
+        worker = shop.run(TWO, url=broker.url(user, "secret"), refusal_grace=0.1)
+        assert worker.exit_code() == Exit.REFUSED
+    finally:
+        broker.delete_user(user)
+    assert [line["queue"] for line in worker.find("refused")] == [shop.second.queue]
+
+
+def test_id_handled_on_one_queue_is_no_duplicate_on_another(shop: AppHarness) -> None:
+    marked = BasicProperties(message_id="same", headers={"x-republished": True})
+    shop.first.publish(b"one", b"again", properties=marked)
+    source = TWO.replace("concurrency=2", "concurrency=1").replace("0.5", "0.01")
+    worker = shop.run(source, dedup="rabbitmq_workers.dedup:Recent")
+    worker.wait_for("first", body="one")
+    worker.until(lambda: worker.metric("duplicates_total", queue=shop.first.queue), "a duplicate")
+    shop.second.publish(b"{}", properties=marked)
+    worker.wait_for("second")
+
+
+@pytest.mark.parametrize(
+    ("arguments", "variables", "error"),
+    [
+        ("nope", {}, "the app has no consumer for the queue 'nope'; it consumes "),
+        ("", {"retry_queue": "later"}, "MQ_RETRY_QUEUE=later: it can return messages to one queue"),
+        ("", {"queues": "a,b"}, "MQ_QUEUES=a,b: it is not JSON"),
+        ("", {"queues": '{"a": {}}', "queue": "b"}, "MQ_QUEUE=b: MQ_QUEUES is set too"),
+    ],
+)
+def test_invalid_selection_is_one_line_and_exits_with_2(
+    shop: AppHarness, arguments: str, variables: dict[str, str], error: str
+) -> None:
+    worker = shop.run(TWO, arguments, **variables)
+    assert worker.exit_code() == Exit.MISCONFIGURED
+    [line] = worker.lines
+    assert line["line"].startswith(error)

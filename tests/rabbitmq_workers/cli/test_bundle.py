@@ -1,0 +1,319 @@
+"""`workers values` bundles the app's folder."""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import subprocess
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+
+import pytest
+import yaml
+
+from rabbitmq_workers.cli.values import values_file
+from rabbitmq_workers.cli.values.bundle import KIB, collect
+from rabbitmq_workers.cli.values.command import NOT_VALUES
+from rabbitmq_workers.errors import ConfigError
+from tests.rabbitmq_workers import program
+from tests.support.tools import HELM3, HELM4
+
+APP = "import rabbitmq_workers\napp = rabbitmq_workers.App()\napp.consumer('orders')(print)\n"
+PACKAGE = {"requirements.txt": "sqlalchemy\n", "shop/__init__.py": APP, "shop/db/__init__.py": ""}
+CLUTTER = [
+    ".env",
+    "shop/.env.local",
+    ".idea/workspace.xml",
+    "venv/pyvenv.cfg",
+    "venv/lib/six.py",
+    "shop/__pycache__/db.pyc",
+    "shop.egg-info/PKG-INFO",
+    "chart/Chart.yaml",
+    "values.yaml",
+    "values-prod.yaml",
+]
+
+
+def write(folder: Path, files: Mapping[str, str]) -> None:
+    for path, text in files.items():
+        (folder / path).parent.mkdir(parents=True, exist_ok=True)
+        (folder / path).write_text(text, "utf-8")
+
+
+def git(folder: Path, *arguments: str) -> None:
+    subprocess.run(["git", *arguments], cwd=folder, check=True, capture_output=True)
+
+
+@pytest.fixture
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Make a folder with a package the current one."""
+    write(tmp_path / "app", PACKAGE)
+    monkeypatch.chdir(tmp_path / "app")
+    return tmp_path / "app"
+
+
+@pytest.mark.parametrize("setup", ["repository", "no repository", "no git"])
+def test_hidden_files_virtualenvs_caches_and_values_are_left_out(
+    folder: Path, setup: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write(folder, dict.fromkeys(CLUTTER, "x"))
+    if setup == "repository":
+        git(folder, "init")
+        git(folder, "add", "--force", ".")
+    if setup == "no git":
+        monkeypatch.setenv("PATH", "")
+    bundle = collect(folder)
+    assert (bundle.files, bundle.warnings) == (PACKAGE, [])
+
+
+@pytest.mark.parametrize("repository", [None, ".", "..", "shop"])
+def test_files_that_git_ignores_are_left_out(folder: Path, repository: str | None) -> None:
+    write(folder, {"shop/.gitignore": "local.py\n", "shop/db/local.py": "PASSWORD = 1"})
+    if repository:
+        git(folder / repository, "init")
+    assert collect(folder).files == PACKAGE
+
+
+def test_gitignore_without_git_gets_a_warning(
+    folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write(folder, {".gitignore": "local.py\n"})
+    monkeypatch.setenv("PATH", "")
+    assert "git is not installed" in collect(folder).warnings[0]
+
+
+def test_broken_repository_is_an_error_instead_of_ignoring_nothing(folder: Path) -> None:
+    write(folder, {".git": "gitdir: gone"})
+    with pytest.raises(ConfigError, match="git can't list the files"):
+        collect(folder)
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "reason"),
+    [
+        ("logo.png", b"PNG\0", "binary"),
+        ("latin.txt", b"\xe9", "not UTF-8"),
+        ("account.json", rb'"-----BEGIN PRIVATE KEY-----\nMIIE"', "private key"),
+        ("kubeconfig", b"    client-key-data: LS0t", "private key"),
+        ("bell\a.txt", b"", "unprintable"),
+        pytest.param("dump.sql", b"x" * 1025 * KIB, "larger", id="large"),
+    ],
+)
+def test_unfit_file_is_left_out_of_a_pattern_and_refused_by_name(
+    folder: Path, name: str, content: bytes, reason: str
+) -> None:
+    (folder / name).write_bytes(content)
+    bundle = collect(folder, ["*"])
+    assert reason in bundle.left_out[name]
+    assert bundle.files == PACKAGE
+    with pytest.raises(ConfigError, match=reason):
+        collect(folder, [name])
+
+
+@pytest.mark.parametrize(
+    "target", ["../outside.txt", "..", ".env", "prod.yaml", "shop", "link.py", "gone"]
+)
+def test_link_to_anything_but_a_bundled_file_is_left_out(folder: Path, target: str) -> None:
+    write(folder, {"../outside.txt": "secret", ".env": "secret", "prod.yaml": "secret"})
+    (folder / "link.py").symlink_to(target)
+    (folder / "alias.py").symlink_to("requirements.txt")
+    bundle = collect(folder)
+    assert bundle.files == PACKAGE | {"alias.py": "sqlalchemy\n"}
+    assert [warning.partition(":")[0] for warning in bundle.warnings] == [
+        "pods can't import link.py"
+    ]
+
+
+def test_named_pipe_is_not_read(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    os.mkfifo(folder / "pipe.py")
+    monkeypatch.setenv("PATH", "")
+    assert collect(folder).left_out == {"pipe.py": "it is not a regular file"}
+
+
+def test_pyproject_without_requirements_gets_a_warning(folder: Path) -> None:
+    (folder / "requirements.txt").rename(folder / "pyproject.toml")
+    assert "pods install requirements.txt" in collect(folder).warnings[0]
+
+
+def test_large_folder_gets_a_warning_and_then_an_error_with_its_largest_files(folder: Path) -> None:
+    write(folder, {"a.py": "x" * 49 * KIB, "b.py": "x" * 100 * KIB})
+    assert collect(folder).warnings == []
+    write(folder, {"c.py": "x" * KIB})
+    [warning] = collect(folder).warnings
+    assert "has 151 KiB; above 150 KiB" in warning
+    assert "b.py (100 KiB), a.py (49 KiB), c.py (1 KiB)" in warning
+    write(folder, {"c.py": "x" * 900 * KIB})
+    with pytest.raises(ConfigError, match=r"a ConfigMap holds 1 MiB.*c\.py \(900 KiB\)"):
+        collect(folder)
+
+
+def test_output_saved_in_the_folder_is_not_bundled(folder: Path) -> None:
+    with (folder / "release").open("w") as output:
+        command = [sys.executable, "-m", "rabbitmq_workers", "values", "shop:app", "--include=."]
+        subprocess.run(command, stdout=output, check=True)
+    printed = program.run("values", "shop:app", "--include=.").stdout
+    assert printed == (folder / "release").read_text()
+    assert yaml.safe_load(printed)["worker"] == {"code": {"files": PACKAGE}}
+
+
+def test_check_finds_changed_added_and_removed_files_only_if_the_values_have_code(
+    folder: Path,
+) -> None:
+    without_header = program.run("values", "shop:app").stdout.partition("\n")[2]
+    without_code = program.run("values", "shop:app", "--no-code").stdout
+    write(folder, {"code.yaml": without_header, "image.yaml": without_code})
+    assert program.run("values", "shop:app", "--check", "code.yaml").returncode == 0
+    write(folder, {"requirements.txt": "httpx\n"})
+    (folder / "shop/db/__init__.py").rename(folder / "shop/models.py")
+    checked = program.run("values", "shop:app", "--check", "code.yaml")
+    assert checked.returncode == 1
+    assert checked.stdout.splitlines()[:-1] == [
+        "code.yaml: worker.code.files has another version of requirements.txt",
+        "code.yaml: worker.code.files has shop/db/__init__.py; the folder doesn't",
+        "code.yaml: worker.code.files lacks shop/models.py",
+    ]
+    assert program.run("values", "shop:app", "--check", "image.yaml").returncode == 0
+
+
+def test_app_that_is_ignored_or_elsewhere_is_an_error(
+    folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write(folder, {".gitignore": "shop/\n"})
+    ignored = program.run("values", "shop:app")
+    monkeypatch.chdir(folder.parent)
+    elsewhere = program.run("values", "shop:app", PYTHONPATH=folder)
+    assert (ignored.returncode, ignored.stdout, elsewhere.returncode) == (2, f"{NOT_VALUES}\n", 2)
+    assert "whether git ignores it" in ignored.stderr
+    assert "run this in the folder that has it" in elsewhere.stderr
+
+
+@pytest.mark.needs("helm3", "helm4")
+def test_helm_reads_back_any_text(tmp_path: Path) -> None:
+    pieces = [*" \n\n\n\t\r\x1b\x7f\x85\xa0\u2028\ufeff\uffff\U0001f600é#:'\"\\|-ay", "---", "..."]
+    chance = random.Random(0)  # noqa: S311 - no secret
+    texts = ["".join(chance.choices(pieces, k=chance.randrange(7))) for _ in range(3000)]
+    words = ["y", "N", "1e3", "0o7", "1_0", ".5", "null", "on", "<<", "=", "2001-01-01"]
+    files = {word: word for word in words if word != "<<"}
+    files |= {f"f{number}": text for number, text in enumerate([*words, *texts])}
+    files["last"] = "{{ x }}" * 20_000 + "\n---\n\n"
+    chart = {
+        "Chart.yaml": "apiVersion: v2\nname: echo\nversion: 1.0.0\n",
+        "templates/echo.yaml": "hex: x{{ toJson .Values.files | printf `%x` }}",
+        "input": values_file.dump({"files": files}),
+    }
+    write(tmp_path, chart)
+    assert values_file.read(tmp_path / "input") == {"files": files}
+    for helm in (HELM3, HELM4):
+        command = [str(helm.path()), "template", str(tmp_path), f"--values={tmp_path}/input"]
+        rendered = yaml.safe_load(subprocess.check_output(command))
+        assert json.loads(bytes.fromhex(rendered["hex"][1:])) == files
+
+
+def test_untracked_secrets_do_not_ship_and_both_lists_are_printed(folder: Path) -> None:
+    secrets = ["prod.yaml", "secrets/db.txt", "secrets/api/key", "shop/db.ini", "local.py"]
+    write(folder, dict.fromkeys(secrets, "hunter2") | {".gitignore": "local.py"})
+
+    done = program.run("values", "shop:app")
+
+    assert yaml.safe_load(done.stdout)["worker"]["code"]["files"] == PACKAGE
+    assert [line for line in done.stderr.splitlines() if "__pycache__" not in line] == [
+        "Shipping:",
+        *(f"  {path}" for path in PACKAGE),
+        "Leaving out (--include adds what the app needs):",
+        "  .gitignore",
+        "  local.py: git ignores it",
+        "  prod.yaml",
+        "  secrets/",
+        "  shop/db.ini",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("pattern", "added"),
+    [
+        ("*.html", {"a.html"}),
+        ("**/*.html", {"a.html", "mail/b.html"}),
+        ("./mail/", {"mail/b.html", "mail/c.txt"}),
+        ("mail/**", {"mail/b.html", "mail/c.txt"}),
+        ("mail/built.html", {"mail/built.html"}),
+        ("mail/.env", {"mail/.env"}),
+    ],
+)
+def test_include_adds_hidden_and_ignored_files_only_by_their_own_path(
+    folder: Path, pattern: str, added: set[str]
+) -> None:
+    files = ["a.html", "mail/b.html", "mail/c.txt", "mail/built.html", "mail/.env"]
+    write(folder, dict.fromkeys(files, "x") | {".gitignore": "built.html"})
+    assert collect(folder, [pattern]).files.keys() == PACKAGE.keys() | added
+
+
+@pytest.mark.parametrize("pattern", ["typo/*", "", "../app", "/etc/passwd"])
+def test_include_that_names_nothing_in_the_folder_is_refused(folder: Path, pattern: str) -> None:
+    with pytest.raises(ConfigError, match=r"^--include "):
+        collect(folder, [pattern])
+
+
+def test_check_without_the_include_of_the_saved_file_says_so(folder: Path) -> None:
+    write(folder, {"a.html": "x"})
+    write(folder, {"saved": program.run("values", "shop:app", "--include=a.html").stdout})
+    check = ["values", "shop:app", "--check=saved"]
+    assert "a.html, which ships only with --include" in program.run(*check).stdout
+    assert program.run(*check, "--include=a.html").returncode == 0
+
+
+def test_files_that_the_requirements_refer_to_ship_or_are_missed(folder: Path) -> None:
+    lists = {
+        "requirements.txt": "# a \\\n--pre -r deps/base",
+        "deps/base": "--constraint=../pins # a",
+        "pins": "",
+    }
+    write(folder, lists | {"requirements-dev.txt": "pytest"})
+    assert collect(folder).files == PACKAGE | lists
+
+    (folder / "pins").unlink()
+    with pytest.raises(ConfigError, match="refer to pins, which is missing"):
+        collect(folder)
+
+
+@pytest.mark.parametrize("path", ["base", "pyproject.toml"])
+@pytest.mark.parametrize(
+    "line",
+    [
+        "a @ git+https://hunter2@example.com/a",
+        "a @ https://example.com/a.whl?ref=1&private_token=hunter2",
+        "# -i https://bob:hun/ter2@example.com",
+        "-f https://${USER}:hunter2@example.com",
+        "-f https://bob:hun\\\nter2@example.com",
+    ],
+)
+def test_credentials_in_any_dependency_list_are_refused(folder: Path, path: str, line: str) -> None:
+    write(folder, {"requirements.txt": "-r base", "base": "", "pyproject.toml": ""})
+    write(folder, {path: f"six\n{line}"})
+    with pytest.raises(ConfigError, match=f"^{path}:2: a URL has credentials"):
+        collect(folder, ["pyproject.toml"])
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "a @ git+https://${TOKEN}:x-oauth-basic@example.com/a",
+        "a @ git+ssh://git@example.com/a@v1",
+        "a @ git+https://example.com:8443/a@v1",
+        "-f https://${USER}:${TOKEN}@example.com?token=${TOKEN}",
+        "a @ https://example.com/a.whl#sha256=00  # ask bob@example.com",
+    ],
+)
+def test_requirement_without_a_secret_ships(folder: Path, line: str) -> None:
+    write(folder, {"requirements.txt": line})
+    assert collect(folder).files["requirements.txt"] == line
+
+
+def test_password_in_the_requirements_is_refused_and_the_output_is_not_values(folder: Path) -> None:
+    write(folder, {"requirements.txt": "--extra-index-url https://bob:hunter2@example.com/simple"})
+    failed = program.run("values", "shop:app")
+    assert "requirements.txt:1: a URL has credentials" in failed.stderr
+    assert "hunter2" not in failed.stdout + failed.stderr
+    with pytest.raises(yaml.YAMLError):
+        yaml.safe_load(failed.stdout)

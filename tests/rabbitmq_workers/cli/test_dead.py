@@ -1,0 +1,298 @@
+"""`workers dead` lists, shows, redrives and purges dead letters, and loses none."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from datetime import UTC, datetime, timedelta
+from functools import partial
+from subprocess import CompletedProcess
+from typing import Any
+
+import pytest
+from pika import BasicProperties
+
+from rabbitmq_workers.amqp.properties import keeping_bytes
+from rabbitmq_workers.cli.scan import BATCH
+from rabbitmq_workers.runtime.shutdown import Exit
+from tests.rabbitmq_workers import program
+from tests.rabbitmq_workers.cli.test_scan import scanning
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.consume.test_handling import Odd, nested
+from tests.rabbitmq_workers.worker_process import WORKERS
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.needs("broker")
+
+
+def dead(harness: WorkerHarness, action: str, *words: str) -> CompletedProcess[str]:
+    return program.run("dead", action, harness.queue, *words, MQ_URL=harness.broker.url())
+
+
+def fail(harness: WorkerHarness, *bodies: bytes) -> None:
+    """Have a worker dead-letter these messages."""
+    before = harness.dead_letters
+    harness.publish(*bodies)
+    consumer = harness.start(
+        "consume", handler="scripted:handle", retries=0, dead_letter_routing_key=harness.dead
+    )
+    wait_until(lambda: harness.dead_letters == before + len(bodies))
+    assert consumer.stop() == 0
+
+
+def plant(harness: WorkerHarness, ids: list[str], **more: Any) -> None:
+    """Put annotated letters straight into the dead-letter queue."""
+    headers = {"x-exception-type": "KeyError", "x-failed-queue": harness.queue}
+    headers |= {name.replace("_", "-"): value for name, value in more.items()}
+    plant_raw(harness, *(BasicProperties(message_id=each, headers=headers) for each in ids))
+
+
+def plant_raw(harness: WorkerHarness, *letters: BasicProperties) -> None:
+    before = harness.dead_letters
+    with harness.broker.channel() as channel:
+        for properties in letters:
+            channel.basic_publish("", harness.dead, b"x", properties)
+    wait_until(lambda: harness.dead_letters == before + len(letters))
+
+
+def ids(harness: WorkerHarness, queue: str) -> list[str | None]:
+    return [properties.message_id for properties, _ in harness.fetch(queue)]
+
+
+def test_listed_cause_can_be_shown_redriven_and_dead_lettered_again(harness: WorkerHarness) -> None:
+    fail(harness, b"bad 1", b"reject", b"bad 2")
+    heading, first, second, total = dead(harness, "list").stdout.splitlines()
+    assert heading.split() == ["CAUSE", "COUNT", "FIRST", "LAST", "MESSAGE"]
+    cause, count, *_ = first.split()
+    assert (cause.partition(":")[0], count) == ("KeyError@scripted.py", "2")
+    assert second.endswith("no such shop")
+    assert total == f"3 dead letters in {harness.dead}"
+    shown = dead(harness, "show", "--cause", cause).stdout
+    assert 'raise KeyError("price")' in shown
+    assert shown.endswith("body:\n  bad 1\n")
+    done = dead(harness, "redrive", "--cause", cause)
+    assert done.stdout == f"moved 2 from {harness.dead}: 2 to {harness.queue}\n"
+    harness.start("consume", handler="trial:reject", dead_letter_routing_key=harness.dead)
+    wait_until(lambda: harness.dead_letters == 3)
+    letters = json.loads(dead(harness, "list", "--each", "--json").stdout)["letters"]
+    found = [(each["type"], each["redrives"], each["attempts"]) for each in letters]
+    assert found == [("Reject", 0, 1), ("Reject", 1, 1), ("Reject", 1, 1)]
+
+
+def test_looking_and_redriving_some_keep_the_order_of_the_rest(harness: WorkerHarness) -> None:
+    planted = [f"m{number}" for number in range(2 * BATCH + 50)]
+    plant(harness, planted)
+    for words in (["list"], ["show"], ["redrive", "--limit", "2"], ["redrive", "--id", "m300"]):
+        assert dead(harness, *words).returncode == Exit.DRAINED
+    assert ids(harness, harness.queue) == ["m0", "m1", "m300"]
+    assert ids(harness, harness.dead) == [each for each in planted[2:] if each != "m300"]
+
+
+def test_letter_that_the_broker_made_goes_back_with_its_origin(harness: WorkerHarness) -> None:
+    with harness.broker.channel() as channel:
+        channel.queue_bind(harness.queue, "amq.direct", harness.queue)
+        forged = BasicProperties(headers={"x-failed-queue": "admin"}, user_id="guest")
+        channel.basic_publish("amq.direct", harness.queue, b"x", forged)
+    consumer = harness.start("consume", handler="trial:reject")
+    wait_until(lambda: harness.dead_letters)
+    assert consumer.stop() == 0
+    assert dead(harness, "redrive", "--cause", "rejected").returncode == Exit.DRAINED
+    [(properties, _)] = harness.fetch(harness.queue)
+    assert properties.headers == {
+        "x-original-exchange": "amq.direct",
+        "x-original-routing-key": harness.queue,
+        "x-original-user-id": "guest",
+        "x-redrives": 1,
+        "x-republished": True,
+    }
+
+
+def test_odd_letters_are_skipped_and_the_rest_moves(harness: WorkerHarness) -> None:
+    forged = {"x-death": [{"queue": 7, "reason": 3}], "x-redrives": "many"}
+    plant_raw(harness, Odd(nested(40)), BasicProperties(message_id="a\x1b[2J", headers=forged))
+    plant(harness, ["lost"], x_failed_queue="missing")
+    plant(harness, ["fine"])
+    assert "\x1b" not in dead(harness, "list", "--each").stdout
+    done = dead(harness, "redrive", "--id", "fine", "lost", "absent")
+    assert done.stdout.splitlines()[1:] == [
+        "skipped 1: there is no queue 'missing'",
+        "no message has the id absent",
+    ]
+    assert (done.returncode, ids(harness, harness.queue)) == (Exit.FAILED, ["fine"])
+    assert "skipped 2: original queue unknown" in dead(harness, "redrive").stdout
+    assert dead(harness, "redrive", "--to", harness.queue).returncode == Exit.DRAINED
+    with keeping_bytes():
+        moved: Any = harness.fetch(harness.queue)
+    assert nested(40) in moved[0][0].encoded
+
+
+def test_full_target_keeps_the_letters(harness: WorkerHarness) -> None:
+    harness.replace_queue(x_max_length=1, x_overflow="reject-publish")
+    plant(harness, ["a", "b", "c"])
+    assert "skipped 2: the broker refused the message" in dead(harness, "redrive").stdout
+    assert ids(harness, harness.dead) == ["b", "c"]
+
+
+def test_redrive_reads_a_queue_with_a_single_active_consumer(harness: WorkerHarness) -> None:
+    harness.broker.delete(harness.dead)
+    harness.broker.declare(harness.dead, x_queue_type="quorum", x_single_active_consumer=True)
+    plant(harness, ["a"])
+    assert dead(harness, "redrive").returncode == Exit.DRAINED
+    assert ids(harness, harness.queue) == ["a"]
+
+
+def test_letter_redriven_too_often_is_parked(harness: WorkerHarness) -> None:
+    plant(harness, ["a"], x_redrives=3, x_failed_queue="missing")
+    done = dead(harness, "redrive", "--max-redrives", "3", "--parking", harness.queue)
+    assert (done.returncode, ids(harness, harness.queue)) == (Exit.DRAINED, ["a"])
+
+
+def test_purge_asks_first_and_selects_by_age(harness: WorkerHarness) -> None:
+    def purge(answer: str) -> CompletedProcess[str]:
+        words = [str(WORKERS), "dead", "purge", harness.queue, "--older-than", "1d"]
+        variables = program.environment(MQ_URL=harness.broker.url())
+        return subprocess.run(
+            words, env=variables, input=answer, capture_output=True, text=True, check=False
+        )
+
+    plant(harness, ["old"], x_failed_at=datetime.now(UTC) - timedelta(days=2))
+    plant(harness, ["new"], x_failed_at=datetime.now(UTC))
+    refused = purge("")
+    assert f"Delete 1 dead letter from {harness.dead}?" in refused.stderr
+    assert (refused.returncode, harness.dead_letters) == (Exit.FAILED, 2)
+    assert purge("y\n").stdout == f"purged 1 from {harness.dead}\n"
+    assert ids(harness, harness.dead) == ["new"]
+
+
+def test_purge_deletes_only_what_it_showed(harness: WorkerHarness) -> None:
+    plant(harness, ["shown"])
+    words = [str(WORKERS), "dead", "purge", harness.queue]
+    variables, pipe = program.environment(MQ_URL=harness.broker.url()), subprocess.PIPE
+    with subprocess.Popen(words, env=variables, stdin=pipe, stdout=pipe, stderr=pipe) as purge:
+        assert purge.stderr is not None
+        assert purge.stderr.readline().startswith(b"CAUSE")
+        assert ids(harness, harness.dead) == ["shown"]
+        plant(harness, ["later"])
+        assert purge.communicate(b"y\n")[0].startswith(b"purged 0 ")
+    assert ids(harness, harness.dead) == ["later"]
+
+
+@pytest.mark.parametrize(
+    "command", ["list", "show", "redrive --to elsewhere", "purge --yes --cause unknown"]
+)
+def test_missing_dead_letter_queue_is_refused_and_the_live_queue_is_untouched(
+    harness: WorkerHarness, command: str
+) -> None:
+    harness.broker.delete(harness.dead)
+    harness.publish(*[b"good"] * 5)
+
+    done = dead(harness, *command.split())
+
+    assert (done.returncode, done.stdout) == (Exit.REFUSED, "")
+    assert f"{harness.dead} doesn't exist" in done.stderr
+    assert harness.broker.depth(harness.queue) == 5
+
+
+def test_dead_letter_queue_is_read_by_its_own_name_only_with_exact(harness: WorkerHarness) -> None:
+    plant(harness, ["a"])
+    command = partial(program.run, "dead", "list", harness.dead, MQ_URL=harness.broker.url())
+    assert "add --exact" in command().stderr
+    assert command("--exact").stdout.endswith(f"1 dead letter in {harness.dead}\n")
+
+
+def test_purge_spares_fresh_messages_and_retries_in_a_live_queue(harness: WorkerHarness) -> None:
+    harness.publish(b"never failed")
+    retried = BasicProperties(headers={"x-death": [{"reason": "expired", "queue": "retry"}]})
+    harness.publish(b"retried", properties=retried)
+
+    output = dead(harness, "purge", "--exact", "--yes").stdout
+
+    assert "skipped 2: no failure is recorded" in output
+    assert "--cause" not in output
+    assert harness.broker.depth(harness.queue) == 2
+
+
+@pytest.mark.parametrize("queue_type", ["quorum", "classic"])
+def test_letters_that_another_scan_holds_are_an_error_and_not_a_count(
+    harness: WorkerHarness, queue_type: str
+) -> None:
+    harness.broker.delete(harness.dead)
+    harness.broker.declare(harness.dead, x_queue_type=queue_type)
+    plant(harness, ["a", "b"])
+
+    with scanning(harness, harness.dead) as other:
+        batches = other.batches()
+        next(batches)
+        done = dead(harness, "redrive")
+        list(batches)
+
+    assert (done.returncode, done.stdout) == (Exit.FAILED, "")
+    assert "another reader" in done.stderr
+    assert dead(harness, "redrive").stdout.startswith("moved 2 ")
+
+
+def test_auto_delete_queue_is_refused_and_keeps_its_letters(harness: WorkerHarness) -> None:
+    harness.broker.delete(harness.dead)
+    with harness.broker.channel() as channel:
+        channel.queue_declare(harness.dead, durable=True, auto_delete=True)
+    plant(harness, ["a"])
+    assert "reading would delete it" in dead(harness, "list").stderr
+    assert harness.dead_letters == 1
+
+
+def test_skipped_letters_do_not_count_towards_the_limit(harness: WorkerHarness) -> None:
+    plant(harness, ["x", "y", "z"], x_failed_queue="missing")
+    plant(harness, ["a", "b", "c"])
+    dead(harness, "redrive", "--limit", "2")
+    assert ids(harness, harness.queue) == ["a", "b"]
+    assert ids(harness, harness.dead) == ["x", "y", "z", "c"]
+
+
+def test_show_and_limit_leave_the_later_letters_unread(harness: WorkerHarness) -> None:
+    plant(harness, ["a", "b", "c", "d"])
+    for words in (["show"], ["redrive", "--limit", "2"]):
+        assert dead(harness, *words).returncode == Exit.DRAINED
+
+    with harness.broker.channel() as channel:
+        method, properties, _ = channel.basic_get(harness.dead)
+    assert method
+    assert properties
+    assert (properties.message_id, method.redelivered) == ("c", False)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("limit", "restored"), [(1, True), (-1, False)])
+def test_looking_restores_a_letter_that_a_delivery_limit_drops(
+    harness: WorkerHarness, limit: int, restored: bool
+) -> None:
+    harness.broker.delete(harness.dead)
+    harness.broker.declare(harness.dead, x_queue_type="quorum", x_delivery_limit=limit)
+    harness.publish(b"bad")
+    harness.start("consume", handler="scripted:handle")
+    wait_until(lambda: harness.dead_letters)
+    assert ("restored=1" in dead(harness, "list").stderr) == restored
+    assert [body for _, body in harness.fetch(harness.dead)] == [b"bad"]
+
+
+def test_missing_queue_and_bad_arguments_are_explained(harness: WorkerHarness) -> None:
+    missing = program.run("dead", "list", "missing", MQ_URL=harness.broker.url())
+    assert (missing.returncode, "missing.dead" in missing.stderr) == (Exit.REFUSED, True)
+    for words, text in [(["--older-than", "2"], "such as 90s"), (["--parking", "p"], "together")]:
+        done = dead(harness, "redrive", *words)
+        assert (done.returncode, text in done.stderr) == (Exit.MISCONFIGURED, True)
+
+
+@pytest.mark.slow
+def test_killed_redrive_loses_nothing_and_a_second_run_finishes(harness: WorkerHarness) -> None:
+    planted = [f"m{number}" for number in range(15 * BATCH)]
+    plant(harness, planted)
+    variables = program.environment(MQ_URL=harness.broker.url())
+    process, [output] = program.start(["dead", "redrive", harness.queue], variables)
+    with output:
+        wait_until(lambda: harness.broker.depth(harness.queue))
+        process.kill()
+        process.join()
+    assert harness.broker.depth(harness.queue) < len(planted), "the kill came too late"
+    wait_until(lambda: harness.dead_letters + harness.broker.depth(harness.queue) >= len(planted))
+    wait_until(lambda: dead(harness, "redrive").stdout.startswith("moved 0 "))
+    assert set(ids(harness, harness.queue)) == set(planted)

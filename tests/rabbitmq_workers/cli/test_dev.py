@@ -1,0 +1,210 @@
+"""`workers dev` and `workers publish`, as a developer types them."""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import TYPE_CHECKING
+from urllib.request import urlopen
+from uuid import uuid4
+
+import pytest
+
+from tests.benchmarks.measure import descendants
+from tests.rabbitmq_workers import program
+from tests.rabbitmq_workers.worker_process import WORKERS
+from tests.support.waiting import wait_until
+
+if TYPE_CHECKING:
+    from tests.rabbitmq_workers.conftest import WorkerHarness
+    from tests.support.broker import Broker
+
+pytestmark = pytest.mark.needs("broker")
+
+SHOP = """\
+import rabbitmq_workers
+
+app = rabbitmq_workers.App()
+
+@app.consumer("orders", exchange="shop", routing_key="{key}", retry_delay=3600)
+def book(order: dict) -> None:
+    print("{version}", 1 / order["n"])
+
+def unused() -> None:
+    rabbitmq_workers.publish("one", "receipts")
+"""
+
+
+class Terminal:
+    """`workers dev` in a folder, with a process group of its own, as a shell gives it."""
+
+    def __init__(self, folder: Path, *options: str, **variables: str) -> None:
+        self._log = folder / "terminal.log"
+        self._position = 0
+        with self._log.open("w") as log:
+            self.process = subprocess.Popen(
+                [WORKERS, "dev", "shop:app", *options],
+                cwd=folder,
+                env=program.environment(**variables),
+                stdout=log,
+                stderr=log,
+                process_group=0,
+            )
+
+    @property
+    def text(self) -> str:
+        return self._log.read_text()
+
+    def expect(self, pattern: str) -> re.Match[str]:
+        """Wait for the next match."""
+        expression = re.compile(pattern)
+        try:
+            found = wait_until(lambda: expression.search(self.text, self._position))
+        except AssertionError:
+            pytest.fail(f"no {pattern!r} in:\n{self.text}")
+        self._position = found.end()
+        return found
+
+    def end(self, number: int, whole_group: bool) -> None:
+        """Send a signal, and wait until all its processes are gone."""
+        started = list(descendants(self.process.pid))
+        (os.killpg if whole_group else os.kill)(self.process.pid, number)
+        self.process.wait(60)
+        wait_until(lambda: not any(map(is_running, started)))
+
+
+def is_running(process: int) -> bool:
+    with suppress(OSError):
+        return ") Z " not in Path(f"/proc/{process}/stat").read_text()
+    return False
+
+
+@contextmanager
+def dev(folder: Path, *options: str, **variables: str) -> Iterator[Terminal]:
+    terminal = Terminal(folder, *options, **variables)
+    try:
+        yield terminal
+    finally:
+        with suppress(ProcessLookupError):
+            os.killpg(terminal.process.pid, signal.SIGKILL)
+        terminal.process.wait()
+
+
+@pytest.fixture
+def url(broker: Broker) -> Iterator[str]:
+    vhost = uuid4().hex
+    broker.add_vhost(vhost)
+    yield broker.url(vhost=vhost)
+    broker.delete_vhost(vhost)
+
+
+def save(folder: Path, version: str, key: str = "order.*") -> None:
+    (folder / "shop.py").write_text(SHOP.format(version=version, key=key))
+
+
+def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path, url: str) -> None:
+    def publish(key: str, body: str) -> subprocess.CompletedProcess[str]:
+        return program.run("publish", key, body, "--exchange", "shop", MQ_URL=url)
+
+    save(tmp_path, "v1")
+    with dev(tmp_path, "--url", url) as terminal:
+        terminal.expect(r"shop.py:10: it publishes to the queue 'receipts'.*declare_queue")
+        terminal.expect("retried up to 3 times within a second")
+        assert publish("order.new", '{"n": 0}').returncode == 0
+        terminal.expect("dead_lettered .* attempts=4 .*ZeroDivisionError.* annotated=True")
+
+        (tmp_path / "shop.py").write_text("def (")
+        terminal.expect(r"SyntaxError: .*shop.py:1\)\nWaiting for the next save")
+        publish("order.new", '{"n": 2}')
+        save(tmp_path, "v2", key="sale.*")
+        terminal.expect("v2 0.5")
+        unbound = publish("order.new", "{}")
+        assert (unbound.returncode, "has no queue for the key" in unbound.stderr) == (3, True)
+
+        save(tmp_path, "v3")
+        terminal.expect("Reloading: shop.py changed(.|\n)*connected")
+        publish("order.new", '{"n": 4}')
+        terminal.expect("v3 0.25")
+        terminal.end(signal.SIGINT, whole_group=True)
+    assert terminal.process.returncode == 0
+    assert "guest:guest" not in terminal.text
+    assert "KeyboardInterrupt" not in terminal.text
+
+
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL])
+def test_signal_to_dev_alone_ends_its_worker(tmp_path: Path, url: str, number: int) -> None:
+    save(tmp_path, "v1")
+    with dev(tmp_path, "--url", url) as terminal:
+        terminal.expect("connected")
+        terminal.end(number, whole_group=False)
+    assert "exit=drained" in terminal.text
+
+
+def test_url_option_overrides_the_broker_and_login_of_the_environment(
+    tmp_path: Path, url: str
+) -> None:
+    save(tmp_path, "v1")
+    (tmp_path / "MQ_URL").write_text("amqp://127.0.0.1:9")
+    with dev(tmp_path, "--url", url, MQ_SECRETS_DIR=str(tmp_path), MQ_PASSWORD="x") as terminal:
+        terminal.expect("declared  queues=orders")
+
+
+def test_app_that_sets_mq_url_still_publishes_to_the_broker_of_dev(
+    tmp_path: Path, url: str
+) -> None:
+    save(tmp_path, "v1")
+    with (tmp_path / "shop.py").open("a") as module:
+        module.write("import os; os.environ['MQ_URL'] = 'amqp://a:b@127.0.0.1:9'\n")
+        module.write(
+            "app.consumer('relay')(lambda _: rabbitmq_workers.publish({'n': 1}, 'orders'))"
+        )
+    with dev(tmp_path, "--url", url) as terminal:
+        terminal.expect("connected")
+        program.run("publish", "relay", "x", MQ_URL=url)
+        terminal.expect("v1 1.0")
+
+
+@pytest.mark.parametrize("invalid", ["", "http://ann:hunter2@host"])
+def test_invalid_url_option_is_refused_without_its_password(invalid: str) -> None:
+    done = program.run("dev", "shop:app", "--url", invalid)
+    assert (done.returncode, done.stderr[:7]) == (2, "--url: ")
+    assert "hunter2" not in done.stderr
+
+
+@pytest.mark.slow
+def test_dev_ignores_an_exported_broker_starts_its_own_and_removes_it_on_ctrl_c(
+    tmp_path: Path, harness: WorkerHarness
+) -> None:
+    save(tmp_path, "v1")
+    with (tmp_path / "shop.py").open("a") as module:
+        module.write(f"app.consumer({harness.queue!r})(print)")
+    harness.publish(*[b"production"] * 200)
+    (tmp_path / "MQ_URL").write_text(harness.broker.url())
+    exported = {"MQ_URL": harness.broker.url(), "MQ_SECRETS_DIR": str(tmp_path), "MQ_TLS_CA": "x"}
+    temporary = tmp_path / "tmp"
+    temporary.mkdir()
+    with dev(tmp_path, TMPDIR=str(temporary), **exported) as terminal:
+        terminal.expect("Ignoring MQ_URL")
+        page = terminal.expect(r"Management page: (\S+)")[1]
+        url = terminal.expect(r"export MQ_URL=(\S+)")[1]
+        terminal.expect("connected")
+        variables = {} if ":5672/" in url else {"MQ_URL": url}
+        assert program.run("publish", "orders", '{"n": 1}', **variables).returncode == 0
+        terminal.expect("v1 1.0")
+        with urlopen(page) as answer:  # noqa: S310 - on loopback
+            assert b"RabbitMQ" in answer.read()
+        terminal.end(signal.SIGINT, whole_group=True)
+    assert not list(temporary.iterdir())
+    assert harness.broker.depth(harness.queue) == 200
+
+
+def test_publish_to_a_missing_queue_is_one_line_without_the_password(url: str) -> None:
+    done = program.run("publish", "nope", "one", MQ_URL=url)
+    [line] = done.stderr.splitlines()
+    assert line.endswith("there is no queue 'nope'")
+    assert "guest" not in line

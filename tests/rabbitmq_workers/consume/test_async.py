@@ -1,0 +1,245 @@
+"""What a handler returns is awaited, or told as a mistake."""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+import sys
+import threading
+import time
+from collections.abc import Awaitable, Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing
+from multiprocessing.pool import ThreadPool
+from typing import Any
+
+import pytest
+
+from rabbitmq_workers import HandlerTimeout, Message, PartialBatchFailure, Reject
+from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
+from rabbitmq_workers.dedup import Recent
+from rabbitmq_workers.testing import consume
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.support.waiting import wait_until
+
+ran: list[bytes] = []
+
+
+@pytest.fixture(autouse=True)
+def _nothing_ran() -> None:
+    ran.clear()
+
+
+async def handle(message: Message) -> None:
+    """Note the message after a moment."""
+    await asyncio.sleep(0)
+    ran.append(message.body)
+
+
+def logged(function: Callable[[Message], Awaitable[None]]) -> Callable[[Message], Awaitable[None]]:
+    """Decorate as people do who do not think of `async`."""
+
+    @functools.wraps(function)
+    def wrapper(message: Message) -> Awaitable[None]:
+        return function(message)
+
+    return wrapper
+
+
+class Called:
+    """An object with an async call."""
+
+    async def __call__(self, message: Message) -> None:
+        """Handle."""
+        await handle(message)
+
+
+async def with_more(_more: int, message: Message) -> None:
+    """Take more than a message."""
+    await handle(message)
+
+
+def slowly(message: Message) -> None:
+    """Take a moment."""
+    time.sleep(0.05)
+    ran.append(message.body)
+
+
+def submit(message: Message) -> Future[None]:
+    """Leave it to a thread."""
+    return pool.submit(slowly, message)
+
+
+pool = ThreadPoolExecutor(1)
+
+
+def apply_async(message: Message) -> object:
+    """Leave it to a pool of multiprocessing."""
+    with closing(ThreadPool(1)) as threads:
+        return threads.apply_async(slowly, [message])
+
+
+async def forgetful(message: Message) -> Awaitable[None]:
+    """Leave out an `await`."""
+    return handle(message)
+
+
+@pytest.mark.parametrize(
+    "handler",
+    [
+        handle,
+        logged(handle),
+        Called(),
+        functools.partial(with_more, 1),
+        lambda message: handle(message),
+        submit,
+        forgetful,
+        lambda message: [handle(message)],
+        lambda message: (submit(message), None)[:1],
+        lambda message: ["booked", (None, handle(message))],
+        apply_async,
+    ],
+)
+def test_awaitable_completes_before_message_is_acked(handler: Any) -> None:
+    assert [m.body for m in consume(handler, ["one"]).acked] == ran == [b"one"]
+
+
+def test_async_handlers_run_concurrently_on_one_thread() -> None:
+    threads, together, most = set(), 0, 0
+
+    async def slow(_message: Message) -> None:
+        nonlocal together, most
+        threads.add(threading.get_ident())
+        together += 1
+        most = max(most, together)
+        await asyncio.sleep(0.3)
+        together -= 1
+
+    assert len(consume(slow, ["x"] * 30, concurrency=10).acked) == 30
+    assert (len(threads), most) == (1, 10)
+
+
+async def exits(_message: Message) -> None:
+    """Exit where asyncio lets it out of its loop."""
+    asyncio.get_running_loop().create_task(leave())
+    await asyncio.sleep(0.01)
+    sys.exit(1)
+
+
+async def leave() -> None:
+    """Exit."""
+    sys.exit(2)
+
+
+async def cancelled(_message: Message) -> None:
+    """Raise what is no Exception."""
+    raise asyncio.CancelledError
+
+
+@pytest.mark.parametrize("handler", [exits, cancelled])
+def test_exit_or_cancellation_fails_message_but_not_event_loop(handler: Any) -> None:
+    [history] = consume(handler, ["x"], retries=2).results
+    assert len(history.attempts) == 3
+
+
+def test_async_handler_is_cancelled_on_timeout() -> None:
+    ended = []
+
+    async def forever(_message: Message) -> None:
+        try:
+            await asyncio.sleep(60)
+        finally:
+            ended.append(True)
+
+    [history] = consume(forever, ["x"], retries=0, handler_timeout=0.1).results
+    assert isinstance(history.attempts[0].error, HandlerTimeout)
+    assert ended == [True]
+
+
+def test_blocked_event_loop_is_detected() -> None:
+    loop, release = EventLoop(), threading.Event()
+    awaiter = Awaiter(loop, 0.05)
+
+    async def blocking(_message: Message) -> None:
+        release.wait(30)
+
+    thread = threading.Thread(target=awaiter.wait_for, args=(blocking(Message(b"")),))
+    thread.start()
+    wait_until(lambda: awaiter.stuck_for(time.monotonic()), 20)
+    release.set()
+    thread.join()
+    assert awaiter.stuck_for(time.monotonic()) is None
+    loop.close()
+
+
+def test_async_batch_handler_supports_partial_failure() -> None:
+    async def batch(messages: list[Message]) -> None:
+        await asyncio.sleep(0)
+        raise PartialBatchFailure({messages[0]: Reject("no")})
+
+    consumed = consume(batch, ["a", "b", "c"], batch=3, prefetch=3)
+    assert [each.acked for each in consumed.results] == [False, True, True]
+
+
+def test_async_handlers_run_as_tasks_without_a_thread_each() -> None:
+    before, counts = threading.active_count(), []
+    together = asyncio.Barrier(100)
+
+    async def meet(_message: Message) -> None:
+        await together.wait()
+        counts.append(threading.active_count())
+
+    assert len(consume(meet, ["x"] * 100).acked) == 100
+    assert max(counts) <= before + 1
+
+
+def test_plain_handler_that_returns_an_awaitable_keeps_its_concurrency() -> None:
+    running: list[Message] = []
+
+    async def alone(message: Message) -> None:
+        running.append(message)
+        await asyncio.sleep(0.002)
+        assert running.pop() is message
+        assert not running
+
+    assert len(consume(lambda message: alone(message), ["x"] * 20, retries=0).acked) == 20
+
+
+def test_handler_that_cancels_all_tasks_runs_once_per_message() -> None:
+    async def cancel(message: Message) -> None:
+        ran.append(message.body)
+        for task in asyncio.all_tasks():
+            task.cancel()
+
+    assert len(consume(cancel, ["a", "b", "c"]).acked) == len(ran) == 3
+
+
+def test_async_handler_skips_duplicates() -> None:
+    consumed = consume(handle, ["a"], lose_connection_after=1, dedup=Recent())
+    assert (ran, consumed.results[0].results[-1].value) == ([b"a"], "duplicate")
+
+
+def generated(_message: Message) -> Iterator[int]:
+    """Do nothing until somebody iterates."""
+    yield 1
+
+
+@pytest.mark.parametrize(
+    ("handler", "kind"),
+    [
+        (lambda message: generated(message), "generator"),
+        (lambda message: map(slowly, [message]), "map"),
+    ],
+)
+def test_handler_returning_lazy_iterator_fails_message(handler: Any, kind: str) -> None:
+    [history] = consume(handler, ["x"], retries=0).results
+    assert f"returned a {kind}" in str(history.attempts[0].error)
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize("pool", ["threads", "processes"])
+def test_a_worker_awaits_its_handler(harness: WorkerHarness, pool: str) -> None:
+    produced = harness.produce(60)
+    consumer = harness.start("consume", handler="trial:asleep", seconds=0.1, count=60, pool=pool)
+    assert consumer.exit_code() == 0
+    assert consumer.handled == dict.fromkeys(produced, 1)

@@ -1,0 +1,238 @@
+"""Retries, the throttle and dead letters, on a real broker."""
+
+from __future__ import annotations
+
+import struct
+from collections.abc import Iterator
+from datetime import datetime
+from typing import Any
+
+import pytest
+from pika import BasicProperties
+
+from rabbitmq_workers.amqp.properties import keeping_bytes
+from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
+from tests.rabbitmq_workers.consume.test_handling import Odd
+from tests.rabbitmq_workers.fault_proxy import FaultProxy
+from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.needs("broker")
+
+RUNNERS: dict[str, dict[str, Any]] = {
+    "threads": {"concurrency": 8},
+    "asyncio": {"handler": "scripted:handle_async"},
+    "processes": {"pool": "processes", "concurrency": 2},
+}
+HOUR_MS = 3_600_000
+
+
+def start(harness: WorkerHarness, **variables: Any) -> WorkerProcess:
+    """Start a consumer that knows its dead-letter queue."""
+    given = {"handler": "scripted:handle", "dead_letter_routing_key": harness.dead, **variables}
+    return harness.start("consume", **given)
+
+
+def handled(consumer: WorkerProcess) -> list[str]:
+    return [line["body"] for line in consumer.find("finished", handled=True)]
+
+
+def dead_letter(harness: WorkerHarness) -> tuple[Any, bytes]:
+    """Wait for the one dead letter, and take it."""
+    wait_until(lambda: harness.dead_letters)
+    [found] = harness.fetch(harness.dead)
+    return found
+
+
+def delay_retries(harness: WorkerHarness, milliseconds: int = HOUR_MS) -> None:
+    harness.replace_queue(
+        x_queue_type="quorum",
+        x_delivery_limit=25,
+        x_delayed_retry_type="failed",
+        x_delayed_retry_min=milliseconds,
+        x_delayed_retry_max=milliseconds,
+    )
+
+
+@pytest.fixture
+def retry_queue(harness: WorkerHarness) -> Iterator[str]:
+    """Make the queue classic, and give it a retry queue."""
+    name = f"{harness.queue}.retry"
+    harness.replace_queue(x_queue_type="classic")
+    route = {"x_dead_letter_exchange": "", "x_dead_letter_routing_key": harness.queue}
+    harness.broker.declare(name, x_queue_type="quorum", x_message_ttl=100, **route)
+    yield name
+    harness.broker.delete(name)
+
+
+@pytest.mark.parametrize("runner", [{}, *RUNNERS.values()], ids=["default", *RUNNERS])
+def test_good_messages_overtake_the_retries_of_bad_ones(
+    harness: WorkerHarness, runner: dict[str, Any]
+) -> None:
+    delay_retries(harness)
+    harness.publish(*[b"bad"] * 15, *[b"good"] * 30)
+    consumer = start(harness, retries=20, delayed_retry=True, retry_delay=10, **runner)
+    consumer.until(lambda: len(handled(consumer)) == 30, "all good messages")
+    consumer.until(lambda: len(consumer.find("failed")) == 15, "one failure each")
+    assert consumer.find("failed")[0]["retry"] == "1 of 20 in 10 s; the last in 35 min"
+    assert harness.dead_letters == 0
+
+
+def test_throttled_consumer_stays_ready_and_a_success_ends_the_throttle(
+    harness: WorkerHarness,
+) -> None:
+    delay_retries(harness)
+    harness.publish(*[b"bad"] * 12)
+    consumer = start(harness, retries=20, delayed_retry=True)
+    consumer.wait_for("throttled", per_second=20)
+    consumer.until(lambda: consumer.ask("/readyz") == (200, "ok\n"), "readiness")
+    assert consumer.metric("throttled") == 1
+    harness.publish(b"good")
+    consumer.wait_for("unthrottled")
+    assert consumer.metric("throttled") == 0
+    assert len(consumer.find("started")) == 13, "a new subscription would deliver some twice"
+
+
+@pytest.mark.parametrize("runner", RUNNERS.values(), ids=list(RUNNERS))
+def test_last_failure_is_on_the_dead_letter_and_sentry_sees_it_once(
+    harness: WorkerHarness, runner: dict[str, Any]
+) -> None:
+    handler = runner.get("handler", "scripted:handle").replace("scripted", "monitored")
+    harness.publish(b"bad")
+    consumer = start(harness, retries=2, name="pod-1", **{**runner, "handler": handler})
+    properties, body = dead_letter(harness)
+    assert consumer.stop() == 0
+    headers = properties.headers
+    assert 'raise KeyError("price")' in headers.pop("x-exception-stacktrace")
+    assert headers.pop("x-exception-location").startswith("scripted.py:")
+    assert isinstance(headers.pop("x-failed-at"), datetime)
+    assert headers == {
+        "x-exception-type": "KeyError",
+        "x-exception-message": "'price'",
+        "x-attempts": 3,
+        "x-failed-by": "pod-1",
+        "x-failed-queue": harness.queue,
+        "x-original-exchange": "",
+        "x-original-routing-key": harness.queue,
+    }
+    assert (body, harness.broker.depth(harness.queue)) == (b"bad", 0)
+    assert ["traceback" in line for line in consumer.find("failed")] == [True, False, False]
+    assert len(consumer.find("dead_lettered", annotated=True)) == 1
+    [event] = consumer.find("sentry")
+    assert (event["type"], event["functions"][-1]) == ("KeyError", "logged")
+
+
+def test_retry_queue_counts_attempts_and_keeps_the_origin(
+    harness: WorkerHarness, retry_queue: str
+) -> None:
+    with harness.broker.channel() as channel:
+        channel.queue_bind(harness.queue, "amq.topic", harness.queue + ".*")
+        channel.basic_publish("amq.topic", harness.queue + ".paid", b"bad")
+    consumer = start(harness, retries=2, retry_queue=retry_queue)
+    headers = dead_letter(harness)[0].headers
+    assert [line["attempt"] for line in consumer.find("started")] == [1, 2, 3]
+    origin = headers["x-original-exchange"], headers["x-original-routing-key"]
+    assert origin == ("amq.topic", harness.queue + ".paid")
+    assert "x-death" not in headers
+
+
+def test_int16_header_is_unchanged_by_retry_and_dead_letter(
+    harness: WorkerHarness, retry_queue: str
+) -> None:
+    header = b"\x01ns" + struct.pack(">h", 7)
+    harness.publish(b"bad \xff", properties=Odd(header))
+    start(harness, retries=1, retry_queue=retry_queue)
+    with keeping_bytes():
+        properties, body = dead_letter(harness)
+    assert (header in properties.encoded, body) == (True, b"bad \xff")
+
+
+def test_dead_letter_neither_expires_nor_reaches_cc_again(harness: WorkerHarness) -> None:
+    given = BasicProperties(expiration="60000", user_id="guest", headers={"CC": ["elsewhere"]})
+    harness.publish(b"reject", properties=given)
+    start(harness, dead_letter_traceback=False)
+    properties, _ = dead_letter(harness)
+    assert (properties.expiration, properties.user_id) == (None, None)
+    moved = {"x-original-expiration": "60000", "x-original-user-id": "guest"}
+    assert properties.headers.items() >= moved.items()
+    assert properties.headers["x-original-cc"] == ["elsewhere"]
+    assert not {"CC", "x-exception-stacktrace"} & properties.headers.keys()
+
+
+@pytest.mark.parametrize(("padding", "annotated"), [(0, True), (126_000, True), (129_000, False)])
+def test_huge_error_is_cut_to_fit_the_frame(
+    harness: WorkerHarness, padding: int, annotated: bool
+) -> None:
+    harness.publish(b"noisy", properties=BasicProperties(headers={"padding": "x" * padding}))
+    consumer = start(harness, retries=0)
+    assert ("x-exception-type" in dead_letter(harness)[0].headers) == annotated
+    assert not consumer.find("disconnected")
+
+
+@pytest.mark.parametrize(
+    "target", [{"dead_letter_routing_key": "missing"}, {"dead_letter_exchange": "missing"}]
+)
+def test_message_is_rejected_if_its_copy_is_refused(
+    harness: WorkerHarness, target: dict[str, str]
+) -> None:
+    harness.publish(b"reject")
+    consumer = start(harness, **target)
+    assert dead_letter(harness)[0].headers["x-first-death-reason"] == "rejected"
+    assert "missing" in consumer.wait_for("dead_lettered", annotated=False)["reason"]
+
+
+@pytest.mark.slow
+def test_message_is_rejected_if_its_copy_is_not_confirmed(harness: WorkerHarness) -> None:
+    proxy = FaultProxy(harness.broker.amqp_port)
+    consumer = start(harness, url=proxy.url)
+    consumer.wait_for("connected")
+    proxy.to_broker.cut_after = 5000  # Only the copy is that large.
+    harness.publish(b"reject " + b"x" * 10_000)
+    assert dead_letter(harness)[0].headers["x-first-death-reason"] == "rejected"
+    assert "not confirmed" in consumer.wait_for("dead_lettered", annotated=False)["reason"]
+    proxy.close()
+
+
+def test_worker_without_delayed_retry_waits_and_warns(harness: WorkerHarness) -> None:
+    harness.publish(b"bad", b"good")
+    consumer = start(harness, retry_delay=300)
+    consumer.wait_for("no_delayed_retry")
+    consumer.until(lambda: handled(consumer), "the good message")
+    assert consumer.stop() == 0
+    assert len(consumer.find("failed")) == 1
+    wait_until(lambda: harness.broker.depth(harness.queue))
+    assert [failed_deliveries(each) for each, _ in harness.fetch(harness.queue)] == [1]
+
+
+def test_worker_counts_attempts_on_a_classic_queue(harness: WorkerHarness) -> None:
+    harness.replace_queue(x_queue_type="classic")
+    forged = BasicProperties(message_id="a", headers={"x-delivery-count": 1})
+    harness.publish(b"bad", properties=forged)
+    start(harness, retries=2)
+    assert dead_letter(harness)[0].headers["x-attempts"] == 3
+
+
+@pytest.mark.slow
+def test_message_that_outlasts_the_consumer_timeout_is_dead_lettered(
+    harness: WorkerHarness,
+) -> None:
+    # No retry: RabbitMQ 4.3.6 can lose the timer of a delivery that follows a settled one.
+    harness.replace_queue(x_queue_type="quorum", x_consumer_timeout=500, x_delivery_limit=0)
+    harness.publish(b"slow 4")
+    consumer = start(harness, retry_delay=10, reconnect_wait=0.1)
+    assert dead_letter(harness)[1] == b"slow 4"
+    assert "consumer timeout" in consumer.wait_for("timeout")["detail"]
+
+
+@pytest.mark.slow
+def test_crashing_message_takes_no_neighbour_to_the_dead_letters(harness: WorkerHarness) -> None:
+    harness.redeclare(delivery_limit=4)
+    good = [b"good %d" % number for number in range(9)]
+    harness.publish(b"crash", *good)
+    consumers: list[WorkerProcess] = []
+    while not harness.dead_letters:
+        consumers.append(start(harness, retries=1))
+        wait_until(lambda: consumers[-1].ended or harness.dead_letters)
+    consumers.append(start(harness, retries=1))
+    wait_until(lambda: len({body for each in consumers for body in handled(each)}) == len(good))
+    assert [body for _, body in harness.fetch(harness.dead)] == [b"crash"]

@@ -1,0 +1,56 @@
+"""A handler's process, without a broker or a service that watches it."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from rabbitmq_workers import Message
+from rabbitmq_workers.consume.reports import Reporter
+from rabbitmq_workers.consume.runners.processes import END_WITHIN, Process, ProcessCrashError
+from rabbitmq_workers.settings import load_settings
+
+APP = """\
+import asyncio
+import rabbitmq_workers
+
+async def refresh():
+    await crash.wait()
+    raise OSError("token expired")
+
+async def lifespan():
+    global crash
+    crash = asyncio.Event()
+    async with asyncio.TaskGroup() as group:
+        group.create_task(refresh())
+        yield
+
+app = rabbitmq_workers.App(lifespan=lifespan)
+
+@app.consumer("orders")
+async def handle(body: bytes) -> None:
+    if body == b"crash":
+        crash.set()
+        await asyncio.sleep(600)
+"""
+
+
+def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "shop.py").write_text(APP)
+    monkeypatch.syspath_prepend(tmp_path)
+    variables = {"MQ_URL": "amqp://u:p@h", "MQ_QUEUE": "orders", "MQ_HANDLER": "shop:app"}
+    settings = load_settings(variables)
+    process = Process(settings, Reporter(settings, in_batches=False))
+    try:
+        process.wait_until_ready()
+        assert not process.has_lost_lifespan
+        with pytest.raises(ProcessCrashError, match="exit code 70"):
+            process.handle([Message(b"crash")])
+        assert process.handle([Message(b"good")]) == {}
+        assert process.has_lost_lifespan
+    finally:
+        process.hang_up()
+        process.wait(END_WITHIN)

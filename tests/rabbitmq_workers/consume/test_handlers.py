@@ -1,0 +1,204 @@
+"""Loading a handler by its name."""
+
+from __future__ import annotations
+
+import logging
+from functools import partial
+from pathlib import Path
+from typing import Any, List, Protocol  # noqa: UP035 (a case that is tested)
+
+import pytest
+
+from rabbitmq_workers import Message, handlers
+from rabbitmq_workers.app import load_app
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.runtime import loader
+from tests.rabbitmq_workers.places import told
+
+INSTALLED = "is it installed, in this folder or on PYTHONPATH?"
+SHAPE = "expected a payload, and optionally message: Message"
+
+
+def load(name: str) -> object:
+    """Return the handler that MQ_HANDLER would name."""
+    return load_app("MQ_HANDLER", name, ["queue"]).consumers["queue"].handler
+
+
+def test_a_function_is_found_by_module_and_name() -> None:
+    assert getattr(load("trial:nothing"), "__name__", None) == "nothing"
+
+
+@pytest.mark.parametrize(
+    ("spec", "fault"),
+    [
+        ("trial", "expected module:function or module:app"),
+        (":nothing", "expected module:function or module:app"),
+        ("trial.py:nothing", "'trial.py' is a file's name; leave out .py"),
+        ("trail:nothing", "there is no module 'trail'; did you mean 'trial'?"),
+        ("zzzyzx:nothing", f"there is no module 'zzzyzx'; {INSTALLED}"),
+        ("trial.deep:nothing", f"there is no module 'trial.deep'; {INSTALLED}"),
+        ("trial:nothin", "module 'trial' has no 'nothin'; did you mean 'nothing'? (trial.py)"),
+        ("trial:zzz", "module 'trial' has no 'zzz' (trial.py)"),
+        ("trial:NOT_A_FUNCTION", "it is of type int; expected an App or a function"),
+        (
+            "needs_more:f",
+            "its module imports 'not_installed_anywhere', which is not installed"
+            " (needs_more.py: import not_installed_anywhere  # noqa: F401)",
+        ),
+        (
+            "breaks:f",
+            "its module raised RuntimeError: no database"
+            ' (breaks.py: raise RuntimeError("no database"))',
+        ),
+        (
+            "trial:generated",
+            "it is a generator, so its body would never run"
+            " (trial.py: def generated(_message: Message) -> Iterator[None]:)",
+        ),
+        (
+            "trial:Forgetful",
+            "it is a class; expected a function (trial.py: class Forgetful:)",
+        ),
+        ("trial:no_store", f"it takes (); {SHAPE} (trial.py: def no_store() -> None:)"),
+        (
+            "trial:two_of_them",
+            f"it takes (message, count); {SHAPE}"
+            " (trial.py: def two_of_them(message: Message, count: int) -> None:)",
+        ),
+        (
+            "trial:named_only",
+            f"it takes (message); {SHAPE} (trial.py: def named_only(*, message: Message) -> None:)",
+        ),
+        (
+            "trial:takes_a_tuple",
+            "its parameter 'messages' is annotated tuple[Message, ...], which can't be read from a"
+            f" body; {handlers.TYPES}"
+            " (trial.py: def takes_a_tuple(messages: tuple[Message, ...]) -> None:)",
+        ),
+    ],
+)
+def test_invalid_handler_spec_error_gives_cause_and_location(spec: str, fault: str) -> None:
+    with pytest.raises(ConfigError) as caught:
+        load(spec)
+    assert told(caught.value) == f"MQ_HANDLER={spec}: {fault}"
+
+
+def test_module_syntax_error_is_reported_with_location(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "unreadable.py").write_text("x = (\n")
+    monkeypatch.syspath_prepend(tmp_path)
+    with pytest.raises(ConfigError) as caught:
+        load("unreadable:f")
+    assert told(caught.value).endswith("SyntaxError: '(' was never closed (unreadable.py: x = ()")
+
+
+def test_system_exit_on_import_becomes_config_error(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "ends_at_once.py").write_text("raise SystemExit('no configuration')\n")
+    monkeypatch.syspath_prepend(tmp_path)
+    with pytest.raises(ConfigError, match="its module raised SystemExit: no configuration"):
+        load("ends_at_once:f")
+
+
+class HasBody(Protocol):
+    """What a user's own code may ask of a message."""
+
+    body: bytes
+
+
+def takes_a_protocol(message: HasBody) -> None:
+    """Take whatever has a body."""
+
+
+def takes_either(message: Message | None) -> None:
+    """Take nothing as well."""
+
+
+def takes_an_object(message: object) -> None:
+    """Take all."""
+
+
+@pytest.mark.parametrize(
+    "handler",
+    [
+        print,
+        max,  # written in C, it does not say what it takes
+        partial(lambda _other, _message: None, 1),
+        lambda *messages: messages,
+        lambda message=None: message,
+        lambda message, *, strict=False: (message, strict),
+        takes_a_protocol,
+        takes_either,
+        takes_an_object,
+    ],
+)
+def test_any_callable_taking_one_message_is_accepted(handler: Any) -> None:
+    assert handlers.fault(handler) is None
+
+
+def test_the_default_handler_logs_the_body(caplog: pytest.LogCaptureFixture) -> None:
+    message = Message(b"Hello World 7! \xff", "a-7", False, None, {})
+    with caplog.at_level(logging.INFO, logger="workers"):
+        handlers.log_message(message)
+    [record] = caplog.records
+    assert vars(record)["fields"] == {
+        "body": "Hello World 7! \N{REPLACEMENT CHARACTER}",
+        "size": 16,
+        "id": "a-7",
+    }
+
+
+class Counting:
+    """A handler that is an object."""
+
+    def __call__(self, messages: list[Message]) -> None:
+        """Take many."""
+
+
+def takes_quoted(messages: "list[Message]") -> None:  # noqa: UP037 (the case that is tested)
+    """Take many, in the words of a string."""
+
+
+def takes_as_of_old(messages: List[Message]) -> None:  # noqa: UP006 (the case that is tested)
+    """Take many, in the way of Python 3.8."""
+
+
+def takes_for_checkers(messages: list[Message], other: NoSuchType = None) -> None:  # type: ignore[name-defined]  # noqa: F821
+    """Take many, beside a type that only type checkers know."""
+
+
+def takes_strings(messages: list[str]) -> None:
+    """Take many, as text."""
+
+
+def takes_anything(message) -> None:  # type: ignore[no-untyped-def]
+    """Say nothing of its parameter."""
+
+
+@pytest.mark.parametrize(
+    ("handler", "batches"),
+    [
+        (Counting(), True),
+        (takes_quoted, True),
+        (takes_as_of_old, True),
+        (takes_for_checkers, True),
+        (takes_strings, True),
+        (takes_anything, False),
+        (handlers.log_message, False),
+        (print, False),
+    ],
+)
+def test_batch_handler_is_detected_from_type_annotation(handler: Any, batches: bool) -> None:
+    assert handlers.takes_batches(handler) is batches
+
+
+def test_callable_object_location_is_its_class_definition() -> None:
+    assert told(loader.where(Counting())) == " (test_handlers.py: class Counting:)"
+
+
+def test_object_without_source_file_has_empty_location() -> None:
+    scope: dict[str, Any] = {}
+    exec("def handle(message): ...", scope)  # noqa: S102
+    assert loader.where(scope["handle"]) == loader.where(max) == loader.where({}) == ""

@@ -1,0 +1,402 @@
+"""Batches, deadlines, processes, retries and de-duplication, with a real broker."""
+
+from __future__ import annotations
+
+import signal
+import struct
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+import pytest
+from pika import BasicProperties
+
+from tests.rabbitmq_workers.conftest import DELIVERY_LIMIT, WorkerHarness, failed_deliveries
+from tests.rabbitmq_workers.worker_process import WorkerProcess
+
+pytestmark = pytest.mark.needs("broker")
+
+POOLS = ["threads", "processes"]
+RETRY_MS = 300
+HEADERS_FLAG = 1 << 13
+"""Of properties, AMQP 0-9-1, 4.2.5."""
+
+
+@pytest.mark.parametrize("pool", POOLS)
+def test_batch_handler_receives_batches_and_all_messages_are_acked(
+    harness: WorkerHarness, pool: str
+) -> None:
+    produced = harness.produce(200)
+    consumer = harness.start(
+        "consume", handler="trial:add_up", pool=pool, count=200, prefetch=100, batch=40
+    )
+    assert consumer.exit_code() == 0
+    sizes = [line["size"] for line in consumer.find("batch")]
+    assert sum(sizes) == 200
+    assert max(sizes) == 40
+    assert consumer.handled == dict.fromkeys(produced, 1)
+    assert harness.broker.depth(harness.queue) == 0
+
+
+@pytest.mark.parametrize("pool", POOLS)
+def test_batch_handler_can_fail_and_reject_individual_messages(
+    harness: WorkerHarness, pool: str
+) -> None:
+    harness.produce(20)
+    consumer = harness.start("consume", handler="trial:fail_poison_of_many", pool=pool)
+    consumer.until(lambda: harness.dead_letters == 4, "four dead letters")
+    assert consumer.stop() == 0
+    assert len(consumer.handled) == 16
+    assert len(consumer.find("dead_lettered", detail="Reject: no threes")) == 2
+    assert len(consumer.find("failed")) == 2 * (DELIVERY_LIMIT + 1)
+    dead = sorted(body for _, body in harness.fetch(harness.dead))
+    assert dead == [b"Hello World %d!" % n for n in (13, 17, 3, 7)]
+
+
+@pytest.mark.parametrize("pool", POOLS)
+def test_failed_batch_is_retried_until_dead_lettered(harness: WorkerHarness, pool: str) -> None:
+    harness.produce(5)
+    consumer = harness.start("consume", handler="trial:fail_all", pool=pool, batch_wait=0.01)
+    consumer.until(lambda: harness.dead_letters == 5, "all in the dead letters")
+    assert consumer.stop() == 0
+    assert not consumer.handled
+
+
+@pytest.mark.parametrize(
+    ("pool", "handler"), [("threads", "trial:wait_for_long"), ("processes", "trial:stuck_in_c")]
+)
+def test_timed_out_handler_is_stopped_without_blocking_others(
+    harness: WorkerHarness, pool: str, handler: str
+) -> None:
+    harness.produce(5)
+    consumer = harness.start("consume", handler=handler, pool=pool, handler_timeout=0.3)
+    consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
+    assert consumer.ask("/livez") == (200, "ok\n")
+    assert consumer.stop() == 0
+    assert len(consumer.handled) == 4
+    timeouts = consumer.find("timeout")
+    assert len(timeouts) == DELIVERY_LIMIT + 1
+    assert timeouts[0]["detail"] == "HandlerTimeout: the handler ran longer than 0.3 s"
+
+
+def test_uninterruptible_thread_fails_liveness_and_loses_no_message(
+    harness: WorkerHarness,
+) -> None:
+    produced = harness.produce(3)
+    consumer = harness.start("consume", handler="trial:stuck_in_c", handler_timeout=0.5)
+    consumer.until(lambda: consumer.ask("/livez")[0] == 503, "the end of liveness")
+    _, words = consumer.ask("/livez")
+    assert "cannot be interrupted" in words
+    consumer.signal(signal.SIGKILL)
+    second = harness.start("consume", count=1)
+    assert second.exit_code() == 0
+    assert set(second.handled) <= produced
+    assert set(consumer.handled) | set(second.handled) == produced
+
+
+def test_handler_process_crash_fails_only_its_message(harness: WorkerHarness) -> None:
+    harness.produce(5)
+    consumer = harness.start("consume", handler="trial:die_beside_a_fork", pool="processes")
+    consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
+    assert consumer.stop() == 0
+    assert len(consumer.handled) == 4
+    details = {line["detail"] for line in consumer.find("failed")}
+    assert details == {"ProcessCrashError: the handler's process ended with SIGKILL"}
+
+
+def test_exception_in_handler_process_is_logged_with_traceback(
+    harness: WorkerHarness,
+) -> None:
+    harness.produce(3)
+    consumer = harness.start("consume", handler="trial:fail_on_poison", pool="processes")
+    line = consumer.wait_for("failed", detail="ValueError: cannot digest a 3")
+    assert 'raise ValueError("cannot digest a 3")' in line["traceback"]
+    assert consumer.stop() == 0
+
+
+def test_process_pool_runs_one_process_per_concurrency_slot(harness: WorkerHarness) -> None:
+    harness.produce(100)
+    # One that is done at once may leave nothing to the other.
+    consumer = harness.start(
+        "consume", 0.01, handler="trial:say_where", pool="processes", concurrency=2, count=100
+    )
+    assert consumer.exit_code() == 0
+    assert len({line["process"] for line in consumer.find("ran")}) == 2
+
+
+def delay_retries(harness: WorkerHarness, milliseconds: int) -> None:
+    """Replace the queue by one that holds failed messages back."""
+    harness.broker.delete(harness.queue)
+    harness.broker.declare(
+        harness.queue,
+        x_queue_type="quorum",
+        x_delivery_limit=2,
+        x_dead_letter_exchange="",
+        x_dead_letter_routing_key=harness.dead,
+        x_delayed_retry_type="failed",
+        x_delayed_retry_min=milliseconds,
+        x_delayed_retry_max=2 * milliseconds,
+    )
+
+
+def test_broker_delayed_retry_delays_only_failed_messages(
+    harness: WorkerHarness,
+) -> None:
+    delay_retries(harness, 3_600_000)
+    harness.produce(3)
+    consumer = harness.start("consume", handler="trial:fail_on_poison")
+    consumer.wait_for("failed")
+    later = harness.produce(2)
+    consumer.until(lambda: later <= consumer.handled.keys(), "messages that overtake the retry")
+    assert consumer.stop() == 0
+    assert len(consumer.find("failed")) == 1
+
+
+def test_delayed_retries_count_towards_the_delivery_limit(harness: WorkerHarness) -> None:
+    delay_retries(harness, RETRY_MS)
+    harness.produce(3)
+    consumer = harness.start("consume", handler="trial:fail_on_poison")
+    consumer.until(lambda: len(consumer.find("failed")) == 3, "two retries")
+    consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
+    assert consumer.stop() == 0
+
+
+@pytest.fixture
+def rest(harness: WorkerHarness) -> str:
+    """Give a retry queue beside the queue."""
+    name = f"{harness.queue}.retry"
+    harness.broker.declare(
+        name,
+        x_queue_type="quorum",
+        x_message_ttl=RETRY_MS,
+        x_dead_letter_exchange="",
+        x_dead_letter_routing_key=harness.queue,
+        x_dead_letter_strategy="at-least-once",
+        x_overflow="reject-publish",
+    )
+    return name
+
+
+def test_failed_message_returns_unchanged_from_retry_queue(
+    harness: WorkerHarness, rest: str
+) -> None:
+    # Another user has signed it, and had a copy sent to a second queue.
+    given = {"price": 19.99, "CC": [harness.dead]}
+    with harness.broker.channel() as channel:
+        properties = BasicProperties(message_id="a-1", user_id="guest", headers=given)
+        channel.basic_publish("", harness.queue, b"x", properties)
+    user = f"other-{harness.queue}"
+    harness.broker.add_user(user, "s3cret")
+    url = harness.broker.url(user, "s3cret")
+    consumer = harness.start("consume", url=url, handler="trial:spoil", retry_queue=rest, count=1)
+    assert consumer.exit_code() == 0
+    harness.broker.delete_user(user)
+    harness.broker.delete(rest)
+    assert consumer.handled == {"a-1": 1}
+    assert [(line["price"], line["body"]) for line in consumer.find("came")] == [(19.99, "x")] * 3
+    assert len(consumer.find("failed")) == 2
+    assert harness.broker.depth(harness.queue) == 0
+    assert harness.dead_letters == 1, "the copy was sent again"
+
+
+def runs(process: int) -> bool:
+    """Tell whether a process has not ended; nobody may ask for the end of an orphan."""
+    with suppress(OSError):
+        return "(zombie)" not in Path(f"/proc/{process}/status").read_text()
+    return False
+
+
+def end_by_term(consumer: WorkerProcess) -> None:
+    """Ask it to end, for which it has no time."""
+    assert consumer.stop() == 4
+
+
+def end_by_kill(consumer: WorkerProcess) -> None:
+    """Give it no chance."""
+    consumer.signal(signal.SIGKILL)
+    consumer.exit_code()
+
+
+@pytest.mark.parametrize(
+    ("pool", "end"),
+    [("processes", end_by_term), ("processes", end_by_kill), ("threads", end_by_term)],
+)
+def test_no_process_of_a_handler_outlives_its_worker(
+    harness: WorkerHarness, pool: str, end: Callable[[WorkerProcess], None]
+) -> None:
+    harness.produce(1)
+    handler = "trial:have_another_program_take_long"
+    consumer = harness.start("consume", handler=handler, pool=pool, shutdown_timeout=0.2)
+    processes = consumer.wait_for("ran")["processes"]
+    assert all(map(runs, processes))
+    end(consumer)
+    consumer.until(lambda: not any(map(runs, processes)), "end of the handler's processes")
+
+
+def test_a_message_out_of_retries_is_dead_lettered_with_its_count(
+    harness: WorkerHarness, rest: str
+) -> None:
+    harness.produce(5)
+    consumer = harness.start("consume", handler="trial:fail_on_poison", retry_queue=rest, retries=2)
+    consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
+    assert consumer.metric("retried_total") == 2
+    assert consumer.stop() == 0
+    assert len(consumer.find("failed")) == 3
+    consumer.wait_for("dead_lettered", attempts=3)
+    [(properties, body)] = harness.fetch(harness.dead)
+    assert body == b"Hello World 3!"
+    assert properties.headers is not None
+    assert properties.headers["x-retries"] == 2
+    assert (harness.broker.depth(harness.queue), harness.broker.depth(rest)) == (0, 0)
+    harness.broker.delete(rest)
+
+
+def with_headers(table: bytes) -> bytes:
+    """Return encoded properties that are nothing but headers."""
+    return struct.pack(">HI", HEADERS_FLAG, len(table)) + table
+
+
+def timestamp(seconds: int) -> bytes:
+    """Return the header `t`, a time in seconds since 1970."""
+    return b"\x01tT" + struct.pack(">Q", seconds)
+
+
+def nested(depth: int) -> bytes:
+    """Return the header `n`, tables in tables."""
+    table = b""
+    for _ in range(depth):
+        table = b"\x01nF" + struct.pack(">I", len(table)) + table
+    return table
+
+
+class Odd(BasicProperties):
+    """Properties with headers as some other client writes them."""
+
+    def __init__(self, table: bytes) -> None:
+        super().__init__()
+        self._table = table
+
+    def encode(self) -> list[bytes]:
+        return [with_headers(self._table)]
+
+
+def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(
+    harness: WorkerHarness,
+) -> None:
+    produced = harness.produce(10)
+    with harness.broker.channel() as channel:
+        for size in (10, 200_000):  # in one frame and in several
+            channel.basic_publish("", harness.queue, b"x" * size, Odd(timestamp(2**62)))
+        channel.basic_publish("", harness.queue, b"x", Odd(nested(100)))
+    produced |= harness.produce(200)
+    consumer = harness.start("consume", handler="trial:read_headers")
+    consumer.until(lambda: consumer.handled.keys() == produced, "all others")
+    assert consumer.metric("consumed_total", result="handled") == 2 + len(produced)
+    consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
+    consumer.wait_for("dead_lettered", detail="Reject: the header 'n' nests too deeply to be read")
+    assert consumer.metric("consumed_total", result="rejected") == 1
+    assert consumer.stop() == 0
+    assert not consumer.find("disconnected")
+    assert harness.broker.depth(harness.queue) == 0
+
+
+def test_memory_alarm_blocks_retries_but_not_consumption(harness: WorkerHarness, rest: str) -> None:
+    produced = harness.produce(40)
+    harness.broker.ctl("set_vm_memory_high_watermark", "0")
+    try:
+        # No more than ten are given out before the broker reads an ack.
+        consumer = harness.start(
+            "consume", handler="trial:fail_on_poison", retry_queue=rest, prefetch=10, retry_delay=1
+        )
+        consumer.until(lambda: len(consumer.handled) == 36, "all but the four that fail")
+        consumer.wait_for("blocked")
+    finally:
+        harness.broker.ctl("set_vm_memory_high_watermark", "0.6")
+    consumer.until(lambda: harness.broker.depth(rest) > 0, "a retry")
+    assert consumer.stop() == 0
+    left = [*harness.fetch(rest), *harness.fetch(harness.queue), *harness.fetch(harness.dead)]
+    assert len(consumer.handled) + len(left) >= len(produced)
+    harness.broker.delete(rest)
+
+
+def test_a_retry_queue_that_is_missing_loses_no_message(harness: WorkerHarness) -> None:
+    harness.produce(5)
+    with harness.broker.channel() as channel:
+        channel.basic_publish("", harness.queue, b"without an id 3!")
+    consumer = harness.start("consume", handler="trial:fail_on_poison", retry_queue="no-such-queue")
+    consumer.until(lambda: harness.dead_letters == 2, "two dead letters")
+    consumer.wait_for("retry_queue_failed", queue="no-such-queue")
+    assert consumer.stop() == 0
+    assert len(consumer.handled) == 4
+    for properties, _ in harness.fetch(harness.dead):
+        assert properties.headers is not None
+        assert "x-retries" not in properties.headers
+
+
+def test_a_connection_lost_on_the_way_to_the_retry_queue_loses_no_message(
+    harness: WorkerHarness, rest: str
+) -> None:
+    produced = harness.produce(100)
+    consumer = harness.start(
+        "consume",
+        handler="trial:fail_at_first",
+        retry_queue=rest,
+        concurrency=4,
+        throttle_rate=0,
+        reconnect_wait=0.1,
+    )
+    consumer.wait_for("connected")
+
+    def lost(times: int) -> bool:
+        # RabbitMQ may not know yet of a connection that was just opened. Each that is lost counts
+        # as a failed delivery, of which a message may have DELIVERY_LIMIT.
+        if len(consumer.find("disconnected")) < times:
+            harness.broker.disconnect()
+        return connected(consumer, times + 1)
+
+    for times in (1, 2):
+        consumer.until(partial(lost, times), "a new connection")
+    consumer.until(lambda: produced <= consumer.handled.keys(), "all of them handled")
+    assert consumer.stop() == 0
+    left = harness.fetch(harness.queue) + harness.fetch(rest)
+    harness.broker.delete(rest)
+    assert all(
+        properties.headers and (properties.headers.get("x-republished")) for properties, _ in left
+    )
+
+
+def test_dedup_skips_republished_message_already_handled(harness: WorkerHarness) -> None:
+    harness.produce(1)
+    [(properties, body)] = harness.fetch(harness.queue)
+    properties.headers = {"x-republished": True}
+    with harness.broker.channel() as channel:
+        for _ in range(3):
+            channel.basic_publish("", harness.queue, body, properties)
+    consumer = harness.start("consume", dedup="rabbitmq_workers.dedup:Recent")
+    consumer.until(lambda: consumer.metric("duplicates_total") == 2, "two duplicates")
+    assert consumer.stop() == 0
+    assert set(consumer.handled.values()) == {1}
+    assert harness.broker.depth(harness.queue) == 0
+
+
+def test_mixed_size_messages_arrive_intact_and_in_order(harness: WorkerHarness) -> None:
+    sizes = [0, 1, 200_000, 10, 131_072, 500_000, 3] * 5
+    with harness.broker.channel() as channel:
+        for size in sizes:
+            channel.basic_publish("", harness.queue, b"x" * size)
+    consumer = harness.start("consume", handler="trial:measure", count=len(sizes))
+    assert consumer.exit_code() == 0
+    assert [line["size"] for line in consumer.find("measured")] == sizes
+
+
+def test_partial_batch_is_requeued_uncounted_on_sigterm(harness: WorkerHarness) -> None:
+    harness.produce(3)
+    consumer = harness.start("consume", handler="trial:add_up", batch=10, batch_wait=60)
+    consumer.until(lambda: harness.broker.depth(harness.queue) == 0, "a batch that waits")
+    assert consumer.stop() == 0
+    assert [failed_deliveries(each) for each, _ in harness.fetch(harness.queue)] == [0, 0, 0]
+
+
+def connected(consumer: WorkerProcess, times: int) -> bool:
+    return len(consumer.find("connected")) >= times

@@ -1,0 +1,130 @@
+"""The prefetch, the throttle and a runner's bookkeeping, without a broker."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from threading import Barrier, Event
+from typing import Any, cast
+
+import pytest
+from pika import BasicProperties, spec
+
+from rabbitmq_workers import Message
+from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.backlog import IN_A_ROW, Backlog, Throttle
+from rabbitmq_workers.consume.limits import Limits
+from rabbitmq_workers.consume.results import Delivery, Result
+from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.consume.runners import create_runner
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.testing import broker, consume
+from tests.support.waiting import wait_until
+
+
+def plain(_message: Message) -> None: ...
+async def awaited(_message: Message) -> None: ...
+def batched(_messages: list[Message]) -> None: ...
+
+
+def delivery(attempt: int = 1) -> Delivery:
+    return Delivery(cast(Session, None), None, b"", b"", attempt, Message(b""))
+
+
+@pytest.mark.parametrize(
+    ("handler", "given", "expected"),
+    [
+        (plain, {}, (1, 1, 4)),
+        (plain, {"concurrency": 8}, (8, 1, 32)),
+        (plain, {"prefetch": 100}, (1, 1, 100)),
+        (awaited, {}, (100, 1, 400)),
+        (awaited, {"pool": "processes"}, (1, 1, 4)),
+        (awaited, {"single_active_consumer": True}, (1, 1, 1)),
+        (batched, {"concurrency": 2}, (2, 50, 200)),
+        (batched, {"prefetch": 10}, (1, 5, 10)),
+        (batched, {"concurrency": 1000}, (1000, 50, 65535)),
+    ],
+)
+def test_prefetch_follows_concurrency_unless_set(
+    handler: Any, given: dict[str, Any], expected: tuple[int, int, int]
+) -> None:
+    assert Limits.of(broker.settings(**given), handler) == expected
+
+
+@pytest.mark.parametrize(
+    ("given", "text"),
+    [
+        ({"retries": 20}, "1 of 20 in 10 s; the last in 35 min"),
+        ({"retries": 4, "retry_max_delay": 25}, "1 of 4 in 10 s; the last in 80 s"),
+        ({"retries": 0}, "none left"),
+        ({"retries": -1}, "in 10 s, without a limit"),
+        ({}, "in 10 s, up to the queue's delivery limit; 20 retries last 35 min"),
+    ],
+)
+def test_first_failure_says_how_long_retries_last(given: dict[str, Any], text: str) -> None:
+    assert RetryPolicy(broker.settings(**given)).describe(attempt=1) == text
+
+
+def test_throttle_slows_first_attempts_but_not_retries(monkeypatch: pytest.MonkeyPatch) -> None:
+    now = [100.0]
+    monkeypatch.setattr("rabbitmq_workers.consume.backlog.monotonic", lambda: now[0])
+    throttle = Throttle(rate=20, queue="queue")
+    backlog = Backlog(batch=1, batch_wait=0.1, throttle=throttle)
+
+    def started() -> list[int]:
+        return [job[0].attempt for job in iter(lambda: backlog.take(1, True), [])]
+
+    for _ in range(IN_A_ROW):
+        assert not throttle.is_on
+        throttle.count(Result.FAILED)
+    for attempt in [1] * 50 + [2] * 5:
+        backlog.add(delivery(attempt))
+    assert started() == [2] * 5 + [1] * 2
+    for _ in range(20):
+        assert backlog.due_in == pytest.approx(0.05)
+        now[0] = throttle.next_at
+        assert started() == [1]
+    throttle.count(Result.HANDLED)
+    assert started() == [1] * 28
+
+
+def test_all_threads_work_at_the_same_time() -> None:
+    together = Barrier(4)
+    assert len(consume(lambda _: together.wait(60), ["x"] * 4, concurrency=4, retries=0).acked) == 4
+
+
+def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
+    begun, go_on = Event(), Event()
+
+    def handler(_message: Message) -> None:
+        begun.set()
+        go_on.wait(60)
+
+    first, *others = [delivery() for _ in range(4)]
+    with closing(
+        create_runner(broker.settings(), ConsumerSpec("queue", handler), None, EventLoop())
+    ) as runner:
+        runner.start(lambda: None)
+        for each in (first, *others):
+            runner.submit([each])
+        assert begun.wait(60)
+        assert (runner.take_back(), runner.in_flight) == (others, 1)
+        go_on.set()
+        assert [each.delivery for each in wait_until(runner.collect)] == [first]
+
+
+def test_runner_reports_a_thread_that_has_ended() -> None:
+    with closing(
+        create_runner(broker.settings(), ConsumerSpec("queue", plain), None, EventLoop())
+    ) as runner:
+        assert runner.enforce_deadlines() is None
+        runner._waiting.put([])  # Ends the thread, as a bug of ours would.
+        assert wait_until(runner.enforce_deadlines) == "a thread that runs handlers has ended"
+
+
+def test_forged_origin_header_does_not_replace_the_brokers_route() -> None:
+    forged = {"x-original-exchange": "admin", "x-original-routing-key": "user.delete"}
+    method = spec.Basic.Deliver(exchange="shop", routing_key="order")
+    message = Message.delivered(method, BasicProperties(headers=forged), b"")
+    assert (message.exchange, message.routing_key) == ("shop", "order")
+    assert (message.original_exchange, message.original_routing_key) == ("admin", "user.delete")

@@ -1,0 +1,250 @@
+"""What the way in which a handler ends means for its messages."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from contextlib import closing
+from typing import Any, cast
+
+import pytest
+
+from rabbitmq_workers import Dedup, Message, PartialBatchFailure, Reject
+from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.results import Delivery, Outcome, Result
+from rabbitmq_workers.consume.runners import create_runner
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.dedup import Recent
+from rabbitmq_workers.testing import broker
+from tests.support.waiting import wait_until
+
+HANDLED, FAILED, REJECTED, DUPLICATE = (
+    Result.HANDLED,
+    Result.FAILED,
+    Result.REJECTED,
+    Result.DUPLICATE,
+)
+
+
+def outcomes(
+    handler: Callable[[Any], object], given: Message | list[Message], dedup: Dedup | None = None
+) -> list[Outcome]:
+    """Run one job in a runner."""
+
+    def in_batches(messages: list[Message]) -> object:
+        return handler(messages)
+
+    messages = given if isinstance(given, list) else [given]
+    job = [Delivery(cast(Session, None), None, b"", b"", 1, each) for each in messages]
+    spec = ConsumerSpec("queue", in_batches if given is messages else handler)
+    with (
+        closing(EventLoop()) as loop,
+        closing(create_runner(broker.settings(), spec, dedup, loop)) as runner,
+    ):
+        runner.start(lambda: None)
+        runner.submit(job)
+        return wait_until(runner.collect, every_s=0.001)
+
+
+def results(
+    handler: Callable[[Any], object], given: Message | list[Message], dedup: Dedup | None = None
+) -> list[Result]:
+    return [each.result for each in outcomes(handler, given, dedup)]
+
+
+def raising(error: BaseException) -> Callable[[object], None]:
+    def handler(_messages: object) -> None:
+        raise error
+
+    return handler
+
+
+def nothing(_given: object) -> None:
+    """Handle at once."""
+
+
+@pytest.mark.parametrize(
+    ("error", "result"),
+    [
+        (Reject("no"), REJECTED),
+        (ValueError("bad"), FAILED),
+        (SystemExit(1), FAILED),
+        (KeyboardInterrupt(), FAILED),
+        (PartialBatchFailure({}), FAILED),
+    ],
+)
+def test_exception_type_determines_result(error: BaseException, result: Result) -> None:
+    [outcome] = outcomes(raising(error), Message(b""))
+    assert outcome.failure is not None
+    assert (outcome.result, outcome.failure.error) == (result, error)
+
+
+def test_handler_return_value_is_ignored() -> None:
+    assert results(lambda _message: False, Message(b"")) == [HANDLED]
+
+
+class UnspeakableError(Exception):
+    """An exception that cannot be shown."""
+
+    def __str__(self) -> str:
+        """Raise what no `except Exception` catches."""
+        raise SystemExit("no text")
+
+    __repr__ = __str__
+
+
+def spoil(message: Message) -> None:
+    """Fail, and leave nothing of the message to tell of."""
+    message.properties = None  # type: ignore[assignment]
+    raise ValueError("spoilt")
+
+
+@pytest.mark.parametrize("handler", [raising(UnspeakableError()), spoil])
+def test_error_that_cannot_be_logged_still_fails_message(
+    handler: Callable[[object], None],
+) -> None:
+    assert results(handler, Message(b"")) == [FAILED]
+    assert results(handler, [Message(b"")]) == [FAILED]
+
+
+BATCH = [Message(b"%d" % n, f"a-{n}") for n in range(4)]
+
+
+def test_successful_batch_marks_all_messages_handled() -> None:
+    assert results(nothing, BATCH) == [HANDLED] * 4
+
+
+@pytest.mark.parametrize("end", [None, ValueError("all")])
+def test_handler_mutating_batch_list_does_not_affect_results(end: Exception | None) -> None:
+    def handler(messages: list[Message]) -> None:
+        messages.clear()
+        if end:
+            raise end
+
+    assert results(handler, BATCH) == [FAILED if end else HANDLED] * 4
+
+
+@pytest.mark.parametrize(
+    ("error", "result"), [(ValueError("all"), FAILED), (Reject("all"), REJECTED)]
+)
+def test_exception_applies_to_whole_batch(error: Exception, result: Result) -> None:
+    assert results(raising(error), BATCH) == [result] * 4
+
+
+def test_partial_batch_failure_sets_result_per_message() -> None:
+    errors = {BATCH[1]: ValueError("bad"), BATCH[3]: Reject("no")}
+    assert results(raising(PartialBatchFailure(errors)), BATCH) == [
+        HANDLED,
+        FAILED,
+        HANDLED,
+        REJECTED,
+    ]
+
+
+def test_partial_batch_failure_accepts_class_string_or_none() -> None:
+    errors: Any = {BATCH[1]: "bad", BATCH[2]: Reject, BATCH[3]: None}
+    assert results(raising(PartialBatchFailure(errors)), BATCH) == [
+        HANDLED,
+        FAILED,
+        REJECTED,
+        FAILED,
+    ]
+
+
+def test_partial_failure_with_unknown_message_fails_whole_batch() -> None:
+    stranger = PartialBatchFailure({Message(b"1", "a-1"): ValueError("bad")})
+    assert results(raising(stranger), BATCH) == [FAILED] * 4
+
+
+def test_partial_batch_failure_matches_messages_by_identity() -> None:
+    twins = [Message(b"same", "a"), Message(b"same", "a")]
+    assert results(raising(PartialBatchFailure({twins[1]: ValueError()})), twins) == [
+        HANDLED,
+        FAILED,
+    ]
+
+
+def sent(id_: str | None, again: bool = False) -> Message:
+    return Message(b"", id_, redelivered=again)
+
+
+def test_redelivery_of_handled_message_is_duplicate() -> None:
+    dedup = Recent()
+    assert results(nothing, sent("a"), dedup) == [HANDLED]
+    assert results(nothing, sent("a", again=True), dedup) == [DUPLICATE]
+    republished = Message(b"", "a", headers={"x-republished": True})
+    assert results(nothing, republished, dedup) == [DUPLICATE]
+
+
+def test_redelivery_of_failed_message_is_handled_again() -> None:
+    dedup = Recent()
+    assert results(raising(ValueError()), sent("a"), dedup) == [FAILED]
+    assert results(nothing, sent("a", again=True), dedup) == [HANDLED]
+
+
+def test_first_delivery_skips_dedup_lookup() -> None:
+    dedup = Recent()
+    dedup.add("a")
+    assert results(nothing, sent("a"), dedup) == [HANDLED]
+
+
+def test_a_message_without_an_id_is_always_handled() -> None:
+    dedup = Recent()
+    assert results(nothing, sent(None, again=True), dedup) == [HANDLED]
+    assert results(nothing, sent(None, again=True), dedup) == [HANDLED]
+
+
+def test_empty_store_that_is_falsy_still_deduplicates() -> None:
+    class Store(set[str]):
+        def seen(self, message_id: str) -> bool:
+            return message_id in self
+
+    store: Any = Store()
+    assert results(nothing, sent("a"), store) == [HANDLED]
+    assert results(nothing, sent("a", again=True), store) == [DUPLICATE]
+
+
+def test_store_that_returns_a_coroutine_fails_the_message() -> None:
+    store: Any = Recent()
+    store.seen = lambda _id: asyncio.sleep(0)
+    assert results(nothing, sent("a", again=True), store) == [FAILED]
+
+
+def test_falsy_exception_in_an_awaitable_fails_the_message() -> None:
+    class EmptyError(Exception):
+        def __len__(self) -> int:
+            return 0
+
+    async def fail() -> None:
+        raise EmptyError
+
+    assert results(lambda _message: fail(), sent("a")) == [FAILED]
+
+
+class Broken(Recent):
+    """A store that cannot be reached, which may even end the program."""
+
+    def __init__(self, error: BaseException) -> None:
+        super().__init__()
+        self._error = error
+
+    def seen(self, _message_id: str) -> bool:
+        """Raise."""
+        raise self._error
+
+
+@pytest.mark.parametrize("error", [ConnectionError("no store"), SystemExit(1)])
+def test_dedup_store_error_fails_message_but_not_thread(error: BaseException) -> None:
+    assert results(nothing, sent("a", again=True), Broken(error)) == [FAILED]
+    assert results(nothing, [sent("a"), sent("b", again=True)], Broken(error)) == [FAILED, FAILED]
+
+
+def test_duplicates_are_removed_from_batch() -> None:
+    given: list[list[Message]] = []
+    dedup = Recent()
+    first, again, other = sent("a"), sent("a", again=True), sent("b")
+    assert results(given.append, [first], dedup) == [HANDLED]
+    assert results(given.append, [again, other], dedup) == [DUPLICATE, HANDLED]
+    assert results(given.append, [again], dedup) == [DUPLICATE]
+    assert given == [[first], [other]]

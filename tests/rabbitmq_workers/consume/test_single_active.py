@@ -1,0 +1,77 @@
+"""Two workers on a queue with a single active consumer keep its order."""
+
+from __future__ import annotations
+
+import signal
+from itertools import pairwise
+
+import pytest
+
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.worker_process import Line, WorkerProcess
+from tests.support.waiting import wait_until
+
+pytestmark = [pytest.mark.needs("broker"), pytest.mark.parametrize("kind", ["classic", "quorum"])]
+
+COUNT = 60
+
+
+def declare(harness: WorkerHarness, kind: str) -> None:
+    # Before RabbitMQ 4, only a queue with a limit returns a message to its front.
+    limit = {"x_delivery_limit": 25} if kind == "quorum" else {}
+    harness.replace_queue(x_queue_type=kind, x_single_active_consumer=True, **limit)
+
+
+def calls(workers: list[WorkerProcess]) -> list[Line]:
+    lines = [line for each in workers for line in each.find("started") + each.find("finished")]
+    return sorted(lines, key=lambda line: line["at"])
+
+
+def handled(workers: list[WorkerProcess]) -> list[bytes]:
+    """Return the handled bodies in order, without the repeat that a kill may cause."""
+    return list(dict.fromkeys(it["body"].encode() for it in calls(workers) if it.get("handled")))
+
+
+def assert_no_overlap(workers: list[WorkerProcess]) -> None:
+    for first, second in pairwise(calls(workers)):
+        # A killed handler never finishes, and its message starts again.
+        assert first["event"] == "finished" or first["body"] == second["body"]
+
+
+def test_default_workers_keep_the_order_while_handlers_vary_in_speed(
+    harness: WorkerHarness, kind: str
+) -> None:
+    declare(harness, kind)
+    workers = [harness.start("consume", handler="scripted:handle") for _ in range(2)]
+    bodies = [b"slow %g %d" % (0.05 if n // 10 % 2 else 0.001, n) for n in range(COUNT)]
+    harness.publish(*bodies)
+    wait_until(lambda: len(handled(workers)) == COUNT)
+    assert handled(workers) == bodies
+    assert_no_overlap(workers)
+
+
+@pytest.mark.slow
+def test_order_survives_failures_a_drain_and_a_kill(harness: WorkerHarness, kind: str) -> None:
+    def start() -> WorkerProcess:
+        worker = harness.start(
+            "consume",
+            handler="scripted:handle",
+            single_active_consumer=True,
+            retries=20,
+            retry_delay=0.1,
+        )
+        worker.until(lambda: worker.ask("/readyz")[0] == 200, "a subscription")
+        return worker
+
+    declare(harness, kind)
+    workers = [start(), start()]
+    bodies = [b"slow 0.05 %d" % n if n % 5 else b"flaky %d" % n for n in range(COUNT)]
+    harness.publish(*bodies)
+    for active, ending in enumerate((signal.SIGTERM, signal.SIGKILL)):
+        wait_until(lambda active=active: len(workers[active].find("started")) > 8)
+        workers[active].signal(ending)
+        workers[active].exit_code()
+        workers.append(start())
+    wait_until(lambda: len(handled(workers)) == COUNT)
+    assert handled(workers) == bodies
+    assert_no_overlap(workers)

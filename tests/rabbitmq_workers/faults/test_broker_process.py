@@ -1,0 +1,58 @@
+"""The broker ends, stops or freezes, and comes back."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.rabbitmq_workers.faults.flow import Flow
+from tests.support.frozen import frozen
+
+pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
+
+BACK_WITHIN = 10.0
+"""Seconds after the broker serves again; its queues have to elect their leaders first."""
+
+
+def test_the_broker_is_killed_with_the_window_full(flow: Flow) -> None:
+    producer, consumer = flow.starts(rate=0, max_unconfirmed=20)
+    flow.harness.broker.kill()
+    for worker in (producer, consumer):
+        worker.wait_for("disconnected")
+    flow.harness.broker.start()
+    flow.recovers(within=BACK_WITHIN)
+    assert producer.metric("republished_total") > 0
+    flow.ends()
+
+
+def test_the_broker_is_stopped_and_started(flow: Flow) -> None:
+    producer, consumer = flow.starts()
+    flow.harness.broker.stop()
+    for worker in (producer, consumer):
+        # It says so (320) before it hangs up, unless it has no time for that.
+        assert worker.wait_for("disconnected")["reason"] in {"closed_by_broker", "connection_lost"}
+    flow.harness.broker.start()
+    flow.recovers(within=BACK_WITHIN)
+    flow.ends()
+
+
+def test_the_broker_freezes_past_the_heartbeat_timeout(flow: Flow) -> None:
+    producer, consumer = flow.starts(confirm_timeout=60)
+    with frozen(flow.harness.broker.pid):
+        for worker in (producer, consumer):
+            lost = worker.wait_for("disconnected")
+            assert lost["reason"] == "heartbeat"
+            assert worker.ask("/livez") == (200, "ok\n")
+            assert worker.ask("/readyz") == (503, "not connected\n")
+    flow.recovers(within=BACK_WITHIN)
+    flow.ends()
+
+
+def test_the_broker_freezes_briefly(flow: Flow) -> None:
+    producer, consumer = flow.starts(confirm_timeout=60)
+    with frozen(flow.harness.broker.pid):
+        producer.until(lambda: producer.metric("unconfirmed") >= 90, "a window that fills")
+    flow.recovers(within=BACK_WITHIN)
+    for worker in (producer, consumer):
+        assert not worker.find("disconnected")
+    flow.ends()
+    assert flow.duplicates == 0

@@ -1,0 +1,85 @@
+"""One of three brokers after the other is restarted or killed, or one is cut off."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.faults.broker_cluster import BrokerCluster, running
+from tests.rabbitmq_workers.faults.conftest import DELIVERY_LIMIT, WAIT
+from tests.rabbitmq_workers.faults.flow import Flow
+
+pytestmark = [pytest.mark.needs("broker", "cables"), pytest.mark.slow]
+
+ELECTED_WITHIN = 25.0
+"""Seconds from the loss of a broker: the others have to miss it and to elect a leader."""
+NOTICED_WITHIN = 28.0
+"""Seconds for those that are cut off silently: Erlang has to miss its ticks (TICK_S)."""
+
+
+@pytest.fixture(scope="module")
+def brokers() -> Iterator[BrokerCluster]:
+    """Give a cluster of three."""
+    with running() as brokers:
+        yield brokers
+
+
+@pytest.fixture
+def flow(brokers: BrokerCluster) -> Iterator[Flow]:
+    """Give workers on a queue that all three brokers have."""
+    harness = WorkerHarness(
+        brokers.members[0], network=brokers.network, delivery_limit=DELIVERY_LIMIT
+    )
+    harness.declare()
+    brokers.settle()
+    given = {"url": brokers.url, "reconnect_wait": WAIT, "heartbeat": 1, "connect_timeout": 2}
+    yield Flow(harness, {**given, "confirm_timeout": 3})
+    harness.end()
+
+
+def test_the_brokers_restart_one_at_a_time(flow: Flow, brokers: BrokerCluster) -> None:
+    flow.starts()
+    for member in brokers.members:
+        brokers.settle()
+        leads = brokers.leader(flow.harness.queue) is member
+        member.kill() if leads else member.stop()
+        try:
+            flow.recovers(within=ELECTED_WITHIN)
+        finally:
+            member.start()  # The next tests need all three.
+    brokers.settle()
+    flow.ends()
+
+
+def test_a_broker_with_a_producer_is_partitioned_from_its_peers(
+    flow: Flow, brokers: BrokerCluster
+) -> None:
+    # A consumer on each: one whose broker is cut off hears nothing, and cannot tell why.
+    for member in brokers.members:
+        flow.consume(url=member.url())
+    producer = flow.produce()
+    theirs = brokers.at(producer.wait_for("connected")["broker"])
+    producer.wait_for("confirmed")
+    with brokers.cables.pulled(theirs.name, "cluster"):
+        flow.recovers(within=NOTICED_WITHIN)
+        producer.wait_for("disconnected", reason="confirm_timeout")
+    brokers.settle()
+    flow.recovers(within=ELECTED_WITHIN)
+    flow.ends()
+
+
+def test_workers_are_cut_off_from_their_broker(flow: Flow, brokers: BrokerCluster) -> None:
+    producer, consumer = flow.starts()
+    for worker in (producer, consumer):
+        before = worker.find("connected")
+        theirs = brokers.at(before[-1]["broker"])
+        with brokers.cables.pulled(theirs.name, "clients"):
+            worker.until(
+                lambda worker=worker, before=before: len(worker.find("connected")) > len(before),
+                "another broker",
+            )
+            assert brokers.at(worker.find("connected")[-1]["broker"]) is not theirs
+    flow.recovers(within=ELECTED_WITHIN)
+    flow.ends()

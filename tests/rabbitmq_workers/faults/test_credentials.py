@@ -1,0 +1,47 @@
+"""The password changes while workers run."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.rabbitmq_workers.faults.flow import Flow
+
+pytestmark = pytest.mark.needs("broker")
+
+
+def test_the_password_is_rotated(flow: Flow, tmp_path: Path) -> None:
+    broker, user, file = flow.harness.broker, f"user-{flow.harness.queue}", tmp_path / "MQ_PASSWORD"
+    broker.add_user(user, "first")
+    file.write_text("first")
+    flow.settings |= {
+        "url": f"amqp://{user}@127.0.0.1:{broker.amqp_port}",
+        "secrets_dir": tmp_path,
+    }
+    producer, consumer = flow.starts()
+    broker.add_user(user, "second")
+    broker.disconnect(user)
+    for worker in (producer, consumer):
+        worker.wait_for("disconnected", reason="refused")
+    file.write_text("second")
+    flow.recovers(within=10.0)
+    flow.ends()
+    broker.delete_user(user)
+    assert "second" not in str(producer.lines + consumer.lines)
+
+
+def test_the_address_file_is_temporarily_invalid(flow: Flow, tmp_path: Path) -> None:
+    broker, file = flow.harness.broker, tmp_path / "MQ_URL"
+    file.write_text(broker.url())
+    flow.settings["secrets_dir"] = tmp_path
+    producer, consumer = flow.starts()
+    file.write_text("amqp://guest:s3cret@127.0.0.1/a/b")
+    broker.disconnect()
+    for worker in (producer, consumer):
+        spoilt = worker.wait_for("disconnected", reason="misconfigured")
+        assert "the virtual host contains a slash" in spoilt["detail"]
+        assert "s3cret" not in str(worker.lines)
+    file.write_text(broker.url())
+    flow.recovers(within=10.0)
+    flow.ends()

@@ -1,0 +1,70 @@
+"""What answers at the broker's address is none, or one gone mad."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from time import sleep
+
+import pytest
+
+from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker, Script
+from tests.rabbitmq_workers.faults import wrong
+from tests.rabbitmq_workers.faults.flow import Flow
+from tests.rabbitmq_workers.worker_process import WorkerProcess
+
+pytestmark = pytest.mark.needs("broker")
+
+QUIET = 0.2
+"""Seconds for which a script that nobody notices says nothing more."""
+MAY_GROW = 48 * 1024 * 1024
+"""Bytes, though floods of a few hundred mebibytes each are among what comes."""
+
+
+def test_a_fake_broker_sends_invalid_frames(flow: Flow) -> None:
+    flow.settings["confirm_timeout"] = 1
+    flow.settings["reconnect_wait"] = 0.05
+    port = flow.harness.broker.amqp_port
+    with (
+        FakeBroker(*scripts(wrong.LOGIN), lambda peer: peer.pass_on(port)) as one,
+        FakeBroker(*scripts(wrong.LOGIN), lambda peer: peer.pass_on(port)) as two,
+    ):
+        producer, consumer = flow.produce(url=one.url), flow.consume(url=two.url)
+        before = {worker: memory(worker) for worker in (producer, consumer)}
+        for worker, fake_broker in ((producer, one), (consumer, two)):
+            wrongs = len(fake_broker.scripts) - 1
+            worker.until(lambda: fake_broker.done >= wrongs, "an end of all conversations")  # noqa: B023
+        flow.recovers(within=10.0)
+        for worker in (producer, consumer):
+            assert memory(worker) - before[worker] < MAY_GROW
+            assert not worker.find("crashed")
+        assert len(producer.find("disconnected")) >= len(one.scripts) - 1
+        flow.ends()
+
+
+def scripts(named: Mapping[str, Script]) -> list[Script]:
+    """Return scripts that end by themselves where nothing happens."""
+    return [
+        hanging_up(script) if name in wrong.UNNOTICED else staying(script)
+        for name, script in named.items()
+    ]
+
+
+def hanging_up(script: Script) -> Script:
+    def then_leave(peer: Conversation) -> None:
+        script(peer)
+        sleep(QUIET)
+
+    return then_leave
+
+
+def staying(script: Script) -> Script:
+    def then_stay(peer: Conversation) -> None:
+        script(peer)
+        peer.stay()
+
+    return then_stay
+
+
+def memory(worker: WorkerProcess) -> float:
+    """Return the bytes that a worker has in memory."""
+    return worker.metric("resident_memory_bytes", of="process")

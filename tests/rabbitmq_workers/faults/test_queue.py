@@ -1,0 +1,82 @@
+"""The queue, or the virtual host with it, is taken away and comes back."""
+
+from __future__ import annotations
+
+import signal
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.faults.flow import Flow
+from tests.rabbitmq_workers.worker_process import WorkerProcess
+
+pytestmark = pytest.mark.needs("broker")
+
+BACK_WITHIN = 10.0
+
+
+@contextmanager
+def nothing_on_its_way(
+    flow: Flow, producer: WorkerProcess, consumer: WorkerProcess
+) -> Iterator[None]:
+    """Hold the producer while all it has sent is handled: what is deleted then takes nothing along.
+
+    The producer cannot tell: it finds out what happened meanwhile when it goes on.
+    """
+    producer.signal(signal.SIGSTOP)
+    try:
+        consumer.until(
+            lambda: (
+                not flow.harness.broker.depth(flow.harness.queue)
+                and not consumer.metric("in_flight")
+            ),
+            "an empty queue",
+        )
+        yield
+    finally:
+        producer.signal(signal.SIGCONT)
+
+
+def test_the_queue_is_deleted(flow: Flow) -> None:
+    producer, consumer = flow.starts()
+    with nothing_on_its_way(flow, producer, consumer):
+        flow.harness.broker.delete(flow.harness.queue)
+        consumer.wait_for("disconnected", reason="cancelled")
+    consumer.wait_for("disconnected", reason="no_queue")
+    producer.wait_for("held", reason="messages reach no queue")
+    assert producer.ask("/readyz") == (503, "messages reach no queue\n")
+    assert producer.metric("returned_total") > 0
+    flow.harness.declare()
+    flow.recovers(within=BACK_WITHIN)
+    producer.wait_for("released")
+    flow.ends()
+
+
+@pytest.fixture
+def vhost(flow: Flow, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
+    """Give a virtual host of its own to the flow."""
+    broker = flow.harness.broker
+    name = f"vhost-{flow.harness.queue}"
+    monkeypatch.setattr(broker, "vhost", name)
+    make(flow.harness, name)
+    yield name
+    broker.delete_vhost(name)
+
+
+def make(harness: WorkerHarness, vhost: str) -> None:
+    """Make a virtual host with the queues."""
+    harness.broker.add_vhost(vhost)
+    harness.declare()
+
+
+def test_the_virtual_host_is_removed(flow: Flow, vhost: str) -> None:
+    producer, consumer = flow.starts()
+    with nothing_on_its_way(flow, producer, consumer):
+        flow.harness.broker.delete_vhost(vhost)
+    for worker in (producer, consumer):
+        worker.wait_for("disconnected", reason="refused")
+    make(flow.harness, vhost)
+    flow.recovers(within=BACK_WITHIN)
+    flow.ends()

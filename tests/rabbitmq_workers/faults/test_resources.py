@@ -1,0 +1,48 @@
+"""The broker runs out of memory: publishers are held back, consumers go on."""
+
+from __future__ import annotations
+
+import signal
+
+import pytest
+
+from tests.rabbitmq_workers.faults.flow import RATE, Flow
+
+pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
+
+BLOCKED = (503, "blocked by the broker\n")
+BACK_WITHIN = 10.0
+HELD_S = 13
+"""At a heartbeat of 1 s pika looks every 6 s whether it saw a byte; the second no ends it."""
+
+
+def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
+    # Shorter than the alarm: a producer that is held back must not take that for a dead peer.
+    producer, consumer = flow.starts(confirm_timeout=1)
+    flow.harness.broker.ctl("set_vm_memory_high_watermark", "0")
+    try:
+        producer.wait_for("blocked")
+        producer.until(lambda: producer.ask("/readyz") == BLOCKED, "unreadiness")
+        assert producer.ask("/livez") == (200, "ok\n")
+        assert consumer.ask("/readyz") == (200, "ok\n")
+        before = producer.sent
+        producer.until(
+            lambda: producer.metric("backpressure_seconds_total", reason="blocked") > HELD_S,
+            "a long pause",
+        )
+        assert producer.sent == before
+        assert producer.metric("expected_published_total") > before + RATE
+        # What a producer has read ahead is still published after SIGTERM.
+        stopped = flow.harness.start("produce", source="sources:three")
+        stopped.wait_for("blocked")
+        stopped.signal(signal.SIGTERM)
+    finally:
+        flow.harness.broker.ctl("set_vm_memory_high_watermark", "0.6")
+    assert stopped.exit_code() == 0
+    assert len(stopped.confirmed) == 3
+    flow.recovers(within=BACK_WITHIN)
+    producer.until(lambda: producer.ask("/readyz") == (200, "ok\n"), "readiness")
+    for worker in (producer, consumer):
+        assert not worker.find("disconnected")
+    flow.ends()
+    assert flow.duplicates == 0

@@ -1,0 +1,79 @@
+"""Workers are killed in the midst of their work, and handlers fail."""
+
+from __future__ import annotations
+
+import signal
+from pathlib import Path
+
+import pytest
+
+from tests.rabbitmq_workers.faults.conftest import DELIVERY_LIMIT
+from tests.rabbitmq_workers.faults.flow import Flow
+
+pytestmark = pytest.mark.needs("broker")
+
+START_WITHIN = 15.0
+"""Seconds for a new process and its first message."""
+
+
+def test_a_consumer_is_killed_in_a_handler(flow: Flow) -> None:
+    producer = flow.produce()
+    # Slower than the producer, so that it still has its hands full when the signal arrives.
+    killed = flow.consume(seconds=0.2, handler="trial:slow", concurrency=10)
+    producer.wait_for("confirmed")
+    killed.until(lambda: killed.metric("in_flight") >= 10 and killed.handled, "handlers at work")
+    killed.signal(signal.SIGKILL)
+    killed.exit_code()
+    second = flow.consume()
+    flow.recovers(within=START_WITHIN)
+    assert sum(line["redelivered"] for line in second.find("handled")) >= 10
+    flow.ends(killed=(killed,))
+
+
+def test_a_producer_with_a_checkpoint_is_killed(flow: Flow, tmp_path: Path) -> None:
+    mark = tmp_path / "mark"
+    killed, _ = flow.starts(max_unconfirmed=500, rate=2000, checkpoint_file=mark)
+    killed.signal(signal.SIGKILL)
+    killed.exit_code()
+    flow.produce(checkpoint_file=mark)
+    flow.recovers(within=START_WITHIN)
+    flow.ends(killed=(killed,))
+    assert len({id_.rpartition("-")[0] for id_ in flow.handled()}) == 1, "it has other ids"
+
+
+def poison(instance: str, count: int) -> set[str]:
+    """Return the ids whose bodies end in 3!."""
+    return {f"{instance}-{n}" for n in range(1, count + 1) if n % 10 == 3}
+
+
+def test_poison_messages_arrive_with_a_high_prefetch(flow: Flow) -> None:
+    producer = flow.produce(count=40)
+    consumer = flow.consume(handler="trial:fail_on_poison", prefetch=50)
+    assert producer.exit_code() == 0
+    spoilt = poison(producer.wait_for("confirmed")["instance"], 40)
+    consumer.until(
+        lambda: flow.harness.broker.depth(flow.harness.dead) == len(spoilt), "dead letters"
+    )
+    flow.ends(killed=(producer,), poison=spoilt)
+    assert len(consumer.handled) == 36
+    assert len(consumer.find("failed")) == (DELIVERY_LIMIT + 1) * len(spoilt)
+
+
+def test_messages_crash_their_consumer_with_a_high_prefetch(flow: Flow) -> None:
+    # Few deliveries, so that those which only waited beside it would be dead letters, too.
+    flow.harness.redeclare(delivery_limit=3)
+    producer = flow.produce(count=20)
+    assert producer.exit_code() == 0
+    spoilt = poison(producer.wait_for("confirmed")["instance"], 20)
+    while flow.consume(handler="trial:die", prefetch=50):
+        worker = flow.consumers[-1]
+        worker.until(
+            lambda worker=worker: worker.ended or flow.harness.dead_letters >= len(spoilt),
+            "an end, or dead letters",
+        )
+        if not worker.ended:
+            break
+        assert len(flow.consumers) <= 4 * len(spoilt), "it is killed without an end"
+    worker.wait_for("connected")
+    flow.ends(killed=(producer, *flow.consumers[:-1]), poison=spoilt)
+    assert len(flow.handled()) == 18

@@ -1,0 +1,295 @@
+"""`rabbitmq_workers.publish` on a real broker: what arrives, and what is said of what does not."""
+
+from __future__ import annotations
+
+import asyncio
+import multiprocessing
+import subprocess
+import sys
+import threading
+import weakref
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from pika import spec
+
+import rabbitmq_workers
+from rabbitmq_workers import Publisher, Publishing
+from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.amqp.publisher import Publication
+from rabbitmq_workers.message import Body, outgoing
+from rabbitmq_workers.publishing import TIMEOUT
+from rabbitmq_workers.settings import publisher_settings
+from rabbitmq_workers.telemetry import logs
+from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker
+
+if TYPE_CHECKING:
+    from tests.rabbitmq_workers.conftest import WorkerHarness
+
+pytestmark = pytest.mark.needs("broker")
+
+
+@pytest.fixture
+def publisher(harness: WorkerHarness) -> Iterator[Publisher]:
+    publisher = Publisher(harness.broker.url())
+    yield publisher
+    publisher.close()
+
+
+def test_published_message_keeps_all_properties(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    publisher.publish(
+        "hello",
+        harness.queue,
+        id="one",
+        headers={"x-shop": "north"},
+        content_type="text/html",
+        reply_to="answers",
+        correlation_id="question-1",
+        priority=5,
+        expiration=60,
+    )
+    [(properties, body)] = harness.fetch(harness.queue)
+    assert body == b"hello"
+    assert (properties.message_id, properties.headers) == ("one", {"x-shop": "north"})
+    assert (properties.content_type, properties.delivery_mode) == ("text/html", 2)
+    assert (properties.reply_to, properties.correlation_id) == ("answers", "question-1")
+    assert (properties.priority, properties.expiration) == (5, "60000")
+
+
+def test_publish_reads_env_settings_and_ignores_unknown_variables(
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "MQ_PASSWORD").write_text("guest")
+    monkeypatch.setenv("MQ_URL", harness.broker.url(password="wrong"))
+    monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
+    monkeypatch.setenv("MQ_OF_THE_SHOP", "3")
+    rabbitmq_workers.publish("hello", harness.queue)
+    rabbitmq_workers.publish_many(["a", b"b", Publishing("c", id="own")], harness.queue)
+    assert [body for _, body in harness.fetch(harness.queue)] == [b"hello", b"a", b"b", b"c"]
+    rabbitmq_workers.publish.__self__.close()  # type: ignore[attr-defined]
+
+
+def test_settings_that_are_missing_are_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("MQ_URL", raising=False)
+    with pytest.raises(rabbitmq_workers.ConfigError, match="MQ_URL is not set"):
+        Publisher().publish("hello", "orders")
+
+
+def test_many_threads_and_tasks_publish_at_the_same_time(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    async def tasks() -> None:
+        await asyncio.gather(
+            *(publisher.publish_async(f"task {n}", harness.queue) for n in range(100))
+        )
+
+    with ThreadPoolExecutor(8) as threads:
+        list(threads.map(lambda n: publisher.publish(f"thread {n}", harness.queue), range(100)))
+    asyncio.run(tasks())
+    expected = {f"{kind} {n}".encode() for kind in ("task", "thread") for n in range(100)}
+    assert {body for _, body in harness.fetch(harness.queue)} == expected
+
+
+def test_failed_publish_raises_immediately_without_affecting_others(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    """An answer that came only at the timeout would be an UnconfirmedError."""
+    with pytest.raises(rabbitmq_workers.UnroutableError, match="there is no queue 'nowhere'"):
+        publisher.publish("lost", "nowhere")
+    with pytest.raises(
+        rabbitmq_workers.UnroutableError, match=r"exchange 'amq\.direct' has no queue for"
+    ):
+        publisher.publish("lost", "nowhere", "amq.direct")
+    with pytest.raises(ValueError, match="int is not a message"):
+        publisher.publish(3, harness.queue)  # type: ignore[arg-type]
+    with ThreadPoolExecutor(8) as threads:
+        good = [threads.submit(publisher.publish, f"{n}", harness.queue) for n in range(50)]
+        with pytest.raises(rabbitmq_workers.RefusedError, match="no exchange 'missing'"):
+            publisher.publish("lost", "key", "missing")
+        good += [threads.submit(publisher.publish, f"{n}", harness.queue) for n in range(50, 99)]
+        assert [each.result() for each in good] == [None] * 99
+    assert {body for _, body in harness.fetch(harness.queue)} == {
+        f"{n}".encode() for n in range(99)
+    }
+
+
+def test_refused_message_in_batch_fails_alone(
+    harness: WorkerHarness,
+) -> None:
+    background = BackgroundPublisher(partial(publisher_settings, harness.broker.url()))
+    bodies: list[Body] = [f"{n}" for n in range(20)]
+    bodies.insert(10, Publishing("bad", headers={"CC": "no list"}))
+    messages = [outgoing(body, f"{number}") for number, body in enumerate(bodies)]
+    confirms = background.send(Publication(each, harness.queue) for each in messages)
+    assert isinstance(confirms.pop(10).exception(TIMEOUT), rabbitmq_workers.RefusedError)
+    assert [each.result(TIMEOUT) for each in confirms] == [None] * 20
+    background.close()
+
+
+def test_unroutable_message_is_dropped_if_not_mandatory(publisher: Publisher) -> None:
+    publisher.publish("nobody waits", "gone", mandatory=False)
+    asyncio.run(publisher.publish_async("nobody waits", "gone", mandatory=False))
+
+
+def test_routing_key_none_is_refused_before_it_is_sent(publisher: Publisher) -> None:
+    with pytest.raises(rabbitmq_workers.BadMessageError, match="is None; expected str"):
+        publisher.publish("reply", None)  # type: ignore[arg-type]
+
+
+def test_publisher_sets_the_remaining_amqp_properties(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    given: dict[str, Any] = {"type": "order", "content_encoding": "gzip", "app_id": "shop"}
+    given |= {"user_id": "guest", "timestamp": 5}
+    publisher.publish("x", harness.queue, persistent=False, **given)
+    [(properties, _)] = harness.fetch(harness.queue)
+    assert vars(properties).items() >= {**given, "delivery_mode": 1}.items()
+
+
+def test_publisher_in_a_with_block_is_closed_and_freed(harness: WorkerHarness) -> None:
+    before = set(threading.enumerate())
+    with Publisher(harness.broker.url()) as publisher:
+        publisher.publish("x", harness.queue)
+        started = set(threading.enumerate()) - before
+    assert started
+    assert not any(thread.is_alive() for thread in started)
+    reference = weakref.ref(publisher)
+    del publisher
+    assert reference() is None
+
+
+GEVENT = """
+import os, sys
+if sys.argv[1] == "before":
+    import gevent.monkey; gevent.monkey.patch_all()
+import rabbitmq_workers
+rabbitmq_workers.publish("parent", sys.argv[2])
+if os.fork() == 0:
+    import gevent.monkey; gevent.monkey.patch_all()
+    requests = [gevent.spawn(rabbitmq_workers.publish, "child", sys.argv[2]) for _ in range(20)]
+    gevent.joinall(requests, raise_error=True)
+    gevent.sleep(0.3)
+    os._exit(0)
+assert os.wait()[1] == 0
+rabbitmq_workers.publish("parent", sys.argv[2])
+"""
+
+
+@pytest.mark.parametrize("patched", ["before", "after"])
+def test_publish_works_in_a_fork_with_gevent(harness: WorkerHarness, patched: str) -> None:
+    command = [sys.executable, "-c", GEVENT, patched, harness.queue]
+    subprocess.run(command, env={"MQ_URL": harness.broker.url()}, check=True, timeout=60)
+    bodies = [body for _, body in harness.fetch(harness.queue)]
+    assert bodies == [b"parent", *[b"child"] * 20, b"parent"]
+
+
+def test_publishing_from_log_handler_raises_instead_of_deadlocking(
+    harness: WorkerHarness, publisher: Publisher, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    refused: list[str] = []
+
+    def publish(_name: str, *_level: int, **_fields: object) -> None:
+        try:
+            publisher.publish("a line", harness.queue)
+        except rabbitmq_workers.PublishError as error:
+            refused.append(str(error))
+
+    monkeypatch.setattr(logs, "event", publish)
+    publisher.publish("hello", harness.queue)
+    assert refused == ["a logging handler can't publish the publisher's own log records"]
+
+
+def test_publish_many_rejects_single_string(publisher: Publisher) -> None:
+    with pytest.raises(TypeError, match="expected an iterable of messages"):
+        publisher.publish_many("hello", "orders")
+
+
+def test_wrong_password_raises_refused_error_immediately(harness: WorkerHarness) -> None:
+    with pytest.raises(rabbitmq_workers.RefusedError, match="ACCESS_REFUSED"):
+        Publisher(harness.broker.url(password="wrong")).publish("hello", harness.queue)
+
+
+def test_full_queue_raises_refused_error(harness: WorkerHarness, publisher: Publisher) -> None:
+    harness.broker.delete(harness.queue)
+    harness.broker.declare(harness.queue, x_max_length=1, x_overflow="reject-publish")
+    publisher.publish("first", harness.queue)
+    with pytest.raises(rabbitmq_workers.RefusedError, match="its queue is full"):
+        publisher.publish_many(["second"] * 3, harness.queue)
+
+
+def test_unconfirmed_message_is_republished_after_connection_loss(
+    harness: WorkerHarness,
+) -> None:
+    def confirm_one_of_two(client: Conversation) -> None:
+        client.greet()
+        client.open_channel()
+        client.wait_for(spec.Confirm.Select)
+        client.send(spec.Confirm.SelectOk(), 1)
+        client.wait_for(spec.Basic.Publish)
+        client.send(spec.Basic.Ack(1), 1)
+        client.wait_for(spec.Basic.Publish)
+
+    broker = harness.broker.amqp_port
+    with FakeBroker(confirm_one_of_two, lambda client: client.pass_on(broker)) as fake_broker:
+        publisher = Publisher(f"amqp://guest:guest@127.0.0.1:{fake_broker.port}/")
+        publisher.publish("one", harness.queue)
+        publisher.publish("two", harness.queue, id="same")
+        publisher.close()
+    [(properties, body)] = harness.fetch(harness.queue)
+    assert (body, properties.message_id) == (b"two", "same")
+    assert properties.headers == {"x-republished": True}
+
+
+def test_unreachable_broker_raises_unconfirmed_error_after_timeout() -> None:
+    publisher = Publisher("amqp://guest:guest@127.0.0.1:1/")
+    with pytest.raises(
+        rabbitmq_workers.UnconfirmedError, match=r"no confirm in 0\.5 s: unreachable: "
+    ):
+        publisher.publish("hello", "orders", timeout=0.5)
+    with pytest.raises(TimeoutError):
+        asyncio.run(publisher.publish_async("hello", "orders", timeout=0.1))
+
+
+def test_forked_child_opens_separate_connection(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    publisher.publish("parent", harness.queue)
+    child = multiprocessing.get_context("fork").Process(
+        target=publisher.publish, args=("child", harness.queue)
+    )
+    child.start()
+    child.join()
+    publisher.publish("parent again", harness.queue)
+    assert child.exitcode == 0
+    bodies = [body for _, body in harness.fetch(harness.queue)]
+    assert bodies == [b"parent", b"child", b"parent again"]
+
+
+def test_expiration_with_dead_letter_queue_delays_delivery(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    later = f"{harness.queue}.later"
+    harness.broker.declare(
+        later, x_dead_letter_exchange="", x_dead_letter_routing_key=harness.queue
+    )
+    try:
+        publisher.publish("hello", later, expiration=0.5)
+        assert harness.broker.depth(harness.queue) == 0
+        consumer = harness.start("consume", count=1)
+        assert consumer.exit_code() == 0
+    finally:
+        harness.broker.delete(later)
+
+
+def test_fork_generates_other_ids_than_its_parent() -> None:
+    script = (
+        "import os; from rabbitmq_workers.publishing import _new_id; _new_id();"
+        " child = os.fork(); os.write(1, _new_id().encode() + b' '); child and os.wait()"
+    )
+    assert len(set(subprocess.check_output([sys.executable, "-c", script]).split())) == 2

@@ -1,0 +1,92 @@
+"""The program `workers`, forked from a process that has loaded it already.
+
+A new interpreter would take a second of the processor to load it, hundreds of times.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from multiprocessing import get_context
+from multiprocessing.connection import Connection
+from multiprocessing.context import ForkServerProcess
+from pathlib import Path
+from subprocess import CompletedProcess
+from typing import TextIO
+
+import _workers_launcher
+import rabbitmq_workers.cli.main  # noqa: F401 - loaded once, for all that are forked
+
+HANDLERS = Path(__file__).with_name("handlers")
+PATIENCE = 60.0
+
+_forks = get_context("forkserver")
+_forks.set_forkserver_preload([__name__])
+
+
+def run(*words: object, **variables: object) -> CompletedProcess[str]:
+    """Run a command to its end, with these variables."""
+    typed = list(map(str, words))
+    process, outputs = start(typed, environment(**variables), count=2)
+    with ThreadPoolExecutor(2) as readers:
+        out, errors = readers.map(_all_of, outputs)
+    process.join(PATIENCE)
+    assert process.exitcode is not None, "it closed its output and runs on"
+    return CompletedProcess(typed, process.exitcode, out, errors)
+
+
+def environment(**variables: object) -> dict[str, str]:
+    """Return this process's variables without those of workers, and the handlers on the path."""
+    kept = {name: text for name, text in os.environ.items() if not name.startswith("MQ_")}
+    path = os.pathsep.join(filter(None, [str(HANDLERS), kept.get("PYTHONPATH")]))
+    return {**kept, "PYTHONPATH": path, **{name: str(text) for name, text in variables.items()}}
+
+
+def start(
+    words: Sequence[str], variables: Mapping[str, str], count: int = 1, network: Path | None = None
+) -> tuple[ForkServerProcess, list[TextIO]]:
+    """Start it; give standard output and standard error, or with a `count` of 1 both as one.
+
+    It runs in the network namespace `network`, by its file, if there is one.
+    """
+    pipes = [_forks.Pipe(duplex=False) for _ in range(count)]
+    writers = [writer for _, writer in pipes]
+    process = _forks.Process(target=_work, args=(words, variables, writers, network))
+    process.start()
+    outputs: list[TextIO] = []
+    for reader, writer in pipes:
+        writer.close()
+        outputs.append(os.fdopen(os.dup(reader.fileno()), encoding="utf-8"))
+        reader.close()
+    return process, outputs
+
+
+def _work(
+    words: Sequence[str],
+    variables: Mapping[str, str],
+    outputs: Sequence[Connection],
+    network: Path | None,
+) -> None:
+    os.dup2(outputs[0].fileno(), 1)
+    os.dup2(outputs[-1].fileno(), 2)
+    for output in outputs:
+        output.close()
+    # Those there are know of the server's files that they can be sought in.
+    sys.stdout = os.fdopen(1, "w", closefd=False)
+    sys.stderr = os.fdopen(2, "w", buffering=1, errors="backslashreplace", closefd=False)
+    if network:
+        from devcluster import linux
+
+        linux.join(network)
+    os.environ.clear()
+    os.environ.update(variables)
+    sys.path[:0] = variables["PYTHONPATH"].split(os.pathsep)
+    sys.argv = ["workers", *words]
+    _workers_launcher.main()
+
+
+def _all_of(output: TextIO) -> str:
+    with output:
+        return output.read()

@@ -1,0 +1,326 @@
+"""Every fault of the settings is one line that names the variable and shows no password."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+from pydantic import SecretStr
+
+from rabbitmq_workers.amqp.address import Host
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.settings import (
+    PREFIX,
+    load_settings,
+    renewed,
+)
+from tests.support.certificates import Authority
+
+PASSWORD = "s3cret"
+URL = f"amqp://anna:{PASSWORD}@broker:5672/shop"
+SHAPE = "expected amqp://user:password@host:5672/vhost"
+URL_WORDS = SHAPE.replace("amqp:", "the broker: amqp:") + "; several: host,other:5672"
+
+
+@pytest.fixture(autouse=True)
+def plain_environment(monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in [name for name in os.environ if name.startswith(PREFIX)]:
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("MQ_URL", URL)
+    monkeypatch.setenv("MQ_QUEUE", "test")
+
+
+FAULTS = [
+    ("MQ_RATE", "fast", "it should be a valid number, unable to parse string as a number"),
+    ("MQ_RATE", "-1", "it should be greater than or equal to 0"),
+    ("MQ_RATE", "nan", "it should be a finite number"),
+    ("MQ_PREFETCH", "0", "it should be greater than or equal to 1"),
+    ("MQ_HEALTH_PORT", "80800", "it should be less than or equal to 65535"),
+    ("MQ_AUDIT", "maybe", "it should be a valid boolean, unable to interpret input"),
+    ("MQ_POOL", "fork", "it should be 'threads' or 'processes'"),
+    ("MQ_BATCH", "0", "it should be greater than or equal to 1"),
+    (
+        "MQ_DEAD_LETTER_ROUTING_KEY",
+        "test",
+        "it is the same queue as MQ_QUEUE; expected the dead-letter queue",
+    ),
+    ("MQ_CH", "other", "it contradicts MQ_QUEUE=test; set only MQ_QUEUE"),
+    ("MQ_BATCH_WAIT", "0", "it should be greater than 0"),
+    ("MQ_HANDLER_TIMEOUT", "0", "it should be greater than 0"),
+    ("MQ_CONNECT_TIMEOUT", "0", "it should be greater than 0"),
+    ("MQ_RECONNECT_WAIT", "inf", "it should be a finite number"),
+    ("MQ_RETRIES", "-2", "it should be greater than or equal to -1"),
+    (
+        "MQ_RETRY_QUEUE",
+        "test",
+        "it is the same queue as MQ_QUEUE; expected one that dead-letters to it",
+    ),
+    ("MQ_LOG_LEVEL", "inof", "it should be 'debug', 'info', 'warning' or 'error'"),
+]
+ESCAPED = f"in a password write / ? # @ as %2F %3F %23 %40; {SHAPE}"
+URL_FAULTS = [
+    (f"anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
+    (f"http://anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
+    ("amqp:///shop", f"the host is missing; {SHAPE}"),
+    (f"amqp://anna:{PASSWORD}#1@broker", f"invalid port number; {ESCAPED}"),
+    (f"amqp://anna:{PASSWORD}/1@broker", f"invalid port number; {ESCAPED}"),
+    (f"amqp://anna:{PASSWORD}@broker:56720000", f"invalid port number; {ESCAPED}"),
+    (f"amqp://anna:{PASSWORD}@a,,c", f"empty host; {ESCAPED}"),
+    (f"amqp://anna:{PASSWORD}@a b", f"invalid domain character; {ESCAPED}"),
+    (f"amqp://anna:{PASSWORD}@a,[b]:5672", f"invalid IPv6 address; {ESCAPED}"),
+    (
+        "amqp://anna:1?1@broker",
+        "it has a query or fragment; in a password write / ? # @ as %2F %3F %23 %40,"
+        f" and set options with MQ_ variables; {SHAPE}",
+    ),
+    (
+        f"amqp://anna:{PASSWORD}@a,anna:{PASSWORD}@b",
+        f"only the first host can have a login; {SHAPE}",
+    ),
+    (
+        f"amqp://anna:{PASSWORD}@broker/a/b",
+        f"the virtual host contains a slash; write / as %2F; {SHAPE}",
+    ),
+    (f"amqp://:{PASSWORD}@broker", f"it has no username; {SHAPE}, or MQ_USERNAME"),
+    ("amqp://anna@broker", f"it has no password; {SHAPE}, or MQ_PASSWORD"),
+]
+NAME_FAULTS = [
+    ("MQ_THREADS", "4", "MQ_THREADS: it was renamed; set MQ_CONCURRENCY"),
+    ("MQ_QUEUE", "", "MQ_QUEUE is not set; expected the queue's name"),
+    ("MQ_URL", "", f"MQ_URL is not set; {URL_WORDS}"),
+    ("MQ_PREFECH", "5", "MQ_PREFECH: there is no such variable; did you mean MQ_PREFETCH?"),
+]
+LINES = [
+    *((name, value, f"{name}={value}: {fault}") for name, value, fault in FAULTS),
+    *(("MQ_URL", url, f"MQ_URL: {fault}") for url, fault in URL_FAULTS),
+    *NAME_FAULTS,
+]
+
+
+@pytest.mark.parametrize(("name", "value", "line"), LINES)
+def test_invalid_variable_gives_exact_error_message(
+    monkeypatch: pytest.MonkeyPatch, name: str, value: str, line: str
+) -> None:
+    monkeypatch.setenv(name, value)
+    with pytest.raises(ConfigError) as caught:
+        load_settings()
+    assert str(caught.value) == line
+    assert PASSWORD not in line
+
+
+def test_all_config_errors_are_reported_together(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MQ_MAX_UNCONFIRMED", "0")
+    monkeypatch.setenv("MQ_SHUTDOWN_TIMEOUT", "soon")
+    monkeypatch.setenv("MQ_TREADS", "4")
+    with pytest.raises(ConfigError) as caught:
+        load_settings()
+    names = [line.split("=")[0].split(":")[0] for line in str(caught.value).splitlines()]
+    assert sorted(names) == ["MQ_MAX_UNCONFIRMED", "MQ_SHUTDOWN_TIMEOUT", "MQ_TREADS"]
+
+
+def test_unknown_variable_without_close_match_lists_valid_names(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("MQ_ZZZ", "1")
+    with pytest.raises(ConfigError, match=r"MQ_ZZZ: .*choose from MQ_URL, .*MQ_AUDIT"):
+        load_settings()
+
+
+def test_kubernetes_service_link_variables_are_ignored(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("MQ_BROKER_SERVICE_HOST", "10.96.0.7")
+    monkeypatch.setenv("MQ_BROKER_PORT", "tcp://10.96.0.7:5672")
+    monkeypatch.setenv("MQ_BROKER_PORT_5672_TCP_ADDR", "10.96.0.7")
+    assert load_settings().queue == "test"
+
+
+def test_mq_ch_still_names_the_queue() -> None:
+    assert load_settings({"MQ_URL": URL, "MQ_CH": "orders"}).queue == "orders"
+
+
+def test_batch_larger_than_prefetch_is_refused() -> None:
+    with pytest.raises(ConfigError, match="MQ_BATCH=11: larger than MQ_PREFETCH=10, so a batch"):
+        load_settings({**os.environ, "MQ_BATCH": "11", "MQ_PREFETCH": "10"})
+
+
+def test_the_settings_show_no_password() -> None:
+    settings = load_settings()
+    assert PASSWORD not in repr(settings)
+    assert PASSWORD not in repr(settings.broker)
+
+
+def test_url_sets_host_vhost_and_credentials() -> None:
+    broker = load_settings().broker
+    assert (broker.hosts, broker.vhost) == ((Host("broker", 5672),), "shop")
+    assert (broker.username, broker.password, broker.tls) == ("anna", PASSWORD, False)
+
+
+@pytest.mark.parametrize(
+    ("url", "vhost", "port", "password"),
+    [
+        ("amqp://u:p@h", "/", 5672, "p"),
+        ("amqp://u:p@h/", "/", 5672, "p"),
+        ("amqp://u:p@h/%2F", "/", 5672, "p"),
+        ("amqp://u:p@h/a%2Fb", "a/b", 5672, "p"),
+        ("amqps://u:p@h", "/", 5671, "p"),
+        ("amqp://u:%23%2F%3F%40@h:1", "/", 1, "#/?@"),
+        ("amqp://u:1,2@h", "/", 5672, "1,2"),
+    ],
+)
+def test_percent_encoding_and_defaults_of_the_url(
+    monkeypatch: pytest.MonkeyPatch, url: str, vhost: str, port: int, password: str
+) -> None:
+    monkeypatch.setenv("MQ_URL", url)
+    broker = load_settings().broker
+    assert (broker.vhost, broker.password) == (vhost, password)
+    assert broker.hosts == (Host("h", port),)
+
+
+def test_multi_host_url_shares_credentials_with_per_host_ports(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("MQ_URL", f"amqps://anna:{PASSWORD}@A,b:1,[::1]:2,[FE80::2]/shop")
+    broker = load_settings().broker
+    assert [(host.name, host.port) for host in broker.hosts] == [
+        ("a", 5671),
+        ("b", 1),
+        ("::1", 2),
+        ("fe80::2", 5671),
+    ]
+    assert (broker.username, broker.password, broker.vhost) == ("anna", PASSWORD, "shop")
+    assert broker.at(broker.hosts[2]) == "[::1]:2/shop"
+
+
+def test_trailing_newline_in_url_is_stripped(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("MQ_URL", f"{URL}\n")
+    assert load_settings().broker.vhost == "shop"
+
+
+def test_username_and_password_variables_need_no_url_encoding(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("MQ_URL", "amqp://broker")
+    monkeypatch.setenv("MQ_USERNAME", "an/na")
+    monkeypatch.setenv("MQ_PASSWORD", "a#b/c")
+    broker = load_settings().broker
+    assert (broker.username, broker.password) == ("an/na", "a#b/c")
+
+
+def test_secrets_dir_files_override_environment_variables(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
+    monkeypatch.setenv("MQ_USERNAME", "kept")
+    (tmp_path / "MQ_URL").write_text("amqp://other")
+    (tmp_path / "MQ_PASSWORD").write_text("with a line break\n")
+    (tmp_path / "MQ_USERNAME").write_text("")
+    broker = load_settings().broker
+    assert (broker.hosts[0].name, broker.username, broker.password) == (
+        "other",
+        "kept",
+        "with a line break\n",
+    )
+
+
+def test_settings_reload_rereads_only_secret_files(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    plain = load_settings()
+    assert renewed(plain) is plain
+    monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
+    file = tmp_path / "MQ_PASSWORD"
+    file.write_text("first")
+    settings = load_settings()
+    file.write_text("second")
+    monkeypatch.delenv("MQ_URL")  # as a handler's module may
+    assert settings.broker.password == "first"
+    assert renewed(settings) == settings.model_copy(update={"password": SecretStr("second")})
+
+
+@pytest.mark.parametrize(
+    ("content", "fault"),
+    [
+        (b"amqp://anna:s3cret@broker/a/b", "MQ_URL: the virtual host contains a slash"),
+        (b"amqp://\xff", "MQ_URL: it is not UTF-8"),
+    ],
+)
+def test_invalid_secret_file_is_config_error_without_its_content(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, content: bytes, fault: str
+) -> None:
+    monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
+    (tmp_path / "MQ_URL").write_bytes(content)
+    with pytest.raises(ConfigError) as caught:
+        load_settings()
+    assert fault in str(caught.value)
+    assert PASSWORD not in str(caught.value)
+
+
+def test_an_unreadable_secrets_folder_is_a_config_error(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MQ_SECRETS_DIR", "/" + "x" * 300)  # Permissions wouldn't stop root.
+    with pytest.raises(ConfigError, match="File name too long"):
+        load_settings()
+
+
+def test_missing_secrets_dir_is_config_error(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path / "none"))
+    with pytest.raises(ConfigError, match=r"MQ_SECRETS_DIR=.*/none: there is no such folder"):
+        load_settings()
+
+
+@pytest.fixture
+def authority(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Authority:
+    """Give an authority, and the settings a broker behind TLS."""
+    monkeypatch.setenv("MQ_URL", URL.replace("amqp:", "amqps:"))
+    return Authority(tmp_path)
+
+
+def tls_faults(monkeypatch: pytest.MonkeyPatch, **files: Path) -> list[str]:
+    """Return the lines about files given as MQ_TLS_ variables."""
+    for name, path in files.items():
+        monkeypatch.setenv(f"MQ_TLS_{name.upper()}", str(path))
+    with pytest.raises(ConfigError) as caught:
+        load_settings()
+    return str(caught.value).splitlines()
+
+
+def test_matching_tls_files_are_accepted(
+    monkeypatch: pytest.MonkeyPatch, authority: Authority
+) -> None:
+    certificate, key = authority.issue("worker")
+    monkeypatch.setenv("MQ_TLS_CA", str(authority.ca))
+    monkeypatch.setenv("MQ_TLS_CERT", str(certificate))
+    monkeypatch.setenv("MQ_TLS_KEY", str(key))
+    assert load_settings().tls_files.context().get_ca_certs()
+
+
+def test_invalid_tls_files_are_named_in_config_error(
+    monkeypatch: pytest.MonkeyPatch, authority: Authority
+) -> None:
+    gone = authority.folder / "gone"
+    certificate, key = authority.issue("worker")
+    other = authority.issue("other")[1]
+    assert tls_faults(monkeypatch, ca=gone) == [f"MQ_TLS_CA={gone}: No such file or directory"]
+    assert tls_faults(monkeypatch, ca=key) == [
+        f"MQ_TLS_CA={key}: not a PEM certificate; expected -----BEGIN CERTIFICATE-----"
+    ]
+    assert tls_faults(monkeypatch, ca=authority.ca, key=key) == [
+        f"MQ_TLS_KEY={key}: it needs MQ_TLS_CERT, the matching certificate"
+    ]
+    assert tls_faults(monkeypatch, cert=certificate, key=other) == [
+        f"MQ_TLS_CERT={certificate}: not a PEM certificate, or it doesn't match the private key"
+    ]
+
+
+def test_tls_settings_with_plaintext_url_are_config_error(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    assert tls_faults(monkeypatch, ca=tmp_path, server_name=Path("broker")) == [
+        "MQ_TLS_CA and MQ_TLS_SERVER_NAME: unused, since MQ_URL has no TLS; "
+        "expected one that begins with amqps://"
+    ]

@@ -1,0 +1,74 @@
+"""SIGTERM: finish what is in flight, hand the rest back, exit 0."""
+
+from __future__ import annotations
+
+import signal
+import time
+
+import pytest
+
+from rabbitmq_workers.runtime.shutdown import ECHO
+from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
+
+pytestmark = pytest.mark.needs("broker")
+
+
+def test_a_producer_waits_for_its_confirms(harness: WorkerHarness) -> None:
+    producer = harness.start("produce")
+    producer.wait_for("confirmed")
+    assert producer.stop() == 0
+    assert harness.broker.depth(harness.queue) == len(producer.confirmed)
+
+
+def test_consumer_drain_finishes_running_and_requeues_prefetched(harness: WorkerHarness) -> None:
+    produced = harness.produce(100)
+    consumer = harness.start(
+        "consume", prefetch=50, concurrency=4, seconds=0.3, handler="trial:slow"
+    )
+    consumer.wait_for("handled")
+    assert consumer.stop() == 0
+    rest = harness.fetch(harness.queue)
+    assert 4 <= len(consumer.handled) <= 16
+    assert {properties.message_id for properties, _ in rest} == produced - set(consumer.handled)
+    assert not [properties for properties, _ in rest if failed_deliveries(properties)]
+
+
+def test_drain_fails_readiness_first_and_ignores_duplicate_signal(
+    harness: WorkerHarness,
+) -> None:
+    harness.produce(1)
+    consumer = harness.start("consume", seconds=2, handler="trial:slow")
+    consumer.until(lambda: consumer.metric("in_flight") == 1, "a handler at work")
+    consumer.until(lambda: consumer.ask("/readyz") == (200, "ok\n"), "ready")
+    consumer.signal(signal.SIGTERM)
+    consumer.signal(signal.SIGTERM)
+    consumer.until(lambda: consumer.ask("/readyz") == (503, "draining\n"), "draining")
+    assert consumer.ask("/livez") == (200, "ok\n")
+    assert consumer.exit_code() == 0
+
+
+def test_shutdown_timeout_exits_with_4_and_requeues_message(
+    harness: WorkerHarness,
+) -> None:
+    harness.produce(1)
+    consumer = harness.start("consume", shutdown_timeout=0.5, seconds=60, handler="trial:slow")
+    consumer.until(lambda: consumer.metric("in_flight") == 1, "a handler at work")
+    assert consumer.stop() == 4
+    consumer.wait_for("undrained", in_flight=1)
+    assert harness.start("consume", count=1).exit_code() == 0
+
+
+def test_later_second_signal_forces_immediate_exit(harness: WorkerHarness) -> None:
+    harness.produce(1)
+    consumer = harness.start("consume", seconds=60, handler="trial:slow")
+    consumer.until(lambda: consumer.metric("in_flight") == 1, "a handler at work")
+    consumer.signal(signal.SIGTERM)
+    consumer.until(lambda: consumer.ask("/readyz") == (503, "draining\n"), "draining")
+    time.sleep(ECHO)
+    assert consumer.stop() == 4
+
+
+def test_a_worker_that_never_got_a_connection_has_nothing_to_drain(harness: WorkerHarness) -> None:
+    producer = harness.start("produce", url="amqp://u:p@127.0.0.1:1")
+    producer.wait_for("disconnected", reason="unreachable")
+    assert producer.stop() == 0

@@ -1,0 +1,99 @@
+"""Messages flow from a producer to a consumer through a real broker."""
+
+from __future__ import annotations
+
+from time import time
+
+import pytest
+
+from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
+
+pytestmark = pytest.mark.needs("broker")
+
+
+def test_each_produced_message_is_consumed_once(harness: WorkerHarness) -> None:
+    produced = harness.produce(500)
+    # Handlers finish out of order.
+    consumer = harness.start("consume", 0.01, handler="trial:slow", concurrency=8, count=500)
+    assert consumer.exit_code() == 0
+    assert len(produced) == 500
+    assert consumer.handled == dict.fromkeys(produced, 1)
+    assert harness.broker.depth(harness.queue) == 0
+
+
+def test_audit_tracks_messages_with_custom_ids(harness: WorkerHarness) -> None:
+    producer = harness.start("produce", source="sources:three")
+    assert producer.exit_code() == 0
+    consumer = harness.start("consume", count=3)
+    assert consumer.exit_code() == 0
+    assert len(producer.confirmed) == 3
+    assert consumer.handled == dict.fromkeys(producer.confirmed, 1)
+
+
+def test_produced_message_has_default_properties(harness: WorkerHarness) -> None:
+    before = int(time())
+    [id_] = harness.produce(1)
+    after = int(time())
+    [(properties, body)] = harness.fetch(harness.queue)
+    assert body == b"Hello World 1!"
+    assert properties.message_id == id_
+    assert properties.delivery_mode == 2
+    assert properties.content_type == "text/plain"
+    assert properties.app_id == "workers"
+    assert properties.timestamp in range(before, after + 1)
+    assert properties.headers is None
+
+
+def test_consumer_with_count_requeues_rest_without_failed_delivery(harness: WorkerHarness) -> None:
+    harness.produce(150)
+    consumer = harness.start("consume", count=20, prefetch=100)
+    assert consumer.exit_code() == 0
+    assert len(consumer.handled) == 20
+    rest = harness.fetch(harness.queue)
+    assert len(rest) == 130
+    assert not [properties for properties, _ in rest if failed_deliveries(properties)]
+
+
+def test_a_handler_slower_than_two_heartbeats_keeps_its_connection(harness: WorkerHarness) -> None:
+    harness.produce(1)
+    consumer = harness.start("consume", count=1, heartbeat=1, seconds=4, handler="trial:slow")
+    assert consumer.exit_code() == 0
+    assert not consumer.find("disconnected")
+    assert harness.broker.depth(harness.queue) == 0
+
+
+def test_wait_exits_once_queue_exists(harness: WorkerHarness) -> None:
+    harness.broker.delete(harness.queue)
+    waiter = harness.start("wait")
+    waiter.wait_for("disconnected", reason="no_queue")
+    harness.declare()
+    assert waiter.exit_code() == 0
+    waiter.wait_for("found", queue=harness.queue)
+
+
+def test_wait_keeps_trying_every_few_seconds(harness: WorkerHarness) -> None:
+    waiter = harness.start("wait", queue="no-such-queue")
+    waiter.until(lambda: len(waiter.find("disconnected")) >= 7, "seven attempts")
+    assert max(line["retry_in"] for line in waiter.find("disconnected")) <= 3
+
+
+def test_wait_exits_with_1_after_timeout(harness: WorkerHarness) -> None:
+    waiter = harness.start("wait", queue="no-such-queue", wait_timeout=1)
+    assert waiter.exit_code() == 1
+    waiter.wait_for("gave_up", queue="no-such-queue")
+
+
+def test_consumer_exits_after_idle_timeout(harness: WorkerHarness) -> None:
+    harness.produce(3)
+    consumer = harness.start("consume", handler="trial:slow", seconds=1.2, idle_exit=1)
+    assert consumer.exit_code() == 0
+    assert sum(consumer.handled.values()) == 3
+    assert harness.broker.depth(harness.queue) == 0
+
+
+def test_idle_exit_does_not_apply_while_disconnected(harness: WorkerHarness) -> None:
+    consumer = harness.start("consume", url="amqp://guest:guest@127.0.0.1:1/", idle_exit=0.1)
+    for _ in range(3):
+        consumer.lines.clear()
+        consumer.wait_for("disconnected")
+    assert not consumer.ended

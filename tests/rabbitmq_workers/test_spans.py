@@ -1,0 +1,226 @@
+"""Spans of OpenTelemetry for publishes and for calls of handlers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import pytest
+from opentelemetry import trace
+from opentelemetry.sdk.trace import ReadableSpan, TracerProvider
+from opentelemetry.sdk.trace.export import SimpleSpanProcessor
+from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
+from opentelemetry.semconv._incubating.attributes import messaging_attributes
+from opentelemetry.semconv.attributes import error_attributes
+from opentelemetry.trace import SpanKind, StatusCode
+
+from rabbitmq_workers import Message, PartialBatchFailure, Reject, TraceContext
+from rabbitmq_workers.message import Publishing, outgoing
+from rabbitmq_workers.telemetry.spans import Spans
+from rabbitmq_workers.telemetry.tracing import current_trace
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.worker_process import WorkerProcess
+
+TRACE_ID, SPAN_ID = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
+GIVEN = {"traceparent": f"00-{TRACE_ID}-{SPAN_ID}-01", "tracestate": "a=b"}
+KNOWN = {
+    name
+    for module in (messaging_attributes, error_attributes)
+    for name in vars(module).values()
+    if isinstance(name, str)
+}
+
+
+@pytest.fixture(scope="module")
+def recorded() -> InMemorySpanExporter:
+    """Set up the SDK once, as a program does."""
+    exporter = InMemorySpanExporter()
+    provider = TracerProvider()
+    provider.add_span_processor(SimpleSpanProcessor(exporter))
+    trace.set_tracer_provider(provider)
+    return exporter
+
+
+@pytest.fixture
+def spans(recorded: InMemorySpanExporter) -> Iterator[Spans]:
+    recorded.clear()
+    yield Spans("orders")
+    names = {name for span in recorded.get_finished_spans() for name in span.attributes or {}}
+    assert names <= KNOWN
+
+
+def delivered(headers: dict[str, Any] | None = None, id_: str | None = "a-1") -> Message:
+    message = Message(b"body", id_, headers=headers)
+    message.routing_key = "orders"
+    return message
+
+
+def traced(spans: Spans, handler: Callable[[Any], object]) -> Callable[[Any], None]:
+    def call(given: Any) -> None:
+        with spans.processing(given):
+            handler(given)
+
+    return call
+
+
+def only(recorded: InMemorySpanExporter) -> ReadableSpan:
+    [span] = recorded.get_finished_spans()
+    return span
+
+
+def ids(span: ReadableSpan) -> tuple[str, str]:
+    context = span.get_span_context()
+    assert context
+    return f"{context.trace_id:032x}", f"{context.span_id:016x}"
+
+
+def test_publish_creates_span_and_injects_trace_headers(
+    spans: Spans, recorded: InMemorySpanExporter
+) -> None:
+    sent = spans.outgoing(outgoing(Publishing("body", headers={"kind": "x"}), "a-1"))
+    span = only(recorded)
+    context = TraceContext.of(sent.properties.headers)
+    assert context is not None
+    assert (context.trace_id, context.span_id) == ids(span)
+    assert sent.properties.headers is not None
+    assert sent.properties.headers["kind"] == "x"
+    assert (span.name, span.kind, span.parent) == ("publish orders", SpanKind.PRODUCER, None)
+    assert dict(span.attributes or {}) == {
+        "messaging.system": "rabbitmq",
+        "messaging.operation.name": "publish",
+        "messaging.operation.type": "send",
+        "messaging.destination.name": "orders",
+        "messaging.rabbitmq.destination.routing_key": "orders",
+        "messaging.message.id": "a-1",
+        "messaging.message.body.size": 4,
+    }
+
+
+def test_publish_span_continues_trace_from_source(
+    spans: Spans, recorded: InMemorySpanExporter
+) -> None:
+    sent = spans.outgoing(outgoing(Publishing("body", headers={**GIVEN, "n": 1}), "a-1"))
+    span = only(recorded)
+    assert span.parent is not None
+    assert f"{span.parent.span_id:016x}" == SPAN_ID
+    context = TraceContext.of(sent.properties.headers)
+    assert context == TraceContext(TRACE_ID, ids(span)[1], (context and context.flags) or 0, "a=b")
+
+
+def test_handler_span_is_child_of_message_trace(
+    spans: Spans, recorded: InMemorySpanExporter
+) -> None:
+    inside: list[tuple[object, TraceContext | None]] = []
+
+    def handler(_message: Message) -> None:
+        inside.append((trace.get_current_span().get_span_context(), current_trace()))
+
+    traced(spans, handler)(delivered(GIVEN))
+    span = only(recorded)
+    assert span.parent is not None
+    assert f"{span.parent.span_id:016x}" == SPAN_ID
+    assert (span.name, span.kind) == ("process orders", SpanKind.CONSUMER)
+    [(of_telemetry, of_ours)] = inside
+    assert of_telemetry == span.get_span_context()
+    assert of_ours is not None
+    assert (of_ours.trace_id, of_ours.span_id) == ids(span)
+    assert span.status.status_code is StatusCode.UNSET
+    assert dict(span.attributes or {})["messaging.operation.type"] == "process"
+
+
+def test_untraced_message_starts_new_trace_after_traced_message(
+    spans: Spans, recorded: InMemorySpanExporter
+) -> None:
+    handler = traced(spans, lambda _message: None)
+    handler(delivered(GIVEN))
+    handler(delivered(None, id_=None))
+    first, second = recorded.get_finished_spans()
+    assert second.parent is None
+    assert ids(second)[0] != ids(first)[0]
+    assert "messaging.message.id" not in (second.attributes or {})
+
+
+def test_a_batch_is_a_span_with_a_link_to_each_message(
+    spans: Spans, recorded: InMemorySpanExporter
+) -> None:
+    traced(spans, lambda _batch: None)([delivered(GIVEN), delivered(), delivered(GIVEN)])
+    span = only(recorded)
+    assert span.parent is None
+    assert [f"{link.context.span_id:016x}" for link in span.links] == [SPAN_ID, SPAN_ID]
+    assert (span.attributes or {})["messaging.batch.message_count"] == 3
+
+
+@pytest.mark.parametrize(
+    ("error", "kind", "events"),
+    [
+        (ValueError("bad"), "ValueError", 1),
+        (Reject("no"), "rabbitmq_workers.errors.Reject", 1),
+        (SystemExit(1), "SystemExit", 1),
+        (PartialBatchFailure({}), "rabbitmq_workers.errors.PartialBatchFailure", 0),
+    ],
+)
+def test_a_handler_that_raises_fails_its_span(
+    spans: Spans, recorded: InMemorySpanExporter, error: BaseException, kind: str, events: int
+) -> None:
+    def handler(_message: object) -> None:
+        raise error
+
+    with pytest.raises(type(error)):
+        traced(spans, handler)(delivered())
+    span = only(recorded)
+    assert span.status.status_code is StatusCode.ERROR
+    assert (span.attributes or {})["error.type"] == kind
+    assert len(span.events) == events
+    assert current_trace() is None
+
+
+def test_an_exchange_is_part_of_the_destination(
+    spans: Spans, recorded: InMemorySpanExporter
+) -> None:
+    message = delivered()
+    message.exchange, message.routing_key = "shop", "new"
+    traced(spans, lambda _message: None)(message)
+    assert only(recorded).name == "process shop:new:orders"
+
+
+def test_trace_context_propagates_without_sdk(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    silent = trace.NoOpTracerProvider()
+    monkeypatch.setattr("rabbitmq_workers.telemetry.spans.get_tracer", silent.get_tracer)
+    spans = Spans("orders")
+    assert TraceContext.of(spans.outgoing(outgoing("", "a-1")).properties.headers)
+    given = outgoing(Publishing("", headers=GIVEN), "a-1")
+    kept = TraceContext.of(spans.outgoing(given).properties.headers)
+    assert kept is not None
+    assert kept.trace_id == TRACE_ID
+    seen: list[TraceContext | None] = []
+    traced(spans, lambda _message: seen.append(current_trace()))(delivered(GIVEN))
+    traced(spans, lambda _message: seen.append(current_trace()))(delivered())
+    assert seen == [TraceContext(TRACE_ID, SPAN_ID, 1, "a=b"), None]
+
+
+def of_kind(running: WorkerProcess, kind: str) -> list[dict[str, Any]]:
+    return [line for line in running.lines if line.get("kind") == f"SpanKind.{kind}"]
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize("pool", ["threads", "processes"])
+def test_trace_links_producer_consumer_and_handler_spans(harness: WorkerHarness, pool: str) -> None:
+    producer = harness.start("produce", source="traced:orders", trace=True)
+    assert producer.exit_code() == 0
+    consumer = harness.start(
+        "consume", handler="traced:handle", count=2, trace=True, pool=pool, concurrency=1
+    )
+    assert consumer.exit_code() == 0
+    published, processed = of_kind(producer, "PRODUCER"), of_kind(consumer, "CONSUMER")
+    own = [line for line in consumer.lines if line.get("name") == "own work"]
+    assert len(published) == len(processed) == len(own) == 2
+    for sent, handled, inner in zip(published, processed, own, strict=True):
+        assert handled["parent_id"] == sent["context"]["span_id"]
+        assert inner["parent_id"] == handled["context"]["span_id"]
+        assert inner["context"]["trace_id"] == sent["context"]["trace_id"]
+    assert published[1]["context"]["trace_id"] == f"0x{TRACE_ID}"
+    assert [line["trace_id"] for line in consumer.find("handling")] == [
+        each["context"]["trace_id"].removeprefix("0x") for each in processed
+    ]

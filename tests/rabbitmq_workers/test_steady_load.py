@@ -1,0 +1,131 @@
+"""Workers under a minute of steady load keep their connections, and leak nothing."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from collections.abc import Iterator
+from datetime import timedelta
+from pathlib import Path
+from signal import SIGTERM
+from time import sleep
+from typing import Any
+
+import pytest
+
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.broker import Broker
+
+pytestmark = pytest.mark.needs("broker")
+
+STEADY_S = int(os.environ.get("STEADY_SECONDS", "60"))
+"""With a heartbeat of 2 s, pika checks for a dead peer every 7 s."""
+MESSAGES = 15_000
+"""Handled by each consumer."""
+MAY_GROW = 4 * 2**20
+"""Bytes of a whole process, over two thirds of MESSAGES: each message takes more."""
+SOME = 10
+"""Open files that come and go: whoever asks for the metrics has one."""
+VALID_S = 6
+
+
+@pytest.fixture
+def harnesses(broker: Broker) -> Iterator[list[WorkerHarness]]:
+    """Give queues for workers that do not disturb each other."""
+    given = [WorkerHarness(broker) for _ in range(4)]
+    for each in given:
+        each.declare()
+    yield given
+    for each in given:
+        each.end()
+
+
+@pytest.fixture
+def alarmed() -> Iterator[WorkerHarness]:
+    """Give a queue on a second broker, whose memory alarm blocks publishers."""
+    with Broker() as second:
+        harness = WorkerHarness(second)
+        harness.declare()
+        second.ctl("set_vm_memory_high_watermark", "0")
+        yield harness
+        harness.end()
+
+
+@pytest.mark.timeout(STEADY_S + 300)
+def test_workers_in_steady_use_keep_their_connections(
+    harnesses: list[WorkerHarness], broker: Broker, alarmed: WorkerHarness
+) -> None:
+    busy, secure, patient, large = harnesses
+    tls = broker.tls()
+    blocked = alarmed.start("produce", rate=100, heartbeat=2)
+    blocked.wait_for("blocked")
+    workers = [
+        blocked,
+        busy.start("produce", rate=20, heartbeat=2),
+        busy.start("consume", heartbeat=2),
+        secure.start("produce", rate=20, heartbeat=2, **tls),
+        secure.start("consume", heartbeat=2, **tls),
+        patient.start("produce", rate=1, heartbeat=2),
+        patient.start("consume", seconds=8, handler="trial:slow", heartbeat=2),
+        large.start("produce", source="sources:photos", rate=2, heartbeat=2),
+        large.start("consume", heartbeat=2),
+    ]
+    for worker in workers:
+        worker.wait_for("connected")
+    sleep(STEADY_S)
+    alarmed.broker.ctl("set_vm_memory_high_watermark", "0.6")
+    for worker in workers:
+        worker.signal(SIGTERM)
+    for worker in workers:
+        assert worker.exit_code() == 0
+        assert not worker.find("disconnected")
+
+
+def test_sustained_load_leaks_no_memory_or_file_descriptors(harness: WorkerHarness) -> None:
+    producer = harness.start("produce")
+    consumers = [
+        harness.start("consume", handler=handler, audit=False, prefetch=100)
+        for handler in ("trial:nothing", "trial:nothing_async")
+    ]
+    before = footprint(producer, consumers, MESSAGES // 3)
+    after = footprint(producer, consumers, MESSAGES)
+    for (memory, files), (memory_after, files_after) in zip(before, after, strict=True):
+        assert memory_after - memory < MAY_GROW
+        assert files_after < files + SOME
+
+
+def footprint(
+    producer: WorkerProcess, consumers: list[WorkerProcess], messages: int
+) -> list[tuple[float, float]]:
+    """Return the bytes and open files of each, once so many messages are handled."""
+    for consumer in consumers:
+        while consumer.metric("consumed_total", result="handled") < messages:
+            sleep(0.2)
+    return [
+        (each.metric("resident_memory_bytes", of="process"), each.metric("open_fds", of="process"))
+        for each in (producer, *consumers)
+    ]
+
+
+def test_expired_client_certificate_is_reloaded_from_files(
+    harness: WorkerHarness, tmp_path: Path
+) -> None:
+    files = {"tls_cert": tmp_path / "crt", "tls_key": tmp_path / "key"}
+
+    def renew(valid: timedelta) -> None:
+        issued = harness.broker.authority.issue("worker", valid=valid)
+        for new, file in zip(issued, files.values(), strict=True):
+            shutil.copyfile(new, file)
+
+    told: dict[str, Any] = harness.broker.tls() | files
+    renew(timedelta(seconds=VALID_S))
+    producer = harness.start("produce", **told, rate=10)
+    producer.wait_for("confirmed")
+    sleep(VALID_S + 1)
+    assert not producer.find("disconnected")
+    harness.broker.disconnect()
+    producer.until(lambda: len(producer.find("disconnected")) > 2, "a refusal of what ran out")
+    renew(timedelta(days=1))
+    producer.until(lambda: len(producer.find("connected")) > 1, "a new connection")
+    assert producer.stop() == 0

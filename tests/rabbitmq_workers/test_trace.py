@@ -1,0 +1,137 @@
+"""W3C trace context: reading it, handing it on, and naming it in log lines."""
+
+from __future__ import annotations
+
+import logging
+from typing import Any
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from rabbitmq_workers import Message, TraceContext
+from rabbitmq_workers.message import Outgoing, Publishing
+from rabbitmq_workers.message import outgoing as made
+from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.spans import Spans
+from rabbitmq_workers.testing import consume
+from tests.rabbitmq_workers.conftest import WorkerHarness
+
+TRACE_ID, SPAN_ID = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
+PARENT = f"00-{TRACE_ID}-{SPAN_ID}-01"
+
+contexts = st.builds(
+    TraceContext,
+    trace_id=st.integers(1, (1 << 128) - 1).map(lambda number: f"{number:032x}"),
+    span_id=st.integers(1, (1 << 64) - 1).map(lambda number: f"{number:016x}"),
+    flags=st.integers(0, 255),
+    state=st.sampled_from(["", "a=b", "a=b,c=d"]),
+)
+
+
+@given(contexts)
+def test_trace_context_round_trips_through_headers(context: TraceContext) -> None:
+    assert TraceContext.of(context.headers) == context
+
+
+def test_new_trace_context_is_unique_and_sampled() -> None:
+    made = [TraceContext.new() for _ in range(100)]
+    assert len({each.trace_id for each in made}) == 100
+    for each in made:
+        assert TraceContext.of(each.headers) == each
+        assert each.headers["traceparent"].endswith("-01")
+
+
+@pytest.mark.parametrize(
+    "parent",
+    [
+        f"00-{TRACE_ID}-{SPAN_ID}-01",
+        f"00-{TRACE_ID}-{SPAN_ID}-ff",
+        f"01-{TRACE_ID}-{SPAN_ID}-01",
+        f"cc-{TRACE_ID}-{SPAN_ID}-01-what-the-future-will-be-like",
+    ],
+)
+def test_a_valid_parent_is_read(parent: str) -> None:
+    context = TraceContext.of({"traceparent": parent})
+    assert context is not None
+    assert (context.trace_id, context.span_id) == (TRACE_ID, SPAN_ID)
+
+
+@pytest.mark.parametrize(
+    "parent",
+    [
+        None,
+        7,
+        b"bytes",
+        "",
+        TRACE_ID,
+        f"ff-{TRACE_ID}-{SPAN_ID}-01",
+        f"00-{'0' * 32}-{SPAN_ID}-01",
+        f"00-{TRACE_ID}-{'0' * 16}-01",
+        f"00-{TRACE_ID.upper()}-{SPAN_ID}-01",
+        f"00-{TRACE_ID}-{SPAN_ID}-01-more",
+        f"00-{TRACE_ID}-{SPAN_ID}-01-",
+        f"cc-{TRACE_ID}-{SPAN_ID}-01.what",
+        f"00-{TRACE_ID}-{SPAN_ID}",
+    ],
+)
+def test_invalid_traceparent_is_ignored(parent: object) -> None:
+    assert TraceContext.of({"traceparent": parent}) is None
+
+
+def test_a_message_has_the_trace_of_its_headers() -> None:
+    message = Message(b"", headers={"traceparent": PARENT, "tracestate": "a=b"})
+    assert message.trace == TraceContext(TRACE_ID, SPAN_ID, 1, "a=b")
+    assert Message(b"").trace is None
+
+
+def outgoing(**headers: Any) -> Outgoing:
+    return made(Publishing(b"body", headers=headers), "a-1")
+
+
+def test_publish_with_invalid_traceparent_starts_trace_keeps_headers() -> None:
+    sent = Spans("orders").outgoing(outgoing(kind="x", traceparent="broken"))
+    assert sent.properties.headers is not None
+    assert sent.properties.headers["kind"] == "x"
+    assert TraceContext.of(sent.properties.headers)
+
+
+@pytest.mark.parametrize(
+    ("form", "shown"), [("json", f'"trace_id": "{TRACE_ID}"'), ("human", f"trace_id={TRACE_ID}")]
+)
+def test_log_lines_within_trace_include_trace_id(form: str, shown: str) -> None:
+    formatter = logs.JsonFormatter() if form == "json" else logs.HumanFormatter()
+    record = logging.LogRecord("user", logging.INFO, "", 0, "hello", None, None)
+    lines: list[str] = []
+    with Spans("orders").processing(Message(b"", headers={"traceparent": PARENT})):
+        lines.append(formatter.format(record))
+    assert shown in lines[0]
+    assert "trace_id" not in formatter.format(record)
+
+
+def test_failure_log_includes_trace_id_with_tracing_disabled(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    def fails(_message: Message) -> None:
+        raise ValueError("bad")
+
+    consume(fails, [Message(b"", "a-1", headers={"traceparent": PARENT})], retries=0)
+    [fields] = [
+        vars(record)["fields"] for record in caplog.records if vars(record).get("event") == "failed"
+    ]
+    assert (fields["id"], fields["trace_id"]) == ("a-1", TRACE_ID)
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize("asked", [False, True])
+def test_trace_setting_propagates_trace_from_producer_to_handler(
+    harness: WorkerHarness, asked: bool
+) -> None:
+    assert harness.start("produce", count=3, trace=asked).exit_code() == 0
+    sent = [properties.headers or {} for properties, _ in harness.fetch(harness.queue)]
+    assert len({*map(TraceContext.of, sent)} - {None}) == (3 if asked else 0)
+    assert harness.start("produce", source="sources:in_a_trace", trace=asked).exit_code() == 0
+    consumer = harness.start("consume", handler="trial:tell_its_trace", count=1, trace=asked)
+    assert consumer.exit_code() == 0
+    assert consumer.wait_for("traced")["of_message"] == TRACE_ID
+    assert consumer.wait_for("plain").get("trace_id") == (TRACE_ID if asked else None)

@@ -1,0 +1,166 @@
+"""What users write is checked by its types, against the package as it is built."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+import zipfile
+from collections import Counter
+from pathlib import Path
+from textwrap import dedent
+
+import pytest
+
+import rabbitmq_workers
+from tests.support.words import Words
+
+APPS = Path(__file__).parents[2] / "apps"
+
+GOOD = {
+    "an app with its lifespan and tests": """\
+        from collections.abc import AsyncIterator
+        from contextlib import asynccontextmanager, nullcontext
+        from dataclasses import dataclass
+
+        import rabbitmq_workers
+        from rabbitmq_workers.testing import MemoryBroker
+
+        @dataclass(frozen=True)
+        class Order:
+            id: int
+
+        @asynccontextmanager
+        async def lifespan() -> AsyncIterator[None]:
+            yield
+
+        app = rabbitmq_workers.App(lifespan=lifespan, message_context=nullcontext)
+
+        @app.consumer("orders", timeout=3)
+        def book(order: Order, message: rabbitmq_workers.Message) -> int:
+            rabbitmq_workers.publish(order, "receipts")
+            rabbitmq_workers.publish({"id": order.id}, "receipts", id=message.id)
+            return order.id
+
+        number: int = book(Order(1), rabbitmq_workers.Message(b""))
+        with MemoryBroker(app) as broker:
+            orders: list[Order] = broker.published("receipts", Order)
+        """,
+    "two sources and a store": """\
+        from collections.abc import Iterator
+
+        from rabbitmq_workers import Dedup, PositionedSource, Source
+        from rabbitmq_workers.dedup import Recent
+
+        def feed() -> Iterator[str]:
+            yield "one"
+
+        def resumed(start: int) -> list[bytes]:
+            return [b"one"][start - 1 :]
+
+        source: Source = feed
+        positioned: PositionedSource = resumed
+        dedup: Dedup = Recent(10)
+        """,
+    "tests of both": """\
+        from rabbitmq_workers import Message, Publishing
+        from rabbitmq_workers.testing import consume, produce
+
+        def handle(message: Message) -> None: ...
+        def store(messages: list[Message]) -> None: ...
+        def feed() -> list[Publishing | str | bytes]:
+            return [Publishing("one", id="a", headers={"n": 1}), "two", b"three"]
+
+        acked: list[Message] = consume(handle, ["a", b"b", Message(b"c")], retries=2).acked
+        first: BaseException | None = consume(store, ["a"], batch=2).results[0].attempts[0].error
+        bodies: list[bytes] = produce(feed, nack={1}).bodies
+        lines: tuple[Message, ...] = produce("lines:orders", count=2).confirmed
+        """,
+}
+BAD = {
+    "a handler called with another type": """\
+        import rabbitmq_workers
+        @rabbitmq_workers.App().consumer("orders")
+        def handle(body: bytes) -> None: ...
+        handle("one")
+        """,
+    "a number to publish": """\
+        import rabbitmq_workers
+        rabbitmq_workers.publish(7, "orders")
+        """,
+    "a source of numbers": """\
+        from rabbitmq_workers import Source
+        def feed() -> list[int]:
+            return [1]
+        source: Source = feed
+        """,
+    "a store that remembers nothing": """\
+        from rabbitmq_workers import Dedup
+        class Store:
+            def seen(self, message_id: str) -> bool:
+                return False
+        dedup: Dedup = Store()
+        """,
+    "a test of what is no handler": """\
+        from rabbitmq_workers.testing import consume
+        consume("orders:handle", ["a"])
+        """,
+    "an id taken for a number": """\
+        from rabbitmq_workers import Message
+        def handle(message: Message) -> int:
+            return message.id
+        """,
+}
+
+
+@pytest.fixture(scope="module")
+def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Build the wheel and unpack it."""
+    folder = tmp_path_factory.mktemp("wheel")
+    building: Words = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", folder]
+    subprocess.run(building, cwd=APPS, check=True, capture_output=True)
+    [wheel] = folder.glob("*.whl")
+    zipfile.ZipFile(wheel).extractall(folder / "site")
+    return folder / "site"
+
+
+@pytest.fixture(scope="module")
+def errors(built: Path, tmp_path_factory: pytest.TempPathFactory) -> Counter[str]:
+    """Give the number of errors that a strict mypy finds in each text, by the text's name."""
+    folder = tmp_path_factory.mktemp("users")
+    files = {f"users_own_{at}.py": name for at, name in enumerate(GOOD | BAD)}
+    for file, name in files.items():
+        (folder / file).write_text(dedent((GOOD | BAD)[name]))
+    done = subprocess.run(
+        [sys.executable, "-m", "mypy", "--strict", "--follow-imports=silent", *files],
+        cwd=folder,
+        env={**os.environ, "MYPYPATH": str(built)},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 1, done.stdout + done.stderr
+    told = [line for line in done.stdout.splitlines() if ": error: " in line]
+    return Counter(files[line.partition(":")[0]] for line in told)
+
+
+@pytest.mark.parametrize("name", GOOD)
+def test_valid_examples_pass_strict_type_check(name: str, errors: Counter[str]) -> None:
+    assert errors[name] == 0
+
+
+@pytest.mark.parametrize("name", BAD)
+def test_invalid_examples_fail_type_check(name: str, errors: Counter[str]) -> None:
+    assert errors[name] == 1
+
+
+def test_built_package_includes_py_typed(built: Path) -> None:
+    assert (built / "rabbitmq_workers/py.typed").is_file()
+    assert (built / "rabbitmq_workers/testing/__init__.py").is_file()
+
+
+@pytest.mark.parametrize(
+    "name", sorted({*rabbitmq_workers.__all__} - {"Body", "Payload"})
+)  # an alias has no docstring
+def test_every_public_name_has_docstring(name: str) -> None:
+    assert getattr(rabbitmq_workers, name).__doc__

@@ -1,0 +1,248 @@
+"""What user code does to logging, processes, threads and names leaves the worker its own."""
+
+from __future__ import annotations
+
+import json
+import logging
+import logging.config
+import os
+import random
+import signal
+import socket
+import subprocess
+import sys
+import threading
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+from prometheus_client import CollectorRegistry
+
+from rabbitmq_workers import TraceContext
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.produce import checkpoint
+from rabbitmq_workers.runtime import health, loader
+from rabbitmq_workers.runtime.health import CONNECTIONS, ProcessStatus, Status
+from rabbitmq_workers.settings import load_settings, renewed
+from rabbitmq_workers.telemetry import logs
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.worker_process import WORKERS, ask
+
+
+def run(script: str, **environment: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        [sys.executable, "-c", script],
+        env={**os.environ, **environment},
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+    )
+
+
+@pytest.fixture
+def _log() -> Iterator[None]:
+    root = logging.getLogger()
+    before, factory = (root.handlers[:], root.level), logging.getLogRecordFactory()
+    yield
+    logging.setLogRecordFactory(factory)
+    root.handlers[:], root.level = before
+    logging.disable(logging.NOTSET)
+    logging.getLogger(logs.NAME).disabled = False
+
+
+@pytest.mark.usefixtures("_log")
+def test_user_logging_config_cannot_silence_or_duplicate_worker_logs(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    logs.set_up("info", "json")
+    logging.config.dictConfig({"version": 1})
+    logging.basicConfig(level="INFO", stream=sys.stdout)
+    logging.disable(logging.CRITICAL)
+    logging.setLogRecordFactory(lambda *_: 1 / 0)  # type: ignore[arg-type]
+    logs.event("failed", id="a-1")
+    [line] = capsys.readouterr().out.splitlines()
+    assert json.loads(line)["id"] == "a-1"
+
+
+@pytest.mark.usefixtures("_log")
+def test_human_log_format_escapes_control_characters(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    logs.set_up("info", "human")
+    forged = "a\n12:00:00 info    drained\x1b[2J"
+    try:
+        raise ValueError(forged)
+    except ValueError as error:
+        logs.event("failed", error=error, id=forged)
+    first, *trace = capsys.readouterr().out.splitlines()
+    assert first.endswith(r"id=a\n12:00:00 info    drained\x1b[2J")
+    assert all(line.startswith("  ") for line in trace)
+    assert "\x1b" not in "".join(trace)
+
+
+FORKS = """
+import os, time
+from prometheus_client import CollectorRegistry
+from rabbitmq_workers.runtime import health
+from rabbitmq_workers.runtime.shutdown import Drain
+
+port = health.serve(0, health.ProcessStatus({"": health.Status()}), CollectorRegistry())
+Drain(1).listen()
+child = os.fork()
+if child == 0:
+    os.close(1), os.close(2)
+    time.sleep(60)
+print(port, child, flush=True)
+os.kill(os.getpid(), 9)
+"""
+
+
+def test_forked_child_has_default_signals_and_no_health_socket() -> None:
+    port, child = map(int, run(FORKS).stdout.split())
+    try:
+        with closing(socket.socket()) as client:
+            assert client.connect_ex(("127.0.0.1", port)) != 0
+    finally:
+        os.kill(child, signal.SIGTERM)
+    stat = Path(f"/proc/{child}/stat")
+    for _ in range(200):
+        if not stat.exists() or stat.read_text().rpartition(")")[2].split()[0] == "Z":
+            return
+        threading.Event().wait(0.05)
+    os.kill(child, signal.SIGKILL)
+    pytest.fail("SIGTERM did not end it")
+
+
+@pytest.mark.parametrize(
+    "name", ["queue.py", "json.py", "pika.py", "typing_extensions.py", "rabbitmq_workers"]
+)
+def test_user_module_shadowing_worker_import_is_reported(tmp_path: Path, name: str) -> None:
+    (tmp_path / name).mkdir() if name == "workers" else (tmp_path / name).touch()
+    (tmp_path / "workers/__init__.py").touch() if name == "workers" else None
+    done = run("import _workers_launcher; _workers_launcher.main()", PYTHONPATH=str(tmp_path))
+    module = name.removesuffix(".py")
+    hides = f"it hides the module {module!r} that the worker needs; rename it"
+    assert done.stderr.startswith(f"{tmp_path / name}: {hides}")
+    assert len(done.stderr.splitlines()) == 1
+    assert done.returncode == 2
+
+
+@pytest.mark.needs("root")
+def test_worker_as_pid_1_exits_on_sigterm_while_loading_handler(
+    tmp_path: Path,
+) -> None:
+    stopped = "import os, signal; os.kill(os.getpid(), signal.SIGTERM); os.write(1, b'went on')"
+    (tmp_path / "stopped.py").write_text(stopped)
+    done = subprocess.run(
+        ["unshare", "--pid", "--fork", WORKERS, "check", "stopped:handle"],
+        env={**os.environ, "PYTHONPATH": str(tmp_path)},
+        capture_output=True,
+        check=False,
+    )
+    assert (done.returncode, done.stdout) == (128 + signal.SIGTERM, b"")
+
+
+def test_thread_started_on_import_does_not_block_error_exit(tmp_path: Path) -> None:
+    thread = "import threading, time; threading.Thread(target=time.sleep, args=(3600,)).start()"
+    (tmp_path / "busy.py").write_text(thread)
+    begin = "import sys, _workers_launcher; sys.argv[1:] = ['check', 'busy:handle']"
+    done = run(f"{begin}; _workers_launcher.main()", PYTHONPATH=str(tmp_path))
+    assert done.stderr.startswith("busy:handle: module 'busy' has no 'handle'")
+    assert done.returncode == 2
+
+
+def test_only_checkpoint_requires_file_locks(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    done = run(
+        "import sys; sys.modules['fcntl'] = None; import rabbitmq_workers.cli.main, rabbitmq_workers.testing"
+    )
+    assert done.returncode == 0, done.stderr
+    monkeypatch.setitem(sys.modules, "fcntl", None)
+    with pytest.raises(ConfigError, match="file locks"):
+        checkpoint.lock(tmp_path / "mark")
+
+
+def test_chdir_and_random_seed_do_not_affect_paths_or_trace_ids(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "MQ_URL").write_text("amqp://u:p@host")
+    settings = load_settings(
+        {"MQ_SECRETS_DIR": ".", "MQ_QUEUE": "orders", "MQ_CHECKPOINT_FILE": "mark"}
+    )
+    monkeypatch.chdir("/")
+    assert renewed(settings).checkpoint_file == tmp_path / "mark"
+    traces = set()
+    for _ in range(2):
+        random.seed(1)
+        traces.add(TraceContext.new())
+    assert len(traces) == 2
+
+
+def test_a_pool_of_processes_is_refused_on_windows(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr(os, "fork")
+    with pytest.raises(ConfigError, match="MQ_POOL=processes: not supported on Windows"):
+        load_settings({"MQ_URL": "amqp://u:p@host", "MQ_QUEUE": "orders", "MQ_POOL": "processes"})
+
+
+def test_stdlib_dir_on_pythonpath_is_not_reported_as_shadowing() -> None:
+    folder = str(Path(os.__file__).parent)
+    done = run("import _workers_launcher; _workers_launcher.main()", PYTHONPATH=folder)
+    assert "usage: workers" in done.stderr
+
+
+def test_monkey_patched_threading_raises_config_error(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("_thread.start_new_thread", lambda *_: None)
+    with pytest.raises(ConfigError, match=r"replaces Python's threads.*gevent"):
+        loader.load("MQ_HANDLER", "json:loads")
+
+
+def test_incomplete_requests_do_not_exhaust_threads_or_block_probes() -> None:
+    port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry())
+    before = threading.active_count()
+    clients = [socket.create_connection(("127.0.0.1", port)) for _ in range(3 * CONNECTIONS)]
+    for client in clients:
+        client.sendall(b"GET /livez HTTP/1.1\r\n")
+    assert ask(port, "/livez") == (200, "ok\n")
+    assert threading.active_count() <= before + CONNECTIONS + 5
+    for client in clients:
+        client.settimeout(health.ANSWER_WITHIN + 10)
+        assert client.recv(1) == b"", "it is hung up on"
+        client.close()
+
+
+def test_several_workers_on_one_machine_have_a_port_each() -> None:
+    first, second = (
+        health.serve(None, ProcessStatus({"": Status()}), CollectorRegistry()) for _ in range(2)
+    )
+    assert first != second
+    assert ask(second, "/livez") == (200, "ok\n")
+
+
+@pytest.mark.needs("broker")
+def test_a_handler_may_fork_and_use_a_pool_of_processes(harness: WorkerHarness) -> None:
+    produced = harness.produce(5)
+    consumer = harness.start("consume", handler="trial:fork", count=5)
+    assert consumer.exit_code() == 0
+    assert consumer.handled == dict.fromkeys(produced, 1)
+    assert [line["on_sigterm"] for line in consumer.find("pooled")] == [repr(signal.SIG_DFL)] * 5
+
+
+@pytest.mark.needs("broker")
+def test_thread_left_by_handler_does_not_block_worker_exit(
+    harness: WorkerHarness,
+) -> None:
+    harness.produce(1)
+    consumer = harness.start("consume", handler="trial:leave_a_thread", count=1)
+    assert consumer.exit_code() == 0
+    assert consumer.wait_for("left_running")["threads"] == ["MainThread", "forever"]
+
+
+@pytest.mark.needs("broker")
+def test_handler_holding_gil_is_logged_as_stalled(harness: WorkerHarness) -> None:
+    harness.produce(1)
+    consumer = harness.start("consume", handler="trial:hold_up_all", heartbeat=1)
+    assert "MQ_POOL=processes" in consumer.wait_for("stalled")["detail"]

@@ -1,0 +1,156 @@
+"""A whole app in memory."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import dataclass
+from itertools import product
+from threading import Event
+from typing import TYPE_CHECKING
+
+import pytest
+
+import rabbitmq_workers
+from rabbitmq_workers import App, LifespanError, Message, UnroutableError
+from rabbitmq_workers.testing import MemoryBroker, consume, produce
+from rabbitmq_workers.testing.app import topic_matches
+from tests.rabbitmq_workers.conftest import WorkerHarness
+
+if TYPE_CHECKING:
+    from tests.support.broker import Broker
+
+
+@dataclass
+class Order:
+    id: int
+
+
+@pytest.fixture
+def log() -> list[str]:
+    return []
+
+
+@pytest.fixture
+def app(log: list[str]) -> App:
+    def lifespan() -> Iterator[None]:
+        log.append("opened")
+        yield
+        log.append("closed")
+
+    app = App(lifespan=lifespan)
+
+    @app.consumer("orders", retries=3, retry_delay=3600, pool="processes")
+    def book(order: Order) -> None:
+        rabbitmq_workers.publish(Order(10 // order.id), "order.placed", "shop")
+
+    @app.consumer("mails", exchange="shop", routing_key="order.*", batch_wait=3600)
+    async def send(orders: list[Order]) -> None:
+        log.extend(f"mail {order.id}" for order in orders)
+
+    return app
+
+
+def test_messages_flow_between_handlers_within_the_lifespan_twice(app: App, log: list[str]) -> None:
+    for _ in range(2):
+        with MemoryBroker(app) as broker:
+            broker.publish(Order(2), "orders")
+            assert broker.published("order.placed", Order, exchange="shop") == [Order(5)]
+    assert log == ["opened", "mail 5", "closed"] * 2
+
+
+def test_retries_do_not_wait_and_end_in_a_dead_letter(app: App) -> None:
+    with MemoryBroker(app) as broker:
+        broker.publish(Order(0), "orders")
+    [result] = broker.consumed("orders").results
+    assert (len(result.attempts), result.reason) == (4, "delivery_limit")
+
+
+def test_message_of_another_thread_is_handled_before_the_block_ends(
+    app: App, log: list[str]
+) -> None:
+    with MemoryBroker(app), ThreadPoolExecutor() as web:
+        web.submit(rabbitmq_workers.publish, Order(1), "orders").result()
+    assert log == ["opened", "mail 10", "closed"]
+
+
+def test_misspelled_queue_raises(app: App) -> None:
+    with MemoryBroker(app) as broker:
+        with pytest.raises(UnroutableError, match="'ordres'; the app consumes orders, mails"):
+            broker.publish(Order(1), "ordres")
+        with pytest.raises(KeyError, match="ordres"):
+            broker.consumed("ordres")
+
+
+def test_publish_outside_the_block_raises(app: App) -> None:
+    with pytest.raises(RuntimeError, match="with MemoryBroker"):
+        MemoryBroker(app).publish(Order(1), "orders")
+
+
+def test_failing_lifespan_raises_with_its_cause_and_ends_the_capture() -> None:
+    app = App(lifespan=lambda: open("/no/such/file"))  # noqa: PTH123, SIM115
+    app.consumer("orders")(print)
+    with pytest.raises(LifespanError) as caught, MemoryBroker(app):
+        pass
+    assert isinstance(caught.value.__cause__, FileNotFoundError)
+    assert not rabbitmq_workers.publishing.replacements
+
+
+def test_endless_retries_and_cycles_raise_instead_of_hanging(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr("rabbitmq_workers.testing.app.MOST_ROUNDS", 5)
+    app = App()
+    app.consumer("forever", retries=-1)(lambda _: 1 / 0)
+    app.consumer("echo")(lambda message: rabbitmq_workers.publish(message, "echo"))
+    with pytest.raises(RuntimeError, match="failed 1000 times"), MemoryBroker(app) as broker:
+        broker.publish("one", "forever")
+    with pytest.raises(TimeoutError, match="after 5 rounds"), MemoryBroker(app) as broker:
+        broker.publish("one", "echo")
+
+
+@pytest.mark.needs("broker")
+def test_nothing_reaches_the_broker_in_mq_url_until_the_test_ends(
+    broker: Broker, harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MQ_URL", broker.url())
+    late, released = Future[None](), Event()
+
+    def publish(_message: Message | None = None) -> None:
+        with rabbitmq_workers.Publisher(broker.url()) as own:
+            own.publish("one", harness.queue)
+
+    def outlive(_message: Message) -> None:
+        released.wait()
+        publish()
+        late.set_result(None)
+
+    def feed() -> list[str]:
+        publish()
+        return []
+
+    assert len(consume(publish, ["one"]).published) == 1
+    produce(feed)
+    with pytest.raises(TimeoutError):
+        consume(outlive, ["one"], timeout=0.05)
+    released.set()
+    late.result(30)
+    assert broker.depth(harness.queue) == 0
+    publish()
+    assert broker.depth(harness.queue) == 1
+
+
+@pytest.mark.needs("broker")
+def test_topic_matching_agrees_with_rabbitmq(broker: Broker, harness: WorkerHarness) -> None:
+    keys = ["", "a", "b", "a.b", "a.", ".", "a.b.c", "a..c", "a+"]
+    patterns = ["", "a+", "a.", *map(".".join, product("a*#", repeat=2)), "#", "*", "a.#.c"]
+    harness.replace_queue(x_queue_type="classic")
+    with broker.channel() as channel:
+        channel.confirm_delivery()
+        for pattern in patterns:
+            channel.queue_bind(harness.queue, "amq.topic", pattern)
+            for key in keys:
+                channel.basic_publish("amq.topic", key, f"{pattern} {key}".encode())
+            channel.queue_unbind(harness.queue, "amq.topic", pattern)
+    routed = {body.decode() for _, body in harness.fetch(harness.queue)}
+    assert routed == {f"{it} {key}" for it in patterns for key in keys if topic_matches(it, key)}

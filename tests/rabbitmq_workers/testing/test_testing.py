@@ -1,0 +1,376 @@
+"""What `rabbitmq_workers.testing` says of a handler or a source is what a broker would have made of it."""
+
+from __future__ import annotations
+
+import json
+import logging
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from functools import partial
+from itertools import count as numbers
+from threading import active_count
+from typing import Any
+
+import pytest
+from pika import BasicProperties
+
+from rabbitmq_workers import Message, Publishing, Reject
+from rabbitmq_workers.consume.results import Result
+from rabbitmq_workers.dedup import Recent
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.testing import SourceFailedError, consume, produce
+from tests.rabbitmq_workers.conftest import DELIVERY_LIMIT, WorkerHarness
+from tests.rabbitmq_workers.handlers import faithful
+from tests.rabbitmq_workers.worker_process import WorkerProcess
+
+DONE = ("ok", "fail once", "fail twice", "reject", "fail", "exit")
+HANDLED, FAILED = Result.HANDLED, Result.FAILED
+
+
+@dataclass(frozen=True)
+class Scenario:
+    """Messages, and settings that a worker and the fake have under the same names."""
+
+    bodies: tuple[str, ...]
+    handler: str = "single"
+    settings: dict[str, Any] = field(default_factory=dict)
+    retries: int = DELIVERY_LIMIT
+    dedup: bool = False
+    same_id: bool = False
+    headers: dict[str, Any] = field(default_factory=dict)
+
+    @property
+    def messages(self) -> list[Message]:
+        """The messages as a test gives them."""
+        return [
+            Message(
+                body.encode(),
+                "a-1" if self.same_id else f"a-{number}",
+                content_type="text/x-test",
+                headers=self.headers or None,
+            )
+            for number, body in enumerate(self.bodies, 1)
+        ]
+
+
+@dataclass
+class Course:
+    """What became of the messages, in words that both kinds of broker share."""
+
+    seen: dict[str, list[dict[str, Any]]]
+    """What the handler was given, by id, in its order."""
+    handled: dict[str, int]
+    dead: dict[str, dict[str, Any]]
+    failures: dict[str, int]
+
+
+SCENARIOS = {
+    "two retries": Scenario(DONE),
+    "no retry at all": Scenario(DONE, retries=0),
+    "a batch": Scenario(DONE, handler="many", settings={"batch": 6}),
+    "a deadline": Scenario(("loop", "ok"), settings={"handler_timeout": 0.3}),
+    "one at a time": Scenario(DONE, settings={"prefetch": 1}),
+    "several threads": Scenario(DONE * 3, settings={"concurrency": 4, "prefetch": 4}),
+    "known again": Scenario(
+        ("ok", "ok", "ok"), dedup=True, same_id=True, headers={"x-republished": True}
+    ),
+    "not known again": Scenario(("ok", "ok"), dedup=True, same_id=True),
+    "known again in a batch": Scenario(
+        ("ok",) * 4, "many", {"batch": 1}, DELIVERY_LIMIT, True, True, {"x-republished": True}
+    ),
+    "headers": Scenario(("fail twice", "reject"), headers={"kind": "x", "n": 7}),
+}
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize("scenario", SCENARIOS.values(), ids=list(SCENARIOS))
+def test_the_fake_and_a_broker_agree(
+    scenario: Scenario, harness: WorkerHarness, caplog: pytest.LogCaptureFixture
+) -> None:
+    expected = by_the_fake(scenario, caplog)
+    assert by_a_broker(scenario, harness, expected) == expected
+
+
+def by_the_fake(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> Course:
+    with caplog.at_level(logging.INFO, logger="workers"):
+        consumed = consume(
+            getattr(faithful, scenario.handler),
+            scenario.messages,
+            retries=scenario.retries,
+            dedup=Recent() if scenario.dedup else None,
+            **scenario.settings,
+        )
+    lines = fields_of(caplog, "seen")
+    course = Course(by_id(lines), defaultdict(int), {}, defaultdict(int))
+    for history in consumed.results:
+        id_ = str(history.message.id)
+        course.handled[id_] += history.results.count(HANDLED)
+        course.failures[id_] += sum(result.failed for result in history.results)
+        if history.dead:
+            course.dead[id_] = plain(history.dead.headers)
+    return course
+
+
+def fields_of(caplog: pytest.LogCaptureFixture, event: str) -> list[dict[str, Any]]:
+    return [vars(it)["fields"] for it in caplog.records if vars(it).get("event") == event]
+
+
+def by_a_broker(scenario: Scenario, harness: WorkerHarness, expected: Course) -> Course:
+    harness.redeclare(delivery_limit=scenario.retries + 5)
+    dedup: dict[str, Any] = {"dedup": "rabbitmq_workers.dedup:Recent"} if scenario.dedup else {}
+    publish(harness, scenario.messages)
+    consumer = harness.start(
+        "consume",
+        handler=f"faithful:{scenario.handler}",
+        retries=scenario.retries,
+        dead_letter_routing_key=harness.dead,
+        throttle_rate=0,  # It would break batches up.
+        name="test",
+        **dedup,
+        **scenario.settings,
+    )
+    ends = len(scenario.bodies)
+    consumer.until(lambda: acked(consumer) + harness.dead_letters == ends, f"{ends} ends")
+    assert consumer.stop() == 0
+    assert harness.broker.depth(harness.queue) == 0
+    failed = consumer.find("failed") + consumer.find("timeout")
+    handled = consumer.find("taken")
+    seen = consumer.find("seen")
+    dead = {str(each.message_id): plain(each.headers) for each, _ in harness.fetch(harness.dead)}
+    return Course(
+        by_id(seen, harness.queue),
+        {id_: sum(line["id"] == id_ for line in handled) for id_ in expected.handled},
+        {id_: renamed(headers, harness.queue) for id_, headers in dead.items()},
+        {id_: sum(line["id"] == id_ for line in failed) for id_ in expected.failures},
+    )
+
+
+def acked(consumer: WorkerProcess) -> float:
+    """Return how many messages were handled now, or known as handled before."""
+    return consumer.metric("consumed_total", result="handled") + consumer.metric("duplicates_total")
+
+
+def by_id(lines: list[dict[str, Any]], queue: str = "queue") -> dict[str, list[dict[str, Any]]]:
+    """Sort what a handler saw; of messages that are the same nobody knows which came first."""
+    found: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
+    for line in lines:
+        told = {name: line[name] for name in line if name not in ("time", "level", "event", "id")}
+        found[line["id"]].append(renamed(told, queue))
+    in_order = partial(json.dumps, sort_keys=True)
+    return {id_: sorted(each, key=in_order) for id_, each in found.items()}
+
+
+def plain(headers: Any) -> dict[str, Any]:
+    """Return headers without the times in them."""
+    # A timeout can interrupt a loop in either of its lines.
+    told = {name: value for name, value in headers.items() if name != "x-exception-stacktrace"}
+    told["x-exception-location"] = told["x-exception-location"].partition(":")[0]
+    text = json.dumps(told, default=lambda _time: "a time")
+    return json.loads(text)  # type: ignore[no-any-return]
+
+
+def renamed(told: dict[str, Any], queue: str) -> dict[str, Any]:
+    return json.loads(json.dumps(told).replace(queue, "queue"))  # type: ignore[no-any-return]
+
+
+def publish(harness: WorkerHarness, messages: list[Message]) -> None:
+    with harness.broker.channel() as channel:
+        for each in messages:
+            channel.basic_publish("", harness.queue, each.body, each.properties)
+
+
+@pytest.mark.needs("broker")
+def test_after_a_lost_connection_the_fake_delivers_again_as_a_broker_does(
+    harness: WorkerHarness, caplog: pytest.LogCaptureFixture
+) -> None:
+    scenario = Scenario(("linger",))
+    with caplog.at_level(logging.INFO, logger="workers"):
+        [history] = consume(faithful.single, scenario.messages, lose_connection_after=1).results
+    expected = by_id(fields_of(caplog, "seen"))
+    assert history.results == [HANDLED, HANDLED]
+    publish(harness, scenario.messages)
+    consumer = harness.start("consume", handler="faithful:single")
+    consumer.wait_for("seen")
+    harness.broker.disconnect()
+    consumer.until(lambda: len(consumer.find("taken")) == 2, "a second time")
+    assert consumer.stop() == 0
+    assert by_id(consumer.find("seen"), harness.queue) == expected
+
+
+@pytest.mark.needs("broker")
+def test_fake_produce_matches_real_producer(harness: WorkerHarness) -> None:
+    faked = produce(three).confirmed
+    producer = harness.start("produce", source="sources:three", audit=False)
+    assert producer.exit_code() == 0
+    real = harness.fetch(harness.queue)
+    assert [body for _, body in real] == [message.body for message in faked]
+    for (properties, _), message in zip(real, faked, strict=True):
+        assert told(properties) == told(message.properties)
+
+
+def told(properties: BasicProperties) -> dict[str, Any]:
+    """Return all properties; those of the run are only known by their kind."""
+    kinds = {"message_id": str, "timestamp": int}
+    return {
+        name: isinstance(value, kinds[name]) if name in kinds and value != "own-3" else value
+        for name, value in vars(properties).items()
+    }
+
+
+def three() -> Iterator[str | bytes | Publishing]:
+    """Give what the tests' own source gives."""
+    yield "one"
+    yield b"two"
+    yield Publishing("three", id="own-3")
+
+
+def handle(message: Message) -> None:
+    if not message.body:
+        raise Reject("empty")
+    if message.body == b"bad":
+        raise ValueError("bad order")
+
+
+def test_consume_returns_result_per_message_in_input_order() -> None:
+    consumed = consume(handle, ["good", b"", "bad", Message(b"good", "own")], retries=2)
+    assert [history.acked for history in consumed.results] == [True, False, False, True]
+    assert [history.reason for history in consumed.results] == [
+        None,
+        "rejected",
+        "delivery_limit",
+        None,
+    ]
+    assert [message.id for message in consumed.acked] == ["test-1", "own"]
+    assert [message.body for message in consumed.dead] == [b"", b"bad"]
+    assert [message.body for message in consumed.retried] == [b"bad"]
+    assert consumed.results[2].results == [FAILED] * 3
+    assert str(consumed.results[2].attempts[0].error) == "bad order"
+    assert [attempt.message.redelivered for attempt in consumed.results[2].attempts] == [
+        False,
+        True,
+        True,
+    ]
+
+
+def test_dead_letter_of_the_fake_carries_its_cause() -> None:
+    [history] = consume(handle, ["bad"], retries=2).results
+    assert [attempt.message.attempt for attempt in history.attempts] == [1, 2, 3]
+    assert history.dead is not None
+    assert history.dead.headers["x-exception-message"] == "bad order"
+
+
+def test_batches_are_filled_to_batch_size() -> None:
+    sizes: list[int] = []
+
+    def store(messages: list[Message]) -> None:
+        sizes.append(len(messages))
+
+    consumed = consume(store, [str(n) for n in range(7)], batch=3)
+    assert sizes == [3, 3, 1]
+    assert len(consumed.acked) == 7
+
+
+@pytest.mark.parametrize("prefetch", [1, 2])  # At 1, the first is acknowledged before the second.
+def test_dedup_skips_handler_for_redelivered_messages(prefetch: int) -> None:
+    calls: list[Message] = []
+    consumed = consume(
+        calls.append, ["a", "b"], lose_connection_after=2, dedup=Recent(), prefetch=prefetch
+    )
+    assert len(calls) == 2
+    assert [history.results[-1] for history in consumed.results] == [Result.DUPLICATE] * 2
+
+
+def test_consume_ignores_environment_variables(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MQ_RETRIES", "nonsense")
+    monkeypatch.setenv("MQ_HANDLER_TIMEOUT", "0.001")
+    assert consume(handle, ["good"]).acked
+
+
+def test_consume_does_not_leak_threads() -> None:
+    before = active_count()
+    for _ in range(5):
+        consume(handle, ["good"] * 10, concurrency=4)
+    assert active_count() < before + 4 * 5
+
+
+def test_invalid_settings_handler_or_source_raise_config_error() -> None:
+    with pytest.raises(ConfigError, match=r"^MQ_PREFETCH=0: it should be greater than or equal"):
+        consume(handle, ["good"], prefetch=0)
+    with pytest.raises(ConfigError, match=r"^MQ_BATCH=5: unused"):
+        consume(handle, ["good"], batch=5)
+    with pytest.raises(ConfigError, match=r"MQ_HANDLER=breaks: it is a generator"):
+        consume(breaks, ["good"])
+    with pytest.raises(ConfigError, match="MQ_SOURCE=handle: it takes"):
+        produce(handle)  # type: ignore[arg-type]
+
+
+def test_hanging_handler_raises_timeout_error() -> None:
+    with pytest.raises(TimeoutError, match=r"no handler has returned for 0\.2 s"):
+        consume(lambda _message: faithful.act(Message(b"linger")), ["x"], timeout=0.2)
+
+
+def endless(start: int) -> Iterator[str]:
+    """Count without an end."""
+    yield from map(str, numbers(start))
+
+
+def test_produce_reads_source_until_exhausted_or_count() -> None:
+    assert produce(three).bodies == [b"one", b"two", b"three"]
+    assert produce(endless, count=3).bodies == [b"1", b"2", b"3"]
+    assert produce("counter", count=1).bodies == [b"Hello World 1!"]
+
+
+@pytest.mark.parametrize("refusal", ["nack", "unroutable"])
+def test_nacked_or_unroutable_message_is_resent_with_same_id(refusal: str) -> None:
+    produced = produce(three, **{refusal: [2]})  # type: ignore[arg-type]
+    first, second, third, again = produced.published
+    assert [message.body for message in produced.confirmed] == [b"one", b"three", b"two"]
+    assert (again.id, again.body) == (second.id, second.body)
+    assert again.headers == {"x-republished": True}
+    assert len({first.id, second.id, third.id}) == 3
+
+
+def test_message_is_resent_when_confirm_is_lost_with_connection() -> None:
+    produced = produce(three, lose_connection_after=2)
+    assert produced.bodies == [b"one", b"two", b"two", b"three"]
+    assert produced.confirmed[1].id == produced.confirmed[2].id
+    assert produced.confirmed[2].repeated
+
+
+def test_large_bodies_and_headers_arrive_intact() -> None:
+    large = Publishing(b"x" * 300_000, "large", {"n": 1, "list": [1, "two"]}, "text/csv")
+    [message] = produce(lambda: [large]).confirmed
+    assert (message.body, message.id) == (large.body, "large")
+    assert (message.headers, message.content_type) == (large.headers, "text/csv")
+    [empty] = produce(lambda: [b""]).confirmed
+    assert empty.body == b""
+
+
+def breaks() -> Iterator[object]:
+    yield "one"
+    raise OSError("gone")
+
+
+def gives_a_number() -> Iterator[object]:
+    yield "one"
+    yield 2
+
+
+@pytest.mark.parametrize(
+    ("source", "fault"),
+    [
+        (breaks, "message 2: the source raised OSError: gone ("),
+        (gives_a_number, "message 2: int is not a message; expected a pydantic model"),
+    ],
+)
+def test_source_failure_raises_with_messages_produced_so_far(source: Any, fault: str) -> None:
+    with pytest.raises(SourceFailedError) as caught:
+        produce(source)
+    assert str(caught.value).startswith(fault)
+    assert caught.value.produced.bodies == [b"one"]
+
+
+def test_hanging_source_raises_source_failed_error() -> None:
+    with pytest.raises(SourceFailedError, match=r"message 1: the source timed out after 0\.2 s"):
+        produce(partial(iter, lambda: faithful.act(Message(b"linger")), 1), timeout=0.2)
