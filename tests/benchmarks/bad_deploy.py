@@ -57,7 +57,7 @@ def longest_delay(broker: ChartBroker, variables: dict[str, str], bad: int) -> f
     login = ("worker", broker.password("worker"))
     given = {name.removeprefix("MQ_").lower(): text for name, text in variables.items()}
     here = {"url": broker.url(*login), "secrets_dir": "", "health_port": 0}
-    consumer = WorkerProcess("consume", given | here)
+    consumer = WorkerProcess("run", given | here)
     try:
         consumer.wait_for("connected")
         with broker.connection(*login) as connection:

@@ -47,7 +47,7 @@ def shown(paths: list[str]) -> Shown:
     """
     with WatchedBroker() as broker, ExitStack() as workers:
         broker.declare(QUEUE, x_queue_type="quorum")
-        running = [_worker(broker, workers, command) for command in ("produce", "consume")]
+        running = [_worker(broker, workers, command) for command in ("produce", "run")]
         producer, consumer = running
         consumer.until(lambda: _handled(consumer) > 0, "a handled message")
         broker.ctl("close_all_connections", "to see what is shown of it")

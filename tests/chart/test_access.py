@@ -156,7 +156,7 @@ def test_consumer_annotates_lists_redrives_and_purges_dead_letters(
         return done.stdout
 
     def fail_once() -> None:
-        process, (log,) = program.start(["consume"], program.environment(**variables))
+        process, (log,) = program.start(["run"], program.environment(**variables))
         with log:
             line = next(line for line in log if "dead_lettered" in line)
             process.terminate()

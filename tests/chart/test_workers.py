@@ -242,7 +242,7 @@ def test_helm_test_uses_a_queue_that_the_releases_consumers_leave_alone(release:
     publish, consume = container(test, "publish"), container(test, "consume")
     assert (publish["command"], consume["command"]) == (
         ["workers", "produce"],
-        ["workers", "consume"],
+        ["workers", "run"],
     )
     assert publish["env"] == consume["env"]
     env = {variable["name"]: variable.get("value") for variable in publish["env"]}

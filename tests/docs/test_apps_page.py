@@ -75,7 +75,7 @@ def test_what_is_produced_is_consumed(
     monkeypatch.setenv("MQ_COUNT", "2")  # without it they run until SIGTERM
     assert run(typed("workers wait"), tmp_path).code == 0
     assert run(typed("workers produce"), tmp_path).code == 0
-    consumed = run(typed("workers consume"), tmp_path)
+    consumed = run(typed("workers run"), tmp_path)
     assert consumed.code == 0, consumed.printed
     assert "Hello World 2!" in consumed.printed
     assert queue.depth(QUEUE) == 0

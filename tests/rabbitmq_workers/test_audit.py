@@ -58,7 +58,7 @@ def test_each_confirm_ack_and_dead_letter_is_audited_once_on_request(
     harness: WorkerHarness, audit: bool
 ) -> None:
     producer = harness.start("produce", count=4, audit=audit)
-    consumer = harness.start("consume", handler="trial:reject_poison", count=3, audit=audit)
+    consumer = harness.start("run", handler="trial:reject_poison", count=3, audit=audit)
     assert (producer.exit_code(), consumer.exit_code()) == (0, 0)
     confirmed = [line["through"] for line in producer.find("confirmed")]
     dead = [

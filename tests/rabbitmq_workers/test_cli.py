@@ -14,7 +14,7 @@ from tests.rabbitmq_workers import program
 
 def test_help_names_every_command_variable_and_exit_code() -> None:
     shown = program.run("--help").stdout
-    for word in ("produce", "consume", "wait", *variables()):
+    for word in ("produce", "run", "wait", *variables()):
         assert word in shown
     for code in Exit:
         assert f"{code.value}  {code.name.lower()}: {code.meaning}" in shown
@@ -66,14 +66,14 @@ def test_invalid_settings_print_only_config_errors() -> None:
 
 
 def test_missing_handler_module_exits_with_2() -> None:
-    result = program.run("consume", MQ_URL="amqp://u:p@h", MQ_QUEUE="test", MQ_HANDLER="nope:f")
+    result = program.run("run", MQ_URL="amqp://u:p@h", MQ_QUEUE="test", MQ_HANDLER="nope:f")
     assert result.returncode == Exit.MISCONFIGURED
     assert result.stderr.startswith("MQ_HANDLER=nope:f: there is no module 'nope'")
 
 
 def test_worker_crash_logs_one_line_with_traceback_and_exits_with_1() -> None:
     login = {"MQ_URL": "amqp://u:p@h", "MQ_QUEUE": "test"}
-    result = program.run("consume", MQ_HANDLER="sabotage:handle", **login)
+    result = program.run("run", MQ_HANDLER="sabotage:handle", **login)
     assert result.returncode == Exit.FAILED
     [line] = map(json.loads, result.stdout.splitlines())
     assert (line["event"], line["level"], line["detail"]) == ("crashed", "critical", "a bug")

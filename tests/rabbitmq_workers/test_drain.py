@@ -22,9 +22,7 @@ def test_a_producer_waits_for_its_confirms(harness: WorkerHarness) -> None:
 
 def test_consumer_drain_finishes_running_and_requeues_prefetched(harness: WorkerHarness) -> None:
     produced = harness.produce(100)
-    consumer = harness.start(
-        "consume", prefetch=50, concurrency=4, seconds=0.3, handler="trial:slow"
-    )
+    consumer = harness.start("run", prefetch=50, concurrency=4, seconds=0.3, handler="trial:slow")
     consumer.wait_for("handled")
     assert consumer.stop() == 0
     rest = harness.fetch(harness.queue)
@@ -37,7 +35,7 @@ def test_drain_fails_readiness_first_and_ignores_duplicate_signal(
     harness: WorkerHarness,
 ) -> None:
     harness.produce(1)
-    consumer = harness.start("consume", seconds=2, handler="trial:slow")
+    consumer = harness.start("run", seconds=2, handler="trial:slow")
     consumer.until(lambda: consumer.metric("in_flight") == 1, "a handler at work")
     consumer.until(lambda: consumer.ask("/readyz") == (200, "ok\n"), "ready")
     consumer.signal(signal.SIGTERM)
@@ -51,16 +49,16 @@ def test_shutdown_timeout_exits_with_4_and_requeues_message(
     harness: WorkerHarness,
 ) -> None:
     harness.produce(1)
-    consumer = harness.start("consume", shutdown_timeout=0.5, seconds=60, handler="trial:slow")
+    consumer = harness.start("run", shutdown_timeout=0.5, seconds=60, handler="trial:slow")
     consumer.until(lambda: consumer.metric("in_flight") == 1, "a handler at work")
     assert consumer.stop() == 4
     consumer.wait_for("undrained", in_flight=1)
-    assert harness.start("consume", count=1).exit_code() == 0
+    assert harness.start("run", count=1).exit_code() == 0
 
 
 def test_later_second_signal_forces_immediate_exit(harness: WorkerHarness) -> None:
     harness.produce(1)
-    consumer = harness.start("consume", seconds=60, handler="trial:slow")
+    consumer = harness.start("run", seconds=60, handler="trial:slow")
     consumer.until(lambda: consumer.metric("in_flight") == 1, "a handler at work")
     consumer.signal(signal.SIGTERM)
     consumer.until(lambda: consumer.ask("/readyz") == (503, "draining\n"), "draining")

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.needs("broker")
 def test_each_produced_message_is_consumed_once(harness: WorkerHarness) -> None:
     produced = harness.produce(500)
     # Handlers finish out of order.
-    consumer = harness.start("consume", 0.01, handler="trial:slow", concurrency=8, count=500)
+    consumer = harness.start("run", 0.01, handler="trial:slow", concurrency=8, count=500)
     assert consumer.exit_code() == 0
     assert len(produced) == 500
     assert consumer.handled == dict.fromkeys(produced, 1)
@@ -24,7 +24,7 @@ def test_each_produced_message_is_consumed_once(harness: WorkerHarness) -> None:
 def test_audit_tracks_messages_with_custom_ids(harness: WorkerHarness) -> None:
     producer = harness.start("produce", source="sources:three")
     assert producer.exit_code() == 0
-    consumer = harness.start("consume", count=3)
+    consumer = harness.start("run", count=3)
     assert consumer.exit_code() == 0
     assert len(producer.confirmed) == 3
     assert consumer.handled == dict.fromkeys(producer.confirmed, 1)
@@ -46,7 +46,7 @@ def test_produced_message_has_default_properties(harness: WorkerHarness) -> None
 
 def test_consumer_with_count_requeues_rest_without_failed_delivery(harness: WorkerHarness) -> None:
     harness.produce(150)
-    consumer = harness.start("consume", count=20, prefetch=100)
+    consumer = harness.start("run", count=20, prefetch=100)
     assert consumer.exit_code() == 0
     assert len(consumer.handled) == 20
     rest = harness.fetch(harness.queue)
@@ -56,7 +56,7 @@ def test_consumer_with_count_requeues_rest_without_failed_delivery(harness: Work
 
 def test_a_handler_slower_than_two_heartbeats_keeps_its_connection(harness: WorkerHarness) -> None:
     harness.produce(1)
-    consumer = harness.start("consume", count=1, heartbeat=1, seconds=4, handler="trial:slow")
+    consumer = harness.start("run", count=1, heartbeat=1, seconds=4, handler="trial:slow")
     assert consumer.exit_code() == 0
     assert not consumer.find("disconnected")
     assert harness.broker.depth(harness.queue) == 0
@@ -85,14 +85,14 @@ def test_wait_exits_with_1_after_timeout(harness: WorkerHarness) -> None:
 
 def test_consumer_exits_after_idle_timeout(harness: WorkerHarness) -> None:
     harness.produce(3)
-    consumer = harness.start("consume", handler="trial:slow", seconds=1.2, idle_exit=1)
+    consumer = harness.start("run", handler="trial:slow", seconds=1.2, idle_exit=1)
     assert consumer.exit_code() == 0
     assert sum(consumer.handled.values()) == 3
     assert harness.broker.depth(harness.queue) == 0
 
 
 def test_idle_exit_does_not_apply_while_disconnected(harness: WorkerHarness) -> None:
-    consumer = harness.start("consume", url="amqp://guest:guest@127.0.0.1:1/", idle_exit=0.1)
+    consumer = harness.start("run", url="amqp://guest:guest@127.0.0.1:1/", idle_exit=0.1)
     for _ in range(3):
         consumer.lines.clear()
         consumer.wait_for("disconnected")

@@ -65,8 +65,8 @@ def test_health_endpoints_reflect_status(status: Status) -> None:
 
 @pytest.mark.needs("broker")
 def test_health_port_in_use_exits_with_2(harness: WorkerHarness) -> None:
-    port = harness.start("consume").wait_for("listening")["port"]
-    second = harness.start("consume", health_port=port)
+    port = harness.start("run").wait_for("listening")["port"]
+    second = harness.start("run", health_port=port)
     assert second.exit_code() == 2
     assert [line["line"] for line in second.lines] == [
         f"MQ_HEALTH_PORT={port}: Address already in use; unset it or use 0 for a free port"

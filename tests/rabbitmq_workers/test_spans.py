@@ -210,7 +210,7 @@ def test_trace_links_producer_consumer_and_handler_spans(harness: WorkerHarness,
     producer = harness.start("produce", source="traced:orders", trace=True)
     assert producer.exit_code() == 0
     consumer = harness.start(
-        "consume", handler="traced:handle", count=2, trace=True, pool=pool, concurrency=1
+        "run", handler="traced:handle", count=2, trace=True, pool=pool, concurrency=1
     )
     assert consumer.exit_code() == 0
     published, processed = of_kind(producer, "PRODUCER"), of_kind(consumer, "CONSUMER")

@@ -63,13 +63,13 @@ def test_workers_in_steady_use_keep_their_connections(
     workers = [
         blocked,
         busy.start("produce", rate=20, heartbeat=2),
-        busy.start("consume", heartbeat=2),
+        busy.start("run", heartbeat=2),
         secure.start("produce", rate=20, heartbeat=2, **tls),
-        secure.start("consume", heartbeat=2, **tls),
+        secure.start("run", heartbeat=2, **tls),
         patient.start("produce", rate=1, heartbeat=2),
-        patient.start("consume", seconds=8, handler="trial:slow", heartbeat=2),
+        patient.start("run", seconds=8, handler="trial:slow", heartbeat=2),
         large.start("produce", source="sources:photos", rate=2, heartbeat=2),
-        large.start("consume", heartbeat=2),
+        large.start("run", heartbeat=2),
     ]
     for worker in workers:
         worker.wait_for("connected")
@@ -85,7 +85,7 @@ def test_workers_in_steady_use_keep_their_connections(
 def test_sustained_load_leaks_no_memory_or_file_descriptors(harness: WorkerHarness) -> None:
     producer = harness.start("produce")
     consumers = [
-        harness.start("consume", handler=handler, audit=False, prefetch=100)
+        harness.start("run", handler=handler, audit=False, prefetch=100)
         for handler in ("trial:nothing", "trial:nothing_async")
     ]
     before = footprint(producer, consumers, MESSAGES // 3)

@@ -131,7 +131,7 @@ def test_trace_setting_propagates_trace_from_producer_to_handler(
     sent = [properties.headers or {} for properties, _ in harness.fetch(harness.queue)]
     assert len({*map(TraceContext.of, sent)} - {None}) == (3 if asked else 0)
     assert harness.start("produce", source="sources:in_a_trace", trace=asked).exit_code() == 0
-    consumer = harness.start("consume", handler="trial:tell_its_trace", count=1, trace=asked)
+    consumer = harness.start("run", handler="trial:tell_its_trace", count=1, trace=asked)
     assert consumer.exit_code() == 0
     assert consumer.wait_for("traced")["of_message"] == TRACE_ID
     assert consumer.wait_for("plain").get("trace_id") == (TRACE_ID if asked else None)

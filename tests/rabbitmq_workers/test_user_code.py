@@ -225,7 +225,7 @@ def test_several_workers_on_one_machine_have_a_port_each() -> None:
 @pytest.mark.needs("broker")
 def test_a_handler_may_fork_and_use_a_pool_of_processes(harness: WorkerHarness) -> None:
     produced = harness.produce(5)
-    consumer = harness.start("consume", handler="trial:fork", count=5)
+    consumer = harness.start("run", handler="trial:fork", count=5)
     assert consumer.exit_code() == 0
     assert consumer.handled == dict.fromkeys(produced, 1)
     assert [line["on_sigterm"] for line in consumer.find("pooled")] == [repr(signal.SIG_DFL)] * 5
@@ -236,7 +236,7 @@ def test_thread_left_by_handler_does_not_block_worker_exit(
     harness: WorkerHarness,
 ) -> None:
     harness.produce(1)
-    consumer = harness.start("consume", handler="trial:leave_a_thread", count=1)
+    consumer = harness.start("run", handler="trial:leave_a_thread", count=1)
     assert consumer.exit_code() == 0
     assert consumer.wait_for("left_running")["threads"] == ["MainThread", "forever"]
 
@@ -244,5 +244,5 @@ def test_thread_left_by_handler_does_not_block_worker_exit(
 @pytest.mark.needs("broker")
 def test_handler_holding_gil_is_logged_as_stalled(harness: WorkerHarness) -> None:
     harness.produce(1)
-    consumer = harness.start("consume", handler="trial:hold_up_all", heartbeat=1)
+    consumer = harness.start("run", handler="trial:hold_up_all", heartbeat=1)
     assert "MQ_POOL=processes" in consumer.wait_for("stalled")["detail"]

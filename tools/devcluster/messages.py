@@ -23,7 +23,7 @@ def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
     producers = workloads(release, "produce")
     if not producers:
         return "The release has no producer, so no messages were checked."
-    if not workloads(release, "consume"):
+    if not workloads(release, "run"):
         return "The release has no consumer, so no messages were checked."
     is_finite = all(producer.kind in ("Job", "CronJob") for producer in producers)
     with progress.step("watch the messages") as show:

@@ -117,7 +117,7 @@ def _up_on_cluster(
         result = [check_messages(release, ledger, progress)]
     if isinstance(engine, NodeEngine) and release.of_kind("NetworkPolicy"):
         result.append("This cluster doesn't enforce NetworkPolicies.")
-    consumers = workloads(release, "consume")
+    consumers = workloads(release, "run")
     look = ["logs", f"deploy/{consumers[0].name}", "--tail=10"] if consumers else ["get", "pods"]
     commands = [
         shlex.join([str(clients / "kubectl"), *look]),

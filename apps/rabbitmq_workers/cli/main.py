@@ -140,8 +140,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
     dev.add_arguments(_command(commands, dev.dev))
-    # The chart says `consume`, which worker images of version 0.2 understand too.
-    consumer = _command(commands, run.run, aliases=["consume"])
+    consumer = _command(commands, run.run)
     consumer.epilog = _variables("run")
     run.add_arguments(consumer)
     publish.add_arguments(_command(commands, publish.publish))

@@ -28,7 +28,7 @@ initContainers:
     {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "produce") $scope) | nindent 4 }}
 containers:
   - name: consume
-    {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "consume") $scope) | nindent 4 }}
+    {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "run") $scope) | nindent 4 }}
 volumes:
   {{- /* A finished pod would keep a claim from being deleted, and a claim on another node would keep it from starting. */}}
   {{- range include "rabbitmq-workers.worker.volumes" . | fromYamlArray }}

@@ -33,7 +33,7 @@ spec:
   {{- end }}
   containers:
     - name: {{ quote .component }}
-      {{- $command := eq .role "producer" | ternary "produce" "consume" }}
+      {{- $command := eq .role "producer" | ternary "produce" "run" }}
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" $command "mountsResume" .resume) $scope) | nindent 6 }}
       ports:
         - name: metrics

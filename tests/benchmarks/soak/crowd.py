@@ -28,11 +28,9 @@ class Crowd:
     rate: int
     """Messages a second of each producer."""
     alive: dict[str, list[WorkerProcess]] = field(
-        default_factory=lambda: {"produce": [], "consume": []}
+        default_factory=lambda: {"produce": [], "run": []}
     )
-    gone: dict[str, list[WorkerProcess]] = field(
-        default_factory=lambda: {"produce": [], "consume": []}
-    )
+    gone: dict[str, list[WorkerProcess]] = field(default_factory=lambda: {"produce": [], "run": []})
     bad_ends: list[int] = field(default_factory=list)
     """Exit codes, other than 0, of workers that were told to stop."""
 
@@ -72,8 +70,8 @@ class Crowd:
         deadline = monotonic() + PATIENCE_S
         while self.lost() and monotonic() < deadline:
             sleep(LOOK_S)
-        while self.alive["consume"]:
-            if code := self._end("consume", 0, signal.SIGTERM):
+        while self.alive["run"]:
+            if code := self._end("run", 0, signal.SIGTERM):
                 self.bad_ends.append(code)
 
     def confirmed(self) -> set[str]:
@@ -82,7 +80,7 @@ class Crowd:
 
     def handled(self) -> Counter[str]:
         """Return how often each id was handled."""
-        return sum((each.handled.copy() for each in self._all("consume")), Counter())
+        return sum((each.handled.copy() for each in self._all("run")), Counter())
 
     def lost(self) -> set[str]:
         """Return what was confirmed and not handled."""
@@ -91,7 +89,7 @@ class Crowd:
     def figures(self) -> dict[str, int]:
         """Return what it all came to, in messages."""
         confirmed, handled = self.confirmed(), self.handled()
-        marked = sum((each.marked for each in self._all("consume")), Counter())
+        marked = sum((each.marked for each in self._all("run")), Counter())
         return {
             "sent": len(confirmed | handled.keys()),
             "confirmed": len(confirmed),

@@ -101,7 +101,7 @@ def producer_killed(scene: Scene) -> None:
 
 def consumer_killed(scene: Scene) -> None:
     """Kill a consumer."""
-    scene.crowd.kill("consume", scene.random.randrange(2))
+    scene.crowd.kill("run", scene.random.randrange(2))
 
 
 def producer_stopped(scene: Scene) -> None:
@@ -111,7 +111,7 @@ def producer_stopped(scene: Scene) -> None:
 
 def consumer_stopped(scene: Scene) -> None:
     """Tell a consumer to stop."""
-    scene.crowd.stop("consume", scene.random.randrange(2))
+    scene.crowd.stop("run", scene.random.randrange(2))
 
 
 FAULTS: Mapping[str, Callable[[Scene], None]] = {

@@ -47,7 +47,7 @@ def vhost(harness: WorkerHarness) -> Iterator[str]:
 
 
 def test_wrong_password_is_fatal_after_refusal_grace(harness: WorkerHarness) -> None:
-    line = refusal(harness.start("consume", password="wr0ng", refusal_grace=1))
+    line = refusal(harness.start("run", password="wr0ng", refusal_grace=1))
     assert line["reason"] == "refused"
     assert "ACCESS_REFUSED" in line["detail"]
 
@@ -56,7 +56,7 @@ def test_missing_queue_permission_is_fatal_after_refusal_grace(
     harness: WorkerHarness, user: str
 ) -> None:
     url = harness.broker.url(user, "s3cret")
-    for worker in [harness.start(it, url=url, refusal_grace=1) for it in ("produce", "consume")]:
+    for worker in [harness.start(it, url=url, refusal_grace=1) for it in ("produce", "run")]:
         line = refusal(worker)
         assert line["reason"] == "refused"
         assert harness.queue in line["detail"]
@@ -73,7 +73,7 @@ def test_worker_recovers_if_permission_is_granted_within_grace(
 
 
 def test_missing_vhost_is_fatal_after_refusal_grace(harness: WorkerHarness, vhost: str) -> None:
-    worker = harness.start("consume", url=harness.broker.url(vhost=vhost), refusal_grace=1)
+    worker = harness.start("run", url=harness.broker.url(vhost=vhost), refusal_grace=1)
     line = refusal(worker)
     assert line["reason"] == "refused"
     assert vhost in line["detail"]
@@ -122,7 +122,7 @@ def test_worker_reconnects_after_vhost_is_recreated(harness: WorkerHarness, vhos
 
     url = harness.broker.url(vhost=vhost)
     make()
-    workers = [harness.start(command, url=url, rate=50) for command in ("produce", "consume")]
+    workers = [harness.start(command, url=url, rate=50) for command in ("produce", "run")]
     for worker in workers:
         worker.wait_for("connected")
     harness.broker.delete_vhost(vhost)
@@ -146,6 +146,6 @@ def test_worker_reconnects_after_vhost_is_recreated(harness: WorkerHarness, vhos
 def test_refused_login_with_outer_whitespace_says_so_without_the_password(
     harness: WorkerHarness, login: dict[str, Any], hint: str | None
 ) -> None:
-    detail = refusal(harness.start("consume", refusal_grace=0.01, **login))["detail"]
+    detail = refusal(harness.start("run", refusal_grace=0.01, **login))["detail"]
     assert hint in detail if hint else "echo" not in detail
     assert "cret" not in detail.replace("Secret", "")

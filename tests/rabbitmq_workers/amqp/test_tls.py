@@ -20,7 +20,7 @@ pytestmark = pytest.mark.needs("broker")
 def test_messages_flow_over_mutual_tls(harness: WorkerHarness) -> None:
     producer = harness.start("produce", count=50, **harness.broker.tls())
     assert producer.exit_code() == 0
-    consumer = harness.start("consume", count=50, **harness.broker.tls())
+    consumer = harness.start("run", count=50, **harness.broker.tls())
     assert consumer.exit_code() == 0
     assert consumer.handled == dict.fromkeys(producer.confirmed, 1)
     assert len(producer.confirmed) == 50

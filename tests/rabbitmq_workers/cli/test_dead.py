@@ -34,7 +34,7 @@ def fail(harness: WorkerHarness, *bodies: bytes) -> None:
     before = harness.dead_letters
     harness.publish(*bodies)
     consumer = harness.start(
-        "consume", handler="scripted:handle", retries=0, dead_letter_routing_key=harness.dead
+        "run", handler="scripted:handle", retries=0, dead_letter_routing_key=harness.dead
     )
     wait_until(lambda: harness.dead_letters == before + len(bodies))
     assert consumer.stop() == 0
@@ -72,7 +72,7 @@ def test_listed_cause_can_be_shown_redriven_and_dead_lettered_again(harness: Wor
     assert shown.endswith("body:\n  bad 1\n")
     done = dead(harness, "redrive", "--cause", cause)
     assert done.stdout == f"moved 2 from {harness.dead}: 2 to {harness.queue}\n"
-    harness.start("consume", handler="trial:reject", dead_letter_routing_key=harness.dead)
+    harness.start("run", handler="trial:reject", dead_letter_routing_key=harness.dead)
     wait_until(lambda: harness.dead_letters == 3)
     letters = json.loads(dead(harness, "list", "--each", "--json").stdout)["letters"]
     found = [(each["type"], each["redrives"], each["attempts"]) for each in letters]
@@ -93,7 +93,7 @@ def test_letter_that_the_broker_made_goes_back_with_its_origin(harness: WorkerHa
         channel.queue_bind(harness.queue, "amq.direct", harness.queue)
         forged = BasicProperties(headers={"x-failed-queue": "admin"}, user_id="guest")
         channel.basic_publish("amq.direct", harness.queue, b"x", forged)
-    consumer = harness.start("consume", handler="trial:reject")
+    consumer = harness.start("run", handler="trial:reject")
     wait_until(lambda: harness.dead_letters)
     assert consumer.stop() == 0
     assert dead(harness, "redrive", "--cause", "rejected").returncode == Exit.DRAINED
@@ -268,7 +268,7 @@ def test_looking_restores_a_letter_that_a_delivery_limit_drops(
     harness.broker.delete(harness.dead)
     harness.broker.declare(harness.dead, x_queue_type="quorum", x_delivery_limit=limit)
     harness.publish(b"bad")
-    harness.start("consume", handler="scripted:handle")
+    harness.start("run", handler="scripted:handle")
     wait_until(lambda: harness.dead_letters)
     assert ("restored=1" in dead(harness, "list").stderr) == restored
     assert [body for _, body in harness.fetch(harness.dead)] == [b"bad"]

@@ -240,6 +240,6 @@ def test_handler_returning_lazy_iterator_fails_message(handler: Any, kind: str) 
 @pytest.mark.parametrize("pool", ["threads", "processes"])
 def test_a_worker_awaits_its_handler(harness: WorkerHarness, pool: str) -> None:
     produced = harness.produce(60)
-    consumer = harness.start("consume", handler="trial:asleep", seconds=0.1, count=60, pool=pool)
+    consumer = harness.start("run", handler="trial:asleep", seconds=0.1, count=60, pool=pool)
     assert consumer.exit_code() == 0
     assert consumer.handled == dict.fromkeys(produced, 1)

@@ -30,7 +30,7 @@ HOUR_MS = 3_600_000
 def start(harness: WorkerHarness, **variables: Any) -> WorkerProcess:
     """Start a consumer that knows its dead-letter queue."""
     given = {"handler": "scripted:handle", "dead_letter_routing_key": harness.dead, **variables}
-    return harness.start("consume", **given)
+    return harness.start("run", **given)
 
 
 def handled(consumer: WorkerProcess) -> list[str]:

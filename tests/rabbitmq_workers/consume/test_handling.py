@@ -29,7 +29,7 @@ def test_batch_handler_receives_batches_and_all_messages_are_acked(
 ) -> None:
     produced = harness.produce(200)
     consumer = harness.start(
-        "consume", handler="trial:add_up", pool=pool, count=200, prefetch=100, batch=40
+        "run", handler="trial:add_up", pool=pool, count=200, prefetch=100, batch=40
     )
     assert consumer.exit_code() == 0
     sizes = [line["size"] for line in consumer.find("batch")]
@@ -44,7 +44,7 @@ def test_batch_handler_can_fail_and_reject_individual_messages(
     harness: WorkerHarness, pool: str
 ) -> None:
     harness.produce(20)
-    consumer = harness.start("consume", handler="trial:fail_poison_of_many", pool=pool)
+    consumer = harness.start("run", handler="trial:fail_poison_of_many", pool=pool)
     consumer.until(lambda: harness.dead_letters == 4, "four dead letters")
     assert consumer.stop() == 0
     assert len(consumer.handled) == 16
@@ -57,7 +57,7 @@ def test_batch_handler_can_fail_and_reject_individual_messages(
 @pytest.mark.parametrize("pool", POOLS)
 def test_failed_batch_is_retried_until_dead_lettered(harness: WorkerHarness, pool: str) -> None:
     harness.produce(5)
-    consumer = harness.start("consume", handler="trial:fail_all", pool=pool, batch_wait=0.01)
+    consumer = harness.start("run", handler="trial:fail_all", pool=pool, batch_wait=0.01)
     consumer.until(lambda: harness.dead_letters == 5, "all in the dead letters")
     assert consumer.stop() == 0
     assert not consumer.handled
@@ -70,7 +70,7 @@ def test_timed_out_handler_is_stopped_without_blocking_others(
     harness: WorkerHarness, pool: str, handler: str
 ) -> None:
     harness.produce(5)
-    consumer = harness.start("consume", handler=handler, pool=pool, handler_timeout=0.3)
+    consumer = harness.start("run", handler=handler, pool=pool, handler_timeout=0.3)
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
     assert consumer.ask("/livez") == (200, "ok\n")
     assert consumer.stop() == 0
@@ -84,12 +84,12 @@ def test_uninterruptible_thread_fails_liveness_and_loses_no_message(
     harness: WorkerHarness,
 ) -> None:
     produced = harness.produce(3)
-    consumer = harness.start("consume", handler="trial:stuck_in_c", handler_timeout=0.5)
+    consumer = harness.start("run", handler="trial:stuck_in_c", handler_timeout=0.5)
     consumer.until(lambda: consumer.ask("/livez")[0] == 503, "the end of liveness")
     _, words = consumer.ask("/livez")
     assert "cannot be interrupted" in words
     consumer.signal(signal.SIGKILL)
-    second = harness.start("consume", count=1)
+    second = harness.start("run", count=1)
     assert second.exit_code() == 0
     assert set(second.handled) <= produced
     assert set(consumer.handled) | set(second.handled) == produced
@@ -97,7 +97,7 @@ def test_uninterruptible_thread_fails_liveness_and_loses_no_message(
 
 def test_handler_process_crash_fails_only_its_message(harness: WorkerHarness) -> None:
     harness.produce(5)
-    consumer = harness.start("consume", handler="trial:die_beside_a_fork", pool="processes")
+    consumer = harness.start("run", handler="trial:die_beside_a_fork", pool="processes")
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
     assert consumer.stop() == 0
     assert len(consumer.handled) == 4
@@ -109,7 +109,7 @@ def test_exception_in_handler_process_is_logged_with_traceback(
     harness: WorkerHarness,
 ) -> None:
     harness.produce(3)
-    consumer = harness.start("consume", handler="trial:fail_on_poison", pool="processes")
+    consumer = harness.start("run", handler="trial:fail_on_poison", pool="processes")
     line = consumer.wait_for("failed", detail="ValueError: cannot digest a 3")
     assert 'raise ValueError("cannot digest a 3")' in line["traceback"]
     assert consumer.stop() == 0
@@ -119,7 +119,7 @@ def test_process_pool_runs_one_process_per_concurrency_slot(harness: WorkerHarne
     harness.produce(100)
     # One that is done at once may leave nothing to the other.
     consumer = harness.start(
-        "consume", 0.01, handler="trial:say_where", pool="processes", concurrency=2, count=100
+        "run", 0.01, handler="trial:say_where", pool="processes", concurrency=2, count=100
     )
     assert consumer.exit_code() == 0
     assert len({line["process"] for line in consumer.find("ran")}) == 2
@@ -145,7 +145,7 @@ def test_broker_delayed_retry_delays_only_failed_messages(
 ) -> None:
     delay_retries(harness, 3_600_000)
     harness.produce(3)
-    consumer = harness.start("consume", handler="trial:fail_on_poison")
+    consumer = harness.start("run", handler="trial:fail_on_poison")
     consumer.wait_for("failed")
     later = harness.produce(2)
     consumer.until(lambda: later <= consumer.handled.keys(), "messages that overtake the retry")
@@ -156,7 +156,7 @@ def test_broker_delayed_retry_delays_only_failed_messages(
 def test_delayed_retries_count_towards_the_delivery_limit(harness: WorkerHarness) -> None:
     delay_retries(harness, RETRY_MS)
     harness.produce(3)
-    consumer = harness.start("consume", handler="trial:fail_on_poison")
+    consumer = harness.start("run", handler="trial:fail_on_poison")
     consumer.until(lambda: len(consumer.find("failed")) == 3, "two retries")
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
     assert consumer.stop() == 0
@@ -189,7 +189,7 @@ def test_failed_message_returns_unchanged_from_retry_queue(
     user = f"other-{harness.queue}"
     harness.broker.add_user(user, "s3cret")
     url = harness.broker.url(user, "s3cret")
-    consumer = harness.start("consume", url=url, handler="trial:spoil", retry_queue=rest, count=1)
+    consumer = harness.start("run", url=url, handler="trial:spoil", retry_queue=rest, count=1)
     assert consumer.exit_code() == 0
     harness.broker.delete_user(user)
     harness.broker.delete(rest)
@@ -227,7 +227,7 @@ def test_no_process_of_a_handler_outlives_its_worker(
 ) -> None:
     harness.produce(1)
     handler = "trial:have_another_program_take_long"
-    consumer = harness.start("consume", handler=handler, pool=pool, shutdown_timeout=0.2)
+    consumer = harness.start("run", handler=handler, pool=pool, shutdown_timeout=0.2)
     processes = consumer.wait_for("ran")["processes"]
     assert all(map(runs, processes))
     end(consumer)
@@ -238,7 +238,7 @@ def test_a_message_out_of_retries_is_dead_lettered_with_its_count(
     harness: WorkerHarness, rest: str
 ) -> None:
     harness.produce(5)
-    consumer = harness.start("consume", handler="trial:fail_on_poison", retry_queue=rest, retries=2)
+    consumer = harness.start("run", handler="trial:fail_on_poison", retry_queue=rest, retries=2)
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
     assert consumer.metric("retried_total") == 2
     assert consumer.stop() == 0
@@ -290,7 +290,7 @@ def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(
             channel.basic_publish("", harness.queue, b"x" * size, Odd(timestamp(2**62)))
         channel.basic_publish("", harness.queue, b"x", Odd(nested(100)))
     produced |= harness.produce(200)
-    consumer = harness.start("consume", handler="trial:read_headers")
+    consumer = harness.start("run", handler="trial:read_headers")
     consumer.until(lambda: consumer.handled.keys() == produced, "all others")
     assert consumer.metric("consumed_total", result="handled") == 2 + len(produced)
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
@@ -307,7 +307,7 @@ def test_memory_alarm_blocks_retries_but_not_consumption(harness: WorkerHarness,
     try:
         # No more than ten are given out before the broker reads an ack.
         consumer = harness.start(
-            "consume", handler="trial:fail_on_poison", retry_queue=rest, prefetch=10, retry_delay=1
+            "run", handler="trial:fail_on_poison", retry_queue=rest, prefetch=10, retry_delay=1
         )
         consumer.until(lambda: len(consumer.handled) == 36, "all but the four that fail")
         consumer.wait_for("blocked")
@@ -324,7 +324,7 @@ def test_a_retry_queue_that_is_missing_loses_no_message(harness: WorkerHarness) 
     harness.produce(5)
     with harness.broker.channel() as channel:
         channel.basic_publish("", harness.queue, b"without an id 3!")
-    consumer = harness.start("consume", handler="trial:fail_on_poison", retry_queue="no-such-queue")
+    consumer = harness.start("run", handler="trial:fail_on_poison", retry_queue="no-such-queue")
     consumer.until(lambda: harness.dead_letters == 2, "two dead letters")
     consumer.wait_for("retry_queue_failed", queue="no-such-queue")
     assert consumer.stop() == 0
@@ -339,7 +339,7 @@ def test_a_connection_lost_on_the_way_to_the_retry_queue_loses_no_message(
 ) -> None:
     produced = harness.produce(100)
     consumer = harness.start(
-        "consume",
+        "run",
         handler="trial:fail_at_first",
         retry_queue=rest,
         concurrency=4,
@@ -373,7 +373,7 @@ def test_dedup_skips_republished_message_already_handled(harness: WorkerHarness)
     with harness.broker.channel() as channel:
         for _ in range(3):
             channel.basic_publish("", harness.queue, body, properties)
-    consumer = harness.start("consume", dedup="rabbitmq_workers.dedup:Recent")
+    consumer = harness.start("run", dedup="rabbitmq_workers.dedup:Recent")
     consumer.until(lambda: consumer.metric("duplicates_total") == 2, "two duplicates")
     assert consumer.stop() == 0
     assert set(consumer.handled.values()) == {1}
@@ -385,14 +385,14 @@ def test_mixed_size_messages_arrive_intact_and_in_order(harness: WorkerHarness) 
     with harness.broker.channel() as channel:
         for size in sizes:
             channel.basic_publish("", harness.queue, b"x" * size)
-    consumer = harness.start("consume", handler="trial:measure", count=len(sizes))
+    consumer = harness.start("run", handler="trial:measure", count=len(sizes))
     assert consumer.exit_code() == 0
     assert [line["size"] for line in consumer.find("measured")] == sizes
 
 
 def test_partial_batch_is_requeued_uncounted_on_sigterm(harness: WorkerHarness) -> None:
     harness.produce(3)
-    consumer = harness.start("consume", handler="trial:add_up", batch=10, batch_wait=60)
+    consumer = harness.start("run", handler="trial:add_up", batch=10, batch_wait=60)
     consumer.until(lambda: harness.broker.depth(harness.queue) == 0, "a batch that waits")
     assert consumer.stop() == 0
     assert [failed_deliveries(each) for each, _ in harness.fetch(harness.queue)] == [0, 0, 0]

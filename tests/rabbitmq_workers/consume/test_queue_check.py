@@ -24,7 +24,7 @@ def test_auto_delete_queue_is_consumed_with_a_warning(
     with harness.broker.channel() as channel:
         channel.queue_declare(harness.queue, durable=True, auto_delete=True)
     harness.produce(200)
-    consumer = harness.start("consume", handler="trial:slow", seconds=0.01, count=200)
+    consumer = harness.start("run", handler="trial:slow", seconds=0.01, count=200)
     assert consumer.exit_code() == 0
     assert len(consumer.handled) == 200
     assert consumer.find("auto_delete", queue=harness.queue)
@@ -33,7 +33,7 @@ def test_auto_delete_queue_is_consumed_with_a_warning(
 @pytest.mark.needs("broker")
 def test_a_stream_is_refused(harness: WorkerHarness) -> None:
     declare(harness, x_queue_type="stream")
-    consumer = harness.start("consume")
+    consumer = harness.start("run")
     assert consumer.exit_code() == Exit.REFUSED
     assert "is a stream" in consumer.find("refused")[0]["detail"]
 
@@ -50,11 +50,11 @@ def test_missing_dead_letter_target_gets_a_warning(
     harness: WorkerHarness, arguments: dict[str, str]
 ) -> None:
     declare(harness, x_queue_type="quorum", **arguments)
-    warning = harness.start("consume").wait_for("no_dead_letters")
+    warning = harness.start("run").wait_for("no_dead_letters")
     assert "names 'not-there', which doesn't exist" in warning["detail"]
 
 
 @pytest.mark.needs("broker")
 def test_queue_without_dead_letter_exchange_gets_a_warning(harness: WorkerHarness) -> None:
     declare(harness, x_queue_type="quorum")
-    assert harness.start("consume").wait_for("no_dead_letters")["queue"] == harness.queue
+    assert harness.start("run").wait_for("no_dead_letters")["queue"] == harness.queue

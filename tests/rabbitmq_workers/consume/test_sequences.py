@@ -56,7 +56,7 @@ class ConsumerMachine(RuleBasedStateMachine):
             "url": self.proxy.url,
             "dead_letter_routing_key": self.harness.dead,
         }
-        worker = self.harness.start("consume", reconnect_wait=0.05, **route, **self.variables)
+        worker = self.harness.start("run", reconnect_wait=0.05, **route, **self.variables)
         self.workers.append(worker)
         worker.wait_for("connected")
 

@@ -42,7 +42,7 @@ def test_default_workers_keep_the_order_while_handlers_vary_in_speed(
     harness: WorkerHarness, kind: str
 ) -> None:
     declare(harness, kind)
-    workers = [harness.start("consume", handler="scripted:handle") for _ in range(2)]
+    workers = [harness.start("run", handler="scripted:handle") for _ in range(2)]
     bodies = [b"slow %g %d" % (0.05 if n // 10 % 2 else 0.001, n) for n in range(COUNT)]
     harness.publish(*bodies)
     wait_until(lambda: len(handled(workers)) == COUNT)
@@ -54,7 +54,7 @@ def test_default_workers_keep_the_order_while_handlers_vary_in_speed(
 def test_order_survives_failures_a_drain_and_a_kill(harness: WorkerHarness, kind: str) -> None:
     def start() -> WorkerProcess:
         worker = harness.start(
-            "consume",
+            "run",
             handler="scripted:handle",
             single_active_consumer=True,
             retries=20,

@@ -42,7 +42,7 @@ class Flow:
     def consume(self, seconds: float = 0.0, **variables: Any) -> WorkerProcess:
         """Start a consumer; `seconds` is for the handler `trial:slow`."""
         given = {"prefetch": PREFETCH, **self.settings, **variables}
-        self.consumers.append(self.harness.start("consume", seconds, **given))
+        self.consumers.append(self.harness.start("run", seconds, **given))
         return self.consumers[-1]
 
     def starts(self, **variables: Any) -> tuple[WorkerProcess, WorkerProcess]:

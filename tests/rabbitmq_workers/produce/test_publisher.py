@@ -281,7 +281,7 @@ def test_expiration_with_dead_letter_queue_delays_delivery(
     try:
         publisher.publish("hello", later, expiration=0.5)
         assert harness.broker.depth(harness.queue) == 0
-        consumer = harness.start("consume", count=1)
+        consumer = harness.start("run", count=1)
         assert consumer.exit_code() == 0
     finally:
         harness.broker.delete(later)

@@ -121,7 +121,7 @@ def by_a_broker(scenario: Scenario, harness: WorkerHarness, expected: Course) ->
     dedup: dict[str, Any] = {"dedup": "rabbitmq_workers.dedup:Recent"} if scenario.dedup else {}
     publish(harness, scenario.messages)
     consumer = harness.start(
-        "consume",
+        "run",
         handler=f"faithful:{scenario.handler}",
         retries=scenario.retries,
         dead_letter_routing_key=harness.dead,
@@ -190,7 +190,7 @@ def test_after_a_lost_connection_the_fake_delivers_again_as_a_broker_does(
     expected = by_id(fields_of(caplog, "seen"))
     assert history.results == [HANDLED, HANDLED]
     publish(harness, scenario.messages)
-    consumer = harness.start("consume", handler="faithful:single")
+    consumer = harness.start("run", handler="faithful:single")
     consumer.wait_for("seen")
     harness.broker.disconnect()
     consumer.until(lambda: len(consumer.find("taken")) == 2, "a second time")
