@@ -790,7 +790,7 @@ monitoring:
     # -- Metric relabeling rules, as in a PodMonitor
     metricRelabelings: []
   prometheusRule:
-    # -- Install alerts on the broker and the workers; docs/alerts.md describes each
+    # -- Install alerts on the broker and the workers; docs/chart/alerts.md describes each
     enabled: false
     # -- Labels that Prometheus uses to select the PrometheusRule
     labels: {}
@@ -799,7 +799,7 @@ monitoring:
     # -- Labels added to every alert, for routing
     alertLabels: {}
     # -- Runbook URL; each alert appends its name as the anchor
-    runbookUrl: docs/alerts.md
+    runbookUrl: docs/chart/alerts.md
     # -- Overrides by alert name: `enabled`, `severity`, `for`, `threshold`
     alerts: {}
     # -- Extra rule groups, as in a PrometheusRule

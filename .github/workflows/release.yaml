@@ -2,7 +2,7 @@
 #   worker image  ghcr.io/OWNER/REPO/rabbitmq-workers:VERSION
 #   chart         oci://ghcr.io/OWNER/REPO/charts/rabbitmq-workers
 #   wheels        the GitHub release, because GitHub has no Python registry
-# The image and the chart are signed, see docs/verifying.md. To finish a failed release, rerun it.
+# The image and the chart are signed, see docs/chart/verifying.md. To finish a failed release, rerun it.
 name: release
 on:
   push:
@@ -132,7 +132,7 @@ jobs:
           cat >> notes.md << END
           Install: \`helm install demo oci://$REGISTRY/charts/rabbitmq-workers --version $VERSION\`
 
-          [Signed with cosign]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/verifying.md):
+          [Signed with cosign]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/chart/verifying.md):
           - chart \`$CHART\`
           - image \`$IMAGE\`
           END

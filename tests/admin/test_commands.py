@@ -205,8 +205,8 @@ def test_doctor_fails_for_a_queue_with_a_replica_offline() -> None:
 def test_doctor_points_to_a_runbook_that_exists(broker: Broker, section: str) -> None:
     (finding,) = broker_findings(broker, Release("shop", "mq-broker", ["a", "b", "c"]))
     anchor = section.lower().replace(" ", "-")
-    assert finding.lines()[-1] == f"  Runbook: docs/runbooks.md#{anchor}"
-    assert f"\n## {section}\n" in (REPOSITORY / "docs/runbooks.md").read_text()
+    assert finding.lines()[-1] == f"  Runbook: docs/chart/runbooks.md#{anchor}"
+    assert f"\n## {section}\n" in (REPOSITORY / "docs/chart/runbooks.md").read_text()
 
 
 def test_doctor_finds_drift_an_open_port_and_a_backlog_without_consumer(

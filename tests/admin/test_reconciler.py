@@ -1,4 +1,4 @@
-"""Upgrades of a release, applied to a real broker. Each trap in docs/reconciler.md has a test."""
+"""Upgrades of a release, applied to a real broker."""
 
 from __future__ import annotations
 

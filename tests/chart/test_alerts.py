@@ -20,7 +20,7 @@ from tests.support.words import Words
 Render = Callable[..., Release]
 Series = Mapping[str, str]
 
-RUNBOOK = Path(__file__).parents[2] / "docs/alerts.md"
+RUNBOOK = Path(__file__).parents[2] / "docs/chart/alerts.md"
 VALUES: dict[str, dict[str, Any]] = {
     "broker": {"replicas": 3},
     "monitoring": {
@@ -298,4 +298,4 @@ def test_every_alert_is_in_the_runbook_under_the_name_that_it_links_to(monitored
     assert sorted(headings) == sorted(alert["alert"] for alert in alerts)
     for alert in alerts:
         page, _, anchor = alert["annotations"]["runbook_url"].partition("#")
-        assert (page, anchor) == ("docs/alerts.md", alert["alert"].lower())
+        assert (page, anchor) == ("docs/chart/alerts.md", alert["alert"].lower())

@@ -1,4 +1,4 @@
-"""Defaults of the broker that docs/features.md compares with other charts."""
+"""Defaults of the broker that docs/chart/features.md compares with other charts."""
 
 from __future__ import annotations
 

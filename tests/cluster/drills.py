@@ -1,4 +1,4 @@
-"""`make drills`: follows docs/runbooks.md and docs/backup.md, and interrupts scale-downs.
+"""`make drills`: follows the runbooks and the backup guide, and interrupts scale-downs.
 
 They take too long for `make test-all`. Run them after a change to those pages or to the brokers.
 """
@@ -72,7 +72,7 @@ class OnCall:
 
     def types(self, page: str, heading: str) -> Iterator[str]:
         """Type a section's commands. Yields each one before it is typed."""
-        text = (REPOSITORY / "docs" / page).read_text()
+        text = (REPOSITORY / "docs/chart" / page).read_text()
         definitions = steps(text.partition("\n## ")[0])
         prelude = "".join(f"{step.words}; " for step in definitions if isinstance(step, Command))
         for step in steps(section(text, heading)):

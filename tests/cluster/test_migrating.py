@@ -1,4 +1,4 @@
-"""docs/migrating/from-bitnami.md, from a broker that runs as that chart sets one up.
+"""docs/chart/from-bitnami.md, from a broker that runs as that chart sets one up.
 
 For a large run with ten kills, set MIGRATION_MESSAGES=100000. pytest's -s shows each step's time.
 """
@@ -35,7 +35,7 @@ from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
-PAGE = REPOSITORY / "docs/migrating/from-bitnami.md"
+PAGE = REPOSITORY / "docs/chart/from-bitnami.md"
 NAMESPACE = "moving"
 MESSAGES = int(os.environ.get("MIGRATION_MESSAGES", "4500"))
 EACH = math.ceil(MESSAGES / len(QUEUES))

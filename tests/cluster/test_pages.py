@@ -114,7 +114,7 @@ def test_the_notes_show_commands_that_work(demo: Reader) -> None:
 
 
 def test_the_reconcilers_log_and_doctor_show_a_healthy_release(demo: Reader) -> None:
-    text = page("docs/reconciler.md")
+    text = page("docs/chart/reconciler.md")
     log, doctor = demo.types(text)
     assert "created queue test" in log.printed
     (sample,) = re.findall(r"^```text\n(.*?)^```$", text, re.M | re.S)
@@ -124,7 +124,7 @@ def test_the_reconcilers_log_and_doctor_show_a_healthy_release(demo: Reader) -> 
 
 
 def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reader) -> None:
-    typed = {it.text for it in commands([ROOT / "docs/alerts.md"])}
+    typed = {it.text for it in commands([ROOT / "docs/chart/alerts.md"])}
     (within,) = (it for it in typed if it.startswith("kubectl exec"))
     inside = within.replace("<fullname>", FULLNAME)
     for command in sorted(it for it in typed if it.startswith("rabbitmq")):
@@ -155,7 +155,7 @@ def restarts(demo: Reader) -> int:
 
 def test_dead_letters_are_moved_back_once_the_handler_is_mended(demo: Reader) -> None:
     (demo.folder / "orders.py").write_text(PICKY)
-    (given,) = re.findall(r"^\| in the values \| `(.*)` \|$", page("docs/chart.md"), re.M)
+    (given,) = re.findall(r"^\| in the values \| `(.*)` \|$", page("docs/chart/guide.md"), re.M)
     upgrade = f"helm upgrade {RELEASE} chart --reset-then-reuse-values --wait"
     demo.runs(f"{upgrade} {given}")
     wait_for(lambda: depth(demo, "test.dead") > 0)
@@ -163,7 +163,7 @@ def test_dead_letters_are_moved_back_once_the_handler_is_mended(demo: Reader) ->
     demo.runs(f"{upgrade} {mended} --set producer.enabled=false")
     wait_for(lambda: depth(demo, "test") == 0)
     waiting = depth(demo, "test.dead")
-    seen, moved = demo.types(section(page("docs/chart.md"), "Messages that fail"))
+    seen, moved = demo.types(section(page("docs/chart/guide.md"), "Messages that fail"))
     (cause,) = (line for line in seen.printed.splitlines() if "Reject" in line)
     assert str(waiting) in cause.split()
     assert f"moved {waiting} from test.dead: {waiting} to test\n" in moved.printed
@@ -183,7 +183,7 @@ def test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated(
     demo: Reader,
 ) -> None:
     demo.runs(f"kubectl rollout restart {CONSUMER}")
-    *_, tested = demo.types(page("docs/operating.md"))
+    *_, tested = demo.types(page("docs/chart/operating.md"))
     assert "Succeeded" in tested.printed
     assert "successfully rolled out" in demo.runs(f"kubectl rollout status {CONSUMER}")
     listed = demo.runs(f"kubectl exec {BROKER} -- rabbitmqctl --quiet list_queues name consumers")

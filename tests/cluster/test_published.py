@@ -1,4 +1,4 @@
-"""A chart is installed and upgraded from where it is, as docs/publishing.md says.
+"""A chart is installed and upgraded from where it is, as docs/chartproof/publishing.md says.
 
 The only value is the address of a package index, so the workers run without an image.
 By Helm 3: test_pages.py installs from a registry by Helm 4.

@@ -1,4 +1,4 @@
-"""docs/subchart.md, typed at a release that has a stand-in for Bitnami's subchart."""
+"""docs/chart/subchart.md, typed at a release that has a stand-in for Bitnami's subchart."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.docs.guide import section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
-PAGE = (REPOSITORY / "docs/subchart.md").read_text("utf-8")
+PAGE = (REPOSITORY / "docs/chart/subchart.md").read_text("utf-8")
 OLD_BROKER = """\
 apiVersion: apps/v1
 kind: StatefulSet

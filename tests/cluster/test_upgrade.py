@@ -46,7 +46,7 @@ FOR_EXTERNAL_WORKERS = {
     },
     "queues": {"remote": {"deadLetter": {"enabled": True}}, "remote.helm-test": {}},
 }
-# As docs/chart.md has it for brokers that run without TLS.
+# As docs/chart/guide.md has it for brokers that run without TLS.
 TLS_BESIDE = ("broker.tls.enabled=true", "broker.tls.interNode=false")
 BOTH_PORTS = "broker.tls.plainListeners=true"
 TLS_ALONE = "broker.tls.plainListeners=false"
@@ -80,8 +80,8 @@ def refused(target: Target, *sets: str) -> str:
 
 
 def logs_of_the_guard(target: Target) -> str:
-    """Return what kubectl shows of the upgrade guard, as docs/chart.md says."""
-    page = (REPOSITORY / "docs/chart.md").read_text("utf-8")
+    """Return what kubectl shows of the upgrade guard, as docs/chart/guide.md says."""
+    page = (REPOSITORY / "docs/chart/guide.md").read_text("utf-8")
     (typed,) = re.findall(r"`kubectl (logs .*?upgrade-guard)`", page)
     return run_kubectl(target, typed)
 

@@ -3,49 +3,49 @@
 # Pages, or their `##` sections, that a test follows step by step. Only `make drills` runs drills.py.
 followed:
   README.md#Test Helm charts: tests/docs/test_readme.py::test_a_chart_is_created_and_checked_by_what_pip_installs
-  docs/examples/existing-chart/README.md: tests/docs/test_examples.py::test_snapshots_are_added_to_an_existing_chart
+  docs/chartproof/existing-chart/README.md: tests/docs/test_examples.py::test_snapshots_are_added_to_an_existing_chart
   README.md#Install: tests/docs/test_readme.py::test_install_gives_workers_and_a_folder_beside_the_chart
   README.md#Run a service: tests/cluster/test_pages.py::test_readme_installs_the_chart_and_tests_it
   README.md#Try the chart: tests/cluster/test_pages.py::test_readme_installs_the_chart_and_tests_it
   chart/README.md: tests/cluster/test_pages.py::test_the_charts_own_page_leads_from_a_registry_to_nothing_left
   tools/chartproof/cli/scaffold/templates/project/chart/README.md: tests/cluster/test_new_chart.py::installed
-  docs/ci.md: tests/docs/test_ci_page.py::test_commands_of_the_pages_pass_on_a_new_repository
-  docs/repositories.md: tests/docs/test_ci_page.py::test_commands_of_the_pages_pass_on_a_new_repository
-  docs/coverage.md: tests/chartproof/testing/coverage/test_command.py::test_the_page_shows_what_its_command_prints
-  docs/diff.md#An example: tests/docs/test_followed.py::test_judging_an_upgrade
-  docs/documenting.md: tests/docs/test_followed.py::test_documenting_a_chart
-  docs/migrating/from-bitnami.md: tests/cluster/test_migrating.py::test_messages_queues_and_users_come_along_in_order
-  docs/migrating/from-helm-unittest.md: tests/docs/test_followed.py::test_coming_from_helm_unittest
-  docs/migrating/from-render-chart.md: tests/docs/test_followed.py::test_coming_from_a_render_chart
-  docs/migrating/converter.md: tests/docs/test_followed.py::test_converting_values_and_definitions
-  docs/operating.md: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
-  docs/reconciler.md: tests/cluster/test_pages.py::test_the_reconcilers_log_and_doctor_show_a_healthy_release
-  docs/runbooks.md: tests/cluster/drills.py::test_lost_volume_is_replaced_under_traffic
-  docs/backup.md#Back up the brokers: tests/cluster/drills.py::test_backup_is_restored_into_a_new_cluster
-  docs/backup.md#Restore the brokers: tests/cluster/drills.py::test_backup_is_restored_into_a_new_cluster
-  docs/subchart.md: tests/cluster/test_subchart.py::test_swap_from_bitnami_needs_consent_and_helm_test_shows_the_warnings
-  docs/new.md: tests/docs/test_followed.py::test_beginning_a_chart
-  docs/verifying.md: tests/chartproof/ci/test_signed_release.py::test_release_verifies_and_installs_as_documented_until_it_is_tampered_with
-  docs/publishing.md#Package: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
-  docs/publishing.md#Sign and verify: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
-  docs/publishing.md#Publish to a folder: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
-  docs/publishing.md#Publish to a branch: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
-  docs/publishing.md#Publish to a registry: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
-  docs/publishing.md#Find and verify: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
-  docs/publishing.md#Install and upgrade: tests/cluster/test_published.py::test_the_pages_install_and_upgrade_work
-  docs/tutorial.md#1. Install: tests/docs/test_tutorial.py::test_first_step_installs_what_the_others_take
-  docs/tutorial.md#2. Write the service: tests/docs/test_tutorial.py::test_first_module_is_checked_run_and_tested
-  docs/tutorial.md#3. Run it: tests/docs/test_tutorial.py::test_first_module_is_checked_run_and_tested
-  docs/tutorial.md#4. Test it: tests/docs/test_tutorial.py::test_first_module_is_checked_run_and_tested
-  docs/tutorial.md#5. Deploy it: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
-  docs/tutorial.md#6. Add a web API and a database: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
-  docs/tutorial.md#7. Change it: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
-  docs/tutorial.md#8. Build an image for production: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
-  docs/workers.md#A function as a worker: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
-  docs/workers.md#Test a function or a source: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
-  docs/workers.md#Run on your own broker: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
-  docs/workers.md#Batches: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
-  docs/workers.md#Duplicates: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
+  docs/chartproof/ci.md: tests/docs/test_ci_page.py::test_commands_of_the_pages_pass_on_a_new_repository
+  docs/chartproof/repositories.md: tests/docs/test_ci_page.py::test_commands_of_the_pages_pass_on_a_new_repository
+  docs/chartproof/coverage.md: tests/chartproof/testing/coverage/test_command.py::test_the_page_shows_what_its_command_prints
+  docs/chartproof/diff.md#An example: tests/docs/test_followed.py::test_judging_an_upgrade
+  docs/chartproof/documenting.md: tests/docs/test_followed.py::test_documenting_a_chart
+  docs/chart/from-bitnami.md: tests/cluster/test_migrating.py::test_messages_queues_and_users_come_along_in_order
+  docs/chartproof/from-helm-unittest.md: tests/docs/test_followed.py::test_coming_from_helm_unittest
+  docs/chartproof/from-render-chart.md: tests/docs/test_followed.py::test_coming_from_a_render_chart
+  docs/chart/converter.md: tests/docs/test_followed.py::test_converting_values_and_definitions
+  docs/chart/operating.md: tests/cluster/test_pages.py::test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated
+  docs/chart/reconciler.md: tests/cluster/test_pages.py::test_the_reconcilers_log_and_doctor_show_a_healthy_release
+  docs/chart/runbooks.md: tests/cluster/drills.py::test_lost_volume_is_replaced_under_traffic
+  docs/chart/backup.md#Back up the brokers: tests/cluster/drills.py::test_backup_is_restored_into_a_new_cluster
+  docs/chart/backup.md#Restore the brokers: tests/cluster/drills.py::test_backup_is_restored_into_a_new_cluster
+  docs/chart/subchart.md: tests/cluster/test_subchart.py::test_swap_from_bitnami_needs_consent_and_helm_test_shows_the_warnings
+  docs/chartproof/new.md: tests/docs/test_followed.py::test_beginning_a_chart
+  docs/chart/verifying.md: tests/chartproof/ci/test_signed_release.py::test_release_verifies_and_installs_as_documented_until_it_is_tampered_with
+  docs/chartproof/publishing.md#Package: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
+  docs/chartproof/publishing.md#Sign and verify: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
+  docs/chartproof/publishing.md#Publish to a folder: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
+  docs/chartproof/publishing.md#Publish to a branch: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
+  docs/chartproof/publishing.md#Publish to a registry: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
+  docs/chartproof/publishing.md#Find and verify: tests/docs/test_publishing_page.py::test_the_page_leads_where_it_says
+  docs/chartproof/publishing.md#Install and upgrade: tests/cluster/test_published.py::test_the_pages_install_and_upgrade_work
+  docs/workers/tutorial.md#1. Install: tests/docs/test_tutorial.py::test_first_step_installs_what_the_others_take
+  docs/workers/tutorial.md#2. Write the service: tests/docs/test_tutorial.py::test_first_module_is_checked_run_and_tested
+  docs/workers/tutorial.md#3. Run it: tests/docs/test_tutorial.py::test_first_module_is_checked_run_and_tested
+  docs/workers/tutorial.md#4. Test it: tests/docs/test_tutorial.py::test_first_module_is_checked_run_and_tested
+  docs/workers/tutorial.md#5. Deploy it: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
+  docs/workers/tutorial.md#6. Add a web API and a database: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
+  docs/workers/tutorial.md#7. Change it: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
+  docs/workers/tutorial.md#8. Build an image for production: tests/cluster/test_tutorial.py::test_tutorial_app_runs_from_its_files_and_then_from_its_image
+  docs/workers/guide.md#A function as a worker: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
+  docs/workers/guide.md#Test a function or a source: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
+  docs/workers/guide.md#Run on your own broker: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
+  docs/workers/guide.md#Batches: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
+  docs/workers/guide.md#Duplicates: tests/docs/test_workers_page.py::test_the_page_leads_from_a_function_to_its_dead_letters
 
 # Commands that no test runs, and why.
 excused:

@@ -1,4 +1,4 @@
-"""docs/rules.md, which `make docs` generates from the rules."""
+"""docs/chartproof/rules.md, which `make docs` generates from the rules."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from chartproof.lint.explanations import EXPLAINED
 from chartproof.lint.rules import Documented
 
 ROOT = Path(__file__).parents[2]
-PAGE = ROOT / "docs" / "rules.md"
+PAGE = ROOT / "docs/chartproof/rules.md"
 
 _HEAD = """\
 # Lint rules

@@ -51,7 +51,9 @@ def test_what_pip_installs_is_all_that_the_workers_need_and_their_spans(
     (own.parent / "apps").symlink_to(ROOT / "apps")
     assert run(typed("pip install"), own.parent, own).code == 0
     assert "produce" in run(typed("workers --help"), own.parent, own).printed
-    traces = [it.text for it in commands([ROOT / "docs/workers.md"]) if it.section == "Traces"]
+    traces = [
+        it.text for it in commands([ROOT / "docs/workers/guide.md"]) if it.section == "Traces"
+    ]
     *installs, consume = traces
     with queue.channel() as channel:
         channel.basic_publish("", QUEUE, b"an order")

@@ -1,4 +1,4 @@
-"""What docs/cases.md shows of chartproof.yaml is read as it says."""
+"""What docs/chartproof/cases.md shows of chartproof.yaml is read as it says."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from chartproof.chart.config.file import cases_by_name
 from chartproof.chart.config.settings import SETTINGS
 
-PAGE = (Path(__file__).parents[2] / "docs" / "cases.md").read_text("utf-8")
+PAGE = (Path(__file__).parents[2] / "docs/chartproof/cases.md").read_text("utf-8")
 EXAMPLES = re.findall(r"^```yaml\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
 
 

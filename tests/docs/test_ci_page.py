@@ -1,4 +1,4 @@
-"""What docs/ci.md shows is what the services take, and its commands work."""
+"""What docs/chartproof/ci.md shows is what the services take, and its commands work."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.docs.guide import follow
 from tests.support.clones import commit
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs" / "ci.md").read_text("utf-8")
+PAGE = (ROOT / "docs/chartproof/ci.md").read_text("utf-8")
 GITHUB, GITLAB, PRE_COMMIT = re.findall(r"^```yaml\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
 
 
@@ -58,7 +58,7 @@ def test_what_the_examples_name_is_there() -> None:
 def test_commands_of_the_pages_pass_on_a_new_repository(tmp_path: Path) -> None:
     create(tmp_path / "shop")
     commit(tmp_path / "shop")
-    repositories = (ROOT / "docs/repositories.md").read_text("utf-8")
+    repositories = (ROOT / "docs/chartproof/repositories.md").read_text("utf-8")
     outcomes = [it for page in (PAGE, repositories) for it in follow(page, tmp_path / "shop", "")]
     assert len(outcomes) > 6
     for outcome in outcomes:

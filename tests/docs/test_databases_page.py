@@ -1,4 +1,4 @@
-"""The apps of docs/databases.md survive a restart of a real PostgreSQL."""
+"""The apps of docs/workers/databases.md survive a restart of a real PostgreSQL."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages")]
 
-PAGE = (REPOSITORY / "docs/databases.md").read_text("utf-8")
+PAGE = (REPOSITORY / "docs/workers/databases.md").read_text("utf-8")
 APPS = {step.name: step.text for step in steps(PAGE) if isinstance(step, File)}
 CUT_CONNECTIONS = """
 select pg_terminate_backend(pid) from pg_stat_activity

@@ -58,5 +58,5 @@ def test_a_worker_example(
 
 
 def test_snapshots_are_added_to_an_existing_chart(tmp_path: Path) -> None:
-    folder = shutil.copytree(REPOSITORY / "docs/examples/existing-chart", tmp_path / "wiki")
+    folder = shutil.copytree(REPOSITORY / "docs/chartproof/existing-chart", tmp_path / "wiki")
     assert exit_codes((folder / "README.md").read_text("utf-8"), folder) == [0, 0, 0, 1]

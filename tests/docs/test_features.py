@@ -8,7 +8,7 @@ from pathlib import Path
 import yaml
 
 REPOSITORY = Path(__file__).parents[2]
-PAGE = REPOSITORY / "docs" / "features.md"
+PAGE = REPOSITORY / "docs/chart/features.md"
 TEXT = PAGE.read_text()
 ROWS = [line for line in TEXT.splitlines() if re.match(r"\| [^|\s-]", line)]
 VALUES = sorted(set(re.findall(r"\[`([^`]+)`\]\((\.\./[^)]+)\)", TEXT)))
@@ -21,7 +21,7 @@ def test_each_value_is_one_of_the_charts_and_leads_to_its_description() -> None:
     given = yaml.safe_load((REPOSITORY / "chart" / "values.yaml").read_text())
     assert len(VALUES) > 50
     for path, link in VALUES:
-        assert link == f"../chart/README.md#values.{path}"
+        assert link == f"../../chart/README.md#values.{path}"
         assert f"values.{path}" in ANCHORS
         values = given
         for key in path.split("."):
@@ -50,7 +50,7 @@ def test_every_row_has_a_cell_for_each_column() -> None:
 
 def test_each_fault_that_is_told_of_is_tried() -> None:
     faults = re.findall(
-        r"^\| (?!fault)([a-z ]+) [(|]", (PAGE.parent / "faults.md").read_text(), re.M
+        r"^\| (?!fault)([a-z ]+) [(|]", (REPOSITORY / "docs/workers/faults.md").read_text(), re.M
     )
     tests = "".join(
         it.read_text() for it in (REPOSITORY / "tests/rabbitmq_workers/faults").glob("test_*.py")

@@ -28,24 +28,24 @@ def followed(page: str, folder: Path, path: str = "") -> int:
 
 
 def test_documenting_a_chart(tmp_path: Path) -> None:
-    assert followed("documenting.md", tmp_path) == 9
+    assert followed("chartproof/documenting.md", tmp_path) == 9
 
 
 def test_converting_values_and_definitions(tmp_path: Path) -> None:
     (tmp_path / "chart").symlink_to(DOCS.parent / "chart")
-    assert followed("migrating/converter.md", tmp_path) == 3
+    assert followed("chart/converter.md", tmp_path) == 3
 
 
 def test_judging_an_upgrade(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for who in ("AUTHOR", "COMMITTER"):
         monkeypatch.setenv(f"GIT_{who}_NAME", "Author")
         monkeypatch.setenv(f"GIT_{who}_EMAIL", "author@example.com")
-    assert followed("diff.md", tmp_path) == 8
+    assert followed("chartproof/diff.md", tmp_path) == 8
 
 
 @pytest.mark.needs("helm4")
 def test_beginning_a_chart(tmp_path: Path) -> None:
-    assert followed("new.md", tmp_path, str(HELM4.path().parent)) == 8
+    assert followed("chartproof/new.md", tmp_path, str(HELM4.path().parent)) == 8
 
 
 @pytest.mark.needs("go")
@@ -54,7 +54,7 @@ def test_coming_from_helm_unittest(tmp_path: Path) -> None:
     program = HELM_UNITTEST.build("./cmd/helm-unittest") / "helm-unittest"
     before = subprocess.run([program, "chart"], cwd=sample, capture_output=True, text=True)
     assert "Tests:       8 passed, 8 total" in before.stdout
-    assert followed("migrating/from-helm-unittest.md", sample)
+    assert followed("chartproof/from-helm-unittest.md", sample)
     assert not (sample / "chart" / "tests").exists()
 
 
@@ -70,7 +70,7 @@ def test_coming_from_a_render_chart(tmp_path: Path) -> None:
         text=True,
     )
     assert "7 passed" in before.stdout
-    assert followed("migrating/from-render-chart.md", sample, helm)
+    assert followed("chartproof/from-render-chart.md", sample, helm)
 
 
 def test_the_table_of_upgrades_has_every_change_and_its_steps(
@@ -81,7 +81,7 @@ def test_the_table_of_upgrades_has_every_change_and_its_steps(
         for change in planted(name).compare(tmp_path / name).changes:
             if not change.is_routine:
                 steps.setdefault(change.rule, set()).add(str(change.level))
-    page = (DOCS / "diff.md").read_text("utf-8")
+    page = (DOCS / "chartproof/diff.md").read_text("utf-8")
     rows = re.findall(r"^\| (`[a-z`, -]+`) \| (.+) \|$", page, re.MULTILINE)
     told = {rule: text for cell, text in rows for rule in re.findall(r"`([a-z-]+)`", cell)}
     assert steps.keys() == told.keys()

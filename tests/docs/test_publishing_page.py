@@ -1,4 +1,4 @@
-"""docs/publishing.md is followed to the letter, but for the ports of its servers."""
+"""docs/chartproof/publishing.md is followed to the letter, but for the ports of its servers."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.support.tools import HELM4
 pytestmark = pytest.mark.needs("helm4", "gnupg", "web", "registry")
 
 REPOSITORY = Path(__file__).parents[2]
-PAGE = (REPOSITORY / "docs" / "publishing.md").read_text("utf-8")
+PAGE = (REPOSITORY / "docs/chartproof/publishing.md").read_text("utf-8")
 INSTALL = "Install and upgrade"
 WEB, REGISTRY = "127.0.0.1:8080", "127.0.0.1:5000"
 

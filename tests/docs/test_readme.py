@@ -61,7 +61,7 @@ def test_a_chart_is_created_and_checked_by_what_pip_installs(own: Path, tmp_path
 
 
 def test_pytest_finds_the_cases_of_a_chart_that_it_is_pointed_to(tmp_path: Path) -> None:
-    snapshots = (REPOSITORY / "docs/snapshots.md").read_text("utf-8")
+    snapshots = (REPOSITORY / "docs/chartproof/snapshots.md").read_text("utf-8")
     (settings,) = re.findall(r"^```toml\n(.*?)^```$", snapshots, re.M | re.S)
     (assertions,) = re.findall(r"^```python\n(.*?)^```$", snapshots, re.M | re.S)
     leave_out = shutil.ignore_patterns("ci", "chartproof.yaml")

@@ -1,4 +1,4 @@
-"""Each command of docs/snapshots.md works in a project that is set up as the page says."""
+"""The commands of docs/chartproof/snapshots.md work in a project that is set up as it says."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from chartproof.cli.scaffold import create
 from tests.docs.commands import ROOT, commands
 from tests.docs.guide import follow
 
-PAGE = ROOT / "docs/snapshots.md"
+PAGE = ROOT / "docs/chartproof/snapshots.md"
 COMMANDS = sorted({it.text for it in commands([PAGE])})
 
 

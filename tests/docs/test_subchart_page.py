@@ -1,4 +1,4 @@
-"""docs/subchart.md, as far as it needs no cluster."""
+"""docs/chart/subchart.md, as far as it needs no cluster."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def test_parent_chart_renders_the_names_on_the_page(
     for name, text in homes(tmp_path / "helm").items():
         monkeypatch.setenv(name, text)
     (tmp_path / "chart").symlink_to(REPOSITORY / "chart")
-    page = section((REPOSITORY / "docs/subchart.md").read_text("utf-8"), "Add the dependency")
+    page = section((REPOSITORY / "docs/chart/subchart.md").read_text("utf-8"), "Add the dependency")
     page += "```console\n$ helm template demo shop\n```\n"
     update, template = follow(page, tmp_path, str(HELM4.path().parent))
     assert (update.code, template.code) == (0, 0), update.printed + template.printed

@@ -1,4 +1,4 @@
-"""docs/tutorial.md is followed to the letter; from step 5 in tests/cluster/test_tutorial.py."""
+"""The tutorial is followed to the letter; from step 5 in tests/cluster/test_tutorial.py."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from tests.docs.guide import Outcome
 
-TUTORIAL = ROOT / "docs/tutorial.md"
+TUTORIAL = ROOT / "docs/workers/tutorial.md"
 PAGE = TUTORIAL.read_text("utf-8")
 
 
@@ -90,7 +90,7 @@ def test_values_select_the_image_that_it_builds(chart: Chart) -> None:
 def test_service_of_the_comparison_passes_its_test_and_has_the_lines_that_it_claims(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    page = (ROOT / "docs/migrating/from-celery.md").read_text("utf-8")
+    page = (ROOT / "docs/workers/from-celery.md").read_text("utf-8")
     modules = re.findall(r"^```python\n(.*?)^```", page, re.M | re.S)
     counts = [str(len(list(filter(None, module.splitlines())))) for module in modules]
     assert f"| {' | '.join(counts)} |" in page

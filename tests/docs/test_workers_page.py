@@ -1,4 +1,4 @@
-"""docs/workers.md is followed to the letter, on a real broker, and its lists are complete."""
+"""docs/workers/guide.md is followed to the letter, on a real broker, and its lists are complete."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from tests.support.broker import Broker
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs/workers.md").read_text("utf-8")
+PAGE = (ROOT / "docs/workers/guide.md").read_text("utf-8")
 QUEUES = ("orders", "orders.dead")
 GAUGES = {"workers_unconfirmed", "workers_in_flight", "workers_concurrency", "workers_throttled"}
 """Those that a producer and a consumer add themselves."""

@@ -11,7 +11,7 @@ from chartproof.paths import dig
 from tests.rabbitmq_migrate.conftest import Migrate
 
 HERE = Path(__file__).parent
-PAGE = HERE.parents[1] / "docs/migrating/converter.md"
+PAGE = HERE.parents[1] / "docs/chart/converter.md"
 
 
 @pytest.mark.parametrize("file", sorted(HERE.glob("published/*")), ids=lambda it: it.stem)

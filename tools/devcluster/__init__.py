@@ -1,4 +1,4 @@
-"""The local Kubernetes and broker behind `make up` and the tests. See docs/devcluster.md."""
+"""The local Kubernetes and broker behind `make up` and the tests. See README.md."""
 
 from pathlib import Path
 

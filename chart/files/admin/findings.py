@@ -15,11 +15,11 @@ LEFTOVER = "leftover"
 DIFFERS = "differs"
 """An object exists with settings that can't be changed."""
 
-LOST_VOLUME = "docs/runbooks.md#lost-volume"
-LOST_MAJORITY = "docs/runbooks.md#lost-majority"
-FULL_DISK = "docs/runbooks.md#full-disk"
-ROLLBACK = "docs/runbooks.md#rollback"
-UPGRADE = "docs/runbooks.md#upgrade-from-rabbitmq-42"
+LOST_VOLUME = "docs/chart/runbooks.md#lost-volume"
+LOST_MAJORITY = "docs/chart/runbooks.md#lost-majority"
+FULL_DISK = "docs/chart/runbooks.md#full-disk"
+ROLLBACK = "docs/chart/runbooks.md#rollback"
+UPGRADE = "docs/chart/runbooks.md#upgrade-from-rabbitmq-42"
 
 
 @dataclass(frozen=True)

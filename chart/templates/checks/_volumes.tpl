@@ -125,7 +125,7 @@ template can't see whether the other chart stays in the release, so running both
 {{- if and .Release.IsUpgrade (not .facts.liveStatefulSet) (not .Values.broker.allowOtherBroker) }}
 {{- range include "rabbitmq-workers.lookup.releaseStatefulSets" . | fromJsonArray }}
 {{- if and (include "rabbitmq-workers.isOtherBroker" .) (include "rabbitmq-workers.hasClaim" .) }}
-- the release runs RabbitMQ from another chart, in the StatefulSet {{ .metadata.name }}: if this upgrade removes that chart, the new broker starts without its queues, users and messages. To move them, follow docs/migrating/from-bitnami.md. To run both, or to leave them behind, set broker.allowOtherBroker to true
+- the release runs RabbitMQ from another chart, in the StatefulSet {{ .metadata.name }}: if this upgrade removes that chart, the new broker starts without its queues, users and messages. To move them, follow docs/chart/from-bitnami.md. To run both, or to leave them behind, set broker.allowOtherBroker to true
 {{- end }}
 {{- end }}
 {{- end }}

@@ -153,7 +153,7 @@ def test_github_release_is_created_unless_an_earlier_attempt_published_it(
 
 
 def test_flux_example_accepts_only_the_identity_that_cosign_verifies() -> None:
-    page = (ROOT / "docs/verifying.md").read_text("utf-8").replace("VERSION", VERSION)
+    page = (ROOT / "docs/chart/verifying.md").read_text("utf-8").replace("VERSION", VERSION)
     (example,) = re.findall(r"```yaml\n(.*?)```", page, re.S)
     (patterns,) = yamlio.load_all(example)[0]["spec"]["verify"]["matchOIDCIdentity"]
     (identity,) = set(re.findall(r"--certificate-identity (\S+)", page))

@@ -1,4 +1,4 @@
-"""The release workflow publishes a signed chart and image, and docs/verifying.md verifies them."""
+"""The release workflow publishes a signed chart and image, which verify as the docs say."""
 
 import subprocess
 from collections.abc import Iterator
@@ -14,7 +14,7 @@ from tests.support.tools import HELM3, HELM4
 
 pytestmark = pytest.mark.needs("cosign", "buildx", "registry", "helm3", "helm4")
 
-PAGE = (ROOT / "docs/verifying.md").read_text("utf-8")
+PAGE = (ROOT / "docs/chart/verifying.md").read_text("utf-8")
 
 
 @pytest.fixture

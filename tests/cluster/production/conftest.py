@@ -1,4 +1,4 @@
-"""The production profile, installed as in docs/chart.md, then with network policies."""
+"""The production profile, installed as in docs/chart/guide.md, then with network policies."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ class Lasting:
 
 @pytest.fixture(scope="package")
 def typist(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Reader:
-    """Provide a reader who follows docs/chart.md, with messages flowing."""
+    """Provide a reader who follows docs/chart/guide.md, with messages flowing."""
     typist = reader(cluster, NAMESPACE, tmp_path_factory.mktemp("profile"))
     values = merge(yaml.safe_load(worker_image(cluster).read_text()), FLOWING)
     (typist.folder / "my-values.yaml").write_text(yaml.safe_dump(values))
@@ -82,7 +82,7 @@ def typist(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Re
 
 @pytest.fixture(scope="package")
 def target(typist: Reader) -> Iterator[Target]:
-    """Install the profile as docs/chart.md says."""
+    """Install the profile as docs/chart/guide.md says."""
     target = typist.target
     install(typist)
     yield target
@@ -122,7 +122,7 @@ def closed(
 
 def install(typist: Reader) -> None:
     """Install the profile with a newly generated admin password and certificates."""
-    typist.types(section((REPOSITORY / "docs/chart.md").read_text("utf-8"), "Profiles"))
+    typist.types(section((REPOSITORY / "docs/chart/guide.md").read_text("utf-8"), "Profiles"))
     wait_for(lambda: sizes(typist.watch) == SIZES)
 
 

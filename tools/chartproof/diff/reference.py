@@ -1,4 +1,4 @@
-"""Loads a chart from a folder, archive, git revision, repository or registry; see docs/diff.md."""
+"""Loads a chart from a folder, archive, git revision, repository or registry."""
 
 import os
 import re

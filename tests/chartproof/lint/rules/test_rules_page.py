@@ -1,4 +1,4 @@
-"""docs/rules.md is up to date, and the examples of `lint --explain` are correct."""
+"""docs/chartproof/rules.md is up to date, and the examples of `lint --explain` are correct."""
 
 from pathlib import Path
 from typing import Any

@@ -10,7 +10,7 @@ from tests.docs.guide import follow
 from tests.support.command_line import Run, runner
 from tests.support.inline import write_chart
 
-PAGE = (Path(__file__).parents[4] / "docs/coverage.md").read_text("utf-8")
+PAGE = (Path(__file__).parents[4] / "docs/chartproof/coverage.md").read_text("utf-8")
 TEMPLATE = """\
 {{ if .Values.a }}
 a: 1

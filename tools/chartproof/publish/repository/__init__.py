@@ -1,7 +1,7 @@
 """Publishes archives to a folder, a git branch or an OCI registry.
 
 A published version is never overwritten. An interrupted run leaves a valid repository, and a rerun
-completes it. docs/publishing.md describes concurrent publishers.
+completes it. docs/chartproof/publishing.md describes concurrent publishers.
 """
 
 from collections.abc import Sequence
