@@ -149,10 +149,10 @@ bench-move: .venv/ready ## compare workers move with RabbitMQ's shovel; ends wit
 	$(BIN)/python -m tests.benchmarks.move
 
 bench-bad-deploy: .venv/ready ## measure how long failing messages delay good ones; ends with JSON
-	PYTHONPATH=chart/files $(BIN)/python -m tests.benchmarks.bad_deploy
+	PYTHONPATH=chart/charts/runtime $(BIN)/python -m tests.benchmarks.bad_deploy
 
 bench-reconciler: .venv/ready ## measure the reconciler on 2,000 queues; ends with JSON
-	PYTHONPATH=chart/files $(BIN)/python -m tests.benchmarks.reconciler
+	PYTHONPATH=chart/charts/runtime $(BIN)/python -m tests.benchmarks.reconciler
 
 soak-workers: .venv/ready ## inject random faults for SECONDS (SEED=0: none); ends with JSON
 	$(BIN)/python -m tests.benchmarks.soak $(or $(SECONDS),600) $(or $(SEED),1)

@@ -19,6 +19,10 @@ keywords:
   - worker
   - producer
   - consumer
+# It is in charts/runtime, so there is nothing to download.
+dependencies:
+  - name: runtime
+    version: 0.0.0
 annotations:
   artifacthub.io/category: streaming-messaging
   artifacthub.io/license: Apache-2.0

@@ -1,4 +1,4 @@
-# The programs in files/admin and files/installer have their own tests, and would fill every snapshot.
+# The programs in charts/runtime/admin and charts/runtime/installer have their own tests, and would fill every snapshot.
 masks:
   - &code
     object: ConfigMap/*-reconciler

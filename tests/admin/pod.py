@@ -1,4 +1,4 @@
-"""The pods that run chart/files/admin, without Kubernetes: their files, variables and process."""
+"""The pods that run `admin`, without Kubernetes: their files, variables and process."""
 
 from __future__ import annotations
 

@@ -58,7 +58,9 @@ def test_definition_that_broker_refuses_is_rendered(render: Render, values: Any)
 
 @pytest.mark.needs("broker")
 def test_known_settings_match_brokers_schema(chart: Chart) -> None:
-    listed = yaml.safe_load((chart.path / "files/broker/settings.yaml").read_text())["settings"]
+    listed = yaml.safe_load((chart.path / "charts/runtime/broker/settings.yaml").read_text())[
+        "settings"
+    ]
     (programs,) = (it.source for it in broker_image().mounts if it.target == "/usr")
     written = "\n".join(path.read_text() for path in Path(programs).rglob("priv/schema/*.schema"))
     found = re.findall(r'^\s*(?:\{mapping,|\[\{prefix,|.*\{alias,)\s*"(\w+)', written, re.M)

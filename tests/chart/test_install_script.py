@@ -25,7 +25,7 @@ from tests.support.wheels import index_folder
 
 pytestmark = pytest.mark.slow
 
-SCRIPT = CHART / "files/installer/install.py"
+SCRIPT = CHART / "charts/runtime/installer/install.py"
 PASSWORD = "p@ss/w0rd"
 Result = subprocess.CompletedProcess[str]
 

@@ -86,7 +86,7 @@ def test_change_of_an_installer_file_rolls_the_workers(
     release: Release, tmp_path: Path, name: str
 ) -> None:
     copy = shutil.copytree(CHART, tmp_path / "chart")
-    with (copy / "files/installer" / name).open("a") as file:
+    with (copy / "charts/runtime/installer" / name).open("a") as file:
         file.write("# changed\n")
     changed = checksums(render_chart(Chart.load(copy), {}))
     for before, after in zip(checksums(release), changed, strict=True):

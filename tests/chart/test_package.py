@@ -56,5 +56,10 @@ def test_a_package_holds_what_a_user_needs_and_nothing_of_the_tests(
     (archive,) = tmp_path.glob("*.tgz")
     with tarfile.open(archive) as package:
         files = {name.partition("/")[2] for name in package.getnames()}
-    assert {"README.md", "values.schema.json", "profiles/ha.yaml", "files/broker/start.sh"} <= files
+    assert {
+        "README.md",
+        "values.schema.json",
+        "profiles/ha.yaml",
+        "charts/runtime/broker/start.sh",
+    } <= files
     assert not {file for file in files if file.startswith("ci/") or file == "chartproof.yaml"}

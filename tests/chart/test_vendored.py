@@ -9,7 +9,7 @@ from packaging.utils import canonicalize_name
 
 from tests.chart import vendored
 
-STALE = "chart/files/installer is stale: run `make vendor`"
+STALE = "chart/charts/runtime/installer is stale: run `make vendor`"
 
 
 def test_archive_has_the_files_of_apps() -> None:

@@ -22,8 +22,8 @@ from chartproof.shell import run
 from devcluster import CHART, REPOSITORY
 
 APPS = REPOSITORY / "apps"
-ARCHIVE = CHART / "files/installer/workers.tar.bz2"
-PINS = CHART / "files/installer/requirements.txt"
+ARCHIVE = CHART / "charts/runtime/installer/workers.tar.bz2"
+PINS = CHART / "charts/runtime/installer/requirements.txt"
 # `workers --help` prints the docstrings of these.
 HAS_HELP = ("rabbitmq_workers/cli/",)
 ONLY_FOR_LAPTOPS = {"watchfiles"}
@@ -121,7 +121,7 @@ def resolve() -> str:
 
 def wheel_hashes(name: str, version: str) -> list[str]:
     """Return the SHA-256 of each wheel that a pod may need, from the index's JSON (PEP 691)."""
-    index = runpy.run_path(str(CHART / "files/installer/install.py"))["Index"]().url
+    index = runpy.run_path(str(CHART / "charts/runtime/installer/install.py"))["Index"]().url
     accept = {"Accept": "application/vnd.pypi.simple.v1+json"}
     page = httpx.get(f"{index}/{name}/", headers=accept, follow_redirects=True, timeout=60)
     hashes = []

@@ -105,7 +105,7 @@ def _has_password(user: Entry, password: str) -> bool:
 def _settings(export: dict[str, Any], chart: Chart, broker: dict[str, Any]) -> Iterator[str]:
     """Check arguments, types and patterns."""
     plugins = broker["plugins"]
-    official = yamlio.load((chart.path / "files/broker/settings.yaml").read_text("utf-8"))
+    official = yamlio.load((chart.path / "charts/runtime/broker/settings.yaml").read_text("utf-8"))
     has_unknown = not set(plugins) <= set(official["plugins"])
     checked = [("queue", it, accepted.queue_errors(it)) for it in export["queues"]]
     for exchange in export["exchanges"]:

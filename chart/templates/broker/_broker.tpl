@@ -122,13 +122,13 @@ rabbit@$(POD_NAME).{{ .facts.broker }}-nodes.$(POD_NAMESPACE).svc.{{ .Values.clu
 {{- end -}}
 
 {{/*
-Loads files/broker/settings.yaml into `.facts.rabbitmq` on first use, and adds:
+Loads charts/runtime/broker/settings.yaml into `.facts.rabbitmq` on first use, and adds:
   isOfSeries              whether that file describes the broker's release series
   foreign                 the entries of broker.plugins that the official image lacks
 */}}
 {{- define "rabbitmq-workers.facts.rabbitmq" -}}
 {{- if not (hasKey .facts "rabbitmq") -}}
-{{- $known := .Files.Get "files/broker/settings.yaml" | fromYaml -}}
+{{- $known := .Subcharts.runtime.Files.Get "broker/settings.yaml" | fromYaml -}}
 {{- $foreign := .Values.broker.plugins -}}
 {{- range $known.plugins }}{{ $foreign = without $foreign . }}{{ end -}}
 {{- $version := .facts.version | trimPrefix "v" | default "0" -}}

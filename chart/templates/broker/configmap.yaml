@@ -15,11 +15,11 @@ data:
     {{- $plugins := concat (list "rabbitmq_management" "rabbitmq_peer_discovery_k8s" "rabbitmq_prometheus") .Values.broker.plugins | uniq }}
     [{{ join ", " $plugins }}].
   start.sh: |
-    {{- .Files.Get "files/broker/start.sh" | trim | nindent 4 }}
+    {{- .Subcharts.runtime.Files.Get "broker/start.sh" | trim | nindent 4 }}
   join.sh: |
-    {{- .Files.Get "files/broker/join.sh" | trim | nindent 4 }}
+    {{- .Subcharts.runtime.Files.Get "broker/join.sh" | trim | nindent 4 }}
   environment.sh: |
-    {{- .Files.Get "files/broker/environment.sh" | trim | nindent 4 }}
+    {{- .Subcharts.runtime.Files.Get "broker/environment.sh" | trim | nindent 4 }}
   inetrc: |
     {inet6, true}.
   10-chart.conf: |

@@ -17,7 +17,7 @@
 {{- with $monitoring.prometheusRule.alerts }}
 {{- $known := dict }}
 {{- range list "broker" "workers" }}
-{{- range $.Files.Get (printf "files/alerts/%s.yaml" .) | fromYamlArray }}{{ $_ := set $known .alert . }}{{ end }}
+{{- range $.Subcharts.runtime.Files.Get (printf "alerts/%s.yaml" .) | fromYamlArray }}{{ $_ := set $known .alert . }}{{ end }}
 {{- end }}
 {{- range $name, $changes := . }}
 {{- if not (hasKey $known $name) }}

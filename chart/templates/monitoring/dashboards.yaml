@@ -11,7 +11,7 @@ metadata:
         (dict "root" $ "component" $about "suffix" "dashboard")) | nindent 2 }}
 data:
   rabbitmq-workers-{{ $about }}.json: |
-    {{- $.Files.Get (printf "files/dashboards/%s.json" $about) | trim | nindent 4 }}
+    {{- $.Subcharts.runtime.Files.Get (printf "dashboards/%s.json" $about) | trim | nindent 4 }}
 {{- end }}
 {{- end }}
 {{- end }}

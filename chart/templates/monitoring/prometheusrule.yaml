@@ -9,7 +9,7 @@
 {{- range .facts.workers -}}
 {{- if include "rabbitmq-workers.worker.alwaysRuns" . }}{{ $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) }}{{ end -}}
 {{- end -}}
-{{- /* Values for the $placeholders in files/alerts. */ -}}
+{{- /* Values for the $placeholders in charts/runtime/alerts. */ -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- $words := dict
       "broker" $broker
@@ -33,7 +33,7 @@ spec:
   groups:
     {{- range $about := list "broker" "workers" }}
     {{- $rules := list }}
-    {{- range $alert := $.Files.Get (printf "files/alerts/%s.yaml" $about) | fromYamlArray }}
+    {{- range $alert := $.Subcharts.runtime.Files.Get (printf "alerts/%s.yaml" $about) | fromYamlArray }}
     {{- $changes := get $rule.alerts .alert | default dict }}
     {{- if and (dig "enabled" true $changes) (get $subjects .to) }}
     {{- $alert = mergeOverwrite . $changes }}

@@ -1,5 +1,5 @@
 {{/*
-The pods that run files/admin: the reconciler, the hooks and `helm test`. They take an ADMIN scope:
+The pods that run charts/runtime/admin: the reconciler, the hooks and `helm test`. They take an ADMIN scope:
   root, component   as in any SCOPE
   command           the arguments of `python3 -m admin`
   env               variables, if any
@@ -109,7 +109,7 @@ spec:
 
 {{/* The program, as a ConfigMap's data. Usage: root */}}
 {{- define "rabbitmq-workers.admin.code" -}}
-{{- range $path, $text := .Files.Glob "files/admin/*.{py,sh}" }}
+{{- range $path, $text := .Subcharts.runtime.Files.Glob "admin/*.{py,sh}" }}
 {{ base $path }}: |
   {{- toString $text | trim | nindent 2 }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{/*
-The sidecar that runs RabbitMQ's command-line tools for files/admin/tools.py. It reaches the brokers as they reach each
+The sidecar that runs RabbitMQ's command-line tools for charts/runtime/admin/tools.py. It reaches the brokers as they reach each
 other, so it has their image, settings and certificate.
 */}}
 

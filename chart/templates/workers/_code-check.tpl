@@ -12,7 +12,7 @@ Sets `.facts.codeChecks`, one per worker with inline code and one for worker.cod
 */}}
 {{- define "rabbitmq-workers.facts.codeChecks" -}}
 {{- $checks := list -}}
-{{- $syntax := list "python3" "-I" "-c" (.Files.Get "files/installer/check_syntax.py") "/code" -}}
+{{- $syntax := list "python3" "-I" "-c" (.Subcharts.runtime.Files.Get "installer/check_syntax.py") "/code" -}}
 {{- range .facts.workers -}}
 {{- /* A variable may name another function than the values do. */ -}}
 {{- if and .code.text (not (hasKey .values.env (printf "MQ_%s" (upper .code.key)))) -}}

@@ -1,5 +1,5 @@
 {{/*
-A worker without an image starts from the Python image, and an init container installs `workers` from files/installer. The
+A worker without an image starts from the Python image, and an init container installs `workers` from charts/runtime/installer. The
 same container installs the requirements.txt of worker.code.files, with or without an image.
 */}}
 
@@ -29,7 +29,7 @@ same container installs the requirements.txt of worker.code.files, with or witho
 {{- if $installer.hasArchive -}}
 {{- $sums := list -}}
 {{- range list "install.py" "requirements.txt" "workers.tar.bz2" -}}
-{{- $sums = append $sums ($.Files.Get (print "files/installer/" .) | sha256sum) -}}
+{{- $sums = append $sums ($.Subcharts.runtime.Files.Get (print "installer/" .) | sha256sum) -}}
 {{- end -}}
 {{- $_ := set $installer "checksum" (join "" $sums) -}}
 {{- end -}}

@@ -6,11 +6,11 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "worker-installer") | nindent 2 }}
 data:
   install.py: |
-    {{- $.Files.Get "files/installer/install.py" | trim | nindent 4 }}
+    {{- $.Subcharts.runtime.Files.Get "installer/install.py" | trim | nindent 4 }}
   {{- if .hasArchive }}
   requirements.txt: |
-    {{- $.Files.Get "files/installer/requirements.txt" | trim | nindent 4 }}
+    {{- $.Subcharts.runtime.Files.Get "installer/requirements.txt" | trim | nindent 4 }}
 binaryData:
-  workers.tar.bz2: {{ $.Files.Get "files/installer/workers.tar.bz2" | b64enc }}
+  workers.tar.bz2: {{ $.Subcharts.runtime.Files.Get "installer/workers.tar.bz2" | b64enc }}
   {{- end }}
 {{- end }}

@@ -1,0 +1,8 @@
+# Helm stores a chart's files in the release Secret, which holds 1 MiB, but not a subchart's.
+# The parent's templates read these files through .Subcharts.runtime.Files.
+apiVersion: v2
+name: runtime
+description: The programs, alerts and dashboards of the rabbitmq-workers chart
+type: library
+# It is never published alone, so this version stays.
+version: 0.0.0
