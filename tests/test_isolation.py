@@ -16,7 +16,7 @@ from tests.support.clones import clone_project
 
 SAMPLE = (
     "tests/test_bad_input.py",
-    "tests/rabbitmq_workers/cli/test_dev.py::"
+    "tests/rabbitmq_workers/cli/dev/test_dev.py::"
     "test_dev_ignores_an_exported_broker_starts_its_own_and_removes_it_on_ctrl_c",
     "tests/devcluster/test_docker.py::test_stop_deletes_our_cluster_only",
     "tests/devcluster/test_programs.py::"

@@ -135,6 +135,8 @@ def test_install_gives_a_working_command_and_the_pinned_versions(image: Path) ->
     assert usage == subprocess.check_output(
         [sys.executable, "-m", "rabbitmq_workers", "--help"], text=True, env={}
     )
+    printed = subprocess.check_output([image / "bin/workers", "--version"], text=True, env={})
+    assert printed == f"workers {project()['version']}\n"
     for name, version in pinned_versions().items():
         assert (image / f"site-packages/{name.replace('-', '_')}-{version}.dist-info").is_dir()
 

@@ -100,14 +100,14 @@ run:
   pip install ./apps: tests/docs/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
   pip install opentelemetry-distro: tests/docs/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
   opentelemetry-instrument workers run: tests/docs/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
-  workers --help: tests/docs/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
+  workers run --help: tests/docs/test_apps_page.py::test_what_pip_installs_is_all_that_the_workers_need_and_their_spans
   export MQ_URL=amqp://guest:guest@localhost:5672/ MQ_QUEUE=test: tests/docs/test_apps_page.py::test_what_is_produced_is_consumed
   workers produce: tests/docs/test_apps_page.py::test_what_is_produced_is_consumed
   workers run: tests/docs/test_apps_page.py::test_what_is_produced_is_consumed
   workers wait: tests/docs/test_apps_page.py::test_what_is_produced_is_consumed
-  workers move: tests/rabbitmq_workers/cli/test_move.py::test_all_queues_move_in_order_and_are_counted
-  workers dump orders orders.dump: tests/rabbitmq_workers/cli/test_dump.py::test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order
-  workers load orders.dump orders: tests/rabbitmq_workers/cli/test_dump.py::test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order
+  workers move: tests/rabbitmq_workers/cli/transfer/test_move.py::test_all_queues_move_in_order_and_are_counted
+  workers dump orders orders.dump: tests/rabbitmq_workers/cli/transfer/test_dump.py::test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order
+  workers load orders.dump orders: tests/rabbitmq_workers/cli/transfer/test_dump.py::test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order
   PYTHONPATH=. MQ_HANDLER=orders:handle workers run: tests/docs/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   "workers check orders:handle --body '{}'": tests/docs/test_apps_page.py::test_a_handler_of_ones_own_is_checked_and_run
   helm install demo chart -f chart/profiles/ha.yaml -f my-values.yaml: tests/cluster/production/conftest.py::target

@@ -12,7 +12,7 @@ from rich.text import Text
 
 from tests.docs.commands import ROOT
 from tests.docs.guide import File, follow, steps
-from tests.rabbitmq_workers.cli.test_dev import dev
+from tests.rabbitmq_workers.cli.dev.test_dev import dev
 
 PICTURE = ROOT / "docs/images/workers-dev.svg"
 DEV = "workers dev shop:app"

@@ -50,7 +50,7 @@ def test_what_pip_installs_is_all_that_the_workers_need_and_their_spans(
 ) -> None:
     (own.parent / "apps").symlink_to(ROOT / "apps")
     assert run(typed("pip install"), own.parent, own).code == 0
-    assert "produce" in run(typed("workers --help"), own.parent, own).printed
+    assert "MQ_HANDLER" in run(typed("workers run --help"), own.parent, own).printed
     traces = [
         it.text for it in commands([ROOT / "docs/workers/guide.md"]) if it.section == "Traces"
     ]

@@ -15,7 +15,7 @@ from packaging.requirements import Requirement
 from tests.docs import screenshot
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import Command, File, follow, section, steps
-from tests.rabbitmq_workers.cli.test_dev import url  # noqa: F401 - a fixture
+from tests.rabbitmq_workers.cli.dev.test_dev import url  # noqa: F401 - a fixture
 from tests.support.clones import clone_project
 
 PAGE = (REPOSITORY / "README.md").read_text("utf-8")

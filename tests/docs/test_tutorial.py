@@ -15,7 +15,7 @@ import yaml
 from chartproof import Chart, render
 from tests.docs.commands import ROOT, commands
 from tests.docs.guide import File, follow, section, steps
-from tests.rabbitmq_workers.cli.test_dev import dev, url  # noqa: F401 - a fixture
+from tests.rabbitmq_workers.cli.dev.test_dev import dev, url  # noqa: F401 - a fixture
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -5,26 +5,39 @@ from __future__ import annotations
 import ast
 import inspect
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
 from rabbitmq_workers.runtime import loader
 
-PUBLISH = ("publish", "publish_async", "publish_many")
+MODULES = ("rabbitmq_workers", "rabbitmq_workers.publishing")
+FUNCTIONS = ("publish", "publish_async", "publish_many")
 PARAMETERS = ("body", "routing_key", "exchange")
+
+
+class Destination(NamedTuple):
+    """A queue or an exchange that a call names."""
+
+    kind: str
+    """`queue` or `exchange`."""
+    name: str
+    line: int
 
 
 def undeclared(app: App) -> list[str]:
     """Return a warning for each. It sees literal names in the handlers' own modules only."""
+    declared = {"queue": [*app.queues], "exchange": [*app.exchanges, *BUILT_IN_EXCHANGES]}
     modules = {inspect.getmodule(loader.routine(it.handler)) for it in app.consumers.values()}
+
     warnings = []
-    for module in sorted(filter(None, modules), key=lambda each: each.__name__):
+    for module in sorted(filter(None, modules), key=lambda module: module.__name__):
         try:
             tree = ast.parse(inspect.getsource(module))
         except (OSError, TypeError):  # It has no source.
             continue
-        for kind, name, line in _destinations(tree):
-            known = app.queues if kind == "queue" else [*app.exchanges, *BUILT_IN_EXCHANGES]
-            if name not in known:
+
+        for kind, name, line in find_destinations(tree):
+            if name not in declared[kind]:
                 warnings.append(
                     f"{module.__file__}:{line}: it publishes to the {kind} {name!r}, which the app"
                     " doesn't declare; unless another service does, add"
@@ -33,22 +46,38 @@ def undeclared(app: App) -> list[str]:
     return warnings
 
 
-def _destinations(tree: ast.Module) -> Iterator[tuple[str, str, int]]:
-    """Yield `queue` or `exchange`, its name and the line of each call that names one."""
-    functions = {f"rabbitmq_workers.{name}" for name in PUBLISH} | set(_imported_names(tree))
+def find_destinations(tree: ast.Module) -> Iterator[Destination]:
+    """Yield the destination of each call of our publishing functions that has a literal one."""
+    imports = dict(_imported_names(tree))
     for node in ast.walk(tree):
-        if not (isinstance(node, ast.Call) and ast.unparse(node.func) in functions):
+        if not (isinstance(node, ast.Call) and _is_publish(node.func, imports)):
             continue
-        given = dict(zip(PARAMETERS, node.args, strict=False))
-        given |= {each.arg: each.value for each in node.keywords if each.arg}
-        match given.get("exchange"), given.get("routing_key"):
+
+        arguments = dict(zip(PARAMETERS, node.args, strict=False))
+        arguments |= {keyword.arg: keyword.value for keyword in node.keywords if keyword.arg}
+        match arguments.get("exchange"), arguments.get("routing_key"):
             case None | ast.Constant(""), ast.Constant(str(queue)):
-                yield "queue", queue, node.lineno
+                yield Destination("queue", queue, node.lineno)
             case ast.Constant(str(exchange)), _ if exchange:
-                yield "exchange", exchange, node.lineno
+                yield Destination("exchange", exchange, node.lineno)
 
 
-def _imported_names(tree: ast.Module) -> Iterator[str]:
+def _is_publish(callee: ast.expr, imports: dict[str, str]) -> bool:
+    first, dot, rest = ast.unparse(callee).partition(".")
+    full_name = f"{imports.get(first, first)}{dot}{rest}"
+    module, _, function = full_name.rpartition(".")
+    return module in MODULES and function in FUNCTIONS
+
+
+def _imported_names(tree: ast.Module) -> Iterator[tuple[str, str]]:
+    """Yield each name that an import binds, with the full name that it stands for."""
     for node in ast.walk(tree):
-        if isinstance(node, ast.ImportFrom) and node.module == "rabbitmq_workers":
-            yield from (each.asname or each.name for each in node.names if each.name in PUBLISH)
+        match node:
+            case ast.Import(names=aliases):
+                yield from ((alias.asname, alias.name) for alias in aliases if alias.asname)
+            case ast.ImportFrom(module=str(module), level=0) if module in MODULES:
+                for alias in node.names:
+                    if alias.name == "*":
+                        yield from ((name, f"{module}.{name}") for name in FUNCTIONS)
+                    else:
+                        yield alias.asname or alias.name, f"{module}.{alias.name}"

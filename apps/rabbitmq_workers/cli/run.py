@@ -15,7 +15,7 @@ from rabbitmq_workers.telemetry import logs
 
 
 def run(arguments: argparse.Namespace) -> Exit:
-    """Pass messages to an app's handlers, or to one function, until stopped.
+    """Pass messages to an app's handlers, or to one function.
 
     A message is acknowledged when its handler returns, and retried if it raises. On SIGTERM it
     finishes the running handlers and requeues the other messages. Queues are never declared.

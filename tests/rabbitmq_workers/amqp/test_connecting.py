@@ -12,7 +12,7 @@ import pytest
 from rabbitmq_workers.amqp.faults import Fault, Retry
 from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session
-from rabbitmq_workers.cli.main import Waiter
+from rabbitmq_workers.cli.wait import Waiter
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import Settings

@@ -9,7 +9,7 @@ import pika
 import pytest
 
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.cli.main import Waiter
+from rabbitmq_workers.cli.wait import Waiter
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import Settings

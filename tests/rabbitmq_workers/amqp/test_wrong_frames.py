@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session
-from rabbitmq_workers.cli.main import Waiter
+from rabbitmq_workers.cli.wait import Waiter
 from rabbitmq_workers.settings import Settings
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker
 from tests.rabbitmq_workers.faults import wrong

@@ -273,8 +273,8 @@ def _confirm(run: Run, groups: list[dict[str, Any]], count: int) -> bool:
 def dead(arguments: argparse.Namespace) -> Exit:
     """List, show, redrive or purge dead letters.
 
-    It reads QUEUE.dead. Whatever isn't moved or deleted goes back in its order. Uses the MQ_
-    variables except MQ_QUEUE. Exits with 1 if something was skipped, or if another reader is there.
+    It reads QUEUE.dead. Whatever isn't moved or deleted goes back in its order.
+    Exits with 1 if something was skipped, or if another reader is there.
     """
     if (arguments.max_redrives is None) != (arguments.parking is None):
         raise ConfigError("--max-redrives and --parking must be used together")

@@ -34,7 +34,7 @@ LOOK_AGAIN_MS = 200
 
 
 def dev(arguments: argparse.Namespace) -> Exit:
-    """Run an app on your own machine, and reload it when you save a Python file.
+    """Run an app on your own machine, and reload it on every save.
 
     It starts an empty RabbitMQ and removes it at the end. It ignores MQ_URL: only --url names
     another broker. It declares the app's queues, and retries a failed message three times within a

@@ -30,6 +30,7 @@ from rabbitmq_workers.app import (
 )
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.destinations import undeclared
+from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.cli.run import serve
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import load_settings
@@ -53,11 +54,9 @@ def command(app: str, queues: Sequence[str], state: Path) -> list[str]:
 
 def main() -> None:
     """Run what `command` describes."""
-    from rabbitmq_workers.cli.main import run_command  # It imports this module.
-
     state, app, *queues = sys.argv[1:]
     Thread(target=_end_with_parent, args=[os.getppid()], daemon=True).start()
-    run_command(lambda: work(app, queues, Path(state)))
+    run_and_exit(lambda: work(app, queues, Path(state)))
 
 
 def work(name: str, queues: Sequence[str], state: Path) -> Exit:

@@ -211,7 +211,7 @@ def dump(arguments: argparse.Namespace) -> Exit:
     """Copy a queue's messages to a file, and leave them in the queue.
 
     Stop the queue's publishers and consumers first: it fails unless it has read every message.
-    Uses the MQ_ variables except MQ_QUEUE. The user needs the management tag.
+    The user needs the management tag.
     Stop it with one Ctrl-C or SIGTERM. A kill loses nothing, but can reorder a quorum queue, and
     counts towards its delivery limit.
     """

@@ -180,7 +180,6 @@ def load(arguments: argparse.Namespace) -> Exit:
 
     A file is checked before anything is published; a pipe is checked as it arrives. If it stops
     early, it prints how many messages were confirmed. Loading a file twice adds its messages twice.
-    Uses the MQ_ variables except MQ_QUEUE.
     """
     settings = load_settings(queue=NO_QUEUE)
     terminal.log_to_stderr(settings)

@@ -20,6 +20,7 @@ from rabbitmq_workers.amqp.faults import Fault, Retry
 from rabbitmq_workers.amqp.link import Link, LinkError, shared_loop
 from rabbitmq_workers.amqp.properties import keeping_bytes
 from rabbitmq_workers.cli import terminal
+from rabbitmq_workers.cli.transfer.batches import Queue, Transfer
 from rabbitmq_workers.cli.transfer.management import (
     DEFAULT_DELIVERY_LIMIT,
     Management,
@@ -28,7 +29,6 @@ from rabbitmq_workers.cli.transfer.management import (
     management_of,
     queue_setting,
 )
-from rabbitmq_workers.cli.transfer.transfer import Queue, Transfer
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import NO_QUEUE, SECRETS_DIR, Settings, load_settings
@@ -186,7 +186,7 @@ def broker_settings(side: str, url: str, environ: Mapping[str, str] = os.environ
 
 
 def move(arguments: argparse.Namespace) -> Exit:
-    """Move messages to the queues of the same name on another broker.
+    """Move messages to the same queues on another broker.
 
     A message leaves the source only after the target confirms it. If the command is interrupted,
     run it again: up to MQ_MAX_UNCONFIRMED messages may arrive twice, marked x-republished.

@@ -45,7 +45,7 @@ NOT_VALUES = "error: workers values failed: this line makes Helm stop"
 
 
 def values(arguments: argparse.Namespace) -> Exit:
-    """Print the chart's values for an app: its queues, bindings, retries, workers, user and code.
+    """Print the chart's values for an app.
 
     It imports the app, but doesn't run it. The code is the current folder's Python files and
     requirements.txt, without hidden files, virtualenvs and what git ignores. Anything else needs

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from rabbitmq_workers.cli.check import kind_of
+from rabbitmq_workers.cli.check.command import kind_of
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.places import told
 

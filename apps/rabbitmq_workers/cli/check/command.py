@@ -19,7 +19,7 @@ from rabbitmq_workers.app import (
     load_app,
     select_consumers,
 )
-from rabbitmq_workers.cli.check_static import check_static
+from rabbitmq_workers.cli.check.static import check_static
 from rabbitmq_workers.cli.destinations import undeclared
 from rabbitmq_workers.cli.terminal import header, positive
 from rabbitmq_workers.contexts import ManagerFactory
@@ -142,7 +142,7 @@ LARGEST: int = Settings.model_fields["max_body"].default
 
 
 def check(arguments: argparse.Namespace) -> Exit:
-    """Check an app, handler, source or dedup store without a broker, and optionally run it.
+    """Check an app, handler, source or dedup store without a broker.
 
     Reports what kind it is, which variable takes it, and any problem. Try a handler with --body
     or --message, and a source with --count. Exits with 1 if that ends in a retry, a dead letter or

@@ -1,0 +1,59 @@
+"""Runs a command as the whole process: reports its error, and exits with its code."""
+
+from __future__ import annotations
+
+import logging
+import os
+import sys
+import threading
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+from typing import NoReturn
+
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.runtime.shutdown import Exit, end_children
+from rabbitmq_workers.telemetry import logs
+
+EXIT_TIMEOUT_SECONDS = 3.0
+"""How long to wait at exit for threads and processes that handlers started."""
+
+
+def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
+    """Run a command, report its error and exit."""
+    with suppress(OSError):  # The folder may be gone.
+        sys.path.append(str(Path.cwd()))  # Last, so that a user's file can't hide a library.
+
+    try:
+        code = command()
+        sys.stdout.flush()
+    except ConfigError as error:
+        sys.stderr.writelines(f"{logs.printable(line)}\n" for line in str(error).split("\n"))
+        code = Exit.MISCONFIGURED
+    except KeyboardInterrupt:  # Before a worker has begun to drain on it.
+        code = Exit.FAILED
+    except BrokenPipeError:  # The reader has gone, as after `| head`.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        code = Exit.FAILED
+    except Exception as error:
+        logs.event("crashed", logging.CRITICAL, error=error, detail=f"{error}")
+        code = Exit.FAILED
+
+    _exit(code)
+
+
+def _exit(code: Exit) -> NoReturn:
+    """Exit, even if a handler left threads or processes running."""
+
+    def force_exit() -> None:
+        names = [thread.name for thread in threading.enumerate() if not thread.daemon]
+        logs.event("left_running", logging.WARNING, threads=names)
+        os._exit(code)
+
+    timer = threading.Timer(EXIT_TIMEOUT_SECONDS, force_exit)
+    timer.daemon = True
+    timer.start()
+
+    if code is Exit.UNDRAINED:
+        end_children()
+    sys.exit(code)

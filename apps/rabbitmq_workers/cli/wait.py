@@ -1,0 +1,49 @@
+"""The `workers wait` command."""
+
+from __future__ import annotations
+
+import argparse
+
+from rabbitmq_workers.amqp.session import Role, Session
+from rabbitmq_workers.runtime.shutdown import Drain, Exit
+from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.settings import load_settings
+from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.metrics import Metrics
+
+MAX_BACKOFF_SECONDS = 3.0
+"""Shorter than a worker's, because a rollout is waiting."""
+
+
+class Waiter(Role):
+    """A role that is done as soon as a login works and the queue exists."""
+
+    found = False
+
+    def begin(self, session: Session) -> None:
+        """Finish: the login works and the queue exists."""
+        self.found = True
+        session.close()
+
+
+def wait(_arguments: argparse.Namespace) -> Exit:
+    """Wait until the broker accepts the login.
+
+    If MQ_QUEUE is set, it also waits for that queue. It exits with 1 after MQ_WAIT_TIMEOUT.
+    Use it in an init container.
+    """
+    settings = load_settings(needs_queue=False)
+    logs.set_up(settings.log_level, settings.log_format)
+    backoff = min(settings.reconnect_wait, MAX_BACKOFF_SECONDS)
+    settings = settings.model_copy(update={"reconnect_wait": backoff})
+
+    drain = Drain(settings.shutdown_timeout, after=settings.wait_timeout)
+    drain.listen()
+    waiter = Waiter()
+    Worker(settings, waiter, drain, Metrics(), settings.wait_timeout).run()
+
+    if not waiter.found:
+        logs.event("gave_up", queue=settings.queue)
+        return Exit.FAILED
+    logs.event("found", queue=settings.queue)
+    return Exit.DRAINED
