@@ -122,13 +122,13 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY; needs 
 
 docs: .venv/ready ## regenerate the values tables and the rule reference
 	$(BIN)/chartproof docs chart
-	$(BIN)/python -m tests.docs.rules
+	$(BIN)/python -m scripts.rules_page
 
 vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade also renews its pinned dependencies
-	$(BIN)/python -m tests.chart.vendored $(ARGS)
+	$(BIN)/python -m scripts.vendor $(ARGS)
 
 screenshot: .venv/ready ## run the README's service and draw its output
-	$(BIN)/python -m tests.docs.screenshot
+	$(BIN)/python -m scripts.screenshot
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml

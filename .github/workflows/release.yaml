@@ -99,7 +99,7 @@ jobs:
           echo "IMAGE=$tagged" >> "$GITHUB_ENV"
       # The registry is not committed, so a fork's chart pulls the fork's image.
       - name: Point the chart at the image
-        run: python .github/pin_image.py chart "$REGISTRY" "${IMAGE#*@}"
+        run: python tools/scripts/pin_image.py chart "$REGISTRY" "${IMAGE#*@}"
       - name: Package the chart
         run: |
           chartproof docs chart

@@ -20,7 +20,7 @@ from typing import Any
 import pytest
 
 from devcluster import CHART
-from tests.chart.vendored import pinned_versions, project
+from scripts.vendor import pinned_versions, read_project
 from tests.support.wheels import index_folder
 
 pytestmark = pytest.mark.slow
@@ -86,7 +86,7 @@ def index(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Index]:
         server.add("pika", "0.1")
         server.add("workers", "1.0")
         server.add("rabbitmq-workers", "99")
-        server.add("rabbitmq-workers", f"{project()['version']}+impostor")
+        server.add("rabbitmq-workers", f"{read_project()['version']}+impostor")
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield server
         server.shutdown()
@@ -136,7 +136,7 @@ def test_install_gives_a_working_command_and_the_pinned_versions(image: Path) ->
         [sys.executable, "-m", "rabbitmq_workers", "--help"], text=True, env={}
     )
     printed = subprocess.check_output([image / "bin/workers", "--version"], text=True, env={})
-    assert printed == f"workers {project()['version']}\n"
+    assert printed == f"workers {read_project()['version']}\n"
     for name, version in pinned_versions().items():
         assert (image / f"site-packages/{name.replace('-', '_')}-{version}.dist-info").is_dir()
 
@@ -151,7 +151,11 @@ def test_requirements_replace_a_pin_but_never_workers(index: Index, tmp_path: Pa
     (tmp_path / "packages/bin/workers").mkdir(parents=True)  # left by a failed attempt
     result = install(index, tmp_path, "orm\nrabbitmq-workers\n")
     assert result.returncode == 0, result.stderr
-    expected = {"orm-1.0", "prometheus_client-0.22.99", f"rabbitmq_workers-{project()['version']}"}
+    expected = {
+        "orm-1.0",
+        "prometheus_client-0.22.99",
+        f"rabbitmq_workers-{read_project()['version']}",
+    }
     assert expected <= set(result.stdout.split())
     assert not [path for path in index.paths if "rabbitmq_workers-" in path]
 

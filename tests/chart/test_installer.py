@@ -13,9 +13,9 @@ import pytest
 from chartproof import Chart, Release, ValuesError
 from chartproof import render as render_chart
 from devcluster import CHART
+from scripts.vendor import ARCHIVE
 from tests.chart.pods import container, pod_specs, violations
 from tests.chart.refusals import faults
-from tests.chart.vendored import ARCHIVE
 from tests.chart.workers import pod
 
 Render = Callable[..., Release]

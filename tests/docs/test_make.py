@@ -78,7 +78,7 @@ def test_make_docs_writes_what_other_tests_compare() -> None:
     """`make lint` does so with the tables, test_rules_page.py with the page of the rules."""
     *_, tables, page = make("--dry-run", "docs").splitlines()
     assert tables.endswith("chartproof docs chart")
-    assert page.endswith("-m tests.docs.rules")
+    assert page.endswith("-m scripts.rules_page")
 
 
 def test_ci_runs_every_test() -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import html
 import re
 import shutil
 import sys
@@ -12,7 +13,7 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 
-from tests.docs import screenshot
+from scripts import screenshot
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import Command, File, follow, section, steps
 from tests.rabbitmq_workers.cli.dev.test_dev import url  # noqa: F401 - a fixture
@@ -29,7 +30,8 @@ def test_it_is_short() -> None:
 def test_service_prints_what_its_picture_shows(url: str, tmp_path: Path) -> None:  # noqa: F811
     assert f"$ {screenshot.DEV}\n" in PAGE
     printed = screenshot.record(tmp_path, url)
-    picture = screenshot.text_of(screenshot.PICTURE.read_text("utf-8"))
+    pieces = re.findall(r"<text [^>]*>([^<]*)</text>", screenshot.PICTURE.read_text("utf-8"))
+    picture = " ".join(html.unescape("".join(pieces)).split())
     for text in ("booked a teapot: 1999 cents", "retry=1 of 2", "dead_lettered", "1 dead letter"):
         assert text in printed
         assert text in picture, "run `make screenshot`"

@@ -10,7 +10,7 @@ from packaging.utils import parse_wheel_filename
 
 from chartproof.shell import run
 from devcluster.cache import cache_dir, once
-from tests.chart.vendored import pinned_versions
+from scripts.vendor import pinned_versions
 
 
 def index_folder(python: str, *requirements: str) -> Path:

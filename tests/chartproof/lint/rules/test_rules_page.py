@@ -9,7 +9,7 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.render import render
 from chartproof.lint.explanations import examples
 from chartproof.lint.rules import RULES
-from tests.docs.rules import PAGE, page
+from scripts.rules_page import PAGE, page
 from tests.support.inline import found_with, write_chart
 
 EXAMPLES = examples()

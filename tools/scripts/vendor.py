@@ -1,16 +1,14 @@
-"""Generates the chart's copy of `workers` and its pinned dependencies, for `make vendor`."""
+"""Generates the chart's copy of the workers and their pinned dependencies, for `make vendor`."""
 
 from __future__ import annotations
 
 import argparse
-import ast
 import io
 import json
 import re
 import runpy
 import sys
 import tarfile
-import tokenize
 import tomllib
 from typing import Any
 
@@ -22,68 +20,49 @@ from chartproof.shell import run
 from devcluster import CHART, REPOSITORY
 
 APPS = REPOSITORY / "apps"
-ARCHIVE = CHART / "charts/runtime/installer/workers.tar.bz2"
-PINS = CHART / "charts/runtime/installer/requirements.txt"
-# `workers --help` prints the docstrings of these.
-HAS_HELP = ("rabbitmq_workers/cli/",)
+INSTALLER = CHART / "charts/runtime/installer"
+ARCHIVE = INSTALLER / "workers.tar.bz2"
+PINS = INSTALLER / "requirements.txt"
+
 ONLY_FOR_LAPTOPS = {"watchfiles"}
 # Pure Python, or CPython 3.11 to 3.14 on Linux for amd64 and arm64.
 WHEEL_TAG = re.compile(r"py3-none-any|cp3\d+-(abi3|cp31[1-4])-(many|musl)linux.*_(x86_64|aarch64)")
 
 
-def project() -> dict[str, Any]:
+def read_project() -> dict[str, Any]:
     """Return the `project` table of apps/pyproject.toml."""
     return dict(tomllib.loads((APPS / "pyproject.toml").read_text())["project"])
 
 
 def dependencies() -> list[str]:
-    """Return the requirements of `workers` in a pod."""
-    declared = project()["dependencies"]
-    return [each for each in declared if Requirement(each).name not in ONLY_FOR_LAPTOPS]
-
-
-def without_comments(source: str) -> str:
-    """Return Python source without comments, and with the same line numbers."""
-    lines = source.split("\n")
-    for token in tokenize.generate_tokens(io.StringIO(source).readline):
-        if token.type == tokenize.COMMENT:
-            row, column = token.start
-            lines[row - 1] = lines[row - 1][:column].rstrip()
-    return "\n".join(lines)
-
-
-def without_docstrings(source: str) -> str:
-    """Return formatted Python source with empty docstrings, and with the same line numbers."""
-    lines = source.split("\n")
-    for node in ast.walk(ast.parse(source)):
-        match node:
-            case ast.Expr(value=ast.Constant(value=str()), lineno=first, end_lineno=int(last)):
-                lines[first - 1 : last] = [" " * node.col_offset + '""'] + [""] * (last - first)
-    return "\n".join(lines)
+    """Return the requirements of the workers in a pod."""
+    declared = read_project()["dependencies"]
+    return [line for line in declared if Requirement(line).name not in ONLY_FOR_LAPTOPS]
 
 
 def source_files() -> dict[str, bytes]:
-    """Return what the archive should hold, by path in site-packages.
+    """Return what the archive should hold, by path in site-packages."""
+    paths = [*APPS.glob("*.py"), *(APPS / "rabbitmq_workers").rglob("*.py")]
+    files = {path.relative_to(APPS).as_posix(): path.read_bytes() for path in paths}
 
-    Helm stores the archive twice in a Secret of at most 1 MiB, so it has only what runs.
-    """
-    paths = [APPS / "_workers_launcher.py", *(APPS / "rabbitmq_workers").rglob("*.py")]
-    files = {}
-    for path in paths:
-        name, source = path.relative_to(APPS).as_posix(), without_comments(path.read_text("utf-8"))
-        files[name] = (source if name.startswith(HAS_HELP) else without_docstrings(source)).encode()
     # With this, pip knows that the package is installed, and which versions it accepts.
-    version = project()["version"]
+    version = read_project()["version"]
     lines = ["Metadata-Version: 2.1", "Name: rabbitmq-workers", f"Version: {version}"]
-    lines += [f"Requires-Dist: {each}" for each in dependencies()]
+    lines += [f"Requires-Dist: {requirement}" for requirement in dependencies()]
     files[f"rabbitmq_workers-{version}.dist-info/METADATA"] = "\n".join([*lines, ""]).encode()
+
     return files
 
 
 def archived_files() -> dict[str, bytes]:
     """Return what the archive holds."""
+    files = {}
     with tarfile.open(ARCHIVE) as archive:
-        return {it.name: file.read() for it in archive if (file := archive.extractfile(it))}
+        for member in archive:
+            file = archive.extractfile(member)
+            if file:
+                files[member.name] = file.read()
+    return files
 
 
 def pack(files: dict[str, bytes]) -> bytes:
@@ -107,23 +86,26 @@ def pinned_versions() -> dict[str, str]:
     return dict(re.findall(r"^([\w-]+)==(\S+)", PINS.read_text(), re.M))
 
 
-def resolve() -> str:
+def resolve_pins() -> str:
     """Return a requirements file with the newest versions that fit. Needs a package index."""
     command = [sys.executable, "-m", "pip", "install", "--dry-run", "--ignore-installed", "--quiet"]
     report = json.loads(run([*command, "--report", "-", *dependencies()]).stdout)
-    packages = [each["metadata"] for each in report["install"]]
+    packages = [entry["metadata"] for entry in report["install"]]
+    versions = {canonicalize_name(package["name"]): package["version"] for package in packages}
+
     text = pins_header()
-    for name, version in sorted((canonicalize_name(it["name"]), it["version"]) for it in packages):
-        hashes = [f"    --hash=sha256:{each}" for each in wheel_hashes(name, version)]
+    for name, version in sorted(versions.items()):
+        hashes = [f"    --hash=sha256:{digest}" for digest in fetch_wheel_hashes(name, version)]
         text += " \\\n".join([f"{name}=={version}", *hashes]) + "\n"
     return text
 
 
-def wheel_hashes(name: str, version: str) -> list[str]:
+def fetch_wheel_hashes(name: str, version: str) -> list[str]:
     """Return the SHA-256 of each wheel that a pod may need, from the index's JSON (PEP 691)."""
-    index = runpy.run_path(str(CHART / "charts/runtime/installer/install.py"))["Index"]().url
+    index = runpy.run_path(str(INSTALLER / "install.py"))["Index"]().url
     accept = {"Accept": "application/vnd.pypi.simple.v1+json"}
     page = httpx.get(f"{index}/{name}/", headers=accept, follow_redirects=True, timeout=60)
+
     hashes = []
     for file in page.raise_for_status().json()["files"]:
         if f"-{version}-" not in file["filename"] or not file["filename"].endswith(".whl"):
@@ -135,14 +117,16 @@ def wheel_hashes(name: str, version: str) -> list[str]:
 
 
 def main() -> None:
-    """Rewrite what is stale. Another compressor could give the same files other bytes."""
+    """Rewrite only what is stale: another compressor could give the same files other bytes."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--upgrade", action="store_true", help="pin the newest versions")
-    upgrade = parser.parse_args().upgrade
+    arguments = parser.parse_args()
+
     if not ARCHIVE.exists() or archived_files() != source_files():
         ARCHIVE.write_bytes(pack(source_files()))
-    if upgrade or not PINS.exists() or not PINS.read_text().startswith(pins_header()):
-        PINS.write_text(resolve())
+
+    if arguments.upgrade or not PINS.exists() or not PINS.read_text().startswith(pins_header()):
+        PINS.write_text(resolve_pins())
 
 
 if __name__ == "__main__":
