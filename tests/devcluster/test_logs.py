@@ -80,7 +80,7 @@ class FakeWatch:
 
 @pytest.fixture(autouse=True)
 def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(follow, "LOOK_S", 0.01)
+    monkeypatch.setattr(follow, "POLL_SECONDS", 0.01)
 
 
 class Lines(list[Line]):

@@ -29,7 +29,7 @@ def test_failed_step_is_crossed_and_keeps_its_error(
 def test_long_step_without_terminal_reports_its_status_verbatim(
     progress: Progress, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(module, "PLAIN_EVERY_S", 0)
+    monkeypatch.setattr(module, "PLAIN_EVERY_SECONDS", 0)
     with progress.step("build [node]") as show:
         show("[bold] :smile: \x1b")
     status, end = printed(progress).splitlines()

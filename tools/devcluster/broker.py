@@ -11,7 +11,7 @@ from devcluster.processes.container import Container, Mount
 from devcluster.processes.images import broker_image
 
 SETTINGS = "/run/settings"
-LOOK_AGAIN_S = 0.2
+POLL_SECONDS = 0.2
 
 
 def run_broker(amqp_port: int, management_port: int) -> int:
@@ -24,7 +24,7 @@ def run_broker(amqp_port: int, management_port: int) -> int:
         broker = _container(Path(folder), amqp_port, management_port)
         with container.start(broker, sys.stdout.fileno()) as process:
             while process.poll() is None:
-                is_readable = select.select([sys.stdin], [], [], LOOK_AGAIN_S)[0]
+                is_readable = select.select([sys.stdin], [], [], POLL_SECONDS)[0]
                 if is_readable and not sys.stdin.readline():
                     return 0  # Leaving the block kills the container.
             return process.returncode
@@ -41,6 +41,7 @@ def _container(folder: Path, amqp_port: int, management_port: int) -> Container:
         f"management.tcp.port = {management_port}\n"
         "log.console = true\n"
     )
+
     image = broker_image()
     environment = {
         "RABBITMQ_NODENAME": f"rabbit{amqp_port}@localhost",
@@ -51,10 +52,14 @@ def _container(folder: Path, amqp_port: int, management_port: int) -> Container:
         "ERL_EPMD_PORT": str(_free_port()),
         "ERL_EPMD_ADDRESS": "127.0.0.1",
     }
-    own = [Mount(str(home), "/var/lib/rabbitmq", read_only=False), Mount(str(settings), SETTINGS)]
+
+    volumes = [
+        Mount(str(home), "/var/lib/rabbitmq", read_only=False),
+        Mount(str(settings), SETTINGS),
+    ]
     return Container(
         command=image.command,
-        mounts=[*image.mounts, *own],
+        mounts=[*image.mounts, *volumes],
         env={**image.env, **environment},
         user=image.user,
         group=image.user,
@@ -62,5 +67,5 @@ def _container(folder: Path, amqp_port: int, management_port: int) -> Container:
 
 
 def _free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as trial:
-        return int(trial.getsockname()[1])
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return int(listener.getsockname()[1])

@@ -29,16 +29,20 @@ def once(target: Path, make: Callable[[Path], object]) -> Path:
     The temporary path keeps the suffix, for tools that choose a format by it. It is renamed after
     `make` returns, so other processes never see a partial result.
     """
-    if not target.exists():
-        with locked(target.with_name(f".{target.name}.lock")):
-            if not target.exists():
-                part = target.with_name(f"part-{target.name}")
-                remove(part)
-                try:
-                    make(part)
-                    part.rename(target)
-                finally:
-                    remove(part)
+    if target.exists():
+        return target
+
+    with locked(target.with_name(f".{target.name}.lock")):
+        if target.exists():  # Another process created it while we waited.
+            return target
+
+        part = target.with_name(f"part-{target.name}")
+        remove(part)
+        try:
+            make(part)
+            part.rename(target)
+        finally:
+            remove(part)
     return target
 
 

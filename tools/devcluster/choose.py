@@ -25,6 +25,7 @@ def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[
         raise InputError("--context and --engine: use one or the other, not both")
     if context:
         return [ContextEngine(context)]
+
     if engine and engine not in ENGINES:
         hint = did_you_mean(engine, ENGINES)
         raise InputError(
@@ -41,7 +42,7 @@ def running_engine(context: str | None, engine: str | None) -> Engine | None:
     engines = candidates(context, engine)
     if context:
         return choose(engines)
-    return next((found for found in engines if found.running()), None)
+    return next((candidate for candidate in engines if candidate.running()), None)
 
 
 def choose(engines: Sequence[Engine]) -> Engine:
@@ -52,12 +53,14 @@ def choose(engines: Sequence[Engine]) -> Engine:
     for engine in engines:
         if engine.running():
             return engine
+
     problems = []
     for engine in engines:
         problem = engine.problem()
         if problem is None:
             return engine
         problems.append(f"{engine.name}: {problem.reason}; {problem.remedy}")
+
     if len(problems) == 1:
         raise InputError(problems[0])
     raise InputError("\n  ".join(["no engine can run here:", *problems]))

@@ -17,7 +17,7 @@ from chartproof.terminal import say
 from devcluster import DEFAULT_NAMESPACE, DEFAULT_RELEASE
 from devcluster.broker import run_broker
 from devcluster.down import remove_clusters, remove_release
-from devcluster.node.layout import MOST_NODES
+from devcluster.node.layout import MAX_NODES
 from devcluster.progress import Progress, console
 from devcluster.status import following, release_status, table
 from devcluster.up import Request
@@ -29,7 +29,7 @@ Context = Annotated[
 Engine = Annotated[
     str | None, typer.Option(help="k3d, kind, node or processes; default: first available.")
 ]
-Nodes = Annotated[int, typer.Option(min=1, max=MOST_NODES, help="Number of nodes.")]
+Nodes = Annotated[int, typer.Option(min=1, max=MAX_NODES, help="Number of nodes.")]
 Build = Annotated[
     Path | None,
     typer.Option(metavar="FOLDER", help="Run the workers on this folder's Dockerfile."),
@@ -70,6 +70,7 @@ def up(
     )
     with _interruptible() as progress:
         outcome = bring_up(request, progress)
+
     commands = [f"  {command}" for command in outcome.commands]
     progress.note("\n".join(["", *outcome.result, "", "Try next:", *commands]))
 
@@ -82,11 +83,11 @@ def status(
     namespace: Namespace = DEFAULT_NAMESPACE,
 ) -> None:
     """Show the release's pods, revision and queue lengths."""
-    found = release_status(context, engine, namespace, release)
-    say(found.headline)
-    if found.pods:
-        console().print(table(found.pods))
-    if not found.all_ready:
+    current = release_status(context, engine, namespace, release)
+    say(current.headline)
+    if current.pods:
+        console().print(table(current.pods))
+    if not current.all_ready:
         raise typer.Exit(1)
 
 

@@ -27,6 +27,7 @@ def write_clients(target: Target, version: str) -> Path:
     cluster = target.cluster
     folder = _folder(cluster.context)
     folder.mkdir(parents=True, exist_ok=True)
+
     options = [f"--kubeconfig={cluster.kubeconfig.absolute()}", f"--namespace={target.namespace}"]
     _write_script(folder, HELM, [*options, f"--kube-context={cluster.context}"])
     _write_script(folder, kubectl(version), [*options, f"--context={cluster.context}"])

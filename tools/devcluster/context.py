@@ -52,13 +52,15 @@ def find(context: str) -> Path:
     for file in (Path(name).expanduser() for name in listed.split(os.pathsep)):
         if not file.is_file():
             continue
+
         try:
             config = yamlio.load(file.read_text())
-            names = [found["name"] for found in config.get("contexts") or []]
+            names = [entry["name"] for entry in config.get("contexts") or []]
         except (OSError, yaml.YAMLError, AttributeError, KeyError, TypeError) as error:
             raise InputError(f"{file}: cannot read the kubeconfig: {error}") from error
         if context in names:
             return file
         known += names
-    there = ", ".join(known) or "none"
-    raise InputError(f"no context {context}{did_you_mean(context, known)} among: {there}")
+
+    choices = ", ".join(known) or "none"
+    raise InputError(f"no context {context}{did_you_mean(context, known)} among: {choices}")

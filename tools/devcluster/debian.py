@@ -22,7 +22,7 @@ PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "ps": "procps", "unshare"
 UNUSED = ("usr/share/doc", "usr/share/man", "usr/share/locale")
 
 # A fresh machine often runs unattended upgrades, so wait for apt's lock.
-_PATIENT = ("-o", "DPkg::Lock::Timeout=300")
+_WAIT_FOR_LOCK = ("-o", "DPkg::Lock::Timeout=300")
 
 
 @dataclass(frozen=True)
@@ -64,14 +64,14 @@ class Root:
         for package in _download(downloads, self.suite, self.packages):
             run(["dpkg-deb", "--extract", package, root])
         remove(downloads)
+
         for unused in UNUSED:
             remove(root / unused)
         if (root / "usr/bin/mawk").exists():
             (root / "usr/bin/awk").symlink_to("mawk")
-        if (root / "usr/bin/python3").exists():  # or every process would recompile the library
-            libraries = [f"/usr/lib/{found.name}" for found in (root / "usr/lib").glob("python3*")]
-            compiled = ["-m", "compileall", "-q", "--invalidation-mode", "unchecked-hash"]
-            run(["chroot", root, "python3", *compiled, *libraries])
+        if (root / "usr/bin/python3").exists():
+            _compile_python_library(root)
+
         for path, text in self.files.items():
             (root / path).parent.mkdir(parents=True, exist_ok=True)
             (root / path).write_text(text)
@@ -79,16 +79,25 @@ class Root:
                 (root / path).chmod(0o755)
 
 
+def _compile_python_library(root: Path) -> None:
+    """Compile the standard library once, or every process would do it again."""
+    libraries = [f"/usr/lib/{folder.name}" for folder in (root / "usr/lib").glob("python3*")]
+    compileall = ["-m", "compileall", "-q", "--invalidation-mode", "unchecked-hash"]
+    run(["chroot", root, "python3", *compileall, *libraries])
+
+
 def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]:
     """Download packages and their dependencies, ignoring what is installed here."""
     site = mirror()
     if not KEYRING.exists():
         raise ChartproofError(f"{KEYRING}: not found; install debian-archive-keyring")
+
     for folder in ("state/lists/partial", "cache/archives/partial"):
         (work / folder).mkdir(parents=True, exist_ok=True)
     (work / "state/status").touch()
     source = work / "sources.list"
     source.write_text(f"deb [signed-by={KEYRING}] {site} {suite} main\n")
+
     settings = {
         "Dir::State": work / "state",
         "Dir::State::status": work / "state/status",
@@ -102,6 +111,7 @@ def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]
         # Snapshot mirrors serve expired indexes. Signatures are still checked.
         "Acquire::Check-Valid-Until": "false",
     }
+
     options = [f"--option={name}={value}" for name, value in settings.items()]
     _fetch(*options, "update")
     run(["apt-get", *options, "autoclean"])  # An earlier run may have left older versions.
@@ -156,30 +166,34 @@ def install_missing(*tools: str) -> None:
         missing = [tool for tool in tools if shutil.which(tool) is None]
         if not missing:
             return
+
         packages = sorted({PACKAGES.get(tool, tool) for tool in missing})
-        wanted = f"not on PATH: {', '.join(missing)}"
+        message = f"not on PATH: {', '.join(missing)}"
         if shutil.which("apt-get") is None:
-            raise ChartproofError(f"{wanted}. Install: {' '.join(packages)} (Debian's names)")
+            raise ChartproofError(f"{message}. Install: {' '.join(packages)} (Debian's names)")
         if os.geteuid() != 0:
             command = f"apt-get update && apt-get install {' '.join(packages)}"
-            raise ChartproofError(f"{wanted}. Run as root: {command}")
+            raise ChartproofError(f"{message}. Run as root: {command}")
+
         _update()
         quiet = {"DEBIAN_FRONTEND": "noninteractive"}
         run(["dpkg", "--configure", "--pending"], env=quiet, check=False)  # after a Ctrl-C
-        install = [*_PATIENT, "install", "--yes", "--no-install-recommends", *packages]
+
+        install = [*_WAIT_FOR_LOCK, "install", "--yes", "--no-install-recommends", *packages]
         _fetch(*install, "--download-only")
         run(["apt-get", *install], env=quiet)
 
 
 def _update() -> None:
-    _fetch(*_PATIENT, "update")
+    _fetch(*_WAIT_FOR_LOCK, "update")
 
 
 def _fetch(*arguments: str) -> None:
     """Run an apt-get command that downloads. Raises DownloadError with apt's first error."""
-    done = run(["apt-get", *arguments], env={"LC_ALL": "C"}, check=False)
-    if done.returncode == 0:
+    result = run(["apt-get", *arguments], env={"LC_ALL": "C"}, check=False)
+    if result.returncode == 0:
         return
-    errors = [line for line in done.stderr.splitlines() if line.startswith("E: ")]
-    reason = errors[0].removeprefix("E: ") if errors else f"exit code {done.returncode}"
+
+    errors = [line for line in result.stderr.splitlines() if line.startswith("E: ")]
+    reason = errors[0].removeprefix("E: ") if errors else f"exit code {result.returncode}"
     raise DownloadError("Debian's packages", reason)

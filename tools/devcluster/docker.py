@@ -36,9 +36,9 @@ class DockerCluster(Cluster):
     def load(self, images: Sequence[Image]) -> None:
         """Import the images that any node lacks."""
         for image in images:
-            ask = ["crictl", "inspecti", "--quiet", image.reference]
-            asked = (run(["docker", "exec", node, *ask], check=False) for node in self.nodes)
-            if any(done.returncode for done in asked):
+            inspect = ["crictl", "inspecti", "--quiet", image.reference]
+            results = (run(["docker", "exec", node, *inspect], check=False) for node in self.nodes)
+            if any(result.returncode for result in results):
                 self.import_archive(image.archive)
 
 
@@ -75,18 +75,20 @@ class K3dEngine(DockerEngine):
 
     def running(self) -> bool:
         """Return whether our cluster exists, stopped or not."""
-        return self._described() is not None
+        return self._describe() is not None
 
     def start(self, progress: Progress) -> DockerCluster:
         """Create the cluster, or start it if it is stopped."""
-        if (found := self._described()) is None:
-            theirs = ["--kubeconfig-update-default=false", "--kubeconfig-switch-context=false"]
-            options = ["--wait", "--agents", str(self.nodes - 1), *theirs]
+        description = self._describe()
+        if description is None:
+            options = ["--wait", "--agents", str(self.nodes - 1)]
+            # Leave the user's own kubeconfig alone.
+            options += ["--kubeconfig-update-default=false", "--kubeconfig-switch-context=false"]
             if version := requested_version():
                 options += ["--image", f"rancher/k3s:v{version}-k3s1"]
             with progress.step("create the k3d cluster"):
                 run(["k3d", "cluster", "create", self.cluster, *options])
-        elif found["serversRunning"] < found["serversCount"]:
+        elif description["serversRunning"] < description["serversCount"]:
             with progress.step("start the k3d cluster"):
                 run(["k3d", "cluster", "start", self.cluster, "--wait"])
         return self.connect()
@@ -96,8 +98,11 @@ class K3dEngine(DockerEngine):
         kubeconfig = self._kubeconfig()
         kubeconfig.touch(mode=0o600)
         kubeconfig.write_text(run(["k3d", "kubeconfig", "get", self.cluster]).stdout)
-        described = self._described() or {"nodes": []}
-        nodes = [it["name"] for it in described["nodes"] if it["role"] in ("server", "agent")]
+
+        description = self._describe() or {"nodes": []}
+        nodes = [
+            node["name"] for node in description["nodes"] if node["role"] in ("server", "agent")
+        ]
         return DockerCluster(
             kubeconfig,
             f"k3d-{self.cluster}",
@@ -110,12 +115,16 @@ class K3dEngine(DockerEngine):
         if self.running():
             run(["k3d", "cluster", "delete", self.cluster])
 
-    def _described(self) -> dict[str, Any] | None:
+    def _describe(self) -> dict[str, Any] | None:
         if shutil.which("k3d") is None:
             return None
-        listed = run(["k3d", "cluster", "list", "--output", "json"], check=False)
-        clusters = json.loads(listed.stdout) if listed.returncode == 0 else []
-        return next((found for found in clusters if found["name"] == self.cluster), None)
+
+        result = run(["k3d", "cluster", "list", "--output", "json"], check=False)
+        if result.returncode != 0:
+            return None
+
+        clusters = json.loads(result.stdout)
+        return next((cluster for cluster in clusters if cluster["name"] == self.cluster), None)
 
 
 class KindEngine(DockerEngine):
@@ -127,8 +136,8 @@ class KindEngine(DockerEngine):
         """Return whether our cluster exists."""
         if not _has_kind():
             return False
-        listed = run([_kind(), "get", "clusters"], check=False)
-        return listed.returncode == 0 and self.cluster in listed.stdout.split()
+        result = run([_kind(), "get", "clusters"], check=False)
+        return result.returncode == 0 and self.cluster in result.stdout.split()
 
     def start(self, progress: Progress) -> DockerCluster:
         """Create the cluster if it doesn't exist."""
@@ -137,6 +146,7 @@ class KindEngine(DockerEngine):
                 KIND.path()
         if self.running():
             return self.connect()
+
         roles = ["control-plane"] + ["worker"] * (self.nodes - 1)
         config = {
             "apiVersion": "kind.x-k8s.io/v1alpha4",
@@ -147,20 +157,21 @@ class KindEngine(DockerEngine):
         create += ["--wait", "180s", "--config", "-"]
         if version := requested_version():
             create += ["--image", f"kindest/node:v{version}"]
+
         with progress.step("create the kind cluster"):
             run([*create, "--kubeconfig", self._kubeconfig()], input=json.dumps(config))
         return self.connect()
 
     def connect(self) -> DockerCluster:
         """Return the cluster, which must exist."""
-        named = ["--name", self.cluster]
+        name_option = ["--name", self.cluster]
         kubeconfig = self._kubeconfig()
-        run([_kind(), "export", "kubeconfig", *named, "--kubeconfig", kubeconfig])
+        run([_kind(), "export", "kubeconfig", *name_option, "--kubeconfig", kubeconfig])
         return DockerCluster(
             kubeconfig,
             f"kind-{self.cluster}",
-            run([_kind(), "get", "nodes", *named]).stdout.split(),
-            lambda archive: run([_kind(), "load", "image-archive", archive, *named]),
+            run([_kind(), "get", "nodes", *name_option]).stdout.split(),
+            lambda archive: run([_kind(), "load", "image-archive", archive, *name_option]),
         )
 
     def stop(self) -> None:

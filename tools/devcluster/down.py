@@ -13,16 +13,22 @@ from devcluster.progress import Progress
 def remove_clusters(engine: str | None, progress: Progress) -> bool:
     """Stop the named engine, or all local ones, and return whether any was running."""
     was_running = False
-    for found in candidates(None, engine):
-        if found.running():
+    for candidate in candidates(None, engine):
+        if candidate.running():
             was_running = True
-            with progress.step(f"stop the {found.name} engine"):
-                found.stop()
-            is_node = found.name == NodeEngine.name
-            remove_clients(cluster_name() if is_node else f"{found.name}-{cluster_name()}")
-        elif found.problem() is None:
-            found.stop()  # An interrupted start or stop may have left something behind.
+            with progress.step(f"stop the {candidate.name} engine"):
+                candidate.stop()
+            remove_clients(_context_name(candidate.name))
+        elif candidate.problem() is None:
+            candidate.stop()  # An interrupted start or stop may have left something behind.
     return was_running
+
+
+def _context_name(engine: str) -> str:
+    """Return the kubeconfig context of an engine's cluster. k3d and kind add their prefix."""
+    if engine == NodeEngine.name:
+        return cluster_name()
+    return f"{engine}-{cluster_name()}"
 
 
 def remove_release(

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 LOOPBACK = "127.0.0.1"
-RETRY_S = 0.1
+RETRY_SECONDS = 0.1
 BUFFER_BYTES = 256 * 1024
 
 Address = tuple[str, int]
@@ -50,7 +50,7 @@ def _accept(listener: socket.socket, targets: Sequence[Address]) -> None:
         except OSError as error:
             if error.errno in (errno.EBADF, errno.EINVAL):  # The listener was closed.
                 return
-            time.sleep(RETRY_S)  # out of file descriptors, for example
+            time.sleep(RETRY_SECONDS)  # out of file descriptors, for example
             continue
         threading.Thread(target=_serve, args=(client, targets), daemon=True).start()
 
@@ -61,6 +61,7 @@ def _serve(client: socket.socket, targets: Sequence[Address]) -> None:
         server = next(filter(None, map(connect, targets)), None)
         if server is None:
             return
+
         with server:
             replies = threading.Thread(target=_copy, args=(server, client), daemon=True)
             replies.start()

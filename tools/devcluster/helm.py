@@ -15,7 +15,7 @@ from chartproof.errors import ChartproofError
 from devcluster.engine import Cluster
 from devcluster.programs import HELM
 
-POLL_S = 1.0
+POLL_SECONDS = 1.0
 KEPT_REVISIONS = 5
 KUBECONFIG_OVERRIDES = (
     "HELM_KUBEAPISERVER",
@@ -64,12 +64,12 @@ class Helm:
     def history(self) -> list[Revision]:
         """Return the revisions, oldest first, or [] if the release doesn't exist."""
         try:
-            found = json.loads(self._run("history", "--output=json"))
+            revisions = json.loads(self._run("history", "--output=json"))
         except HelmError as error:
             if "release: not found" in str(error):
                 return []
             raise
-        return [Revision(revision["revision"], revision["status"]) for revision in found]
+        return [Revision(revision["revision"], revision["status"]) for revision in revisions]
 
     def upgrade(
         self, chart: Path, values: Mapping[str, Any], timeout_s: int, poll: Callable[[], None]
@@ -120,6 +120,7 @@ class Helm:
         environment = {
             name: value for name, value in os.environ.items() if name not in KUBECONFIG_OVERRIDES
         }
+
         with subprocess.Popen(
             command,
             env=environment,
@@ -129,6 +130,7 @@ class Helm:
             errors="replace",
         ) as process:
             output, errors = _communicate(process, poll)
+
         if process.returncode != 0:
             raise HelmError(errors.strip() or f"helm {action}: exit code {process.returncode}")
         return output
@@ -139,7 +141,7 @@ def _communicate(process: subprocess.Popen[str], poll: Callable[[], None]) -> tu
     try:
         while True:
             with suppress(subprocess.TimeoutExpired):
-                return process.communicate(timeout=POLL_S)
+                return process.communicate(timeout=POLL_SECONDS)
             poll()
     except BaseException:
         process.terminate()

@@ -24,7 +24,9 @@ WORKER_IMAGE = "rabbitmq-workers"
 WORKER_CONTEXT = REPOSITORY / "apps"
 KEPT_ARCHIVES = 3
 # Variables that a build needs behind a proxy or package mirror.
-PASSED_ON = re.compile(r"(?i:https?_proxy|no_proxy)|PIP_(?:(?:EXTRA_)?INDEX_URL|TRUSTED_HOST)")
+BUILD_VARIABLES = re.compile(
+    r"(?i:https?_proxy|no_proxy)|PIP_(?:(?:EXTRA_)?INDEX_URL|TRUSTED_HOST)"
+)
 CERTIFICATES = Path("/etc/ssl/certs")
 
 
@@ -34,11 +36,13 @@ def build_worker_image(progress: Progress, context: Path = WORKER_CONTEXT) -> Im
     Uses Docker if available, and otherwise buildah on Debian's Python. Raises ChartproofError.
     """
     builder = _builder()
-    # The stand-in's file name has a hash of its content.
-    base = python_image().archive.name if builder == "buildah" else ""
+    base = ""
+    if builder == "buildah":
+        base = python_image().archive.name  # It has a hash of the stand-in's content.
     image = _image(WORKER_IMAGE, context_hash(context, builder + base))
     if image.archive.exists():
         return image
+
     with progress.step("build the worker image"):
         options = []
         if builder == "buildah":
@@ -54,6 +58,7 @@ def extend_worker_image(worker: Image, context: Path, progress: Progress) -> Ima
     image = _image(f"{WORKER_IMAGE}-custom", context_hash(context, worker.tag))
     if image.archive.exists():
         return image
+
     with progress.step(f"build the image in {context}"):
         # The builder may have pruned the image, or know another one by its name.
         if builder == "docker":
@@ -87,11 +92,12 @@ def image_references(release: Release) -> list[str]:
 
 def context_hash(context: Path, salt: str) -> str:
     """Hash `salt`, and the path, executable bit and content of each file that a build sees."""
-    found = hashlib.sha256(salt.encode())
+    digest = hashlib.sha256(salt.encode())
     for file in (context / "Dockerfile", *_included(context)):
-        path, content = file.relative_to(context).as_posix(), file.read_bytes()
-        found.update(repr((path, os.access(file, os.X_OK), len(content))).encode() + content)
-    return found.hexdigest()[:12]
+        path = file.relative_to(context).as_posix()
+        content = file.read_bytes()
+        digest.update(repr((path, os.access(file, os.X_OK), len(content))).encode() + content)
+    return digest.hexdigest()[:12]
 
 
 def _included(context: Path) -> Iterator[Path]:
@@ -99,10 +105,14 @@ def _included(context: Path) -> Iterator[Path]:
     ignore = context / ".dockerignore"
     lines = map(str.strip, ignore.read_text().splitlines()) if ignore.is_file() else ()
     rules = [(Path(line.lstrip("!/")).parts, line.startswith("!")) for line in lines]
+
     for file in sorted(filter(Path.is_file, context.rglob("*"))):
         path = file.relative_to(context).parts
-        kept = [keeps for pattern, keeps in rules if pattern and _matches(pattern, path)]
-        if not kept or kept[-1]:
+        is_included = True
+        for pattern, is_exception in rules:
+            if pattern and _matches(pattern, path):
+                is_included = is_exception
+        if is_included:
             yield file
 
 
@@ -117,7 +127,7 @@ def _matches(pattern: Sequence[str], path: Sequence[str]) -> bool:
 
 def build_arguments() -> list[str]:
     """Pass proxy and index settings by name only: `ps` would show their passwords."""
-    passed = sorted(name for name in os.environ if PASSED_ON.fullmatch(name))
+    passed = sorted(name for name in os.environ if BUILD_VARIABLES.fullmatch(name))
     return [word for name in passed for word in ("--build-arg", name)]
 
 
@@ -155,6 +165,7 @@ def _import_python() -> str:
     _, python = in_parallel(partial(install_missing, "buildah"), python_image)
     query = ["buildah", "inspect", "--type", "image", "--format", "{{.FromImageDigest}}"]
     known = run([*query, python.reference], check=False).stdout.strip()
+
     if known != oci.manifest_digest(python.archive):
         run(["buildah", "pull", f"oci-archive:{python.archive}"])
     return python.reference

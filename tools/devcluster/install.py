@@ -16,16 +16,16 @@ from devcluster import CHART
 from devcluster.engine import PodStatus
 from devcluster.helm import Helm, HelmError, Revision, Target
 from devcluster.progress import Progress
-from devcluster.watch import FAULTS, Watch, is_hook, name, pod_status
+from devcluster.watch import API_ERRORS, Watch, is_hook, name, pod_status
 
-INSTALL_S = 600
-UNINSTALL_S = 180
-TEST_S = 180
+INSTALL_TIMEOUT_SECONDS = 600
+UNINSTALL_TIMEOUT_SECONDS = 180
+TEST_TIMEOUT_SECONDS = 180
 SHOWN_WARNINGS = 8
 # Seconds after which to give up on a pod in this state. After a reboot, pods ask for images before
 # they are reloaded, and the kubelet takes 10 to 15 seconds to retry.
-GIVE_UP_AFTER_S = {"ErrImageNeverPull": 45, "ImagePullBackOff": 120, "InvalidImageName": 0}
-CRASHES = 3
+GIVE_UP_AFTER_SECONDS = {"ErrImageNeverPull": 45, "ImagePullBackOff": 120, "InvalidImageName": 0}
+MAX_CRASHES = 3
 FORBIDDEN = "violates PodSecurity"
 RESTRICTED = {"pod-security.kubernetes.io/enforce": "restricted"}
 
@@ -39,29 +39,31 @@ def install(target: Target, values: Mapping[str, Any], progress: Progress) -> No
     watch, helm = Watch(target), Helm(target)
     ensure_namespace(watch.api, target.namespace)
     is_deployed = recover(helm, progress)
+
     since = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     started = monotonic()
     with progress.step("upgrade the release" if is_deployed else "install the release") as show:
 
         def check_pods() -> None:
-            with suppress(*FAULTS):
+            with suppress(*API_ERRORS):
                 show(summarize(watch.statuses()))
-                new_pods, warnings = watch.statuses(since), watch.warnings(since)
-                if reason := reason_to_give_up(new_pods, warnings, monotonic() - started):
+                seconds = monotonic() - started
+                reason = reason_to_give_up(watch.statuses(since), watch.warnings(since), seconds)
+                if reason:
                     raise HelmError(f"gave up: {reason}")
 
         try:
-            helm.upgrade(CHART, values, INSTALL_S, check_pods)
+            helm.upgrade(CHART, values, INSTALL_TIMEOUT_SECONDS, check_pods)
         except HelmError as error:
-            seen = [line for line in diagnose(watch, since) if line not in str(error)]
-            raise ChartproofError("\n".join([str(error), *seen])) from error
+            details = [line for line in diagnose(watch, since) if line not in str(error)]
+            raise ChartproofError("\n".join([str(error), *details])) from error
 
 
 def run_tests(target: Target, progress: Progress) -> None:
     """Run `helm test`. Raises ChartproofError with the tests' logs if one fails."""
     with progress.step("run helm test"):
         try:
-            Helm(target).test(TEST_S)
+            Helm(target).test(TEST_TIMEOUT_SECONDS)
         except HelmError as error:
             watch = Watch(target)
             tests = [pod for pod in watch.pods() if is_hook(pod)]
@@ -75,15 +77,15 @@ def uninstall(target: Target, progress: Progress) -> bool:
     if not helm.history():
         return False
     with progress.step("uninstall the release"):
-        helm.uninstall(UNINSTALL_S)
+        helm.uninstall(UNINSTALL_TIMEOUT_SECONDS)
     return True
 
 
 def ensure_namespace(api: kr8s.Api, namespace: str) -> None:
     """Create a namespace that enforces PodSecurity "restricted", unless it exists."""
-    made = Namespace({"metadata": {"name": namespace, "labels": RESTRICTED}}, api=api)
-    if not made.exists():
-        made.create()
+    manifest = Namespace({"metadata": {"name": namespace, "labels": RESTRICTED}}, api=api)
+    if not manifest.exists():
+        manifest.create()
 
 
 def recover(helm: Helm, progress: Progress) -> bool:
@@ -91,11 +93,13 @@ def recover(helm: Helm, progress: Progress) -> bool:
     history = helm.history()
     if not history:
         return False
+
     good = last_good(history)
     if good is None:
         progress.note(f"{helm.target.release}: the last install did not finish, removing it")
-        helm.uninstall(UNINSTALL_S)
+        helm.uninstall(UNINSTALL_TIMEOUT_SECONDS)
         return False
+
     if history[-1].pending:
         progress.note(
             f"{helm.target.release}: revision {history[-1].number} was left "
@@ -116,35 +120,39 @@ def last_good(history: Sequence[Revision]) -> Revision | None:
 def diagnose(watch: Watch, since: str) -> list[str]:
     """Return the warnings since an RFC 3339 time, and the last log lines of unready pods."""
     pods = [pod for pod in watch.pods() if not is_hook(pod)]
-    well = [f"Pod/{name(pod)}:" for pod in pods if pod_status(pod).ready]
-    warnings = [found for found in watch.warnings(since) if not found.startswith(tuple(well))]
+    ready = tuple(f"Pod/{name(pod)}:" for pod in pods if pod_status(pod).ready)
+    warnings = [warning for warning in watch.warnings(since) if not warning.startswith(ready)]
+
     lines = warnings[-SHOWN_WARNINGS:]
     for pod in pods:
-        found = pod_status(pod)
-        if not found.ready:
-            lines.append(f"{found.name}: {found.state}, restarted {found.restarts} times")
+        status = pod_status(pod)
+        if not status.ready:
+            lines.append(f"{status.name}: {status.state}, restarted {status.restarts} times")
             lines += [f"  {line}" for line in watch.last_lines(pod)]
     return lines
 
 
 def summarize(statuses: Sequence[PodStatus]) -> str:
     """Summarize each component's ready pods, and the state of the others, in one line."""
-    total = Counter(found.component for found in statuses)
-    ready = Counter(found.component for found in statuses if found.ready)
-    waiting = {found.component: found.state for found in statuses if not found.ready}
-    return ", ".join(
-        f"{component} {ready[component]}/{count}"
-        + (f" ({waiting[component]})" if component in waiting else "")
-        for component, count in total.items()
-    )
+    total = Counter(status.component for status in statuses)
+    ready = Counter(status.component for status in statuses if status.ready)
+    waiting = {status.component: status.state for status in statuses if not status.ready}
+
+    parts = []
+    for component, count in total.items():
+        part = f"{component} {ready[component]}/{count}"
+        if component in waiting:
+            part += f" ({waiting[component]})"
+        parts.append(part)
+    return ", ".join(parts)
 
 
 def reason_to_give_up(
     statuses: Sequence[PodStatus], warnings: Sequence[str], seconds: float
 ) -> str | None:
     """Return a reason to give up after waiting `seconds`, or None to keep waiting."""
-    for found in statuses:
-        crashes = found.state == "CrashLoopBackOff" and found.restarts >= CRASHES
-        if crashes or seconds >= GIVE_UP_AFTER_S.get(found.state, math.inf):
-            return f"{found.name} does not start: {found.state}"
+    for status in statuses:
+        is_crashing = status.state == "CrashLoopBackOff" and status.restarts >= MAX_CRASHES
+        if is_crashing or seconds >= GIVE_UP_AFTER_SECONDS.get(status.state, math.inf):
+            return f"{status.name} does not start: {status.state}"
     return next((warning for warning in warnings if FORBIDDEN in warning), None)

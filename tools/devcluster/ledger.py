@@ -24,7 +24,7 @@ from typing import Any
 from devcluster.logs import Line, Place, follower
 
 SHOWN_LOST = 10
-POLL_S = 0.5
+POLL_SECONDS = 0.5
 
 
 @dataclass(frozen=True)
@@ -50,9 +50,10 @@ class Result:
 
     def lost_lines(self) -> list[str]:
         """Return the first SHOWN_LOST ranges of lost ids, and a count of the rest."""
-        more = len(self.lost_ranges) - SHOWN_LOST
-        shown = self.lost_ranges[:SHOWN_LOST]
-        return shown if more <= 0 else [*shown, f"and {more} more ranges"]
+        hidden = len(self.lost_ranges) - SHOWN_LOST
+        if hidden <= 0:
+            return self.lost_ranges[:]
+        return [*self.lost_ranges[:SHOWN_LOST], f"and {hidden} more ranges"]
 
 
 @dataclass
@@ -111,10 +112,11 @@ class Ledger:
         """
         with self._lock:
             through = {instance: account.through for instance, account in self._accounts.items()}
+
         deadline = time.monotonic() + timeout_s
         result = self._result(through)
         while result.lost and time.monotonic() < deadline:
-            time.sleep(POLL_S)
+            time.sleep(POLL_SECONDS)
             missing_before = result.lost
             result = self._result(through)
             if result.lost < missing_before:
@@ -128,6 +130,7 @@ class Ledger:
             entry: Any = json.loads(line.text)
         except json.JSONDecodeError:
             return
+
         match entry:
             case {"event": "confirmed", "instance": str(instance), "through": int(through)}:
                 if line.early:
@@ -160,6 +163,7 @@ class Ledger:
                 expected = range((account.base or 0) + 1, last + 1)
                 missing = [number for number in expected if number not in account.handled]
                 lost = [number for number in missing if number not in account.dead_lettered]
+
                 unique = len(expected) - len(missing)
                 confirmed += len(expected)
                 handled += unique
@@ -187,6 +191,7 @@ def format_result(result: Result) -> str:
     counts.append(f"{result.duplicates:,} duplicates")
     if not result.lost:
         return f"Messages: {', '.join(counts)}, 0 lost"
+
     lines = [f"Messages: {', '.join(counts)}, {result.lost:,} never handled:"]
     lines += [f"  {line}" for line in result.lost_lines()]
     if result.cut:
@@ -199,6 +204,10 @@ def format_result(result: Result) -> str:
 def _ranges(instance: str, numbers: Sequence[int]) -> Iterator[str]:
     """Yield message ids, merging consecutive ones into ranges."""
     # Within a range, number minus index is constant.
-    for _, run in groupby(enumerate(numbers), key=lambda placed: placed[1] - placed[0]):
-        (_, first), *others = run
-        yield f"{instance}-{first} to -{others[-1][1]}" if others else f"{instance}-{first}"
+    for _, group in groupby(enumerate(numbers), key=lambda pair: pair[1] - pair[0]):
+        consecutive = [number for _, number in group]
+        first, last = consecutive[0], consecutive[-1]
+        if first == last:
+            yield f"{instance}-{first}"
+        else:
+            yield f"{instance}-{first} to -{last}"

@@ -14,12 +14,22 @@ import kr8s
 
 from devcluster.helm import Target
 from devcluster.processes.engine import ProcessesEngine
-from devcluster.watch import COMPONENT, FAULTS, Object, Watch, container_statuses, name
+from devcluster.watch import (
+    API_ERRORS,
+    COMPONENT,
+    Object,
+    Watch,
+    container_statuses,
+    has_started,
+    name,
+)
 
-LOOK_S = 1.0
-HISTORY_S = 120.0
+POLL_SECONDS = 1.0
+HISTORY_SECONDS = 120.0
 # Reconnect after this much silence, because a dead connection looks like a quiet pod.
-SILENCE_S = 15.0
+SILENCE_SECONDS = 15.0
+# The format of the kubelet's timestamps, in nanoseconds.
+TIMESTAMP = "%Y-%m-%dT%H:%M:%S.%f000Z"
 
 
 @dataclass(frozen=True)
@@ -46,7 +56,8 @@ def follower(place: Place, emit: Emit, component: str = "") -> PodFollower | Fil
     """Return a context manager that follows the logs of a release, or of one component."""
     if isinstance(place, ProcessesEngine):
         return FileFollower(lambda: place.logs(component), emit)
-    return PodFollower(Watch(place), component and f"{COMPONENT}={component}", emit, HISTORY_S)
+    selector = f"{COMPONENT}={component}" if component else ""
+    return PodFollower(Watch(place), selector, emit, HISTORY_SECONDS)
 
 
 class PodFollower:
@@ -60,59 +71,65 @@ class PodFollower:
         self._watch = watch
         self._selector = selector
         self._emit = emit
-        now, layout = datetime.now(UTC), "%Y-%m-%dT%H:%M:%S.%f000Z"
-        self._began = now.strftime(layout)
-        self._since = (now - timedelta(seconds=history_s)).strftime(layout)
+
+        now = datetime.now(UTC)
+        self._began = now.strftime(TIMESTAMP)
+        self._since = (now - timedelta(seconds=history_s)).strftime(TIMESTAMP)
+
         self._stop = threading.Event()
         self._followed: set[tuple[str, str]] = set()
-        self._first_look = threading.Event()
+        self._has_polled = threading.Event()
 
     def __enter__(self) -> PodFollower:
-        threading.Thread(target=self._look, daemon=True).start()
-        self._first_look.wait()
+        threading.Thread(target=self._poll, daemon=True).start()
+        self._has_polled.wait()
         return self
 
     def __exit__(self, *_: object) -> None:
         self._stop.set()
 
-    def _look(self) -> None:
+    def _poll(self) -> None:
         while not self._stop.is_set():
-            with suppress(*FAULTS):
+            with suppress(*API_ERRORS):
                 for pod in self._watch.pods(self._selector):
                     self._follow_new(pod)
-                self._first_look.set()
-            self._stop.wait(LOOK_S)
+                self._has_polled.set()
+            self._stop.wait(POLL_SECONDS)
 
     def _follow_new(self, pod: Object) -> None:
         for status in container_statuses(pod):
             key = (pod["metadata"]["uid"], status["name"])
-            started = "waiting" not in status["state"] or status["restartCount"] > 0
-            if started and key not in self._followed:
-                self._followed.add(key)
-                source = f"{name(pod)}/{status['name']}"
-                follow = (source, pod, status["name"], self._first_look.is_set())
-                threading.Thread(target=self._follow, args=follow, name=source, daemon=True).start()
+            if key in self._followed or not has_started(status):
+                continue
+
+            self._followed.add(key)
+            source = f"{name(pod)}/{status['name']}"
+            is_new = self._has_polled.is_set()
+            arguments = (source, pod, status["name"], is_new)
+            threading.Thread(target=self._follow, args=arguments, name=source, daemon=True).start()
 
     def _follow(self, source: str, pod: Object, container: str, whole: bool) -> None:
         stream = _Stream(self._watch, pod, container, "" if whole else self._since)
-        now: Object | None = pod
-        ended = False
+        current: Object | None = pod
+        is_read_to_end = False
         while not self._stop.is_set():
             try:
-                now = self._watch.find(pod)
-                for text in stream.read(now or pod):
+                current = self._watch.find(pod)
+                for text in stream.read(current or pod):
                     early = not stream.whole and stream.last < self._began
                     self._emit(Line(source, text, stream.whole, early))
                     if self._stop.is_set():
                         return
-                ended = True
-            except FAULTS:  # The next poll shows whether the pod or the connection was lost.
-                ended = ended and now is None
-            if now is None and not ended:
+                is_read_to_end = True
+            except API_ERRORS:  # The next poll shows whether the pod or the connection was lost.
+                if current is not None:
+                    is_read_to_end = False
+
+            if current is None and not is_read_to_end:
                 self._emit(Line(source, "", stream.whole, cut=True))
-            if now is None or _over(now, container):
+            if current is None or _has_finished(current, container):
                 return
-            self._stop.wait(LOOK_S)
+            self._stop.wait(POLL_SECONDS)
 
 
 class _Stream:
@@ -126,18 +143,19 @@ class _Stream:
         self._container = container
         self.last = since
         self.whole = not since
-        self._restarts = 0 if self.whole else self._restarts_of(pod)
+        self._restarts = 0 if self.whole else self._count_restarts(pod)
 
     def read(self, pod: Object) -> Iterator[str]:
         """Yield new lines until the log ends or goes silent."""
-        if self._restarts < (restarts := self._restarts_of(pod)):
+        restarts = self._count_restarts(pod)
+        if self._restarts < restarts:
             with suppress(kr8s.ServerError):  # The kubelet may have dropped the previous log.
-                yield from self._new(pod, previous=True)
+                yield from self._read_new(pod, previous=True)
             self._restarts = restarts
             self.whole = True
-        yield from self._new(pod, follow=True, timeout=SILENCE_S)
+        yield from self._read_new(pod, follow=True, timeout=SILENCE_SECONDS)
 
-    def _new(self, pod: Object, **options: Any) -> Iterator[str]:
+    def _read_new(self, pod: Object, **options: Any) -> Iterator[str]:
         if self.last:
             options["since_time"] = self.last
         for line in self._watch.log(pod, self._container, timestamps=True, **options):
@@ -146,7 +164,7 @@ class _Stream:
                 self.last = stamp
                 yield text
 
-    def _restarts_of(self, pod: Object) -> int:
+    def _count_restarts(self, pod: Object) -> int:
         return next(
             int(status["restartCount"])
             for status in container_statuses(pod)
@@ -154,10 +172,12 @@ class _Stream:
         )
 
 
-def _over(pod: Object, container: str) -> bool:
+def _has_finished(pod: Object, container: str) -> bool:
     """Return whether a container will never write again."""
     status = pod["status"]
-    return status["phase"] in ("Succeeded", "Failed") or any(
+    if status["phase"] in ("Succeeded", "Failed"):
+        return True
+    return any(
         init["name"] == container and "terminated" in init["state"]
         for init in status.get("initContainerStatuses", [])
     )
@@ -170,26 +190,27 @@ class FileFollower:
         self._files = files
         self._emit = emit
         self._stop = threading.Event()
-        self._read: dict[Path, int] = {}
+        self._offsets: dict[Path, int] = {}
 
     def __enter__(self) -> FileFollower:
-        threading.Thread(target=self._look, daemon=True).start()
+        threading.Thread(target=self._poll, daemon=True).start()
         return self
 
     def __exit__(self, *_: object) -> None:
         self._stop.set()
 
-    def _look(self) -> None:
+    def _poll(self) -> None:
         while not self._stop.is_set():
             for file in self._files():
                 self._read_new(file)
-            self._stop.wait(LOOK_S)
+            self._stop.wait(POLL_SECONDS)
 
     def _read_new(self, file: Path) -> None:
         with file.open("rb") as log:
-            log.seek(self._read.get(file, 0))
+            log.seek(self._offsets.get(file, 0))
             for line in log:
                 if not line.endswith(b"\n"):
                     return  # still being written
-                self._read[file] = self._read.get(file, 0) + len(line)
-                self._emit(Line(file.stem, line.decode(errors="replace").rstrip("\n"), True))
+                self._offsets[file] = self._offsets.get(file, 0) + len(line)
+                text = line.decode(errors="replace").rstrip("\n")
+                self._emit(Line(file.stem, text, whole=True))

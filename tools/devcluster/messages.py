@@ -10,8 +10,8 @@ from chartproof.paths import fields
 from devcluster.ledger import Ledger, format_result
 from devcluster.progress import Progress
 
-WATCH_S = 10
-FIRST_MESSAGE_S = 60
+WATCH_SECONDS = 10
+FIRST_MESSAGE_SECONDS = 60
 
 
 def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
@@ -25,15 +25,18 @@ def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
         return "The release has no producer, so no messages were checked."
     if not workloads(release, "run"):
         return "The release has no consumer, so no messages were checked."
+
     is_finite = all(producer.kind in ("Job", "CronJob") for producer in producers)
     with progress.step("watch the messages") as show:
-        for second in range(1, FIRST_MESSAGE_S + 1):
+        for second in range(1, FIRST_MESSAGE_SECONDS + 1):
             time.sleep(1)
             show(f"{ledger.confirmed():,} confirmed")
-            if second >= WATCH_S and (ledger.confirmed() or is_finite):
+            if second >= WATCH_SECONDS and (ledger.confirmed() or is_finite):
                 break
+
         show(f"waiting until all {ledger.confirmed():,} are handled")
         result = ledger.settle()
+
         if result.lost:
             raise ChartproofError(format_result(result))
         if result.confirmed:
@@ -41,18 +44,18 @@ def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
         if is_finite:
             return "The producer's Job published nothing new, so no messages were checked."
         raise ChartproofError(
-            f"no message was confirmed in {FIRST_MESSAGE_S} s; "
+            f"no message was confirmed in {FIRST_MESSAGE_SECONDS} s; "
             "see the producer's log with: make logs ARGS=producer"
         )
 
 
 def workloads(release: Release, command: str) -> list[Manifest]:
     """Return the workloads with at least one pod that runs `workers COMMAND`, without hooks."""
-    found = []
+    owners = []
     for pod in pods(release):
         if pod.owner.is_hook or fields(pod.owner.body, "spec").get("replicas") == 0:
             continue
         commands = [container.get("command") for _, container in pod.containers()]
         if ["workers", command] in commands:
-            found.append(pod.owner)
-    return found
+            owners.append(pod.owner)
+    return owners

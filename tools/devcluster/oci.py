@@ -66,20 +66,23 @@ def write_archive(
             # Builders refuse to extend an image without one entry for each layer.
             "history": [{"created_by": "devcluster"} for _ in stored],
         }
+
         manifest = {
             "schemaVersion": 2,
             "mediaType": f"{MEDIA}.manifest.v1+json",
             "config": _add_blob(tar, f"{MEDIA}.config.v1+json", json.dumps(image).encode()),
             "layers": stored,
         }
-        named = _add_blob(tar, f"{MEDIA}.manifest.v1+json", json.dumps(manifest).encode())
+
+        descriptor = _add_blob(tar, f"{MEDIA}.manifest.v1+json", json.dumps(manifest).encode())
         # containerd reads the first annotation as the name, buildah the second.
-        named["annotations"] = {
+        descriptor["annotations"] = {
             "io.containerd.image.name": reference,
             "org.opencontainers.image.ref.name": reference,
         }
+
         _add(tar, "oci-layout", json.dumps({"imageLayoutVersion": "1.0.0"}).encode())
-        index = {"schemaVersion": 2, "manifests": [named]}
+        index = {"schemaVersion": 2, "manifests": [descriptor]}
         _add(tar, "index.json", json.dumps(index).encode())
 
 

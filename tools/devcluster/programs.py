@@ -12,7 +12,7 @@ CHANNEL = "conda-forge"
 OLDEST_KUBERNETES = "1.29.4"
 DEFAULT_KUBERNETES = "1.34.3"
 # Seconds for one request; the largest package has 60 MB.
-TIMEOUT_S = 600
+TIMEOUT_SECONDS = 600
 
 
 @dataclass(frozen=True)
@@ -41,7 +41,7 @@ class Program:
         from rattler import exceptions
 
         downloads = cache_dir() / "conda"
-        client = rattler.Client(timeout=TIMEOUT_S)
+        client = rattler.Client(timeout=TIMEOUT_SECONDS)
         gateway = rattler.Gateway(cache_dir=downloads / "index", client=client)
         try:
             records = await rattler.solve(

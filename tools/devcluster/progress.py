@@ -14,7 +14,7 @@ from rich.table import Column
 from chartproof.terminal import legible
 
 # Without a terminal, a step reports its status only this often.
-PLAIN_EVERY_S = 60.0
+PLAIN_EVERY_SECONDS = 60.0
 # Redirected output doesn't have to fit a terminal.
 PLAIN_WIDTH = 200
 
@@ -27,8 +27,8 @@ def console() -> Console:
 class Progress:
     """A thread-safe progress display."""
 
-    def __init__(self, shown_on: Console | None = None) -> None:
-        self.console = shown_on or console()
+    def __init__(self, output: Console | None = None) -> None:
+        self.console = output or console()
         self._live = Live(
             SpinnerColumn(table_column=Column(no_wrap=True)),
             TextColumn("{task.description}"),
@@ -51,7 +51,7 @@ class Progress:
         def show(status: str) -> None:
             nonlocal reported
             self._live.update(task, status=escape(legible(status)), refresh=True)
-            if not self.console.is_terminal and time.monotonic() - reported >= PLAIN_EVERY_S:
+            if not self.console.is_terminal and time.monotonic() - reported >= PLAIN_EVERY_SECONDS:
                 reported = time.monotonic()
                 self.note(f"  {name}: {status}")
 

@@ -16,7 +16,7 @@ from devcluster.engine import PodStatus
 from devcluster.helm import Helm, Target
 from devcluster.logs import Line, follower
 from devcluster.processes.engine import ProcessesEngine
-from devcluster.watch import COMPONENT, FAULTS, Watch, is_hook, pod_status
+from devcluster.watch import API_ERRORS, COMPONENT, Watch, is_hook, pod_status
 
 METRICS_PORT = 15692
 QUEUED = re.compile(r"^rabbitmq_queue_messages (\d+)", re.MULTILINE)
@@ -42,13 +42,16 @@ def release_status(context: str | None, engine: str | None, namespace: str, rele
         if running.release() != f"{release} in {namespace}":
             return Status(f"no release {release} in namespace {namespace}", ())
         return Status(f"{running.release()} as processes", running.statuses())
+
     target = Target(running.connect(), namespace, release)
     watch = Watch(target)
     history = Helm(target).history()
     if not history:
         return Status(f"no release {release} in namespace {namespace}", ())
+
     parts = [f"{release} in {namespace}", f"revision {history[-1].number} {history[-1].status}"]
-    if (queued := messages_queued(watch)) is not None:
+    queued = messages_queued(watch)
+    if queued is not None:
         parts.append(f"messages in queues: {queued:,}")
     return Status(", ".join(parts), watch.statuses())
 
@@ -60,34 +63,36 @@ def messages_queued(watch: Watch) -> int | None:
         if not is_hook(pod) and pod_status(pod).ready:
             try:
                 counts += QUEUED.findall(watch.get_from(pod, METRICS_PORT, "metrics"))
-            except FAULTS:
+            except API_ERRORS:
                 continue
     return sum(map(int, counts)) if counts else None
 
 
 def table(statuses: Sequence[PodStatus]) -> Table:
     """Tabulate the pods."""
-    shown = Table(box=None, pad_edge=False, header_style="bold")
-    shown.add_column("name", no_wrap=True)
-    shown.add_column("ready")
-    shown.add_column("restarts", justify="right")
-    shown.add_column("state")
-    for found in statuses:
-        ready = "[green]yes[/]" if found.ready else "[red]no[/]"
-        shown.add_row(found.name, ready, str(found.restarts), found.state)
-    return shown
+    pods = Table(box=None, pad_edge=False, header_style="bold")
+    pods.add_column("name", no_wrap=True)
+    pods.add_column("ready")
+    pods.add_column("restarts", justify="right")
+    pods.add_column("state")
+
+    for status in statuses:
+        ready = "[green]yes[/]" if status.ready else "[red]no[/]"
+        pods.add_row(status.name, ready, str(status.restarts), status.state)
+    return pods
 
 
 def following(
     component: str, context: str | None, engine: str | None, namespace: str, release: str
 ) -> AbstractContextManager[object]:
     """Return a context manager that prints pod logs. Raises ChartproofError if there are none."""
-    found = release_status(context, engine, namespace, release)
-    components = sorted({pod.component for pod in found.pods})
+    status = release_status(context, engine, namespace, release)
+    components = sorted({pod.component for pod in status.pods})
     if not components:
-        raise ChartproofError(f"no pods to follow: {found.headline}")
+        raise ChartproofError(f"no pods to follow: {status.headline}")
     if component and component not in components:
         raise InputError(f"no component {component}; choose from {', '.join(components)}")
+
     running = _running(context, engine)
     if isinstance(running, ProcessesEngine):
         return follower(running, write, component)

@@ -73,12 +73,15 @@ def up(request: Request, progress: Progress) -> Outcome:
     requested_version()  # Refuse a malformed one before anything starts.
     if request.build and not (request.build / "Dockerfile").is_file():
         raise InputError(f"--build {request.build}: expected a folder with a Dockerfile")
+
     given = load_values(request.files, request.sets)
     values = merge(merge(DEFAULT_VALUES, given), FIXED_VALUES)
     if not request.context:  # Local engines bring `workers` along, and may reach no package index.
         values = merge(values, {"worker": {"image": {"pullPolicy": "Never"}}})
+
     options = RenderOptions(release=request.release, namespace=request.namespace)
     release = render(Chart.load(CHART), values, options)
+
     engine = choose(candidates(request.context, request.engine, request.nodes))
     if request.build and isinstance(engine, ProcessesEngine | ContextEngine):
         raise InputError(
@@ -96,6 +99,7 @@ def _up_on_cluster(
     version = requested_version() or DEFAULT_KUBERNETES
     if isinstance(engine, NodeEngine):
         version = cluster_version(cluster_layout())
+
     if isinstance(engine, ContextEngine):  # It pulls the images that the values name.
         download_clients(version, progress)
         cluster = engine.connect()
@@ -107,20 +111,25 @@ def _up_on_cluster(
         with progress.step("load the worker image"):
             cluster.load([worker])
         values = merge(values, image_values(worker))
+
     _check_version(cluster)
     target = Target(cluster, request.namespace, request.release)
     clients = Path(os.path.relpath(write_clients(target, version)))
+
     # Start the ledger first, so that it also covers the rollout.
     with auditing(target) as ledger:
         install(target, values, progress)
         run_tests(target, progress)
         result = [check_messages(release, ledger, progress)]
+
     if isinstance(engine, NodeEngine) and release.of_kind("NetworkPolicy"):
         result.append("This cluster doesn't enforce NetworkPolicies.")
-    consumers = workloads(release, "run")
-    look = ["logs", f"deploy/{consumers[0].name}", "--tail=10"] if consumers else ["get", "pods"]
+
+    kubectl_arguments = ["get", "pods"]
+    if consumers := workloads(release, "run"):
+        kubectl_arguments = ["logs", f"deploy/{consumers[0].name}", "--tail=10"]
     commands = [
-        shlex.join([str(clients / "kubectl"), *look]),
+        shlex.join([str(clients / "kubectl"), *kubectl_arguments]),
         shlex.join([str(clients / "helm"), "status", request.release]),
         make_command("down", request),
     ]
@@ -134,6 +143,7 @@ def _start_cluster(
     download_clients(version, progress)
     if not isinstance(engine, NodeEngine):
         return engine.start(progress)
+
     cluster, images = in_parallel(
         partial(engine.start, progress),
         partial(engine.stand_in_images, image_references(release), progress),
@@ -163,15 +173,18 @@ def _up_as_processes(
 ) -> Outcome:
     if request.nodes > 1 or requested_version():
         raise InputError(f"--nodes and KUBERNETES_VERSION need Kubernetes. {_why_no_cluster()}")
+
     # As in an upgrade, the chart finds the passwords that it generated before.
     options = replace(release.options, objects=engine.secrets())
     ports = engine.run(render(release.chart, release.values, options), progress)
     with auditing(engine) as ledger:
         result = [check_messages(release, ledger, progress)]
+
     result += ["It runs as processes, without Kubernetes.", _why_no_cluster()]
     for port in ports:
         label = "AMQP" if port.url.startswith("amqp") else "Management page"
         result.append(f"{label}: {port.url}")
+
     first = make_command("status", request)
     if engine.login_file.exists():
         first = shlex.join(["cat", str(engine.login_file)])
@@ -192,12 +205,14 @@ def make_command(target: str, request: Request) -> str:
         options += ["--context", request.context]
     if request.engine:
         options += ["--engine", request.engine]
+
     # With a release, `down` would leave a local cluster running.
     names_release = target != "down" or request.context
     if names_release and request.release != DEFAULT_RELEASE:
         options += ["--release", request.release]
     if names_release and request.namespace != DEFAULT_NAMESPACE:
         options += ["--namespace", request.namespace]
+
     variables = filter(os.environ.get, ("DEVCLUSTER_NAME", "DEVCLUSTER_CACHE"))
     words = ["make", target, *(f"{name}={shlex.quote(os.environ[name])}" for name in variables)]
     if options:

@@ -19,7 +19,7 @@ COMPONENT = "app.kubernetes.io/component"
 HOOK = "helm.sh/hook"
 LAST_LINES = 12
 # Errors to expect while the API server or a pod goes away.
-FAULTS = (kr8s.ServerError, kr8s.APITimeoutError, kr8s.NotFoundError, httpx.HTTPError)
+API_ERRORS = (kr8s.ServerError, kr8s.APITimeoutError, kr8s.NotFoundError, httpx.HTTPError)
 
 Object = Mapping[str, Any]
 
@@ -34,11 +34,12 @@ def connect(kubeconfig: Path, context: str | None) -> kr8s.Api:
             api: kr8s.Api = kr8s.api(
                 kubeconfig=str(kubeconfig), context=context, namespace="default"
             )
-    except (*FAULTS, ValueError, KeyError, RuntimeError, OSError) as error:
+    except (*API_ERRORS, ValueError, KeyError, RuntimeError, OSError) as error:
         where = f"context {context} of {kubeconfig}" if context else str(kubeconfig)
         raise ChartproofError(
             f"{where}: cannot reach Kubernetes: {error or repr(error)}"
         ) from error
+
     _forget_keys(api)
     return api
 
@@ -66,15 +67,15 @@ class Watch:
 
     def pods(self, selector: str = "") -> list[Object]:
         """Return the release's pods that match `selector`, oldest first, including hooks."""
-        wanted = ",".join(filter(None, [f"{RELEASE}={self.target.release}", selector]))
-        pods = self._list(Pod, label_selector=wanted)
+        labels = ",".join(filter(None, [f"{RELEASE}={self.target.release}", selector]))
+        pods = self._list(Pod, label_selector=labels)
         return sorted(pods, key=lambda pod: (pod["metadata"]["creationTimestamp"], name(pod)))
 
     def find(self, pod: Object) -> Object | None:
         """Return a pod's current state, or None if it was deleted or replaced."""
-        found = self._list(Pod, field_selector=f"metadata.name={name(pod)}")
         uid = pod["metadata"]["uid"]
-        return next((again for again in found if again["metadata"]["uid"] == uid), None)
+        namesakes = self._list(Pod, field_selector=f"metadata.name={name(pod)}")
+        return next((other for other in namesakes if other["metadata"]["uid"] == uid), None)
 
     def statuses(self, since: str = "") -> list[PodStatus]:
         """Return the status of the non-hook pods created since an RFC 3339 time."""
@@ -95,29 +96,30 @@ class Watch:
     def last_lines(self, pod: Object) -> Iterator[str]:
         """Yield the last log lines of each unready container, from its last run if it crashed."""
         for status in container_statuses(pod):
-            if _is_healthy(status) or not _ever_started(status):
+            if _is_healthy(status) or not has_started(status):
                 continue
+
             options = {"tail_lines": LAST_LINES, "previous": "waiting" in status["state"]}
             try:
                 log = list(self.log(pod, status["name"], **options))
-            except FAULTS as error:
+            except API_ERRORS as error:
                 log = [f"no log: {error}"]
             yield from (f"{status['name']}: {line}" for line in log)
 
     def log(self, pod: Object, container: str, **options: Any) -> Iterator[str]:
         """Return a container's log lines. `options` go to kr8s's `Pod.logs`."""
-        of = Pod(dict(pod), api=self.api)
-        lines: Iterator[str] = of.logs(container=container, **options)
+        resource = Pod(dict(pod), api=self.api)
+        lines: Iterator[str] = resource.logs(container=container, **options)
         return lines
 
     def get_from(self, pod: Object, port: int, path: str) -> str:
         """Send a GET request to a pod through the API server, and return the body."""
         return str(_PodOverHttp(dict(pod), api=self.api).proxy_http_get(path, port).text)
 
-    def _list(self, kind: type, **narrowed: Any) -> list[Object]:
+    def _list(self, kind: type, **selectors: Any) -> list[Object]:
         # Given a kind's name, kr8s would first ask the server for all of its APIs.
-        found = self.api.get(kind, namespace=self.target.namespace, raw=True, **narrowed)
-        return [item for item in found if isinstance(item, dict)]
+        items = self.api.get(kind, namespace=self.target.namespace, raw=True, **selectors)
+        return [item for item in items if isinstance(item, dict)]
 
 
 def name(pod: Object) -> str:
@@ -132,11 +134,11 @@ def is_hook(pod: Object) -> bool:
 
 def pod_status(pod: Object) -> PodStatus:
     """Summarize a pod."""
-    conditions = pod["status"].get("conditions", [])
+    conditions = {it["type"]: it["status"] for it in pod["status"].get("conditions", [])}
     return PodStatus(
         name=name(pod),
         component=pod["metadata"].get("labels", {}).get(COMPONENT, ""),
-        ready=any(found["type"] == "Ready" and found["status"] == "True" for found in conditions),
+        ready=conditions.get("Ready") == "True",
         restarts=sum(status["restartCount"] for status in container_statuses(pod)),
         state=state(pod),
     )
@@ -146,9 +148,10 @@ def state(pod: Object) -> str:
     """Return a pod's state, preferring a container's reason to the phase."""
     if pod["metadata"].get("deletionTimestamp"):
         return "Terminating"
+
     for status in container_statuses(pod):
-        for at in ("waiting", "terminated"):
-            reason = status["state"].get(at, {}).get("reason")
+        for phase in ("waiting", "terminated"):
+            reason = status["state"].get(phase, {}).get("reason")
             if reason not in (None, "Completed", "PodInitializing"):
                 return str(reason)
         if "running" in status["state"] and not _is_healthy(status):
@@ -167,7 +170,8 @@ def _is_healthy(status: Any) -> bool:
     return bool(status["ready"]) or status["state"].get("terminated", {}).get("exitCode") == 0
 
 
-def _ever_started(status: Any) -> bool:
+def has_started(status: Any) -> bool:
+    """Return whether a container runs, or has run before."""
     return "waiting" not in status["state"] or status["restartCount"] > 0
 
 

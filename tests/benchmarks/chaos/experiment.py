@@ -11,8 +11,7 @@ from random import Random
 
 from devcluster.ledger import Ledger, Result
 from devcluster.logs import Line
-from devcluster.watch import FAULTS as API_ERRORS
-from devcluster.watch import Watch
+from devcluster.watch import API_ERRORS, Watch
 from tests.benchmarks.chaos.faults import FAULTS
 from tests.benchmarks.chaos.release import PRODUCERS, Release
 from tests.benchmarks.chaos.timeline import Band, Sample, Timeline

@@ -12,7 +12,7 @@ import yaml
 
 from chartproof.errors import ChartproofError
 
-TIMEOUT_S = 10
+TIMEOUT_SECONDS = 10
 COLLECTIONS = {
     "ClusterRole": "clusterroles",
     "ClusterRoleBinding": "clusterrolebindings",
@@ -30,13 +30,15 @@ class Api:
         cluster, user = content["clusters"][0]["cluster"], content["users"][0]["user"]
         authority = b64decode(cluster["certificate-authority-data"]).decode()
         context = ssl.create_default_context(cadata=authority)
+
         with NamedTemporaryFile() as pair:  # The ssl module only loads keys from files.
             pair.write(b64decode(user["client-certificate-data"]))
             pair.write(b64decode(user["client-key-data"]))
             pair.flush()
             context.load_cert_chain(pair.name)
+
         self._client = httpx.Client(
-            base_url=cluster["server"], verify=context, timeout=TIMEOUT_S, trust_env=False
+            base_url=cluster["server"], verify=context, timeout=TIMEOUT_SECONDS, trust_env=False
         )
 
     def __enter__(self) -> Self:
@@ -53,10 +55,10 @@ class Api:
     def unready_reason(self) -> str | None:
         """Return why the API server isn't ready, or None if it is."""
         try:
-            answer = self._client.get("/readyz")
+            response = self._client.get("/readyz")
         except httpx.HTTPError as error:
             return str(error) or repr(error)
-        return None if answer.is_success else answer.text
+        return None if response.is_success else response.text
 
     def apply(self, manifest: dict[str, Any]) -> None:
         """Create or update a cluster-scoped object with server-side apply."""
@@ -84,23 +86,23 @@ class Api:
     def node_unready_reason(self, name: str) -> str | None:
         """Return why a node isn't ready, or None if it is."""
         try:
-            answer = self._client.get(f"/api/v1/nodes/{name}")
+            response = self._client.get(f"/api/v1/nodes/{name}")
         except httpx.HTTPError as error:
             return str(error) or repr(error)
-        if not answer.is_success:
+        if not response.is_success:
             return "it has not joined the cluster"
-        conditions = answer.json()["status"].get("conditions", [])
-        ready = next((found for found in conditions if found["type"] == "Ready"), None)
-        if ready is None:
-            return "it has not reported its status"
-        return None if ready["status"] == "True" else str(ready["message"])
+
+        for condition in response.json()["status"].get("conditions", []):
+            if condition["type"] == "Ready":
+                return None if condition["status"] == "True" else str(condition["message"])
+        return "it has not reported its status"
 
     def _request(self, method: str, path: str, **options: Any) -> Any:
-        """Return the answer's JSON. Raises ChartproofError if the request fails or is refused."""
+        """Return the response's JSON. Raises ChartproofError if the request fails or is refused."""
         try:
-            answer = self._client.request(method, path, **options)
+            response = self._client.request(method, path, **options)
         except httpx.HTTPError as error:
             raise ChartproofError(f"{method} {path}: {error or repr(error)}") from error
-        if not answer.is_success:
-            raise ChartproofError(f"{method} {path}: {answer.status_code} {answer.text[:400]}")
-        return answer.json()
+        if not response.is_success:
+            raise ChartproofError(f"{method} {path}: {response.status_code} {response.text[:400]}")
+        return response.json()

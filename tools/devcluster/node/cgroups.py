@@ -12,10 +12,11 @@ def make_cgroup(node: NodeLayout, top: Path = HIERARCHIES) -> None:
     """Create the parent group of a node's pods."""
     name = node.namespace
     if is_v2(top):
-        _pass_on_controllers(top)
+        _delegate_controllers(top)
         (top / name).mkdir(exist_ok=True)
-        _pass_on_controllers(top / name)
+        _delegate_controllers(top / name)
         return
+
     for hierarchy in _hierarchies(top):
         group = hierarchy / name
         group.mkdir(exist_ok=True)
@@ -47,7 +48,7 @@ def _hierarchies(top: Path) -> list[Path]:
     return [folder for folder in folders if (folder / "cgroup.procs").exists()]
 
 
-def _pass_on_controllers(group: Path) -> None:
+def _delegate_controllers(group: Path) -> None:
     """Delegate a v2 group's controllers to its children.
 
     Inside a container, the kernel requires the group to be empty, so move its processes first.
@@ -55,6 +56,7 @@ def _pass_on_controllers(group: Path) -> None:
     available = (group / "cgroup.controllers").read_text().split()
     wanted = [name for name in CONTROLLERS if name in available]
     enable = " ".join(f"+{name}" for name in wanted)
+
     try:
         (group / "cgroup.subtree_control").write_text(enable)
     except OSError:

@@ -30,6 +30,7 @@ def machine_problem() -> Problem | None:
         return problem
     if os.geteuid() != 0:
         return Problem(f"needs root, this is user {os.geteuid()}", "run it with sudo")
+
     folder = cache_dir()
     free = shutil.disk_usage(folder).free
     if free < NEEDED_BYTES:
@@ -50,5 +51,5 @@ def node_error(node: NodeLayout, component: str, reason: str) -> ChartproofError
     log = node.logs / f"{component}.log"
     lines = log.read_text(errors="replace").splitlines() if log.exists() else []
     errors = [line for line in lines if ERROR.search(line)]
-    said = [f"  {line[:WIDTH]}" for line in (errors or lines)[-SHOWN_LINES:]]
-    return ChartproofError("\n".join([f"{node.name}: {reason}", f"{log} ends with:", *said]))
+    excerpt = [f"  {line[:WIDTH]}" for line in (errors or lines)[-SHOWN_LINES:]]
+    return ChartproofError("\n".join([f"{node.name}: {reason}", f"{log} ends with:", *excerpt]))

@@ -41,6 +41,7 @@ def _load(node: NodeLayout, images: Sequence[Image]) -> None:
         digest = oci.manifest_digest(image.archive)
         if digest is not None and present.get(image.reference) == digest:
             continue
+
         with image.archive.open("rb") as archive:
             # --local skips the transfer service, which takes twice as long.
             run([*ctr(node), "images", "import", "--local", "-"], stdin=archive)

@@ -49,6 +49,7 @@ def components(cluster: ClusterLayout, node: NodeLayout) -> list[Component]:
     ]
     if not node.control_plane:
         return workers
+
     etcd = [
         "etcd",
         "--data-dir=/var/lib/etcd",
@@ -85,6 +86,7 @@ def description(cluster: ClusterLayout, node: NodeLayout, software: Software) ->
     }
     provisioner = [sys.executable, "-P", "-m", volumes.__name__]
     provisioner += [str(node.config / "storage.kubeconfig"), str(cluster.volumes)]
+
     return {
         "root": {
             "lower": str(software.root),

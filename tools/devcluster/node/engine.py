@@ -21,7 +21,7 @@ from devcluster.node.check import machine_problem, node_error
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.components import Software
 from devcluster.node.images import BROKER_ROOT, broker_image, pause_image, python_image
-from devcluster.node.layout import MOST_NODES, ClusterLayout, NodeLayout, cluster_layout
+from devcluster.node.layout import MAX_NODES, ClusterLayout, NodeLayout, cluster_layout
 from devcluster.node.machine import containerd_unready_reason, init_pid, start_node, stop_node
 from devcluster.node.pki import kubeconfig, make_pki, save_secret
 from devcluster.programs import COREDNS, DEFAULT_KUBERNETES, kubernetes
@@ -49,7 +49,7 @@ ROOT = Root(
         "util-linux",
     ),
 )
-READY_S = 120
+READY_TIMEOUT_SECONDS = 120
 # The first version with ValidatingAdmissionPolicy v1.
 ADMISSION_POLICIES_SINCE = (1, 30)
 
@@ -60,8 +60,8 @@ class NodeEngine:
     name = "node"
 
     def __init__(self, nodes: int = 1) -> None:
-        if not 1 <= nodes <= MOST_NODES:
-            raise InputError(f"--nodes: found {nodes}, expected 1 to {MOST_NODES}")
+        if not 1 <= nodes <= MAX_NODES:
+            raise InputError(f"--nodes: found {nodes}, expected 1 to {MAX_NODES}")
         self._nodes = nodes
 
     problem = staticmethod(machine_problem)
@@ -83,6 +83,7 @@ class NodeEngine:
                     f"{reference}: found a digest, expected a tag only: the node engine runs a "
                     "stand-in made of Debian's packages"
                 )
+
         if brokers and not BROKER_ROOT.target.exists():
             with progress.step("download RabbitMQ"):
                 BROKER_ROOT.folder()
@@ -96,7 +97,8 @@ class NodeEngine:
         with locked(cluster.lock, partial(progress.note, busy)):
             version = cluster_version(cluster)
             software = _download(version, progress)
-            nodes = self._wanted(cluster)
+            nodes = self._nodes_to_start(cluster)
+
             with progress.step(f"start Kubernetes {version} on {counted(len(nodes), 'node')}"):
                 once(cluster.version_file, lambda part: part.write_text(version))
                 _start_nodes(cluster, nodes, software)
@@ -126,10 +128,10 @@ class NodeEngine:
             network.remove_namespace(cluster.switch)
             remove(cluster.folder)
 
-    def _wanted(self, cluster: ClusterLayout) -> Sequence[NodeLayout]:
+    def _nodes_to_start(self, cluster: ClusterLayout) -> Sequence[NodeLayout]:
         """Return the requested nodes, plus any that the cluster had before."""
-        asked = cluster.nodes(self._nodes)
-        return [node for node in cluster.nodes() if node in asked or node.folder.exists()]
+        requested = cluster.nodes(self._nodes)
+        return [node for node in cluster.nodes() if node in requested or node.folder.exists()]
 
 
 def cluster_version(cluster: ClusterLayout) -> str:
@@ -166,10 +168,12 @@ def _start_nodes(cluster: ClusterLayout, nodes: Sequence[NodeLayout], software: 
     for node in nodes:
         if init_pid(node) is not None:
             continue
+
         stop_node(node)  # A killed node's leftovers may hold the API server's port.
         if not node.control_plane:
             start_node(cluster, node, software, None)
             continue
+
         with listen(_previous_port(cluster)) as listener:
             address = f"{LOOPBACK}:{listener.getsockname()[1]}"
             text = kubeconfig(cluster.pki, "admin", address, cluster.name)
@@ -192,24 +196,30 @@ def _set_up(
     files = ["addons.yaml"]
     if tuple(map(int, version.split("."))) >= ADMISSION_POLICIES_SINCE:
         files.append("host-policy.yaml")
+
     with Api(cluster.kubeconfig) as api:
-        _await(api.unready_reason, cluster.node(1), "kube-apiserver")
+        _wait_until_ready(api.unready_reason, cluster.node(1), "kube-apiserver")
         for file in files:
             for manifest in yaml.safe_load_all(Path(__file__).with_name(file).read_text()):
                 api.apply(manifest)
+
         for node in nodes:
-            _await(partial(containerd_unready_reason, node), node, "containerd")
+            _wait_until_ready(partial(containerd_unready_reason, node), node, "containerd")
         NodeCluster(cluster).load([pause_image(software.root)])
         for node in nodes:
-            _await(partial(api.node_unready_reason, node.name), node, "kubelet")
+            _wait_until_ready(partial(api.node_unready_reason, node.name), node, "kubelet")
 
 
-def _await(unready_reason: Callable[[], str | None], node: NodeLayout, component: str) -> None:
+def _wait_until_ready(
+    unready_reason: Callable[[], str | None], node: NodeLayout, component: str
+) -> None:
     """Wait for a condition on a node. On timeout, report the log of `component`."""
-    deadline = time.monotonic() + READY_S
+    deadline = time.monotonic() + READY_TIMEOUT_SECONDS
     while reason := unready_reason():
         if init_pid(node) is None:
             raise node_error(node, "init", "its init process exited")
         if time.monotonic() > deadline:
-            raise node_error(node, component, f"not ready after {READY_S} s: {reason}")
+            raise node_error(
+                node, component, f"not ready after {READY_TIMEOUT_SECONDS} s: {reason}"
+            )
         time.sleep(0.1)

@@ -56,6 +56,7 @@ def broker_image(reference: str) -> Image:
         entries.append(Entry(path, text.encode(), mode=0o644, owner=standin.USER))
     entries += [Entry(path, text.encode()) for path, text in standin.SCRIPTS.items()]
     entries.append(Entry("usr/local/bin/docker-entrypoint.sh", ENTRYPOINT.encode()))
+
     base = BROKER_ROOT.archive()
     config = {
         "Entrypoint": ["docker-entrypoint.sh"],
@@ -92,8 +93,9 @@ def _image(
 
     def write(part: Path) -> None:
         with tempfile.TemporaryDirectory() as folder:
-            top = oci.layer(Path(folder) / "layer.tar", entries)
-            oci.write_archive(part, reference, [*([base] if base else []), top], config)
+            layers = [base] if base else []
+            layers.append(oci.layer(Path(folder) / "layer.tar", entries))
+            oci.write_archive(part, reference, layers, config)
 
     archive = once(cache_dir() / "images" / f"{name}-{key}.tar", write)
     return Image(repository, tag, archive)

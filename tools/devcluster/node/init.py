@@ -20,8 +20,8 @@ from devcluster import linux
 from devcluster.forward import connect, forward_in_background
 
 NAME = "devcluster-init"
-POLL_S = 0.1
-RESTART_AFTER_S = 1.0
+POLL_SECONDS = 0.1
+RESTART_AFTER_SECONDS = 1.0
 # Python ignores these, and containers would inherit that.
 IGNORED_SIGNALS = (signal.SIGPIPE, signal.SIGXFSZ)
 
@@ -32,9 +32,11 @@ def enter_root(overlay: Mapping[str, str], binds: Mapping[str, str]) -> None:
     """Make an overlay the root of a new mount namespace. `binds` maps targets to host folders."""
     linux.unshare(linux.Namespace.MOUNT)
     linux.keep_mounts_private()
+
     root = Path(overlay["target"])
     layers = f"lowerdir={overlay['lower']},upperdir={overlay['upper']},workdir={overlay['work']}"
     linux.mount("overlay", root, layers)
+
     for folder, kind in (("proc", "proc"), ("run", "tmpfs"), ("tmp", "tmpfs")):
         (root / folder).mkdir(exist_ok=True)
         linux.mount(kind, root / folder)
@@ -42,6 +44,7 @@ def enter_root(overlay: Mapping[str, str], binds: Mapping[str, str]) -> None:
         folder_in_root = root / target.lstrip("/")
         folder_in_root.mkdir(parents=True, exist_ok=True)
         linux.bind(Path(source), folder_in_root, read_only=False)
+
     linux.pivot_root(root)
     # The kubelet needs mount propagation. Enable it last, because pivot_root refuses shared mounts.
     linux.share_mounts()
@@ -58,12 +61,13 @@ def supervise(components: Sequence[Component], logs: Path) -> None:
         for component in list(filter(_can_start, waiting)):
             waiting.remove(component)
             running[_spawn(component, logs)] = component
+
         pid, _ = os.waitpid(-1, os.WNOHANG if waiting else 0)
         if pid == 0:
-            time.sleep(POLL_S)
+            time.sleep(POLL_SECONDS)
         elif exited := running.pop(pid, None):
             sys.stderr.write(f"{exited['name']} exited; starting it again\n")
-            time.sleep(RESTART_AFTER_S)
+            time.sleep(RESTART_AFTER_SECONDS)
             waiting.append(exited)
 
 
@@ -99,11 +103,14 @@ def main() -> None:
     """Run the node that the first argument describes; see `components.description`."""
     node = json.loads(Path(sys.argv[1]).read_text())
     Path("/proc/self/comm").write_text(NAME)
+
     for command in node["host_commands"]:
         subprocess.Popen(command, stdin=subprocess.DEVNULL)
+
     enter_root(node["root"], node["binds"])
     if node["forward"]:
         forward_in_background(socket.socket(fileno=os.dup(0)), [_address(node["forward"])])
+
     # Services and pods on other nodes need IP forwarding.
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
     supervise(node["components"], Path(node["logs"]))

@@ -10,7 +10,7 @@ from pathlib import Path
 from devcluster.cache import cache_dir
 from devcluster.engine import cluster_name
 
-MOST_NODES = 3
+MAX_NODES = 3
 API_PORT = 6443
 SERVICES = "10.96.0.0/16"
 FIRST_SERVICE = "10.96.0.1"  # the API server, as pods know it
@@ -108,7 +108,7 @@ class ClusterLayout:
         """Return the node of this number, counted from 1."""
         return NodeLayout(self.name, number, self.folder / f"node{number}")
 
-    def nodes(self, count: int = MOST_NODES) -> Sequence[NodeLayout]:
+    def nodes(self, count: int = MAX_NODES) -> Sequence[NodeLayout]:
         """Return the first `count` nodes."""
         return [self.node(number) for number in range(1, count + 1)]
 

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import time
 import uuid
+from contextlib import suppress
 from pathlib import Path
 
 from chartproof.errors import ChartproofError
@@ -32,8 +33,8 @@ ENVIRONMENT = {
     "GOGC": "300",  # At Go's default, these small heaps are collected constantly.
     "GOMAXPROCS": "1",  # These programs mostly wait, and waking a second thread costs more.
 }
-STOP_S = 15
-LAUNCH_S = 20
+STOP_TIMEOUT_SECONDS = 15
+LAUNCH_TIMEOUT_SECONDS = 20
 
 
 def start_node(
@@ -47,10 +48,12 @@ def start_node(
         (node.folder / name).mkdir(parents=True, exist_ok=True)
     node.logs.mkdir(exist_ok=True)
     cluster.volumes.mkdir(exist_ok=True)
+
     _write_config(cluster, node)
     _add_system_files(node)
     file = node.folder / "node.json"
     file.write_text(json.dumps(description(cluster, node, software)))
+
     network.connect(cluster, node)
     cgroups.make_cgroup(node)
     _launch(node, file, listener)
@@ -59,13 +62,16 @@ def start_node(
 def stop_node(node: NodeLayout) -> None:
     """Kill a node and delete its state, except its configuration and etcd data.
 
-    Raises ChartproofError if a process survives for STOP_S seconds.
+    Raises ChartproofError if a process survives for STOP_TIMEOUT_SECONDS seconds.
     """
-    deadline = time.monotonic() + STOP_S
-    while not _ended(node):
+    deadline = time.monotonic() + STOP_TIMEOUT_SECONDS
+    while not _kill(node):
         if time.monotonic() > deadline:
-            raise ChartproofError(f"{node.name}: its processes did not exit within {STOP_S} s")
+            raise ChartproofError(
+                f"{node.name}: its processes did not exit within {STOP_TIMEOUT_SECONDS} s"
+            )
         time.sleep(0.05)
+
     network.disconnect(node)
     for name in EPHEMERAL:
         remove(node.folder / name)
@@ -98,8 +104,8 @@ def ctr(node: NodeLayout) -> list[str]:
 
 def containerd_unready_reason(node: NodeLayout) -> str | None:
     """Return why a node's containerd isn't ready, or None if it is."""
-    asked = run([*ctr(node), "version"], check=False)
-    return None if asked.returncode == 0 else asked.stderr.strip()
+    result = run([*ctr(node), "version"], check=False)
+    return None if result.returncode == 0 else result.stderr.strip()
 
 
 def _launch(node: NodeLayout, file: Path, listener: socket.socket | None) -> None:
@@ -109,6 +115,7 @@ def _launch(node: NodeLayout, file: Path, listener: socket.socket | None) -> Non
     # When a PID namespace's first process dies, the kernel kills the others.
     command += ["unshare", "--pid", "--fork", "--kill-child"]
     command += [sys.executable, "-P", "-m", init.__name__, str(file)]
+
     with (node.logs / "init.log").open("ab") as log:
         subprocess.run(
             command,
@@ -118,7 +125,8 @@ def _launch(node: NodeLayout, file: Path, listener: socket.socket | None) -> Non
             env=ENVIRONMENT,
             check=True,
         )
-    deadline = time.monotonic() + LAUNCH_S
+
+    deadline = time.monotonic() + LAUNCH_TIMEOUT_SECONDS
     while init_pid(node) is None:
         if time.monotonic() > deadline:
             raise node_error(node, "init", "it did not start")
@@ -131,10 +139,12 @@ def _write_config(cluster: ClusterLayout, node: NodeLayout) -> None:
     for name, text in config_files(cluster, node).items():
         (node.config / name).parent.mkdir(parents=True, exist_ok=True)
         (node.config / name).write_text(text)
+
     users = {name: name for name in (USERS if node.control_plane else NODE_USERS)}
     for name, user in {**users, "kubelet": f"{node.name}-kubelet"}.items():
         text = kubeconfig(cluster.pki, user, cluster.api, cluster.name)
         save_secret(node.config / f"{name}.kubeconfig", text.encode())
+
     if node.control_plane:
         shutil.copytree(cluster.pki, node.config / "pki")
         return
@@ -145,27 +155,28 @@ def _write_config(cluster: ClusterLayout, node: NodeLayout) -> None:
 
 def _add_system_files(node: NodeLayout) -> None:
     """Add the system files that Debian's packages don't provide."""
-    etc, programs = node.folder / "upper/etc", node.folder / "upper/usr/local/sbin"
+    etc = node.folder / "upper/etc"
     etc.mkdir()
-    programs.mkdir(parents=True)
-    for name, text in {
+    files = {
         "passwd": "root:x:0:0::/root:/bin/sh\n",
         "group": "root:x:0:\n",
         "hosts": f"127.0.0.1 localhost\n{node.address} {node.name}\n",
         "resolv.conf": "",
         "machine-id": f"{uuid.uuid5(uuid.NAMESPACE_DNS, node.namespace).hex}\n",
-    }.items():
+    }
+    for name, text in files.items():
         (etc / name).write_text(text)
+
+    programs = node.folder / "upper/usr/local/sbin"
+    programs.mkdir(parents=True)
     for name in IPTABLES:
         (programs / name).symlink_to("/usr/sbin/xtables-nft-multi")
 
 
-def _ended(node: NodeLayout) -> bool:
+def _kill(node: NodeLayout) -> bool:
     """Kill a node's processes, and return whether they and its pods are gone."""
-    found = network.processes(node.namespace)
-    for process in found:
-        try:
+    survivors = network.processes(node.namespace)
+    for process in survivors:
+        with suppress(ProcessLookupError):  # already exited
             os.kill(process, signal.SIGKILL)
-        except ProcessLookupError:  # already exited
-            continue
-    return not found and cgroups.remove_cgroup(node)
+    return not survivors and cgroups.remove_cgroup(node)

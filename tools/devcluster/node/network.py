@@ -22,9 +22,11 @@ def connect(cluster: ClusterLayout, node: NodeLayout) -> None:
     run(["ip", "netns", "add", inside])
     _ip(cluster.switch, f"link add port{node.number} type veth peer name eth0 netns {inside}")
     _ip(cluster.switch, f"link set port{node.number} master bridge up")
+
     _ip(inside, "link set lo up")
     _ip(inside, f"addr add {node.address}/24 dev eth0")
     _ip(inside, "link set eth0 up")
+
     # kube-proxy only rewrites packets that have a route.
     _ip(inside, f"route add {SERVICES} dev eth0")
     _ip(inside, "route add unreachable default")
@@ -50,8 +52,8 @@ def processes(namespace: str) -> list[int]:
     """Return the PIDs in a network namespace, or [] if it doesn't exist."""
     if namespace not in namespaces():
         return []
-    found = run(["ip", "netns", "pids", namespace], check=False)
-    return [int(word) for word in found.stdout.split()]
+    result = run(["ip", "netns", "pids", namespace], check=False)
+    return [int(word) for word in result.stdout.split()]
 
 
 def remove_namespace(name: str) -> None:

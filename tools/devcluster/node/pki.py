@@ -34,8 +34,8 @@ class Authority:
         self._folder = folder
         self._key = ec.generate_private_key(ec.SECP256R1())
         self._name = _subject(name)
-        own = self._certificate(self._name, self._key, is_authority=True)
-        (folder / f"{file}.crt").write_bytes(own.public_bytes(Encoding.PEM))
+        certificate = self._certificate(self._name, self._key, is_authority=True)
+        (folder / f"{file}.crt").write_bytes(certificate.public_bytes(Encoding.PEM))
 
     def issue(self, file: str, user: str, groups: Sequence[str] = (), hosts: Hosts = ()) -> None:
         """Write FILE.key and FILE.crt for a client, or for a server if there are `hosts`."""
@@ -54,7 +54,7 @@ class Authority:
     ) -> x509.Certificate:
         """Sign a certificate with the RFC 5280 extensions that Python 3.13 requires."""
         now = datetime.now(UTC)
-        ours, theirs = self._key.public_key(), key.public_key()
+        issuer_key, public_key = self._key.public_key(), key.public_key()
         usage = x509.KeyUsage(
             digital_signature=True,
             key_cert_sign=is_authority,
@@ -67,19 +67,23 @@ class Authority:
             decipher_only=False,
         )
         constraints = x509.BasicConstraints(is_authority, 0 if is_authority else None)
+
         builder = (
             x509.CertificateBuilder()
             .subject_name(subject)
             .issuer_name(self._name)
-            .public_key(theirs)
+            .public_key(public_key)
             .serial_number(x509.random_serial_number())
             .not_valid_before(now - CLOCK_SKEW)
             .not_valid_after(now + LIFETIME)
-            .add_extension(x509.SubjectKeyIdentifier.from_public_key(theirs), critical=False)
-            .add_extension(x509.AuthorityKeyIdentifier.from_issuer_public_key(ours), critical=False)
+            .add_extension(x509.SubjectKeyIdentifier.from_public_key(public_key), critical=False)
+            .add_extension(
+                x509.AuthorityKeyIdentifier.from_issuer_public_key(issuer_key), critical=False
+            )
             .add_extension(constraints, critical=True)
             .add_extension(usage, critical=True)
         )
+
         if not is_authority:
             purpose = ExtendedKeyUsageOID.SERVER_AUTH if hosts else ExtendedKeyUsageOID.CLIENT_AUTH
             builder = builder.add_extension(x509.ExtendedKeyUsage([purpose]), critical=False)
@@ -99,22 +103,27 @@ def make_pki(cluster: ClusterLayout, folder: Path) -> None:
     """
     folder.mkdir(parents=True)
     authority = Authority(folder, "ca", f"{cluster.name}-ca")
+
     api_names = ["kubernetes", "kubernetes.default", "kubernetes.default.svc"]
     api_names += [f"kubernetes.default.svc.{DOMAIN}", "localhost"]
     api_addresses = map(IPv4Address, (FIRST_SERVICE, cluster.node(1).address, LOOPBACK))
     authority.issue("apiserver", "kube-apiserver", hosts=[*api_names, *api_addresses])
+
     authority.issue("admin", "admin", [ADMINISTRATORS])
     authority.issue("apiserver-kubelet", "kube-apiserver-kubelet", [ADMINISTRATORS])
     for component in ("controller-manager", "scheduler", "proxy"):
         authority.issue(component, f"system:kube-{component}")
     for component in ("dns", "storage"):
         authority.issue(component, f"devcluster:{component}")
+
     for node in cluster.nodes():
         authority.issue(f"{node.name}-kubelet", f"system:node:{node.name}", ["system:nodes"])
-        own: Hosts = [node.name, IPv4Address(node.address)]
-        authority.issue(f"{node.name}-serving", node.name, hosts=own)
+        hosts: Hosts = [node.name, IPv4Address(node.address)]
+        authority.issue(f"{node.name}-serving", node.name, hosts=hosts)
+
     front = Authority(folder, "front-proxy-ca", f"{cluster.name}-front-proxy-ca")
     front.issue("front-proxy", "front-proxy-client")
+
     # For service-account tokens.
     key = ec.generate_private_key(ec.SECP256R1())
     save_secret(folder / "service-account.key", _private_pem(key))

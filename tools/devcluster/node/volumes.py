@@ -16,7 +16,7 @@ from devcluster.node.api import Api
 from devcluster.node.files import VOLUMES
 
 PROVISIONER = "devcluster/folder"
-POLL_S = 1.0
+POLL_SECONDS = 1.0
 # The annotations by which Kubernetes and an external provisioner talk.
 WANTED_PROVISIONER = "volume.kubernetes.io/storage-provisioner"
 SELECTED_NODE = "volume.kubernetes.io/selected-node"
@@ -35,6 +35,7 @@ def reconcile(api: Api, folder: Path) -> None:
                 _provision(api, claim, folder)
             except ChartproofError as error:  # One claim must not hold up the others.
                 sys.stderr.write(f"volumes: {claim['metadata']['name']}: {error}\n")
+
     for name, volume in volumes.items():
         if is_released(volume):
             remove(folder / name)
@@ -66,12 +67,14 @@ def volume_name(claim: Object) -> str:
 def _provision(api: Api, claim: Object, folder: Path) -> None:
     name, metadata, spec = volume_name(claim), claim["metadata"], claim["spec"]
     storage_class = api.get(f"/apis/storage.k8s.io/v1/storageclasses/{spec['storageClassName']}")
+
     if source := spec.get("dataSource"):
         claims = f"/api/v1/namespaces/{metadata['namespace']}/persistentvolumeclaims"
         original = folder / volume_name(api.get(f"{claims}/{source['name']}"))
         run(["cp", "--archive", "--no-target-directory", original, folder / name])
     (folder / name).mkdir(exist_ok=True)
     (folder / name).chmod(0o777)  # Pods without fsGroup need to write too.
+
     on_selected_node = {
         "key": "kubernetes.io/hostname",
         "operator": "In",
@@ -103,7 +106,7 @@ def main() -> None:
                 reconcile(api, folder)
             except (ChartproofError, OSError) as error:
                 sys.stderr.write(f"volumes: {error}\n")
-            time.sleep(POLL_S)
+            time.sleep(POLL_SECONDS)
 
 
 if __name__ == "__main__":

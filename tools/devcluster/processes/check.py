@@ -35,16 +35,18 @@ def container_error() -> str | None:
     trial = Container(["true"], image.mounts, image.env)
     with container.start(trial, subprocess.PIPE) as process:
         assert process.stdout  # noqa: S101 - it is a pipe
-        said = process.stdout.read().decode(errors="replace").strip()
-    return None if process.returncode == 0 else said.removeprefix("devcluster: ")
+        output = process.stdout.read().decode(errors="replace").strip()
+    return None if process.returncode == 0 else output.removeprefix("devcluster: ")
 
 
 def remedy(settings: Path = Path("/proc/sys")) -> str:
     """Suggest the sysctls to change."""
-    changes = [
-        f"{name}={allowing}"
-        for name, (forbidding, allowing) in BARRIERS.items()
-        if (file := settings / name.replace(".", "/")).exists()
-        and file.read_text().strip() == forbidding
-    ]
-    return f"sysctl {' '.join(changes)} (as root)" if changes else "run it outside of a container"
+    changes = []
+    for name, (blocking, working) in BARRIERS.items():
+        file = settings / name.replace(".", "/")
+        if file.exists() and file.read_text().strip() == blocking:
+            changes.append(f"{name}={working}")
+
+    if not changes:
+        return "run it outside of a container"
+    return f"sysctl {' '.join(changes)} (as root)"

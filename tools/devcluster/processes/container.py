@@ -22,10 +22,11 @@ from chartproof.errors import ChartproofError
 from devcluster import linux
 from devcluster.linux import Namespace
 
-PASSED_ON = {signal.SIGTERM: signal.SIGTERM, signal.SIGUSR1: signal.SIGKILL}
+FORWARDED_SIGNALS = {signal.SIGTERM: signal.SIGTERM, signal.SIGUSR1: signal.SIGKILL}
 KILL = signal.SIGUSR1
 # Shell exit codes: "cannot execute", and the base for signal numbers.
-NOT_RUN, SIGNALLED = 126, 128
+NOT_RUN = 126
+SIGNALLED = 128
 # Where to build the new root. It always exists and is never a mount source.
 ROOT = Path("/sys")
 DEVICES = ("null", "zero", "full", "random", "urandom")
@@ -60,6 +61,7 @@ class Container:
         socket.sethostname(self.hostname)
         linux.keep_mounts_private()
         linux.mount("tmpfs", ROOT, "mode=755")
+
         for mount in sorted(self.mounts, key=lambda mount: mount.target):
             try:
                 source = Path(mount.source)
@@ -68,10 +70,12 @@ class Container:
                 _place(source, inside(ROOT, mount.target.lstrip("/")), mount.read_only)
             except OSError as error:
                 raise ChartproofError(f"cannot mount {mount.target}: {error.strerror}") from error
+
         _make_devices(ROOT / "dev")
         (ROOT / "proc").mkdir(exist_ok=True)
         linux.mount("proc", ROOT / "proc")
         linux.make_read_only(ROOT)
+
         os.chroot(ROOT)
         os.chdir(self.workdir)
         os.dup2(os.open("/dev/null", os.O_RDONLY), sys.stdin.fileno())
@@ -84,9 +88,9 @@ class Container:
 def inside(folder: Path, path: str) -> Path:
     """Resolve a path in a folder, following symlinks. Raises ChartproofError if it escapes."""
     with suppress(OSError, RuntimeError, ValueError):  # too long, a symlink loop, a null byte
-        found = (folder / path).resolve()
-        if found.is_relative_to(folder.resolve()):
-            return found
+        resolved = (folder / path).resolve()
+        if resolved.is_relative_to(folder.resolve()):
+            return resolved
     raise ChartproofError(f"{path!r} points outside its volume: expected a path below {folder}")
 
 
@@ -113,29 +117,33 @@ def isolated(
 ) -> int:
     """Run `inside` as `user` (uid, gid) in new namespaces, and return its exit code.
 
-    Forwards the signals in PASSED_ON, and kills it when `lifeline` closes. Raises OSError.
+    Forwards the signals in FORWARDED_SIGNALS, and kills it when `lifeline` closes. Raises OSError.
     """
     outside = os.geteuid(), os.getegid()
     linux.unshare(namespaces)
     linux.map_user(*user, outside)
+
     child = os.fork()
     if child == 0:
         linux.die_with_parent()
         try:
             inside()
         except (OSError, ChartproofError) as error:
-            _complain(error)
+            _print_error(error)
         except BaseException:
             traceback.print_exc()
         finally:
             os._exit(NOT_RUN)
-    for received, sent in PASSED_ON.items():
+
+    for received, sent in FORWARDED_SIGNALS.items():
         signal.signal(received, lambda *_, sent=sent: os.kill(child, sent))
+
     # Use select, because a process can't start threads after unsharing its PID namespace.
     ended = os.pidfd_open(child)
     watched = [ended, *([lifeline.fileno()] if lifeline else [])]
     if ended not in select.select(watched, [], [])[0]:
         os.kill(child, signal.SIGKILL)
+
     code = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
     return code if code >= 0 else SIGNALLED - code
 
@@ -145,17 +153,18 @@ def main() -> None:
     container = pickle.load(sys.stdin.buffer)  # noqa: S301 - from `start`
     if container.network:
         linux.join(Path(container.network))
+
     namespaces = Namespace.USER | Namespace.MOUNT | Namespace.PROCESS | Namespace.HOSTNAME
     user = (container.user, container.group)
     try:
         code = isolated(namespaces, user, container.enter, lifeline=sys.stdin)
     except OSError as error:
-        _complain(error)
+        _print_error(error)
         code = NOT_RUN
     sys.exit(code)
 
 
-def _complain(error: Exception) -> None:
+def _print_error(error: Exception) -> None:
     print(f"devcluster: {error}", file=sys.stderr, flush=True)  # noqa: T201 - the container's log
 
 

@@ -17,7 +17,7 @@ from typing import IO, Any
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import ChartproofError
-from chartproof.kubernetes.pods import pods as described
+from chartproof.kubernetes.pods import pods as pod_templates
 from chartproof.paths import fields
 from chartproof.shell import failure
 from devcluster.cache import cache_dir, private, remove
@@ -31,11 +31,11 @@ from devcluster.processes.pods import WORKLOADS, Pod, hosts, pods
 from devcluster.processes.ports import PublishedPort, administrator_login, published_ports
 from devcluster.progress import Progress
 
-READY_S = 180.0
-STOP_S = 20.0
-LOOK_S = 0.2
+READY_TIMEOUT_SECONDS = 180.0
+STOP_TIMEOUT_SECONDS = 20.0
+POLL_SECONDS = 0.2
 LAST_LINES = 8
-MOST_RESTARTS = 3
+MAX_RESTARTS = 3
 
 
 class ProcessesEngine:
@@ -62,10 +62,12 @@ class ProcessesEngine:
         """Return whether a supervisor runs."""
         if not self._lock_file.exists():
             return False
+
         lock = self._lock()
-        if lock is not None:
-            lock.close()
-        return lock is None
+        if lock is None:
+            return True
+        lock.close()
+        return False
 
     def run(self, release: Release, progress: Progress) -> list[PublishedPort]:
         """Start the release's StatefulSets and Deployments, and wait until all are ready.
@@ -73,28 +75,32 @@ class ProcessesEngine:
         Returns the broker's ports on localhost. Stops the previous release first, but keeps claimed
         volumes. Raises ChartproofError.
         """
-        found = pods(release)
-        if not found:
+        replicas = pods(release)
+        if not replicas:
             raise ChartproofError(
                 "nothing to run: the release has no " + " and no ".join(WORKLOADS)
             )
-        for owner in (pod.owner for pod in described(release)):
+
+        for owner in (template.owner for template in pod_templates(release)):
             if owner.kind not in WORKLOADS and not owner.is_hook:
                 progress.note(f"{owner.kind}/{owner.name} is not run: it needs Kubernetes")
-        self._end()
+
+        self._stop_supervisor()
         if not BROKER_ROOT.target.exists():
             with progress.step("download RabbitMQ"):
                 BROKER_ROOT.folder()
+
         with progress.step("start the release as processes") as show:
-            self._write_files(release, found)
-            plans = [plan(pod, self._folder) for pod in found]
-            with published_ports(found) as ports:
+            self._write_files(release, replicas)
+            plans = [plan(pod, self._folder) for pod in replicas]
+            with published_ports(replicas) as ports:
                 (self._folder / "plan").write_bytes(pickle.dumps((plans, ports)))
-                self._supervisor = self._start([port.descriptor for port in ports])
-            end = time.monotonic() + READY_S
-            while not self._is_up(self._supervisor, len(found), time.monotonic() > end):
+                self._supervisor = self._start_supervisor([port.descriptor for port in ports])
+
+            deadline = time.monotonic() + READY_TIMEOUT_SECONDS
+            while not self._is_up(self._supervisor, len(replicas), time.monotonic() > deadline):
                 show(summarize(self.statuses()))
-                time.sleep(LOOK_S)
+                time.sleep(POLL_SECONDS)
         return ports
 
     def release(self) -> str:
@@ -105,7 +111,9 @@ class ProcessesEngine:
     def secrets(self) -> tuple[str, ...]:
         """Return the Secrets of the release that was started last, as JSON documents."""
         file = self._folder / "secrets.json"
-        return tuple(map(json.dumps, json.loads(file.read_text()))) if file.exists() else ()
+        if not file.exists():
+            return ()
+        return tuple(json.dumps(secret) for secret in json.loads(file.read_text()))
 
     def statuses(self) -> Sequence[PodStatus]:
         """Return the status of each pod, or [] if nothing is running."""
@@ -118,23 +126,25 @@ class ProcessesEngine:
             log
             for status in statuses
             if component in ("", status.component)
-            for log in self._logs_of(status)
+            for log in self._log_files(status)
         ]
 
     def stop(self) -> None:
         """Stop the release and delete its files."""
-        self._end()
+        self._stop_supervisor()
         remove(self._folder)
         remove(self._lock_file)
 
-    def _write_files(self, release: Release, found: Sequence[Pod]) -> None:
+    def _write_files(self, release: Release, replicas: Sequence[Pod]) -> None:
         private(self._folder)
         for name in ("pods", "logs", "status.json", self.login_file.name):
             remove(self._folder / name)
         for name in ("etc", "logs"):
             (self._folder / name).mkdir(exist_ok=True)
-        for name, text in {**LOOKUP, "hosts": hosts(release, found)}.items():
+
+        for name, text in {**LOOKUP, "hosts": hosts(release, replicas)}.items():
             (self._folder / "etc" / name).write_text(text)
+
         options = release.options
         (self._folder / "release").write_text(f"{options.release} in {options.namespace}")
         secrets = [_as_stored(secret) for secret in release.of_kind("Secret")]
@@ -142,10 +152,10 @@ class ProcessesEngine:
         if login := administrator_login(release):
             self.login_file.write_text(login)
 
-    def _logs_of(self, pod: PodStatus) -> list[Path]:
+    def _log_files(self, pod: PodStatus) -> list[Path]:
         return sorted((self._folder / "logs").glob(f"{pod.name}.*.log"))
 
-    def _start(self, listeners: Sequence[int]) -> subprocess.Popen[bytes]:
+    def _start_supervisor(self, listeners: Sequence[int]) -> subprocess.Popen[bytes]:
         """Start the supervisor. It holds the lock as long as it lives."""
         lock = self._lock()
         if lock is None:
@@ -164,32 +174,39 @@ class ProcessesEngine:
 
     def _is_up(self, process: subprocess.Popen[bytes], count: int, is_late: bool) -> bool:
         """Return whether `count` pods are ready. Raises ChartproofError when they will not be."""
-        if (code := process.poll()) is not None:
-            said = (self._folder / "supervisor.log").read_text(errors="replace")
-            raise ChartproofError(failure(["supervisor"], code, said))
+        code = process.poll()
+        if code is not None:
+            output = (self._folder / "supervisor.log").read_text(errors="replace")
+            raise ChartproofError(failure(["supervisor"], code, output))
+
         statuses = supervisor.read_statuses(self._folder)
         waiting = [status for status in statuses if not status.ready]
-        failing = [status for status in waiting if status.restarts >= MOST_RESTARTS]
+        failing = [status for status in waiting if status.restarts >= MAX_RESTARTS]
         if not failing and not is_late:
             return len(statuses) == count and not waiting
+
         lines = []
         for status in failing or waiting:
             lines.append(f"{status.name}: {status.state}, {status.restarts} restarts")
-            for file in self._logs_of(status):
+            for file in self._log_files(status):
                 last = file.read_text(errors="replace").splitlines()[-LAST_LINES:]
                 lines += [f"  {file.stem}: {line}" for line in last]
-        raise ChartproofError("\n".join(lines or [f"no pod came up in {READY_S:.0f} s"]))
+        raise ChartproofError(
+            "\n".join(lines or [f"no pod came up in {READY_TIMEOUT_SECONDS:.0f} s"])
+        )
 
-    def _end(self) -> None:
+    def _stop_supervisor(self) -> None:
         """Stop the supervisor and its containers. Kill it if that takes too long."""
         for number in (signal.SIGTERM, container.KILL):
             if not self.running():
                 break
             with suppress(FileNotFoundError, ProcessLookupError, ValueError):  # exiting or starting
                 os.kill(int(self._lock_file.read_text()), number)
-            end = time.monotonic() + STOP_S
-            while self.running() and time.monotonic() < end:
-                time.sleep(LOOK_S)
+
+            deadline = time.monotonic() + STOP_TIMEOUT_SECONDS
+            while self.running() and time.monotonic() < deadline:
+                time.sleep(POLL_SECONDS)
+
         if self._supervisor is not None:
             self._supervisor.wait()
             self._supervisor = None

@@ -76,20 +76,24 @@ def local_image(entrypoint: str = "") -> StandIn:
 
     `entrypoint` names a console script. Raises InputError if it is not installed.
     """
-    folders = {Path(sys.prefix), Path(sys.base_prefix)}
     scripts = entry_points(group="console_scripts", name=entrypoint)
     if entrypoint and not scripts:
         raise InputError(f"{PROGRAMS / entrypoint}: not found; install its package with pip")
+
+    folders = {Path(sys.prefix), Path(sys.base_prefix)}
     for script in scripts:  # An editable install lives outside the environment.
-        if (module := find_spec(script.module.partition(".")[0])) and module.origin:
+        module = find_spec(script.module.partition(".")[0])
+        if module and module.origin:
             folders.add(Path(module.origin.removesuffix("__init__.py")).parent)
+
     system = [Path("/", name) for name in SYSTEM] + [Path("/etc", name) for name in SETTINGS]
-    shown = [path for path in system if path.exists()]
+    mounted = [path for path in system if path.exists()]
     for folder in sorted(folders):
-        if not any(map(folder.is_relative_to, shown)):
-            shown.append(folder)
+        if not any(map(folder.is_relative_to, mounted)):
+            mounted.append(folder)
+
     return StandIn(
-        [Mount(str(path), str(path)) for path in shown],
+        [Mount(str(path), str(path)) for path in mounted],
         {"PATH": f"{PROGRAMS}:/usr/local/bin:/usr/bin:/bin"},
         DEFAULT_USER,
         entrypoint=[entrypoint] if entrypoint else [],

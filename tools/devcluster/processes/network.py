@@ -16,10 +16,11 @@ class Network:
 
     def __init__(self) -> None:
         self._root = BROKER_ROOT.folder()
-        self._cables = 0
+        self._veth_count = 0
         linux.mount("tmpfs", self._root / "run")  # where ip keeps namespaces
         linux.mount("proc", self._root / "proc")
         self._run("ip link set lo up")
+
         network = pod_network()
         self._prefix = network.prefixlen
         self._run("ip link add pods type bridge")
@@ -28,11 +29,12 @@ class Network:
 
     def add(self, pod: str, address: str) -> Path:
         """Create a pod's network namespace, and return its path."""
-        self._cables += 1
-        cable = f"pod{self._cables}"
+        self._veth_count += 1
+        veth = f"pod{self._veth_count}"
         self._run(f"ip netns add {pod}")
-        self._run(f"ip link add {cable} type veth peer name eth0 netns {pod}")
-        self._run(f"ip link set {cable} master pods up")
+        self._run(f"ip link add {veth} type veth peer name eth0 netns {pod}")
+        self._run(f"ip link set {veth} master pods up")
+
         # Avoid `ip -n`: it mounts /sys, which needs privileges.
         inside = f"nsenter --net=/run/netns/{pod} ip"
         self._run(f"{inside} link set lo up")

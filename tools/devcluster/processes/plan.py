@@ -42,20 +42,22 @@ class PodPlan:
 def plan(pod: Pod, folder: Path) -> PodPlan:
     """Write a pod's volumes under `folder` and return its plan. Raises ChartproofError."""
     volumes = {str(body["name"]): body for body in _volumes(pod)}
-    places = {name: _fill(pod, body, folder) for name, body in volumes.items()}
+    places = {name: _create_volume(pod, body, folder) for name, body in volumes.items()}
     etc = [Mount(str(folder / "etc" / name), f"/etc/{name}") for name in ("hosts", *LOOKUP)]
 
     def mounts(body: Mapping[str, Any]) -> Iterator[Mount]:
         for _, mount in each(body, "volumeMounts"):
-            name, below = mount["name"], str(mount.get("subPath") or "")
+            name = mount["name"]
+            sub_path = str(mount.get("subPath") or "")
             if name not in volumes:
                 raise ChartproofError(
                     f"{pod.name}: {body['name']} mounts an unknown volume: {name}"
                 )
-            inside(places[name], below)  # Checked again at start, for new symlinks.
+
+            inside(places[name], sub_path)  # Checked again at start, for new symlinks.
             writable = volumes[name].keys() & {"emptyDir", "persistentVolumeClaim"}
             read_only = mount.get("readOnly", not writable)
-            yield Mount(str(places[name]), mount["mountPath"], read_only, below)
+            yield Mount(str(places[name]), mount["mountPath"], read_only, sub_path)
 
     def task(body: Mapping[str, Any]) -> Task:
         image = stand_in(str(body.get("image")))
@@ -71,13 +73,16 @@ def plan(pod: Pod, folder: Path) -> PodPlan:
             hostname=pod.name,
             workdir=str(body.get("workingDir", "/")),
         )
-        return Task(str(body["name"]), container, _probe(body, pod))
+        return Task(str(body["name"]), container, _readiness_url(body, pod))
 
     init: list[Task] = []
     tasks = [task(body) for _, body in each(pod.spec, "containers")]
     for _, body in each(pod.spec, "initContainers"):
         is_sidecar = body.get("restartPolicy") == "Always"
-        (tasks if is_sidecar else init).append(task(body))
+        if is_sidecar:
+            tasks.append(task(body))
+        else:
+            init.append(task(body))
     return PodPlan(pod.name, pod.component, str(pod.address), init, tasks)
 
 
@@ -90,18 +95,19 @@ def command(body: Mapping[str, Any], image: StandIn) -> list[str]:
 
 def environment(container: Mapping[str, Any], pod: Pod) -> dict[str, str]:
     """Return a container's variables. `env` overrides `envFrom`."""
-    found: dict[str, str] = {}
+    variables: dict[str, str] = {}
     for _, source in each(container, "envFrom"):
         for field, kind in (("configMapRef", "ConfigMap"), ("secretRef", "Secret")):
             if field in source:
                 entries = _entries(pod, kind, source[field])
                 prefix = source.get("prefix", "")
-                found |= {f"{prefix}{key}": value.decode() for key, value in entries.items()}
+                variables |= {f"{prefix}{key}": value.decode() for key, value in entries.items()}
+
     for _, variable in each(container, "env"):
-        text = _value(variable, found, pod)
+        text = _value(variable, variables, pod)
         if text is not None:
-            found[str(variable["name"])] = text
-    return found
+            variables[str(variable["name"])] = text
+    return variables
 
 
 def expand(text: str, known: Mapping[str, str]) -> str:
@@ -135,7 +141,7 @@ def _field(pod: Pod, path: str) -> str:
         "metadata.namespace": pod.workload.namespace,
         "status.podIP": str(pod.address),
         "status.podIPs": str(pod.address),
-        **{f"metadata.labels['{name}']": text for name, text in pod.described.labels.items()},
+        **{f"metadata.labels['{name}']": text for name, text in pod.template.labels.items()},
     }
     if path not in known:
         raise ChartproofError(f"{pod.name}: unsupported field {path}{did_you_mean(path, known)}")
@@ -151,13 +157,14 @@ def _volumes(pod: Pod) -> Iterator[dict[str, Any]]:
         yield volume
 
 
-def _fill(pod: Pod, volume: Mapping[str, Any], folder: Path) -> Path:
+def _create_volume(pod: Pod, volume: Mapping[str, Any], folder: Path) -> Path:
     """Create and fill a volume's folder, and return it. Claims outlive their pods."""
     if claim := fields(volume, "persistentVolumeClaim").get("claimName"):
         place = inside(folder / "claims", str(claim))
     else:
         place = inside(folder / "pods" / pod.name, str(volume["name"]))
     place.mkdir(parents=True, exist_ok=True)
+
     for path, content, mode in _files(pod, volume, DEFAULT_MODE):
         target = inside(place, path)
         target.parent.mkdir(parents=True, exist_ok=True)
@@ -171,38 +178,50 @@ def _files(pod: Pod, volume: Mapping[str, Any], mode: int) -> Iterator[tuple[str
     for kind, source in volume.items():
         if kind in ("name", "emptyDir", "persistentVolumeClaim"):
             continue
+
         mode = (source or {}).get("defaultMode", mode)
         if kind == "projected":
             for _, part in each(source, "sources"):
                 yield from _files(pod, part, mode)
-        elif kind in ("configMap", "secret"):
-            holder = "Secret" if kind == "secret" else "ConfigMap"
-            entries = _entries(pod, holder, source)
-            for item in source.get("items") or [{"key": key, "path": key} for key in entries]:
-                if (content := _entry(pod, holder, source, item["key"])) is not None:
-                    yield item["path"], content, item.get("mode", mode)
+        elif kind == "configMap":
+            yield from _files_from_keys(pod, "ConfigMap", source, mode)
+        elif kind == "secret":
+            yield from _files_from_keys(pod, "Secret", source, mode)
         else:
             raise ChartproofError(f"{pod.name}: this engine does not support {kind} volumes")
+
+
+def _files_from_keys(
+    pod: Pod, kind: str, source: Mapping[str, Any], mode: int
+) -> Iterator[tuple[str, bytes, int]]:
+    """Yield the files of a ConfigMap or Secret: its `items`, or else all of its keys."""
+    entries = _entries(pod, kind, source)
+    items = source.get("items") or [{"key": key, "path": key} for key in entries]
+    for item in items:
+        content = _entry(pod, kind, source, item["key"])
+        if content is not None:
+            yield item["path"], content, item.get("mode", mode)
 
 
 def _entries(pod: Pod, kind: str, source: Mapping[str, Any]) -> Mapping[str, bytes]:
     """Return the decoded data of a referenced ConfigMap or Secret."""
     name = source.get("secretName") or source["name"]
-    there = {found.name: found.body for found in pod.release.of_kind(kind)}
-    if name not in there:
+    bodies = {manifest.name: manifest.body for manifest in pod.release.of_kind(kind)}
+    if name not in bodies:
         if source.get("optional"):
             return {}
         raise ChartproofError(
-            f"{kind}/{name} is not in the release{did_you_mean(name, there)}; "
+            f"{kind}/{name} is not in the release{did_you_mean(name, bodies)}; "
             "this engine has no other objects"
         )
+
     plain, encoded = ("stringData", "data") if kind == "Secret" else ("data", "binaryData")
-    held = fields(there[name], encoded)
+    data = fields(bodies[name], encoded)
     try:
-        decoded = {key: b64decode(text, validate=True) for key, text in held.items()}
+        decoded = {key: b64decode(text, validate=True) for key, text in data.items()}
     except (binascii.Error, TypeError) as error:
         raise ChartproofError(f"{kind}/{name}: {encoded} is not base64: {error}") from error
-    return decoded | {key: str(text).encode() for key, text in fields(there[name], plain).items()}
+    return decoded | {key: str(text).encode() for key, text in fields(bodies[name], plain).items()}
 
 
 def _entry(pod: Pod, kind: str, source: Mapping[str, Any], key: str) -> bytes | None:
@@ -214,11 +233,13 @@ def _entry(pod: Pod, kind: str, source: Mapping[str, Any], key: str) -> bytes | 
     return entries.get(key)
 
 
-def _probe(body: Mapping[str, Any], pod: Pod) -> str:
+def _readiness_url(body: Mapping[str, Any], pod: Pod) -> str:
     get = fields(body, "readinessProbe", "httpGet")
     if not get:
         return ""
+
     ports = {port.get("name"): port["containerPort"] for _, port in each(body, "ports")}
-    port, path = ports.get(get["port"], get["port"]), get.get("path", "/")
+    port = ports.get(get["port"], get["port"])
+    path = get.get("path", "/")
     host = f"[{pod.address}]" if pod.address.version == 6 else f"{pod.address}"
     return f"{get.get('scheme', 'http').lower()}://{host}:{port}{path}"

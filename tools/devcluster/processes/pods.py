@@ -10,8 +10,8 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import ChartproofError, InputError
 from chartproof.kubernetes.names import Fault, faults, faults_of_pod
-from chartproof.kubernetes.pods import Pod as Described
-from chartproof.kubernetes.pods import pods as described_pods
+from chartproof.kubernetes.pods import Pod as PodTemplate
+from chartproof.kubernetes.pods import pods as pod_templates
 from chartproof.kubernetes.pods import selected
 from chartproof.paths import each, fields
 
@@ -25,23 +25,23 @@ class Pod:
 
     name: str
     address: IPv4Address | IPv6Address
-    described: Described
+    template: PodTemplate
     release: Release = field(repr=False)
 
     @property
     def workload(self) -> Manifest:
         """The StatefulSet or Deployment that owns it."""
-        return self.described.owner
+        return self.template.owner
 
     @property
     def spec(self) -> dict[str, Any]:
         """The pod spec from the workload's template."""
-        return fields(self.workload.body, *self.described.spec)
+        return fields(self.workload.body, *self.template.spec)
 
     @property
     def component(self) -> str:
         """The component label, or else the workload's short name."""
-        return str(self.described.labels.get(COMPONENT) or self.workload.short_name)
+        return str(self.template.labels.get(COMPONENT) or self.workload.short_name)
 
 
 def pod_network() -> IPv4Network | IPv6Network:
@@ -61,30 +61,25 @@ def pods(release: Release) -> list[Pod]:
 
     Raises ChartproofError if a Service maps ports, or if a name is invalid: names become paths.
     """
-    for manifest in release.manifests:
-        _refuse(manifest, faults(manifest))
-    for described in described_pods(release):
-        _refuse(described.owner, faults_of_pod(described))
-    for service in release.of_kind("Service"):
-        for described in selected(release, service):
-            _check_ports(service, described)
+    _check_release(release)
+
+    templates = [
+        template for template in pod_templates(release) if template.owner.kind in WORKLOADS
+    ]
+    counts = [fields(template.owner.body, "spec").get("replicas", 1) for template in templates]
     network = pod_network()
-    workloads = [it for it in described_pods(release) if it.owner.kind in WORKLOADS]
-    replicas = [fields(it.owner.body, "spec").get("replicas", 1) for it in workloads]
     # The network, bridge and broadcast addresses are reserved.
-    if sum(replicas) > network.num_addresses - 3:
+    if sum(counts) > network.num_addresses - 3:
         raise ChartproofError(
-            f"{sum(replicas):,} pods do not fit in {network}; widen DEVCLUSTER_POD_NETWORK"
+            f"{sum(counts):,} pods do not fit in {network}; widen DEVCLUSTER_POD_NETWORK"
         )
-    names = [
-        (f"{it.owner.name}-{number}", it)
-        for it, count in zip(workloads, replicas, strict=True)
-        for number in range(count)
-    ]
-    return [
-        Pod(name, network[number], described, release)
-        for number, (name, described) in enumerate(names, 2)
-    ]
+
+    replicas: list[Pod] = []
+    for template, count in zip(templates, counts, strict=True):
+        for number in range(count):
+            address = network[2 + len(replicas)]
+            replicas.append(Pod(f"{template.owner.name}-{number}", address, template, release))
+    return replicas
 
 
 def hosts(release: Release, running: Sequence[Pod]) -> str:
@@ -95,16 +90,27 @@ def hosts(release: Release, running: Sequence[Pod]) -> str:
         service = fields(pod.workload.body, "spec").get("serviceName")
         names = _names(f"{pod.name}.{service}", pod.workload) if service else []
         lines.append(" ".join([str(pod.address), *names, pod.name]))
+
     for service in release.of_kind("Service"):
-        behind = [described.owner for described in selected(release, service)]
+        behind = [template.owner for template in selected(release, service)]
         names = _names(service.name, service)
         lines += [" ".join([str(pod.address), *names]) for pod in running if pod.workload in behind]
     return "".join(f"{line}\n" for line in lines)
 
 
-def _names(name: str, of: Manifest) -> list[str]:
-    short = f"{name}.{of.namespace}"
+def _names(name: str, manifest: Manifest) -> list[str]:
+    short = f"{name}.{manifest.namespace}"
     return [f"{short}.svc.cluster.local", f"{short}.svc", short, name]
+
+
+def _check_release(release: Release) -> None:
+    for manifest in release.manifests:
+        _refuse(manifest, faults(manifest))
+    for template in pod_templates(release):
+        _refuse(template.owner, faults_of_pod(template))
+    for service in release.of_kind("Service"):
+        for template in selected(release, service):
+            _check_ports(service, template)
 
 
 def _refuse(manifest: Manifest, found: Iterable[Fault]) -> None:
@@ -112,14 +118,14 @@ def _refuse(manifest: Manifest, found: Iterable[Fault]) -> None:
         raise ChartproofError(f"{manifest.kind}/{manifest.name}: {fault}")
 
 
-def _check_ports(service: Manifest, described: Described) -> None:
+def _check_ports(service: Manifest, template: PodTemplate) -> None:
     """Reject a Service port that differs from its target, because nothing here maps ports."""
-    named = {port.get("name"): port.get("containerPort") for port in described.ports()}
+    named = {port.get("name"): port.get("containerPort") for port in template.ports()}
     for _, port in each(service.body, "spec", "ports"):
         target = port.get("targetPort", port.get("port"))
         if named.get(target, target) != port.get("port"):
-            leads = f"port {port.get('port')} targets port {target} of {described.owner.name}"
+            mapping = f"port {port.get('port')} targets port {target} of {template.owner.name}"
             raise ChartproofError(
-                f"Service/{service.name}: {leads}: on this engine, the port must be the "
+                f"Service/{service.name}: {mapping}: on this engine, the port must be the "
                 "container's own"
             )

@@ -29,12 +29,13 @@ def published_ports(pods: Sequence[Pod]) -> Iterator[list[PublishedPort]]:
     The sockets close when the block ends, unless a child process has inherited them.
     """
     brokers = [pod for pod in pods if pod.component == "broker"]
-    declared = brokers[0].described.ports() if brokers else ()
+    declared = brokers[0].template.ports() if brokers else ()
     published = []
     with ExitStack() as sockets:
         for port in declared:
             if port.get("name") not in SCHEMES:
                 continue
+
             number = port["containerPort"]
             listener = sockets.enter_context(listen(number))
             url = f"{SCHEMES[port['name']]}://localhost:{listener.getsockname()[1]}"

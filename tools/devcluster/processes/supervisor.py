@@ -24,11 +24,11 @@ from devcluster.processes.network import Network
 from devcluster.processes.plan import PodPlan, Task
 from devcluster.processes.ports import PublishedPort
 
-LOOK_S = 0.2
-GRACE_S = 5.0
-PROBE_EVERY_S, PROBE_TIMEOUT_S = 1.0, 1.0
-# The delay before restarting a container.
-PAUSE_S = 2.0
+POLL_SECONDS = 0.2
+GRACE_SECONDS = 5.0
+PROBE_INTERVAL_SECONDS = 1.0
+PROBE_TIMEOUT_SECONDS = 1.0
+RESTART_DELAY_SECONDS = 2.0
 
 
 class SupervisedContainer:
@@ -44,17 +44,19 @@ class SupervisedContainer:
         self.ready = False
         self.code: int | None = None
 
-    def look(self) -> None:
+    def advance(self) -> None:
         """Probe the container, record its exit, or restart it, whichever is due."""
         now = time.monotonic()
-        if not self.ended():
+        if not self.has_exited():
             if now >= self._due:
-                self._due = now + PROBE_EVERY_S
-                self.ready = not self.task.ready or answers(self.task.ready)
+                self._due = now + PROBE_INTERVAL_SECONDS
+                self.ready = not self.task.ready or is_ready(self.task.ready)
         elif self.process is not None:
             with self.process as process:
                 self.code = process.returncode
-            self.process, self.ready, self._due = None, False, now + PAUSE_S
+            self.process = None
+            self.ready = False
+            self._due = now + RESTART_DELAY_SECONDS
         elif now >= self._due:
             with self._log.open("ab") as log:
                 self.process = container.start(self._container, log)
@@ -67,7 +69,7 @@ class SupervisedContainer:
             return "running"
         return f"exited with code {self.code}" if self.starts else "waiting"
 
-    def ended(self) -> bool:
+    def has_exited(self) -> bool:
         """Return whether the container is stopped."""
         return self.process is None or self.process.poll() is not None
 
@@ -81,39 +83,42 @@ class SupervisedPod:
         self._tasks = [SupervisedContainer(task, plan, network, logs) for task in plan.tasks]
         self.containers = [*self._init, *self._tasks]
 
-    def look(self) -> PodStatus:
+    def advance(self) -> PodStatus:
         """Advance the current containers, and return the pod's status."""
-        waiting = [running for running in self._init if running.code != 0][:1]
-        turn = waiting or self._tasks
-        for running in turn:
-            running.look()
-        shown = next((running for running in turn if not running.ready), turn[0])
+        next_init = [running for running in self._init if running.code != 0][:1]
+        active = next_init or self._tasks
+        for running in active:
+            running.advance()
+
+        reported = next((running for running in active if not running.ready), active[0])
         return PodStatus(
             name=self._plan.name,
             component=self._plan.component,
-            ready=not waiting and shown.ready,
-            restarts=sum(max(0, running.starts - 1) for running in turn),
-            state=f"{shown.task.name} {shown.state}",
+            ready=not next_init and reported.ready,
+            restarts=sum(max(0, running.starts - 1) for running in active),
+            state=f"{reported.task.name} {reported.state}",
         )
 
 
-def answers(address: str) -> bool:
+def is_ready(address: str) -> bool:
     """Return whether an HTTP probe succeeds."""
     try:
         # Like the kubelet, skip verification: certificates don't name pod addresses.
-        answer = httpx.get(address, verify=False, timeout=PROBE_TIMEOUT_S, trust_env=False)  # noqa: S501
+        response = httpx.get(address, verify=False, timeout=PROBE_TIMEOUT_SECONDS, trust_env=False)  # noqa: S501
     except httpx.HTTPError:
         return False
-    return 200 <= answer.status_code < 400
+    return 200 <= response.status_code < 400
 
 
 def supervise(folder: Path) -> None:
     """Run a release's plan until SIGTERM, and keep status.json up to date."""
     stopping: list[int] = []
     signal.signal(signal.SIGTERM, lambda number, _: stopping.append(number))
+
     linux.keep_mounts_private()
     linux.mount("proc", Path("/proc"))
     network = Network()
+
     plans: list[PodPlan]
     ports: list[PublishedPort]
     plans, ports = pickle.loads((folder / "plan").read_bytes())  # noqa: S301 - our own
@@ -122,20 +127,24 @@ def supervise(folder: Path) -> None:
     ]
     for port in ports:
         forward_in_background(socket.socket(fileno=port.descriptor), port.targets)
-    shown: list[PodStatus] = []
+
+    written: list[PodStatus] = []
     while not stopping:
-        statuses = [pod.look() for pod in pods]
-        if statuses != shown:
+        statuses = [pod.advance() for pod in pods]
+        if statuses != written:
             write(folder / "status.json", json.dumps([*map(asdict, statuses)]).encode())
-            shown = statuses
-        time.sleep(LOOK_S)
+            written = statuses
+        time.sleep(POLL_SECONDS)
+
     _stop([running for pod in pods for running in pod.containers])
 
 
 def read_statuses(folder: Path) -> list[PodStatus]:
     """Read the pod status, or return [] if none has been written yet."""
     file = folder / "status.json"
-    return [PodStatus(**body) for body in json.loads(file.read_text())] if file.exists() else []
+    if not file.exists():
+        return []
+    return [PodStatus(**body) for body in json.loads(file.read_text())]
 
 
 def main() -> None:
@@ -150,13 +159,14 @@ def main() -> None:
 
 
 def _stop(containers: Sequence[SupervisedContainer]) -> None:
-    """Terminate all containers. Any left after GRACE_S die with this process."""
+    """Terminate all containers. Any left after GRACE_SECONDS die with this process."""
     for running in containers:
         if running.process is not None:
             running.process.terminate()
-    end = time.monotonic() + GRACE_S
-    while time.monotonic() < end and not all(running.ended() for running in containers):
-        time.sleep(LOOK_S)
+
+    deadline = time.monotonic() + GRACE_SECONDS
+    while time.monotonic() < deadline and not all(running.has_exited() for running in containers):
+        time.sleep(POLL_SECONDS)
 
 
 if __name__ == "__main__":
