@@ -9,13 +9,13 @@ import pytest
 from devcluster.cache import once, private
 
 
-def test_what_may_hold_passwords_is_its_owners_alone(tmp_path: Path) -> None:
+def test_private_folder_is_readable_only_by_its_owner(tmp_path: Path) -> None:
     (tmp_path / "old").mkdir(mode=0o755)
     for name in ("old", "new/below"):
         assert private(tmp_path / name).stat().st_mode & 0o777 == 0o700
 
 
-def test_a_thing_is_made_once_however_many_ask_for_it(tmp_path: Path) -> None:
+def test_once_creates_its_target_once_for_concurrent_callers(tmp_path: Path) -> None:
     made: list[Path] = []
 
     def make(part: Path) -> None:
@@ -32,7 +32,7 @@ def test_a_thing_is_made_once_however_many_ask_for_it(tmp_path: Path) -> None:
     assert target.read_text() == "whole"
 
 
-def test_a_thing_that_failed_half_way_is_made_again(tmp_path: Path) -> None:
+def test_once_leaves_nothing_after_a_failure_and_can_be_retried(tmp_path: Path) -> None:
     def fail(part: Path) -> None:
         part.mkdir()
         (part / "half").touch()

@@ -76,7 +76,7 @@ def test_no_usable_engine_is_an_error_with_every_remedy(offer: Offer) -> None:
     assert str(refused.value).count("install [red] Docker") == 2
 
 
-def test_only_own_engines_are_taken_unless_another_is_named() -> None:
+def test_candidates_are_the_local_engines_unless_one_is_named() -> None:
     names = [engine.name for engine in candidates(None, None)]
     assert names == ["k3d", "kind", "node", "processes"]
     assert [engine.name for engine in candidates(None, "kind")] == ["kind"]
@@ -87,7 +87,9 @@ def test_only_own_engines_are_taken_unless_another_is_named() -> None:
         candidates("production", "k3d")
 
 
-def test_down_ends_what_runs_and_clears_what_broke_off(offer: Offer, progress: Progress) -> None:
+def test_down_stops_running_engines_and_cleans_up_usable_ones(
+    offer: Offer, progress: Progress
+) -> None:
     k3d, kind, node = offer(
         Recorded("k3d", NO), Recorded("kind", is_running=True), Recorded("node")
     )
@@ -98,7 +100,7 @@ def test_down_ends_what_runs_and_clears_what_broke_off(offer: Offer, progress: P
     assert (kind.stops, node.stops) == (1, 2)
 
 
-def test_down_takes_no_more_than_a_release_that_is_named(
+def test_down_with_a_release_uninstalls_it_and_keeps_the_cluster(
     offer: Offer, progress: Progress, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (kind,) = offer(Recorded("kind", is_running=True))
@@ -108,7 +110,7 @@ def test_down_takes_no_more_than_a_release_that_is_named(
     assert (gone, kind.stops) == ([("kind", "n1", "shop")], 0)
 
 
-def test_a_context_is_found_in_whichever_file_has_it(
+def test_context_is_found_in_any_kubeconfig_file(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     files = [tmp_path / "work", tmp_path / "home"]

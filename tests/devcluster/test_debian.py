@@ -98,7 +98,7 @@ def test_derivative_with_a_debian_mirror_uses_it(
     assert mirror() == "http://mirror.example"
 
 
-def test_tools_that_are_there_are_not_installed(stand_ins: StandIns) -> None:
+def test_tools_on_path_are_not_installed(stand_ins: StandIns) -> None:
     stand_ins.install("buildah", "apt-get")
 
     install_missing("buildah")
@@ -122,7 +122,7 @@ def test_root_installs_what_is_missing(
     ]
 
 
-def test_another_user_is_told_what_to_run(
+def test_user_without_root_gets_the_install_command(
     stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 1000)

@@ -47,7 +47,7 @@ def docker(cache: Path, stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch) ->
     return stand_ins
 
 
-def test_they_are_usable_where_docker_answers_and_they_are_there(docker: StandIns) -> None:
+def test_docker_engines_are_usable_if_docker_responds(docker: StandIns) -> None:
     assert K3dEngine().problem() is None
     assert KindEngine().problem() is None
     docker.answer({"docker info": (1, "Cannot connect to the Docker daemon\n")})
@@ -79,7 +79,7 @@ def test_k3d_creates_a_cluster_and_leaves_the_kubeconfig_of_the_user_alone(
         K3dEngine().start(progress)
 
 
-def test_k3d_uses_the_cluster_that_is_there(docker: StandIns, progress: Progress) -> None:
+def test_k3d_reuses_an_existing_cluster(docker: StandIns, progress: Progress) -> None:
     cluster = K3dEngine().start(progress)
     assert cluster.nodes == ["k3d-demo-server-0", "k3d-demo-agent-0"]
     assert not [call for call in docker.calls() if "create" in call or "start" in call]
@@ -118,7 +118,7 @@ def test_docker_without_k3d_or_kind_downloads_kind_only_to_start_a_cluster(
         engine.start(progress)
 
 
-def test_kind_uses_the_cluster_that_is_there(docker: StandIns, progress: Progress) -> None:
+def test_kind_reuses_an_existing_cluster(docker: StandIns, progress: Progress) -> None:
     cluster = KindEngine().start(progress)
     assert cluster.nodes == ["demo-control-plane", "demo-worker"]
     assert not [call for call in docker.calls() if call.startswith("kind create")]

@@ -22,7 +22,9 @@ def context(tmp_path: Path) -> Path:
     return folder
 
 
-def test_the_hash_changes_with_what_a_build_sees(context: Path, tmp_path: Path) -> None:
+def test_context_hash_changes_only_with_files_that_the_build_sees(
+    context: Path, tmp_path: Path
+) -> None:
     first = context_hash(context, "docker")
     context = context.rename(tmp_path / "elsewhere")
     os.utime(context / "Dockerfile", (0, 0))
@@ -35,7 +37,7 @@ def test_the_hash_changes_with_what_a_build_sees(context: Path, tmp_path: Path) 
     seen.add(context_hash(context, "docker"))
     (context / "rabbitmq_workers/cli.py").write_text("changed")
     seen.add(context_hash(context, "docker"))
-    (context / "rabbitmq_workers/cli.py").rename(context / "workers/main.py")
+    (context / "rabbitmq_workers/cli.py").rename(context / "rabbitmq_workers/main.py")
     seen.add(context_hash(context, "docker"))
     (context / "Dockerfile").write_text("FROM other")
     seen.add(context_hash(context, "docker"))
@@ -50,7 +52,7 @@ def docker(stand_ins: StandIns) -> StandIns:
 
 
 @pytest.mark.usefixtures("cache")
-def test_docker_builds_once_where_an_engine_answers(
+def test_docker_builds_an_unchanged_context_once(
     context: Path, docker: StandIns, progress: Progress, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("HTTPS_PROXY", "http://proxy:3128")
@@ -68,7 +70,7 @@ def test_docker_builds_once_where_an_engine_answers(
 
 
 @pytest.mark.usefixtures("docker")
-def test_the_oldest_archives_are_thrown_away(
+def test_only_the_newest_image_archives_are_kept(
     context: Path, cache: Path, progress: Progress
 ) -> None:
     for change in range(4):
@@ -93,7 +95,7 @@ def test_extended_image_is_rebuilt_when_the_worker_image_changes(
     assert first.tag != second.tag
 
 
-def test_only_what_a_build_needs_of_the_environment_is_passed_on(
+def test_build_gets_only_proxy_and_index_variables(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     for name in list(os.environ):

@@ -95,7 +95,7 @@ def followed(watch: FakeWatch, lines: Lines, history_s: float = 1e9) -> PodFollo
     return PodFollower(watch, "", lines.append, history_s)  # type: ignore[arg-type]
 
 
-def test_lines_are_given_once_though_the_server_gives_them_again() -> None:
+def test_line_that_the_server_repeats_is_emitted_once() -> None:
     pod = Container("a")
     pod.write(1, "one")
     watch, lines = FakeWatch(pod), Lines()
@@ -106,7 +106,7 @@ def test_lines_are_given_once_though_the_server_gives_them_again() -> None:
     assert lines.texts() == ["one", "two"]
 
 
-def test_only_the_recent_lines_of_a_pod_that_was_there_before() -> None:
+def test_existing_pod_is_followed_from_its_recent_lines() -> None:
     pod = Container("a")
     pod.write(1, "long ago")
     watch, lines = FakeWatch(pod), Lines()
@@ -115,7 +115,7 @@ def test_only_the_recent_lines_of_a_pod_that_was_there_before() -> None:
     assert lines == []
 
 
-def test_all_lines_of_a_pod_that_comes_later_and_it_is_told_that_they_are_all() -> None:
+def test_new_pod_is_followed_from_its_first_line() -> None:
     old, new = Container("old"), Container("new")
     old.write(1, "from the old")
     new.write(1, "from the new")
@@ -127,7 +127,7 @@ def test_all_lines_of_a_pod_that_comes_later_and_it_is_told_that_they_are_all() 
     assert [line.text for line in lines if line.early] == ["from the old"]
 
 
-def test_a_restart_loses_no_line_of_the_run_before() -> None:
+def test_container_restart_loses_no_line_of_the_previous_run() -> None:
     pod = Container("a")
     pod.write(1, "first run")
     watch, lines = FakeWatch(pod), Lines()
@@ -141,7 +141,7 @@ def test_a_restart_loses_no_line_of_the_run_before() -> None:
     assert [line.whole for line in lines] == [False, False, True]
 
 
-def test_a_connection_that_breaks_is_taken_up_where_it_broke() -> None:
+def test_broken_connection_resumes_after_the_last_line() -> None:
     pod = Container("a")
     pod.write(1, "before")
     watch, lines = FakeWatch(pod), Lines()
@@ -155,7 +155,7 @@ def test_a_connection_that_breaks_is_taken_up_where_it_broke() -> None:
     assert lines.texts() == ["before", "meanwhile"]
 
 
-def test_a_pod_that_is_gone_before_its_log_was_seen_to_end_has_a_cut_log() -> None:
+def test_pod_deleted_before_the_end_of_its_log_is_marked_as_cut() -> None:
     watch, lines = FakeWatch(Container("a")), Lines()
     with followed(watch, lines):
         wait_until(lambda: watch.requests > 0, within_s=10)
@@ -167,7 +167,7 @@ def test_a_pod_that_is_gone_before_its_log_was_seen_to_end_has_a_cut_log() -> No
     assert lines == [Line("a/worker", "", whole=False, cut=True)]
 
 
-def test_the_log_of_a_pod_that_goes_after_its_last_line_is_whole() -> None:
+def test_pod_deleted_after_its_last_line_is_not_marked_as_cut() -> None:
     watch, lines = FakeWatch(Container("a")), Lines()
     with followed(watch, lines):
         wait_until(lambda: watch.requests > 1, within_s=10)
@@ -206,7 +206,7 @@ def test_files_are_read_from_their_first_line_and_as_they_grow(tmp_path: Path) -
     assert all(line.whole for line in lines)
 
 
-def test_logs_end_quietly_once_nobody_reads_on() -> None:
+def test_logs_exit_quietly_when_the_pipe_is_closed() -> None:
     write = "from devcluster.status import Line, write\nwhile True: write(Line('a', 'b', True))"
     with subprocess.Popen(
         [sys.executable, "-c", write], stdout=subprocess.PIPE, stderr=subprocess.PIPE

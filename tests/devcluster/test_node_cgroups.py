@@ -33,7 +33,7 @@ def v2(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_v1_gets_a_group_in_every_hierarchy_that_processes_fit_in(v1: Path) -> None:
+def test_cgroup_v1_is_created_in_every_hierarchy_with_its_cpuset(v1: Path) -> None:
     make_cgroup(NODE, v1)
 
     assert not is_v2(v1)
@@ -42,7 +42,7 @@ def test_v1_gets_a_group_in_every_hierarchy_that_processes_fit_in(v1: Path) -> N
     assert (v1 / "cpuset" / "devcluster-testing-2" / "cpuset.mems").read_text() == "0\n"
 
 
-def test_v2_passes_on_the_controllers_it_has(v2: Path) -> None:
+def test_cgroup_v2_delegates_the_available_controllers(v2: Path) -> None:
     make_cgroup(NODE, v2)
 
     assert is_v2(v2)
@@ -50,7 +50,7 @@ def test_v2_passes_on_the_controllers_it_has(v2: Path) -> None:
     assert (v2 / "devcluster-testing-2" / "cgroup.subtree_control").read_text() == "+cpu +memory"
 
 
-def test_a_group_goes_with_all_groups_in_it_and_no_other(v1: Path) -> None:
+def test_removing_a_cgroup_removes_its_children_and_no_sibling(v1: Path) -> None:
     (v1 / "memory" / "devcluster-testing-2" / "kubepods" / "pod1").mkdir(parents=True)
     (v1 / "memory" / "devcluster-testing-20").mkdir()
 
@@ -61,7 +61,7 @@ def test_a_group_goes_with_all_groups_in_it_and_no_other(v1: Path) -> None:
     ]
 
 
-def test_a_group_with_a_process_in_it_stays(v1: Path) -> None:
+def test_cgroup_with_a_process_is_not_removed(v1: Path) -> None:
     busy = v1 / "memory" / "devcluster-testing-2"
     busy.mkdir()
     (busy / "cgroup.procs").write_text("1\n")  # which keeps a plain folder from being removed too
@@ -70,5 +70,5 @@ def test_a_group_with_a_process_in_it_stays(v1: Path) -> None:
     assert busy.exists()
 
 
-def test_a_group_that_is_not_there_is_gone(v1: Path) -> None:
+def test_removing_a_missing_cgroup_succeeds(v1: Path) -> None:
     assert remove_cgroup(NODE, v1)

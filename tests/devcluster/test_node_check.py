@@ -28,22 +28,20 @@ Usage = namedtuple("Usage", "total used free")
         "panic: no route",
     ],
 )
-def test_a_fault_names_the_node_the_reason_and_the_errors_in_the_log(
-    tmp_path: Path, error: str
-) -> None:
+def test_node_error_has_the_node_the_reason_and_the_logs_errors(tmp_path: Path, error: str) -> None:
     node = NodeLayout("testing", 1, tmp_path)
-    told = f"node1: not ready after 120 s\n{node.logs}/kubelet.log ends with:"
-    assert str(node_error(node, "kubelet", "not ready after 120 s")) == told  # it never started
+    headline = f"node1: not ready after 120 s\n{node.logs}/kubelet.log ends with:"
+    assert str(node_error(node, "kubelet", "not ready after 120 s")) == headline  # it never started
     node.logs.mkdir()
     (node.logs / "kubelet.log").write_text(f"I1123 started\n{error}\nI1123 stopping\n")
-    assert str(node_error(node, "kubelet", "not ready after 120 s")) == f"{told}\n  {error}"
+    assert str(node_error(node, "kubelet", "not ready after 120 s")) == f"{headline}\n  {error}"
 
 
-def test_a_log_without_errors_shows_its_end(tmp_path: Path) -> None:
+def test_node_error_shows_the_end_of_a_log_without_errors(tmp_path: Path) -> None:
     (tmp_path / "logs").mkdir()
     (tmp_path / "logs/boot.log").write_text("".join(f"line {number}\n" for number in range(20)))
-    said = str(node_error(NodeLayout("testing", 1, tmp_path), "boot", "off")).splitlines()
-    assert (len(said), said[-1]) == (8, "  line 19")
+    output = str(node_error(NodeLayout("testing", 1, tmp_path), "boot", "off")).splitlines()
+    assert (len(output), output[-1]) == (8, "  line 19")
 
 
 @pytest.fixture
@@ -84,7 +82,7 @@ def test_full_disk_is_noticed_before_any_download(
 
 
 @pytest.mark.needs("root")
-def test_a_cluster_is_not_ended_while_another_process_starts_it(cache: Path) -> None:
+def test_stop_is_refused_while_another_process_starts_the_cluster(cache: Path) -> None:
     assert cache.name in str(cluster_layout().lock)
     with locked(cluster_layout().lock), pytest.raises(ChartproofError, match="stop that one first"):
         NodeEngine().stop()

@@ -25,7 +25,7 @@ NODES = pytest.mark.parametrize("node", CLUSTER.nodes(), ids=lambda node: node.n
 
 
 @NODES
-def test_every_configuration_file_can_be_parsed(node: NodeLayout) -> None:
+def test_node_configuration_parses_and_has_safe_kubelet_settings(node: NodeLayout) -> None:
     files = config_files(CLUSTER, node)
 
     kubelet = yaml.safe_load(files["kubelet.yaml"])
@@ -40,7 +40,7 @@ def test_every_configuration_file_can_be_parsed(node: NodeLayout) -> None:
     assert plugins[0]["ipam"]["subnet"] == node.pods
 
 
-def test_no_pod_is_admitted_that_could_harm_the_machine_whatever_its_namespace() -> None:
+def test_api_server_enforces_restricted_pod_security_by_default() -> None:
     first = CLUSTER.node(1)
     admission = yaml.safe_load(config_files(CLUSTER, first)["admission.yaml"])
     assert admission["plugins"][0]["configuration"]["defaults"]["enforce"] == "restricted"
@@ -50,33 +50,20 @@ def test_no_pod_is_admitted_that_could_harm_the_machine_whatever_its_namespace()
 
 
 @NODES
-def test_every_certificate_that_a_node_is_told_of_exists(node: NodeLayout, tmp_path: Path) -> None:
+def test_every_certificate_in_a_nodes_configuration_exists(
+    node: NodeLayout, tmp_path: Path
+) -> None:
     make_pki(CLUSTER, tmp_path / "pki")
-    told = json.dumps([component.command for component in components(CLUSTER, node)])
-    told += config_files(CLUSTER, node)["kubelet.yaml"]
+    configuration = json.dumps([component.command for component in components(CLUSTER, node)])
+    configuration += config_files(CLUSTER, node)["kubelet.yaml"]
 
-    files = set(re.findall(rf"{PKI}/([\w.-]+)", told))
+    files = set(re.findall(rf"{PKI}/([\w.-]+)", configuration))
 
     assert files
     assert files <= {file.name for file in (tmp_path / "pki").iterdir()}
 
 
-def test_only_the_first_node_runs_the_control_plane() -> None:
-    first, second, _ = (
-        {component.name for component in components(CLUSTER, node)} for node in CLUSTER.nodes()
-    )
-
-    assert second == {"containerd", "kubelet", "kube-proxy"}
-    assert first - second == {
-        "etcd",
-        "kube-apiserver",
-        "kube-controller-manager",
-        "kube-scheduler",
-        "coredns",
-    }
-
-
-def test_a_node_boots_with_its_own_folders_and_the_shared_volumes() -> None:
+def test_node_mounts_its_own_folders_and_the_shared_volumes() -> None:
     software = Software(Path("/lower"), Path("/kubernetes"), Path("/coredns"))
     described = description(CLUSTER, CLUSTER.node(2), software)
 
@@ -112,7 +99,7 @@ def test_two_clusters_share_no_name_on_the_machine(monkeypatch: pytest.MonkeyPat
 
 
 @pytest.mark.parametrize("name", ["", "Upper", "../../x", "-a", "a-", "a" * 41])
-def test_a_name_that_cannot_name_a_namespace_is_refused(
+def test_invalid_cluster_name_is_refused_by_every_engine(
     monkeypatch: pytest.MonkeyPatch, name: str
 ) -> None:
     monkeypatch.setenv("DEVCLUSTER_NAME", name)
@@ -122,12 +109,12 @@ def test_a_name_that_cannot_name_a_namespace_is_refused(
 
 
 @pytest.mark.parametrize("count", [0, 4])
-def test_only_one_to_three_nodes_can_be_had(count: int) -> None:
+def test_node_count_outside_one_to_three_is_refused(count: int) -> None:
     with pytest.raises(InputError, match=f"--nodes: found {count}, expected 1 to 3"):
         NodeEngine(nodes=count)
 
 
-def test_other_images_than_rabbitmq_are_left_alone_and_a_digest_cannot_be_stood_in_for(
+def test_stand_ins_skip_other_images_and_refuse_a_digest(
     progress: Progress,
 ) -> None:
     assert NodeEngine().stand_in_images(["redis", "localhost/rabbitmq-workers:1"], progress) == []

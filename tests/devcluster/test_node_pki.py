@@ -49,7 +49,7 @@ def test_the_api_server_is_trusted_under_each_of_its_names(pki: Path, host: str)
     assert chain == [server, authority]
 
 
-def test_a_kubelet_is_the_user_that_the_node_authorizer_expects(pki: Path) -> None:
+def test_kubelet_certificate_has_the_name_that_the_node_authorizer_expects(pki: Path) -> None:
     found = certificate(pki / "node2-kubelet.crt")
 
     found.verify_directly_issued_by(certificate(pki / "ca.crt"))
@@ -92,9 +92,7 @@ class Handler(BaseHTTPRequestHandler):
         """Say nothing."""
 
 
-def test_a_kubeconfig_leads_to_the_api_server_and_says_who_one_is(
-    pki: Path, tmp_path: Path
-) -> None:
+def test_kubeconfig_has_the_api_server_and_the_users_certificate(pki: Path, tmp_path: Path) -> None:
     trusting = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=pki / "ca.crt")
     trusting.verify_mode = ssl.CERT_REQUIRED
     trusting.load_cert_chain(pki / "apiserver.crt", pki / "apiserver.key")

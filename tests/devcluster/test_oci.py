@@ -31,7 +31,7 @@ def follow(files: dict[str, bytes], descriptor: dict[str, Any]) -> bytes:
     return content
 
 
-def test_everything_is_found_from_the_index_by_its_digest(archive: Path) -> None:
+def test_archive_index_leads_to_every_blob_by_its_digest(archive: Path) -> None:
     files = dict(unpacked(archive.read_bytes()))
     [named] = json.loads(files["index.json"])["manifests"]
     manifest = json.loads(follow(files, named))

@@ -79,16 +79,16 @@ def processes_of(pod: str) -> list[int]:
 
 
 @pytest.mark.slow
-def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_nothing(
+def test_unprivileged_release_survives_failures_and_down_leaves_nothing(
     engine: ProcessesEngine,
 ) -> None:
     # The only consumer has a custom name.
     workers = ("producer.rate=200", "consumer.enabled=false", "workers.more.role=consumer")
     sets = [word for each in workers for word in ("--set", each)]
-    said = as_nobody("up", "--engine", "processes", "--release", RELEASE, *sets)
-    assert ", 0 lost" in said
-    assert "It runs as processes, without Kubernetes" in said
-    assert_broker_is_published(said)
+    output = as_nobody("up", "--engine", "processes", "--release", RELEASE, *sets)
+    assert ", 0 lost" in output
+    assert "It runs as processes, without Kubernetes" in output
+    assert_broker_is_published(output)
     with subprocess.Popen(
         [sys.executable, "-m", "devcluster", "logs", "more", "--release", RELEASE],
         stdout=subprocess.PIPE,
@@ -115,7 +115,7 @@ def test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_
         result = ledger.settle()
     assert result.lost == 0, result.lost_lines()
     assert restarted(engine) == killed
-    assert_broker_is_published(said)
+    assert_broker_is_published(output)
 
     assert (cache_dir() / "processes" / RELEASE).stat().st_mode & 0o777 == 0o700
     with pytest.raises(InputError, match="no component mroe; choose from broker, more,"):
@@ -155,6 +155,6 @@ def test_a_container_that_keeps_failing_is_reported_with_its_last_lines(
     chart = write_chart(tmp_path, {"templates/all.yaml": FAILING})
     with pytest.raises(ChartproofError) as caught:
         engine.run(render(chart), progress)
-    said = str(caught.value).splitlines()
-    assert said[0].startswith("shop-0: till ")
-    assert said[-1] == "  shop-0.till: no change left"
+    output = str(caught.value).splitlines()
+    assert output[0].startswith("shop-0: till ")
+    assert output[-1] == "  shop-0.till: no change left"

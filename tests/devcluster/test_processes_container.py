@@ -28,11 +28,11 @@ def shell(script: str, mounts: Sequence[Mount] = (), user: int = 999) -> Contain
 
 
 def outcome(wanted: Container) -> tuple[int, str]:
-    """Run a container to its end; return its exit code and what it said."""
+    """Run a container to its end; return its exit code and its output."""
     with container.start(wanted, subprocess.PIPE) as process:
         assert process.stdout
-        said = process.stdout.read().decode()
-    return process.returncode, said
+        output = process.stdout.read().decode()
+    return process.returncode, output
 
 
 def running_with(mark: str) -> bool:
@@ -44,12 +44,12 @@ def running_with(mark: str) -> bool:
     return found
 
 
-def test_a_container_is_its_user_on_its_host_with_its_own_processes() -> None:
-    code, said = outcome(shell("id -u; id -g; hostname; echo $$; exit 3", user=10001))
-    assert (code, said.split()) == (3, ["10001", "10001", "inside", "1"])
+def test_container_has_its_own_user_hostname_and_pid_namespace() -> None:
+    code, output = outcome(shell("id -u; id -g; hostname; echo $$; exit 3", user=10001))
+    assert (code, output.split()) == (3, ["10001", "10001", "inside", "1"])
 
 
-def test_a_container_sees_its_mounts_and_writes_only_where_it_may(tmp_path: Path) -> None:
+def test_container_can_write_only_to_writable_mounts(tmp_path: Path) -> None:
     (tmp_path / "seen").mkdir()
     (tmp_path / "seen/file").write_text("text")
     (tmp_path / "kept").mkdir()
@@ -58,13 +58,13 @@ def test_a_container_sees_its_mounts_and_writes_only_where_it_may(tmp_path: Path
         Mount(str(tmp_path / "kept"), "/deep/kept", read_only=False),
     ]
     script = "cat /deep/seen/file; echo new >/deep/kept/file; for d in / /usr /deep/seen; do"
-    code, said = outcome(shell(f"{script} touch $d/x 2>/dev/null || echo :no; done", mounts))
-    assert (code, said) == (0, "text:no\n:no\n:no\n")
+    code, output = outcome(shell(f"{script} touch $d/x 2>/dev/null || echo :no; done", mounts))
+    assert (code, output) == (0, "text:no\n:no\n:no\n")
     assert (tmp_path / "kept/file").read_text() == "new\n"
     assert "home" not in outcome(shell("ls /"))[1].split()
 
 
-def test_no_link_of_a_volume_leads_a_mount_out_of_it(tmp_path: Path) -> None:
+def test_mount_through_a_symlink_out_of_its_volume_is_refused(tmp_path: Path) -> None:
     (tmp_path / "volume").mkdir()
     (tmp_path / "volume/link").symlink_to(tmp_path)
     volume = Mount(str(tmp_path / "volume"), "/v")
@@ -72,23 +72,23 @@ def test_no_link_of_a_volume_leads_a_mount_out_of_it(tmp_path: Path) -> None:
         Mount(str(tmp_path / "volume"), "/new", sub_path="link"),
         Mount(str(tmp_path / "volume"), "/v/link/made"),
     ):
-        code, said = outcome(shell("true", [volume, mount]))
-        assert (code, "points outside" in said) == (NOT_RUN, True)
+        code, output = outcome(shell("true", [volume, mount]))
+        assert (code, "points outside" in output) == (NOT_RUN, True)
     assert [file.name for file in tmp_path.iterdir()] == ["volume"]
 
 
-def test_a_place_that_cannot_be_mounted_is_named(tmp_path: Path) -> None:
-    code, said = outcome(shell("true", [Mount(str(tmp_path), "/usr/no/such/place")]))
+def test_failed_mount_is_reported_with_its_target(tmp_path: Path) -> None:
+    code, output = outcome(shell("true", [Mount(str(tmp_path), "/usr/no/such/place")]))
     assert code == NOT_RUN
-    assert said == "devcluster: cannot mount /usr/no/such/place: Read-only file system\n"
+    assert output == "devcluster: cannot mount /usr/no/such/place: Read-only file system\n"
 
 
-def test_a_command_that_is_not_there_is_named() -> None:
+def test_missing_command_is_reported_with_its_name() -> None:
     wanted = Container(["no-such-command"], local_image().mounts, local_image().env)
     assert outcome(wanted) == (NOT_RUN, "devcluster: no-such-command: No such file or directory\n")
 
 
-def test_the_request_to_end_reaches_the_command() -> None:
+def test_sigterm_reaches_the_containers_command() -> None:
     script = "trap 'echo bye; exit 7' TERM; echo up; while :; do sleep 0.05; done"
     with container.start(shell(script), subprocess.PIPE) as process:
         assert process.stdout
@@ -98,7 +98,7 @@ def test_the_request_to_end_reaches_the_command() -> None:
     assert process.returncode == 7
 
 
-def test_a_kill_takes_all_that_runs_inside() -> None:
+def test_killed_container_ends_its_child_processes() -> None:
     mark = str(uuid4())
     script = f"(exec -a {mark} sleep 600) & setsid sh -c 'sleep 600; : {mark}' & wait"
     image = local_image()
@@ -127,7 +127,7 @@ def test_a_container_ends_with_the_process_that_started_it() -> None:
     wait_until(lambda: not running_with(mark), within_s=10)
 
 
-def test_what_forbids_containers_is_named_with_its_remedy(tmp_path: Path) -> None:
+def test_remedy_names_each_sysctl_that_blocks_user_namespaces(tmp_path: Path) -> None:
     assert remedy(tmp_path) == "run it outside of a container"
     (tmp_path / "kernel").mkdir()
     (tmp_path / "kernel/unprivileged_userns_clone").write_text("1\n")
@@ -135,13 +135,13 @@ def test_what_forbids_containers_is_named_with_its_remedy(tmp_path: Path) -> Non
     assert remedy(tmp_path) == "sysctl kernel.apparmor_restrict_unprivileged_userns=0 (as root)"
 
 
-def test_a_machine_that_forbids_containers_says_how_to_change_that() -> None:
+def test_machine_without_user_namespaces_gets_a_remedy() -> None:
     ask = "from devcluster.processes.check import machine_problem; print(machine_problem())"
     script = 'echo 0 >/proc/sys/user/max_user_namespaces; exec "$0" -c "$1"'
     command = ["unshare", "--user", "--map-root-user", "sh", "-c", script, sys.executable, ask]
-    said = subprocess.run(command, capture_output=True, text=True, check=True).stdout
-    assert said.startswith("Problem(reason='rootless containers do not work: ")
-    assert "remedy='sysctl user.max_user_namespaces=10000 (as root)'" in said
+    output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    assert output.startswith("Problem(reason='rootless containers do not work: ")
+    assert "remedy='sysctl user.max_user_namespaces=10000 (as root)'" in output
 
 
 def test_no_module_is_imported_from_the_current_folder(

@@ -88,9 +88,7 @@ def stored_rabbitmq(monkeypatch: pytest.MonkeyPatch) -> StandIn:
     return image
 
 
-def test_variables_are_those_of_whole_objects_with_single_ones_over_them(
-    pod: Pod, tmp_path: Path
-) -> None:
+def test_env_overrides_env_from(pod: Pod, tmp_path: Path) -> None:
     password = {"secretKeyRef": {"name": "login", "key": "password"}}
     missing = {"secretKeyRef": {"name": "login", "key": "no", "optional": True}}
     container = planned(
@@ -129,7 +127,7 @@ def test_variables_are_those_of_whole_objects_with_single_ones_over_them(
     }
 
 
-def test_two_dollars_are_one_that_refers_to_nothing() -> None:
+def test_double_dollar_escapes_a_variable_reference() -> None:
     assert expand("$$(A) $(A) $A $$", {"A": "1"}) == "$(A) 1 $A $"
 
 
@@ -154,14 +152,14 @@ def test_two_dollars_are_one_that_refers_to_nothing() -> None:
         ),
     ],
 )
-def test_what_a_variable_lacks_is_named(
+def test_unresolvable_variable_is_reported_with_its_cause(
     pod: Pod, tmp_path: Path, source: dict[str, object], message: str
 ) -> None:
     with pytest.raises(ChartproofError, match=re.escape(message)):
         planned(pod, tmp_path, env=[{"name": "IT", "valueFrom": source}])
 
 
-def test_volumes_have_a_file_for_each_key_or_for_the_picked_ones(pod: Pod, tmp_path: Path) -> None:
+def test_volume_has_a_file_for_each_key_or_listed_item(pod: Pod, tmp_path: Path) -> None:
     items = [{"key": "token", "path": "deep/token", "mode": 0o400}]
     sources = [
         {"secret": {"name": "login", "items": [{"key": "password", "path": "p"}]}},
@@ -189,7 +187,7 @@ def test_volumes_have_a_file_for_each_key_or_for_the_picked_ones(pod: Pod, tmp_p
 
 
 @pytest.mark.parametrize("path", ["/home/x/.ssh/authorized_keys", "../up", "link/up", "a\0b"])
-def test_nothing_leads_out_of_a_volume(pod: Pod, tmp_path: Path, path: str) -> None:
+def test_path_that_escapes_its_volume_is_refused(pod: Pod, tmp_path: Path, path: str) -> None:
     own = tmp_path / "pods/shop-0/v"
     own.mkdir(parents=True)
     (own / "link").symlink_to(tmp_path)
@@ -205,21 +203,21 @@ def test_nothing_leads_out_of_a_volume(pod: Pod, tmp_path: Path, path: str) -> N
     assert [file.name for file in own.iterdir()] == ["link"]
 
 
-def test_a_volume_of_the_machine_is_refused(pod: Pod, tmp_path: Path) -> None:
+def test_host_path_volume_is_refused(pod: Pod, tmp_path: Path) -> None:
     with pytest.raises(ChartproofError, match="shop-0: this engine does not support hostPath"):
         planned(pod, tmp_path, {"name": "v", "hostPath": {"path": "/"}})
 
 
 @pytest.mark.parametrize(
-    ("name", "container", "key", "said"),
+    ("name", "container", "key", "message"),
     [
         ("../x", "c", "k", "Deployment/../x: the name '../x' must consist of"),
         ("x", "../c", "k", "Deployment/x: the container '../c' must consist of"),
         ("x", "c", "..", "ConfigMap/x: the key '..' must consist of"),
     ],
 )
-def test_a_name_that_kubernetes_refuses_names_no_file(
-    rendered: Rendered, name: str, container: str, key: str, said: str
+def test_invalid_kubernetes_name_is_refused_before_it_becomes_a_path(
+    rendered: Rendered, name: str, container: str, key: str, message: str
 ) -> None:
     release = rendered(f"""
         apiVersion: apps/v1
@@ -232,11 +230,11 @@ def test_a_name_that_kubernetes_refuses_names_no_file(
         metadata: {{name: x}}
         data: {{{key}: ""}}
     """)
-    with pytest.raises(ChartproofError, match=re.escape(said)):
+    with pytest.raises(ChartproofError, match=re.escape(message)):
         pods(release)
 
 
-def test_pods_and_services_are_known_by_all_their_names(rendered: Rendered) -> None:
+def test_hosts_file_has_every_name_of_pods_and_services(rendered: Rendered) -> None:
     release = rendered("""
         apiVersion: v1
         kind: Service
@@ -278,9 +276,7 @@ def test_a_service_that_translates_ports_is_refused(rendered: Rendered) -> None:
         pods(release)
 
 
-def test_the_broker_is_planned_as_its_manifests_say(
-    tmp_path: Path, stored_rabbitmq: StandIn
-) -> None:
+def test_broker_plan_matches_its_manifests(tmp_path: Path, stored_rabbitmq: StandIn) -> None:
     (task,) = own_plans(tmp_path)["broker-0"].tasks
     name = "demo-rabbitmq-workers-broker"
     health = "/api/health/checks/ready-to-serve-clients"
@@ -303,7 +299,7 @@ def test_the_broker_is_planned_as_its_manifests_say(
 
 
 @pytest.mark.usefixtures("stored_rabbitmq")
-def test_workers_are_planned_with_what_waits_for_the_broker(tmp_path: Path) -> None:
+def test_worker_plan_has_the_init_container_that_waits_for_the_broker(tmp_path: Path) -> None:
     plans = own_plans(tmp_path, "ha")
     assert sum(one.component == "broker" for one in plans.values()) == 3
     producer = plans["producer-1"]
@@ -316,7 +312,7 @@ def test_workers_are_planned_with_what_waits_for_the_broker(tmp_path: Path) -> N
 
 
 @pytest.mark.usefixtures("stored_rabbitmq")
-def test_a_secret_that_only_the_cluster_has_is_missing(tmp_path: Path) -> None:
+def test_secret_outside_the_release_is_reported_as_missing(tmp_path: Path) -> None:
     with pytest.raises(ChartproofError, match="this engine has no other objects"):
         own_plans(tmp_path, "existing-secrets")
 
@@ -329,7 +325,7 @@ def test_a_secret_that_only_the_cluster_has_is_missing(tmp_path: Path) -> None:
         ({"command": ["sh"], "args": ["-c", "true"]}, ["sh", "-c", "true"]),
     ],
 )
-def test_the_image_says_what_the_manifest_leaves_open(
+def test_image_supplies_defaults_that_the_manifest_omits(
     body: dict[str, object], words: list[str]
 ) -> None:
     assert command(body, StandIn([], {}, 0, ["entry"], ["serve"])) == words
@@ -345,13 +341,13 @@ def test_the_image_says_what_the_manifest_leaves_open(
         ("rabbitmq/tool:1", False),
     ],
 )
-def test_the_official_image_is_known_by_its_name(
+def test_broker_image_is_recognized_by_its_name(
     stored_rabbitmq: StandIn, reference: str, is_broker: bool
 ) -> None:
     assert (images.stand_in(reference) == stored_rabbitmq) is is_broker
 
 
-def test_what_is_no_network_of_pods_is_reported_by_the_variables_name(
+def test_invalid_pod_network_is_reported_with_its_variable(
     rendered: Rendered, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("DEVCLUSTER_POD_NETWORK", "10.0.0.1/8")
@@ -361,7 +357,7 @@ def test_what_is_no_network_of_pods_is_reported_by_the_variables_name(
         pods(rendered())
 
 
-def test_pods_without_room_in_their_network_are_refused(
+def test_more_pods_than_the_network_has_addresses_are_refused(
     rendered: Rendered, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     release = rendered()

@@ -7,7 +7,7 @@ import pytest
 from devcluster.engine import PodStatus
 from devcluster.helm import Revision
 from devcluster.install import last_good, reason_to_give_up, summarize
-from devcluster.watch import is_hook, pod_status, state
+from devcluster.watch import pod_status, state
 
 
 def pod(
@@ -56,7 +56,7 @@ def test_a_pods_state_is_its_most_specific_reason(found: dict[str, Any], expecte
     assert state(found) == expected
 
 
-def test_a_member_sums_up_a_pod() -> None:
+def test_pod_status_sums_the_restarts_of_all_containers() -> None:
     labels = {"app.kubernetes.io/component": "consumer"}
     containers = container(ready=True, restarts=2, **RUNNING), container("init", restarts=1)
     found = pod_status(pod(*containers, ready=True, labels=labels))
@@ -65,12 +65,7 @@ def test_a_member_sums_up_a_pod() -> None:
     )
 
 
-def test_a_pod_that_helm_runs_as_a_test_is_a_hook() -> None:
-    assert is_hook(pod(annotations={"helm.sh/hook": "test"}))
-    assert not is_hook(pod())
-
-
-def test_standing_counts_the_ready_pods_of_each_component() -> None:
+def test_summary_counts_the_ready_pods_of_each_component() -> None:
     statuses = [
         PodStatus("b-0", "broker", ready=True),
         PodStatus("c-0", "consumer", ready=True),
@@ -102,12 +97,12 @@ def test_up_gives_up_only_if_waiting_cannot_help(
     )
 
 
-def test_pods_that_the_namespace_forbids_are_reason_to_give_up_though_there_are_none() -> None:
+def test_up_gives_up_on_a_pod_security_violation_without_any_pod() -> None:
     refused = "ReplicaSet/c: FailedCreate: pods c is forbidden: violates PodSecurity restricted"
     assert reason_to_give_up([], ["Pod/b: Unhealthy: probe failed", refused], seconds=0) == refused
 
 
-def test_a_failed_probe_leaves_hope() -> None:
+def test_up_keeps_waiting_after_a_failed_probe() -> None:
     assert reason_to_give_up([], ["Pod/b: Unhealthy: probe failed"], seconds=500) is None
 
 
@@ -127,7 +122,7 @@ def revisions(*statuses: str) -> list[Revision]:
         (("deployed", "uninstalling"), None),
     ],
 )
-def test_a_release_goes_on_from_the_last_revision_that_was_deployed(
+def test_last_good_revision_is_the_newest_that_was_deployed(
     statuses: tuple[str, ...], good: int | None
 ) -> None:
     found = last_good(revisions(*statuses))

@@ -73,7 +73,7 @@ run:
   python -m tests.benchmarks.documentation FOLDER... --rows: tests/docs/test_every_command.py::test_a_module_that_python_runs_is_there
   make up: tests/cluster/test_up.py::brought
   make status: tests/cluster/test_up.py::test_status_shows_every_pod_ready
-  make logs ARGS=consumer: tests/devcluster/test_processes.py::test_a_user_without_any_right_has_messages_flow_through_failures_and_leaves_nothing
+  make logs ARGS=consumer: tests/devcluster/test_processes.py::test_unprivileged_release_survives_failures_and_down_leaves_nothing
   make up ARGS=--help: tests/docs/test_make.py::test_make_up_passes_args_to_devcluster
   make up ARGS="--set producer.rate=5": tests/cluster/test_up.py::test_make_up_upgrades_what_is_there
   make up ARGS="--context NAME": tests/cluster/test_up.py::test_up_restarts_a_killed_cluster_explains_a_failed_rollout_and_mends_it
