@@ -10,7 +10,6 @@ import pytest
 import yaml
 
 from chartproof import Chart, Release, ValuesError, load_values
-from tests.chart.refusals import faults
 
 ROOT = Path(__file__).parents[2]
 # What a parent chart's condition reads, and what entries of `workers` say.
@@ -142,26 +141,6 @@ def test_a_wrong_value_fails_with_its_path(
     with pytest.raises(ValuesError) as fault:
         render_with(expression)
     assert expression.partition("=")[0] in str(fault.value)
-
-
-@pytest.mark.parametrize(
-    ("path", "successor"),
-    [
-        ("consumer.threads", "concurrency"),
-        ("consumer.retryLimit", "queue.deliveryLimit"),
-        ("consumer.maxHeld", "prefetch"),
-        ("consumer.failurePauseSeconds", "queue.retry"),
-        ("producer.window", "maxUnconfirmed"),
-        ("broker.tls.betweenBrokers", "interNode"),
-        ("workers.mails.threads", "concurrency"),
-    ],
-)
-def test_a_removed_value_fails_with_its_successor(
-    render_with: Callable[..., Release], path: str, successor: str
-) -> None:
-    (fault,) = faults(render_with, "workers.mails.role=consumer", f"{path}=0")
-    assert fault.startswith(f"{path} is set, but the chart no longer has that value")
-    assert successor in fault
 
 
 @pytest.mark.parametrize(

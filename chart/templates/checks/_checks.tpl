@@ -3,37 +3,15 @@ Runs the checks that the schema cannot express, and fails with all errors at onc
 starting with a dash.
 */}}
 {{- define "rabbitmq-workers.checks" -}}
-{{- $about := list "removedValues" "names" "externalTls" "noBroker" "connection" "workers" "image" "codeFiles" "packageIndex" "monitoring" "network" -}}
+{{- $about := list "names" "externalTls" "noBroker" "connection" "workers" "image" "codeFiles" "packageIndex" "monitoring" "network" -}}
 {{- if .Values.broker.enabled -}}
-{{- $about = list "removedValues" "names" "broker" "settings" "guest" "managementUsers" "existingSecret" "memory"
+{{- $about = list "names" "broker" "settings" "guest" "managementUsers" "existingSecret" "memory"
       "keptVolumes" "restore" "tls" "externalTls" "placement" "ports" "exposedPorts" "volumes" "nodeNames" "otherBroker" "scaleFromOldChart"
       "topology" "connection" "workers" "image" "codeFiles" "packageIndex" "monitoring" "network" -}}
 {{- end -}}
 {{- $errors := "" -}}
 {{- range $about }}{{ $errors = print $errors (include (printf "rabbitmq-workers.checks.%s" .) $) }}{{ end -}}
 {{- with trim $errors }}{{ fail (printf "invalid values:\n%s" .) }}{{ end -}}
-{{- end -}}
-
-{{/* The schema lets these values of version 0.2 through, because its error could not name their successors. */}}
-{{- define "rabbitmq-workers.checks.removedValues" -}}
-{{- $advice := dict
-      "threads" "rename it to concurrency"
-      "window" "rename it to maxUnconfirmed"
-      "retryLimit" "set queue.deliveryLimit, or deliveryLimit in queues"
-      "maxHeld" "remove it, and limit memory with prefetch"
-      "failurePauseSeconds" "remove it; queue.retry delays failed messages" }}
-{{- $entries := pick .Values "producer" "consumer" }}
-{{- range $name, $own := .Values.workers }}{{ $_ := set $entries (printf "workers.%s" $name) $own }}{{ end }}
-{{- range $path, $values := $entries }}
-{{- range $key, $next := $advice }}
-{{- if not (kindIs "invalid" (dig $key nil $values)) }}
-- {{ $path }}.{{ $key }} is set, but the chart no longer has that value: {{ $next }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- if hasKey .Values.broker.tls "betweenBrokers" }}
-- broker.tls.betweenBrokers is set, but the chart no longer has that value: rename it to interNode
-{{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.names" -}}
