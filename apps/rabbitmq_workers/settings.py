@@ -123,8 +123,8 @@ class Settings(BaseModel):
     )
     single_active_consumer: bool = Field(
         False,
-        description="the queue has x-single-active-consumer, so keep the order; MQ_CONCURRENCY"
-        " defaults to 1, and MQ_PREFETCH to one message or batch",
+        description="the queue has x-single-active-consumer, so keep the order: take one message"
+        " or batch at a time, and ignore MQ_CONCURRENCY and MQ_PREFETCH outside MQ_QUEUES",
     )
     pool: Literal["threads", "processes"] = Field(
         "threads",
@@ -306,7 +306,8 @@ def load_settings(
 def for_queue(settings: Settings, queue: str, options: Mapping[str, Any]) -> Settings:
     """Return one queue's settings. Raises ConfigError.
 
-    Its entry in MQ_QUEUES overrides its consumer's `options`, which override the variables.
+    The more specific setting wins: a built-in default, a worker-wide variable, an option of the
+    queue's decorator, and last the queue's entry in MQ_QUEUES.
     """
     fields = {_name(field): field for field in FOR_EACH_QUEUE}
     entry = settings.queues.get(queue, {})
@@ -315,13 +316,29 @@ def for_queue(settings: Settings, queue: str, options: Mapping[str, Any]) -> Set
             f"MQ_QUEUES: {unknown[0]} can't be set for the queue {queue!r}; choose from"
             f" {', '.join(fields)}"
         )
-    given = settings.model_dump(exclude_unset=True) | dict(options)
-    given |= {fields[name]: value for name, value in entry.items()}
+
+    worker_wide = settings.model_dump(exclude_unset=True)
+    per_queue = dict(options) | {fields[name]: value for name, value in entry.items()}
+    if per_queue.get("single_active_consumer", settings.single_active_consumer):
+        # Values that were meant for the worker's other queues would reorder this one's messages.
+        worker_wide.pop("concurrency", None)
+        worker_wide.pop("prefetch", None)
+
     try:
-        return checked(given | {"queue": queue})
+        return checked(worker_wide | per_queue | {"queue": queue})
     except ConfigError as error:
         lines = [f"queue {queue!r}: {line}" for line in str(error).splitlines()]
         raise ConfigError("\n".join(lines)) from None
+
+
+def find_overridden(settings: Settings, queue: str, options: Mapping[str, Any]) -> Iterator[str]:
+    """Describe each worker-wide variable that an option of the queue's decorator overrides."""
+    entry = settings.queues.get(queue, {})
+    for field, option in options.items():
+        worker_wide = getattr(settings, field)
+        default = Settings.model_fields[field].default
+        if worker_wide not in (default, option) and _name(field) not in entry:
+            yield f"{_name(field)}={worker_wide} doesn't apply, since the decorator sets {option}"
 
 
 def invalid_fields(given: Mapping[str, Any]) -> dict[str, str]:

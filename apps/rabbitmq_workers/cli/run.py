@@ -41,7 +41,8 @@ def serve(settings: Settings, app: App, specs: list[ConsumerSpec]) -> Exit:
 
 
 def _queues_of(settings: Settings) -> list[str]:
-    if settings.queue and settings.queues:
+    # The chart sets MQ_QUEUES, and a user's Secret may name the same queue again.
+    if settings.queue and settings.queues and list(settings.queues) != [settings.queue]:
         raise ConfigError(f"MQ_QUEUE={settings.queue}: MQ_QUEUES is set too; remove one of them")
     return [settings.queue] if settings.queue else list(settings.queues)
 

@@ -24,7 +24,7 @@ from rabbitmq_workers.errors import ConfigError, LifespanError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import NO_QUEUE, Settings, for_queue, renewed
+from rabbitmq_workers.settings import NO_QUEUE, Settings, find_overridden, for_queue, renewed
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics
 
@@ -161,6 +161,8 @@ def _queue_settings(
             options["batch"] = None  # MQ_BATCH is for the others.
         own = for_queue(settings, spec.queue, options)
         _warn_of_drift(spec, own)
+        for detail in find_overridden(settings, spec.queue, spec.options):
+            logs.event("setting_overridden", queue=spec.queue, detail=detail)
         yield spec.queue, own
 
 

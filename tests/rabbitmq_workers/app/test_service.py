@@ -96,6 +96,27 @@ def test_chart_variables_override_decorator_with_a_warning(shop: AppHarness) -> 
     assert not worker.find("connected", queue=shop.second.queue)
 
 
+@pytest.mark.parametrize(("entry", "concurrency"), [({}, 2), ({"MQ_CONCURRENCY": 3}, 3)])
+def test_queue_entry_overrides_decorator_which_overrides_worker_wide_variable(
+    shop: AppHarness, entry: dict[str, int], concurrency: int
+) -> None:
+    queues = {shop.first.queue: entry, shop.second.queue: {}}
+    worker = shop.run(TWO, queues=json.dumps(queues), concurrency=7, batch_wait=0.1)
+    worker.wait_for("connected")
+
+    assert worker.metric("concurrency", queue=shop.first.queue) == concurrency
+    assert worker.metric("concurrency", queue=shop.second.queue) == 7
+    logged = [(line["queue"], line["detail"]) for line in worker.find("setting_overridden")]
+    detail = "MQ_CONCURRENCY=7 doesn't apply, since the decorator sets 2"
+    assert logged == ([] if entry else [(shop.first.queue, detail)])
+
+
+def test_mq_queue_may_repeat_the_only_queue_of_mq_queues(shop: AppHarness) -> None:
+    shop.first.publish(b"one")
+    queue = shop.first.queue
+    assert shop.run(TWO, queue=queue, queues=json.dumps({queue: {}}), count=1).exit_code() == 0
+
+
 def test_refused_queue_drains_the_others_and_exits_with_3(shop: AppHarness) -> None:
     broker, user = shop.first.broker, shop.first.queue
     broker.add_user(user, "secret", others=f"^{shop.first.queue}$")

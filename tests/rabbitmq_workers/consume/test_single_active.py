@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import signal
 from itertools import pairwise
 
@@ -48,6 +49,29 @@ def test_default_workers_keep_the_order_while_handlers_vary_in_speed(
     wait_until(lambda: len(handled(workers)) == COUNT)
     assert handled(workers) == bodies
     assert_no_overlap(workers)
+
+
+def test_worker_wide_concurrency_and_prefetch_do_not_reorder_messages(
+    harness: WorkerHarness, kind: str
+) -> None:
+    declare(harness, kind)
+    bodies = [b"slow %g %d" % (0.001 if n % 4 else 0.05, n) for n in range(20)]
+    bodies[10] = b"flaky 10"  # Prefetched messages would overtake its retry.
+    harness.publish(*bodies)
+
+    worker = harness.start(
+        "run",
+        handler="scripted:handle",
+        queues=json.dumps({harness.queue: {"MQ_SINGLE_ACTIVE_CONSUMER": True}}),
+        concurrency=8,
+        prefetch=32,
+        retries=20,
+        retry_delay=0.1,
+    )
+    wait_until(lambda: len(handled([worker])) == len(bodies))
+
+    assert handled([worker]) == bodies
+    assert_no_overlap([worker])
 
 
 @pytest.mark.slow
