@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs vendor screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers chaos drills bench-sizing mutate-rules
+.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs vendor screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers chaos drills bench-sizing
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -135,9 +135,6 @@ site: .venv/ready ## build the documentation site in build/site; fails on a dead
 
 faults: .venv/ready ## inject broker, network and worker faults; select with ONLY=name
 	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")
-
-mutate-rules: .venv/ready ## mutation-test the checks; select with MODULES
-	$(BIN)/python -m tests.mutation.rules $(MODULES)
 
 bench-tools: .venv/ready ## time chartproof, helm-unittest and helm template; ends with JSON
 	$(BIN)/python -m tests.benchmarks.tools

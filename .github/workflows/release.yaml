@@ -1,4 +1,4 @@
-# Publishes a tag that `chartproof release` made:
+# Publishes a tag, see "Release" in CONTRIBUTING.md:
 #   worker image  ghcr.io/OWNER/REPO/rabbitmq-workers:VERSION
 #   chart         oci://ghcr.io/OWNER/REPO/charts/rabbitmq-workers
 #   wheels        the GitHub release, because GitHub has no Python registry

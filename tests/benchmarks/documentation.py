@@ -21,9 +21,9 @@ import yaml
 from rich.console import Console
 from rich.table import Table
 
-from chartproof.docs.tables.markdown import shown_default
-from chartproof.docs.tables.read import read
-from chartproof.docs.tables.value import Value, as_json, bitnami_name
+from chartproof.docs.markdown import shown_default
+from chartproof.docs.read import read
+from chartproof.docs.value import Value, as_json, bitnami_name
 from chartproof.errors import ChartproofError
 from tests.chartproof.docs.peers import helm_docs_rows, readme_generator_tables
 

@@ -61,9 +61,6 @@ run:
   chartproof lint chart --crds crds: tests/chartproof/lint/refusals/test_custom_resources.py::test_crds_option_checks_the_kind_and_follows_edits
   chartproof lint chart --server staging: tests/cluster/test_api_server.py::test_dry_run_reports_only_the_real_fault_and_changes_nothing
   chartproof lint --explain ID: tests/chartproof/cli/test_cli.py::test_lint_explains_a_rule_without_a_chart
-  chartproof graph chart --case default --output svg > docs/images/graph.svg: tests/chartproof/docs/graph/test_command.py::test_documented_pictures_match_the_graph_output
-  chartproof graph tests/chartproof/charts/broken-wiring --output svg > docs/images/graph-broken.svg: tests/chartproof/docs/graph/test_command.py::test_documented_pictures_match_the_graph_output
-  chartproof graph chart --output dot | dot -Tpng > wiring.png: tests/chartproof/docs/graph/test_dot.py::test_graphviz_accepts_a_large_chart
   pytest chart/ci: tests/docs/test_snapshots_page.py::test_its_commands_find_all_as_approved
   pytest chart/ci/<case>-values.yaml: tests/docs/test_snapshots_page.py::test_its_commands_find_all_as_approved
   pytest chart/chartproof.yaml: tests/docs/test_snapshots_page.py::test_its_commands_find_all_as_approved
@@ -80,8 +77,6 @@ run:
   make up ARGS="--build FOLDER": tests/cluster/test_up.py::test_extended_image_runs_in_a_release_without_producer_and_down_removes_only_that
   make up KUBERNETES_VERSION=1.29.4: tests/devcluster/test_node_files.py::test_cluster_keeps_its_version_and_refuses_another
   make down: tests/cluster/test_up.py::layout
-  chartproof release chart 0.2.0: tests/chartproof/publish/release/test_release.py::test_release_without_apply_previews_changes_and_gates
-  chartproof coverage CHART --fail-under PERCENT: tests/chartproof/publish/release/test_release.py::test_release_without_apply_previews_changes_and_gates
   chartproof render: tests/chartproof/cli/test_cli.py::test_render_prints_the_manifests_and_nothing_else
   make help: tests/docs/test_make.py::test_make_help_lists_the_commands
   make test: tests/docs/test_make.py::test_make_test_runs_lint_and_every_test_that_is_not_slow

@@ -102,7 +102,6 @@ def test_github_runs_a_command_that_there_is() -> None:
         "bench-workers",
         "bench-sizing",
         "chaos",
-        "mutate-rules",
     ],
 )
 def test_a_program_is_where_make_runs_it(name: str) -> None:

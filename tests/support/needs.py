@@ -124,7 +124,6 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
     "registry": missing_package("docker-registry"),
     "web": missing_package("caddy"),
     "chromium": missing_command("chromium", "chromium"),
-    "graphviz": missing_command("dot", "graphviz"),
     "go": missing_go,
     "gnupg": missing_gnupg,
     "cables": missing_cables,
@@ -145,7 +144,6 @@ BUILT = frozenset(
         "registry",
         "web",
         "chromium",
-        "graphviz",
         "go",
         "node",
     )

@@ -10,7 +10,6 @@ from pathlib import Path
 import yaml
 
 from chartproof import Chart, ChartproofError, InputError, render, yamlio
-from chartproof.publish.release.prepare import annotated
 
 IMAGES = "artifacthub.io/images"
 USAGE = "usage: pin_image.py CHART REGISTRY DIGEST"
@@ -48,8 +47,10 @@ def set_value(file: Path, path: str, value: str) -> None:
 def list_image(file: Path, name: str, image: str) -> None:
     """Add an image to those that Artifact Hub scans."""
     images = [*listed_images(file), {"name": name, "image": image}]
-    listing = yamlio.dump(images, wraps=False)
-    file.write_text(annotated(yamlio.text_of(file), IMAGES, listing), "utf-8")
+
+    metadata = yamlio.load(yamlio.text_of(file))
+    metadata.setdefault("annotations", {})[IMAGES] = yamlio.dump(images, wraps=False)
+    file.write_text(yamlio.dump(metadata), "utf-8")
 
 
 def listed_images(file: Path) -> list[dict[str, str]]:

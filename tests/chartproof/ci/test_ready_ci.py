@@ -24,7 +24,7 @@ COMMANDS = """
 import chartproof
 from chartproof.cli.main import app
 for words in (
-    "render cases", "graph cases", "diff cases cases", "docs cases", "lint --explain value-is-read",
+    "render cases", "diff cases cases", "docs cases", "lint --explain value-is-read",
     "package cases", "publish cases-0.1.0.tgz --to site --apply", "new jobs",
 ):
     assert not app(words.split(), standalone_mode=False), words

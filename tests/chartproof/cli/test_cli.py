@@ -215,7 +215,7 @@ def test_help_loads_neither_the_engine_nor_a_kubernetes_client() -> None:
 
 def test_help_lists_every_command(run: Run) -> None:
     out = run("--help").out
-    for command in ("render", "lint", "graph", "test", "diff", "publish"):
+    for command in ("render", "lint", "test", "diff", "publish"):
         assert f" {command} " in out
 
 

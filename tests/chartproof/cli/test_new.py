@@ -14,7 +14,7 @@ from chartproof.chart.cases import Case
 from chartproof.chart.render import ValuesError, render
 from chartproof.cli.main import app
 from chartproof.cli.scaffold import create
-from chartproof.docs.tables import document
+from chartproof.docs import document
 from chartproof.errors import InputError
 from chartproof.kubernetes.pod_security import obstacles
 from chartproof.kubernetes.pods import pods

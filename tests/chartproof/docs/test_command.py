@@ -7,7 +7,7 @@ import pytest
 from typer.testing import CliRunner, Result
 
 from chartproof.cli.main import app
-from chartproof.docs.tables import document
+from chartproof.docs import document
 from chartproof.errors import InputError
 from tests.support.inline import write_chart
 

@@ -7,8 +7,8 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 from markdown_it import MarkdownIt
 
-from chartproof.docs.tables.markdown import LONGEST, code, shown_default, tables, text
-from chartproof.docs.tables.value import Value, as_json
+from chartproof.docs.markdown import LONGEST, code, shown_default, tables, text
+from chartproof.docs.value import Value, as_json
 
 HEAD = "| Key | Type | Default | Description |\n|---|---|---|---|\n"
 

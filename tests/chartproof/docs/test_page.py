@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.docs.tables.page import BEGIN, END, filled, with_marks
-from chartproof.docs.tables.read import read
+from chartproof.docs.page import BEGIN, END, filled, with_marks
+from chartproof.docs.read import read
 from chartproof.errors import InputError
 
 FILE = Path("README.md")

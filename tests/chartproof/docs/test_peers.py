@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.docs.tables.read import read
-from chartproof.docs.tables.value import Value, bitnami_name
+from chartproof.docs.read import read
+from chartproof.docs.value import Value, bitnami_name
 from tests.benchmarks.documentation import (
     as_helm_docs,
     as_readme_generator,

@@ -4,8 +4,8 @@ from textwrap import dedent
 
 import pytest
 
-from chartproof.docs.tables.read import ValuesFile
-from chartproof.docs.tables.read import read as read_text
+from chartproof.docs.read import ValuesFile
+from chartproof.docs.read import read as read_text
 
 
 def read(text: str) -> ValuesFile:

@@ -8,9 +8,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from chartproof.docs.tables.json_text import changed, parse, with_fields
-from chartproof.docs.tables.read import read
-from chartproof.docs.tables.schema import filled
+from chartproof.docs.json_text import changed, parse, with_fields
+from chartproof.docs.read import read
+from chartproof.docs.schema import filled
 from chartproof.errors import InputError
 
 FILE = Path("values.schema.json")

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.docs.tables import document, uses_tables
-from chartproof.docs.tables.page import BEGIN, END
+from chartproof.docs import document, uses_tables
+from chartproof.docs.page import BEGIN, END
 from chartproof.errors import InputError
 from tests.support.inline import write_chart
 

@@ -12,10 +12,14 @@ from chartproof.diff.reference import Source, both
 from chartproof.errors import InputError
 from chartproof.publish.package import package
 from devcluster.programs import Program
-from tests.chartproof.publish.release.conftest import write
 from tests.support.clones import commit, git
 from tests.support.command_line import CHARTPROOF
 from tests.support.tools import HELM3, HELM4
+
+
+def write(file: Path, text: str) -> None:
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(text)
 
 
 @pytest.fixture

@@ -34,7 +34,7 @@ def docs(
     A search skips the charts whose README has no table yet. Name a chart to add one.
     """
     from chartproof.cli.selection import select
-    from chartproof.docs.tables import document, uses_tables
+    from chartproof.docs import document, uses_tables
 
     selection = select(charts, changed_since, jobs, renders=False)
     if pages and not selection.is_single:

@@ -14,12 +14,10 @@ from chartproof.cli.coverage import coverage
 from chartproof.cli.dependencies import dependencies
 from chartproof.cli.diff import diff
 from chartproof.cli.docs import docs
-from chartproof.cli.graph import graph
 from chartproof.cli.lint import lint
 from chartproof.cli.new import new
 from chartproof.cli.package import package
 from chartproof.cli.publish import publish
-from chartproof.cli.release import release
 from chartproof.cli.render import render
 from chartproof.cli.sign import sign
 from chartproof.cli.test import test
@@ -29,8 +27,8 @@ from chartproof.terminal import say
 
 COMMANDS: Mapping[str, Sequence[Callable[..., None]]] = {
     "Check": (lint, test, coverage, diff),
-    "Develop": (new, dependencies, render, graph, docs),
-    "Publish": (release, package, sign, verify, publish),
+    "Develop": (new, dependencies, render, docs),
+    "Publish": (package, sign, verify, publish),
 }
 
 

@@ -1,4 +1,4 @@
-"""The `helm template` options that `render`, `lint` and `graph` share."""
+"""The `helm template` options that `render` and `lint` share."""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ from chartproof.chart.config.settings import SETTINGS, apply, masks_of
 from chartproof.errors import InputError, nearest
 from chartproof.workspace import SETTINGS_FILE, Workspace
 
-_SECTIONS = ("cases", "defaults", "masks", "snapshots", "waivers", "release")
+_SECTIONS = ("cases", "defaults", "masks", "snapshots", "waivers")
 _SHARED_SECTIONS = ("defaults", "exclude", "masks", "snapshots", "waivers")
 _DEFAULTS = ("release", "namespace", "kubeVersion", "apiVersions", "objects")
 _CASE = (*SETTINGS, "matrix")

@@ -6,7 +6,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from chartproof.cli.scaffold.requirement import requirement
-from chartproof.docs.tables import document
+from chartproof.docs import document
 from chartproof.errors import InputError
 from chartproof.testing.snapshots.run import run
 

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from chartproof.docs.tables.comments import Comments, Note
+from chartproof.docs.comments import Comments, Note
 
 _BEGIN = re.compile(r"^# --(?!-)\s*(?P<text>.*)$")
 _NAMED = re.compile(r"^#\s*(?P<path>\S+|\S.*\"\S*)\s+--(?!-)\s*(?P<text>.*)$")

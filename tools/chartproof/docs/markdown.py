@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from chartproof.docs.tables.value import Value, as_json
+from chartproof.docs.value import Value, as_json
 
 LONGEST = 80
 """Defaults are truncated to this many characters."""

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from chartproof.docs.tables.json_text import Node, changed, parse, with_fields
-from chartproof.docs.tables.value import Value, as_json
+from chartproof.docs.json_text import Node, changed, parse, with_fields
+from chartproof.docs.value import Value, as_json
 from chartproof.errors import InputError
 
 _DESCRIPTION, _DEFAULT = "description", "default"

@@ -7,9 +7,9 @@ from typing import Any
 from yaml.nodes import MappingNode, Node, SequenceNode
 
 from chartproof import yamlio
-from chartproof.docs.tables import bitnami, helm_docs
-from chartproof.docs.tables.comments import Comments, Note, Problem
-from chartproof.docs.tables.value import Value, bitnami_name, helm_docs_name, type_of
+from chartproof.docs import bitnami, helm_docs
+from chartproof.docs.comments import Comments, Note, Problem
+from chartproof.docs.value import Value, bitnami_name, helm_docs_name, type_of
 from chartproof.errors import nearest
 from chartproof.paths import FieldPath
 

@@ -8,7 +8,7 @@ describes a map or an unset value. The modifiers change the default that the tab
 import re
 from dataclasses import dataclass, field
 
-from chartproof.docs.tables.comments import Comments, Note, Problem
+from chartproof.docs.comments import Comments, Note, Problem
 from chartproof.errors import nearest
 
 _TAG = re.compile(

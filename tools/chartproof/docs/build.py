@@ -10,10 +10,10 @@ import yaml
 
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
-from chartproof.docs.tables import page, schema
-from chartproof.docs.tables.read import ValuesFile, read
-from chartproof.docs.tables.subcharts import with_subcharts
-from chartproof.docs.tables.value import Value
+from chartproof.docs import page, schema
+from chartproof.docs.read import ValuesFile, read
+from chartproof.docs.subcharts import with_subcharts
+from chartproof.docs.value import Value
 from chartproof.errors import InputError
 from chartproof.workspace import Workspace
 from chartproof.yamlio import Fault

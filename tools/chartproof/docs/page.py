@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from chartproof.docs.tables.markdown import tables
-from chartproof.docs.tables.read import ValuesFile
-from chartproof.docs.tables.value import Value, bitnami_name, helm_docs_name
+from chartproof.docs.markdown import tables
+from chartproof.docs.read import ValuesFile
+from chartproof.docs.value import Value, bitnami_name, helm_docs_name
 from chartproof.errors import InputError, nearest
 
 BEGIN, END = "<!-- chartproof:values -->", "<!-- chartproof:end -->"

@@ -9,8 +9,8 @@ import yaml
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.values import merge
-from chartproof.docs.tables.read import ValuesFile, missing_description, read
-from chartproof.docs.tables.value import Value
+from chartproof.docs.read import ValuesFile, missing_description, read
+from chartproof.docs.value import Value
 from chartproof.paths import FieldPath, dig, each, fields
 
 _GLOBAL = "global"
