@@ -20,7 +20,7 @@ from rabbitmq_workers.message import Body, Message, Payload, Publishing
 from rabbitmq_workers.produce.source import PositionedSource, Source
 from rabbitmq_workers.publishing import Publisher, publish, publish_async, publish_many
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
-from rabbitmq_workers.telemetry.tracing import TraceContext
+from rabbitmq_workers.trace_context import TraceContext
 
 __all__ = [
     "App",

@@ -9,10 +9,10 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, get_args
 
 from rabbitmq_workers import handlers
-from rabbitmq_workers.contexts import Lifespan, MessageContext
+from rabbitmq_workers.amqp.encoding import check_text
 from rabbitmq_workers.errors import BadMessageError, ConfigError
-from rabbitmq_workers.message import check_text
 from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.runtime.contexts import Lifespan, MessageContext
 from rabbitmq_workers.settings import invalid_fields
 
 Function = TypeVar("Function", bound=Callable[..., object])
@@ -148,7 +148,7 @@ class App:
             if other := self.consumers.get(queue):
                 raise ConfigError(
                     f"queue {queue!r} already has the consumer {other.name}"
-                    f"{loader.where(other.handler)}; give {loader.name(handler)} its own queue"
+                    f"{loader.defined_at(other.handler)}; give {loader.name(handler)} its own queue"
                 )
             spec = ConsumerSpec(queue, handler, options, context, exchange, routing_keys)
             self.consumers[queue] = spec
@@ -213,12 +213,14 @@ def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
         return found
     if not callable(found):
         kind = type(found).__name__
-        raise loader.fault(variable, name, f"it is of type {kind}; expected an App or a function")
-    if why := handlers.fault(found):
-        raise loader.fault(variable, name, why)
+        raise loader.config_error(
+            variable, name, f"it is of type {kind}; expected an App or a function"
+        )
+    if why := handlers.find_problem(found):
+        raise loader.config_error(variable, name, why)
     if not queues:
         why = "it is a function, so it needs a queue; name one, or set MQ_QUEUE"
-        raise loader.fault(variable, name, why)
+        raise loader.config_error(variable, name, why)
     return FunctionApp(found, queues)
 
 
@@ -229,13 +231,13 @@ def check_app(app: App, variable: str = "", name: str = "the app") -> None:
     """
     if not app.consumers:
         why = "it has no consumer; add one with @app.consumer, and import the module that does"
-        raise loader.fault(variable, name, why)
+        raise loader.config_error(variable, name, why)
     for spec in app.consumers.values():
-        fault = handlers.fault(spec.handler, spec.context) or _batch_fault(spec)
+        fault = handlers.find_problem(spec.handler, spec.context) or _batch_fault(spec)
         if not isinstance(app, FunctionApp):
             fault = fault or _unannotated(spec.handler)
         if fault:
-            raise loader.fault(variable, name, f"{spec.name}: {fault}")
+            raise loader.config_error(variable, name, f"{spec.name}: {fault}")
 
 
 def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
@@ -261,7 +263,7 @@ def _unannotated(handler: Callable[..., Any]) -> str | None:
     for first in (loader.parameters(handler) or [])[:1]:
         is_plain = first.name.lstrip("_") in ("", "message") or first.kind is first.VAR_POSITIONAL
         if first.annotation is first.empty and not is_plain:
-            place = loader.where(handler)
+            place = loader.defined_at(handler)
             return f"its parameter {first.name!r} has no annotation; {handlers.TYPES}{place}"
     return None
 
@@ -270,7 +272,7 @@ def _batch_fault(spec: ConsumerSpec) -> str | None:
     given = sorted(spec.options.keys() & {"batch", "batch_wait"})
     if not given or handlers.takes_batches(spec.handler):
         return None
-    place = loader.where(spec.handler)
+    place = loader.defined_at(spec.handler)
     return f"{given[0]} is set, but it takes one message; annotate its parameter list[...]{place}"
 
 

@@ -95,7 +95,9 @@ def load(spec: str) -> Dedup:
     for name in METHODS:
         if fault := _fault(getattr(dedup, name, None)):
             kind = type(dedup).__name__
-            raise loader.fault(VARIABLE, spec, f"{kind}.{name}() {fault}{loader.where(made)}")
+            raise loader.config_error(
+                VARIABLE, spec, f"{kind}.{name}() {fault}{loader.defined_at(made)}"
+            )
     return dedup  # type: ignore[no-any-return]
 
 
@@ -105,5 +107,5 @@ def _fault(method: Any) -> str | None:
         return "is missing; expected seen(message_id) and add(message_id)"
     if inspect.iscoroutinefunction(method):
         return "is async; expected a plain method"  # A coroutine would count as true.
-    takes = loader.misfit(method)
+    takes = loader.describe_mismatch(method)
     return f"{takes}; expected one message_id: str" if takes else None

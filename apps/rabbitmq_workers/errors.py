@@ -17,10 +17,8 @@ HandlerTimeout              raised in handlers, so `except Exception` must not c
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from rabbitmq_workers.message import Message
+from rabbitmq_workers.message import Message
 
 
 class WorkersError(Exception):

@@ -10,12 +10,12 @@ from typing import Any, get_args, get_origin
 
 from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 
-from rabbitmq_workers import contexts, payloads
-from rabbitmq_workers.contexts import MessageContext
+from rabbitmq_workers import payloads
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.payloads import Decoder, type_name
-from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.runtime import contexts, loader
+from rabbitmq_workers.runtime.contexts import MessageContext
 from rabbitmq_workers.telemetry import logs
 
 VARIABLE = "MQ_HANDLER"
@@ -28,7 +28,7 @@ POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 def log_message(message: Message) -> None:
     """Log the start of the body and its size: the default handler."""
     start = message.body[:LOGGED_BYTES].decode(errors="replace")
-    logs.event("message", body=start, size=len(message.body), **logs.about(message))
+    logs.event("message", body=start, size=len(message.body), **logs.message_fields(message))
 
 
 @dataclass(frozen=True)
@@ -44,14 +44,14 @@ class Signature:
     """True if a second parameter gets the Message, or the list of them."""
 
     @classmethod
-    def of(cls, handler: Callable[..., Any]) -> Signature:
-        """Read a handler's signature. Raises ConfigError, without a location, if it is invalid."""
+    def from_handler(cls, handler: Callable[..., Any]) -> Signature:
+        """Read a handler's signature. Raises ConfigError, without a location."""
         _check_callable(handler)
         parameters = [it for it in loader.parameters(handler) or [] if it.kind in POSITIONAL]
         annotation = _annotation(handler, parameters[0]) if parameters else Message
         is_batch = (get_origin(annotation) or annotation) is list
         takes_message = len(parameters) > 1 and _is_for_message(handler, parameters[1], is_batch)
-        if takes := loader.misfit(handler, arguments=1 + takes_message):
+        if takes := loader.describe_mismatch(handler, arguments=1 + takes_message):
             raise ConfigError(f"it {takes}; {SHAPE}")
         try:
             [payload] = get_args(annotation) if is_batch else [annotation]
@@ -64,33 +64,34 @@ class Signature:
         raise ConfigError(f"its parameter {name!r} is annotated {type_name(annotation)}, {why}")
 
 
-def fault(handler: Callable[..., Any], context: MessageContext | None = None) -> str | None:
+def find_problem(handler: Callable[..., Any], context: MessageContext | None = None) -> str | None:
     """Return why a callable can't be a handler within this context, with its location."""
     try:
-        Signature.of(handler)
+        Signature.from_handler(handler)
     except ConfigError as error:
-        return f"{error}{loader.where(handler)}"
+        return f"{error}{loader.defined_at(handler)}"
     if context is not None and contexts.is_async_only(context) and not is_async(handler):
         return (
             f"it is not async, but the message context {loader.name(context)} is; make it and"
-            f" its decorators async, or give it a message_context of its own{loader.where(handler)}"
+            f" its decorators async, or give it a message_context of its own"
+            f"{loader.defined_at(handler)}"
         )
     return None
 
 
 def is_async(handler: Callable[..., Any]) -> bool:
     """Return True for an `async def`, also in a partial or as an object's `__call__`."""
-    return inspect.iscoroutinefunction(loader.routine(handler))
+    return inspect.iscoroutinefunction(loader.unwrap_callable(handler))
 
 
 def takes_batches(handler: Callable[..., Any]) -> bool:
     """Return True if a valid handler's first parameter is annotated as a list."""
-    return Signature.of(handler).takes_batches
+    return Signature.from_handler(handler).takes_batches
 
 
 def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
     """Return True if a parameter's annotation or name suggests messages."""
-    annotation = loader.hints(function).get(parameter.name, parameter.annotation)
+    annotation = loader.type_hints(function).get(parameter.name, parameter.annotation)
     if annotation is parameter.empty or isinstance(annotation, str):
         return parameter.name in ("message", "messages")
     return Message in (annotation, *get_args(annotation))
@@ -99,7 +100,7 @@ def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
 def _check_callable(handler: Callable[..., Any]) -> None:
     if inspect.isclass(handler):
         raise ConfigError("it is a class; expected a function")
-    function = loader.routine(handler)
+    function = loader.unwrap_callable(handler)
     # Their messages would be acknowledged without being handled.
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise ConfigError("it is a generator, so its body would never run")

@@ -15,17 +15,10 @@ from time import monotonic
 from typing import Self, Unpack
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.amqp.encoding import ONE_PAYLOAD, check_text, encode_message
 from rabbitmq_workers.amqp.publisher import Publication, Sender
 from rabbitmq_workers.errors import BadMessageError, UnconfirmedError
-from rabbitmq_workers.message import (
-    ONE_PAYLOAD,
-    Body,
-    Payload,
-    Properties,
-    Publishing,
-    check_text,
-    outgoing,
-)
+from rabbitmq_workers.message import Body, Payload, Properties, Publishing
 from rabbitmq_workers.settings import publisher_app_id, publisher_settings
 
 TIMEOUT = 10.0
@@ -151,13 +144,13 @@ class Publisher:
         check_text("exchange name", exchange, least=0)
         app_id = publisher_app_id()
         publications = [
-            Publication(outgoing(each, _new_id(), app_id), routing_key, exchange, mandatory)
+            Publication(encode_message(each, _new_id(), app_id), routing_key, exchange, mandatory)
             for each in messages
         ]
         return self._sender.send(publications)
 
     def _unconfirmed(self, timeout: float) -> UnconfirmedError:
-        return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.trouble}")
+        return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.stall_reason}")
 
 
 def _new_id() -> str:

@@ -23,7 +23,7 @@ from pydantic import (
 )
 from pydantic_core import ErrorDetails
 
-from rabbitmq_workers.amqp.address import SHAPE, Address, TlsFiles, parse_address
+from rabbitmq_workers.address import SHAPE, Address, TlsFiles, parse_address
 from rabbitmq_workers.errors import ConfigError
 
 PREFIX = "MQ_"
@@ -295,12 +295,12 @@ def load_settings(
     """Read variables and secret files. `queue` overrides MQ_QUEUE. Raises ConfigError."""
     faults = list(_unknown_names(environ))
     if queue is not None:
-        return checked({**_read(environ), "queue": queue}, faults)
+        return validate_settings({**_read(environ), "queue": queue}, faults)
     name, alias = environ.get("MQ_QUEUE"), environ.get(QUEUE_ALIAS)
     if name and alias and name != alias:
         faults.append(f"{QUEUE_ALIAS}={alias}: it contradicts MQ_QUEUE={name}; set only MQ_QUEUE")
     fallback = {} if needs_queue else {"queue": NO_QUEUE}
-    return checked(fallback | _read(environ), faults)
+    return validate_settings(fallback | _read(environ), faults)
 
 
 def for_queue(settings: Settings, queue: str, options: Mapping[str, Any]) -> Settings:
@@ -325,7 +325,7 @@ def for_queue(settings: Settings, queue: str, options: Mapping[str, Any]) -> Set
         worker_wide.pop("prefetch", None)
 
     try:
-        return checked(worker_wide | per_queue | {"queue": queue})
+        return validate_settings(worker_wide | per_queue | {"queue": queue})
     except ConfigError as error:
         lines = [f"queue {queue!r}: {line}" for line in str(error).splitlines()]
         raise ConfigError("\n".join(lines)) from None
@@ -357,7 +357,7 @@ def publisher_settings(url: str | None) -> Settings:
     `url` overrides MQ_URL, and its login overrides any other. Raises ConfigError.
     """
     if url is None:
-        return checked({**_read(os.environ), "queue": NO_QUEUE})
+        return validate_settings({**_read(os.environ), "queue": NO_QUEUE})
     try:
         login = parse_address(url)
     except ValueError as error:
@@ -365,7 +365,7 @@ def publisher_settings(url: str | None) -> Settings:
     given: dict[str, Any] = {"url": url, "queue": NO_QUEUE, "secrets_dir": None}
     if login.username:
         given |= {"username": login.username, "password": login.password}
-    return checked({**_of_variables(os.environ), **given})
+    return validate_settings({**_of_variables(os.environ), **given})
 
 
 def publisher_app_id() -> str:
@@ -373,7 +373,7 @@ def publisher_app_id() -> str:
     return os.environ.get(_name("app_id")) or APP_ID
 
 
-def checked(given: Mapping[str, Any], faults_before: Iterable[str] = ()) -> Settings:
+def validate_settings(given: Mapping[str, Any], faults_before: Iterable[str] = ()) -> Settings:
     """Validate settings given by field name. Raises ConfigError with every error."""
     faults = list(faults_before)
     try:
@@ -387,7 +387,7 @@ def checked(given: Mapping[str, Any], faults_before: Iterable[str] = ()) -> Sett
     return settings
 
 
-def renewed(settings: Settings) -> Settings:
+def reload_secrets(settings: Settings) -> Settings:
     """Reread MQ_SECRETS_DIR, but not the variables, which user code may change.
 
     Raises ConfigError.
@@ -395,7 +395,7 @@ def renewed(settings: Settings) -> Settings:
     if not settings.secrets_dir:
         return settings
     given = settings.model_dump(exclude_unset=True)
-    return checked({**given, **_secrets(str(settings.secrets_dir))})
+    return validate_settings({**given, **_secrets(str(settings.secrets_dir))})
 
 
 def _read(environ: Mapping[str, str]) -> dict[str, str]:

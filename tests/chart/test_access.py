@@ -12,7 +12,7 @@ from pika.exceptions import ChannelClosedByBroker
 
 from chartproof import Chart, Release
 from chartproof import render as render_chart
-from rabbitmq_workers.amqp.address import Address
+from rabbitmq_workers.address import Address
 from rabbitmq_workers.settings import load_settings
 from tests.chart.pods import helm_test_pod
 from tests.chart.refusals import faults

@@ -12,7 +12,7 @@ import pytest
 
 from chartproof import Release, RenderOptions
 from chartproof.chart.manifest import Manifest
-from rabbitmq_workers.amqp.address import parse_address
+from rabbitmq_workers.address import parse_address
 from tests.admin.pod import mounted
 from tests.chart.pods import containers, pod_specs
 from tests.chart.refusals import faults

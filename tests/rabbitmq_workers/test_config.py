@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 from pydantic import SecretStr
 
-from rabbitmq_workers.amqp.address import Host
+from rabbitmq_workers.address import Host
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.settings import (
     PREFIX,
     load_settings,
-    renewed,
+    reload_secrets,
 )
 from tests.support.certificates import Authority
 
@@ -230,7 +230,7 @@ def test_settings_reload_rereads_only_secret_files(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     plain = load_settings()
-    assert renewed(plain) is plain
+    assert reload_secrets(plain) is plain
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
     file = tmp_path / "MQ_PASSWORD"
     file.write_text("first")
@@ -238,7 +238,7 @@ def test_settings_reload_rereads_only_secret_files(
     file.write_text("second")
     monkeypatch.delenv("MQ_URL")  # as a handler's module may
     assert settings.broker.password == "first"
-    assert renewed(settings) == settings.model_copy(update={"password": SecretStr("second")})
+    assert reload_secrets(settings) == settings.model_copy(update={"password": SecretStr("second")})
 
 
 @pytest.mark.parametrize(

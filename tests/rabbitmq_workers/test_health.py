@@ -10,7 +10,7 @@ import pytest
 from prometheus_client import CollectorRegistry
 
 from rabbitmq_workers.runtime import health
-from rabbitmq_workers.runtime.health import LIVE_WITHIN, ProcessStatus, Status
+from rabbitmq_workers.telemetry.status import LIVE_WITHIN, ProcessStatus, Status
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import ask
 

@@ -15,9 +15,10 @@ from opentelemetry.semconv.attributes import error_attributes
 from opentelemetry.trace import SpanKind, StatusCode
 
 from rabbitmq_workers import Message, PartialBatchFailure, Reject, TraceContext
-from rabbitmq_workers.message import Publishing, outgoing
-from rabbitmq_workers.telemetry.spans import Spans
-from rabbitmq_workers.telemetry.tracing import current_trace
+from rabbitmq_workers.amqp.encoding import encode_message
+from rabbitmq_workers.message import Publishing
+from rabbitmq_workers.telemetry.tracing import Spans
+from rabbitmq_workers.trace_context import current_trace
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
@@ -77,9 +78,9 @@ def ids(span: ReadableSpan) -> tuple[str, str]:
 def test_publish_creates_span_and_injects_trace_headers(
     spans: Spans, recorded: InMemorySpanExporter
 ) -> None:
-    sent = spans.outgoing(outgoing(Publishing("body", headers={"kind": "x"}), "a-1"))
+    sent = spans.outgoing(encode_message(Publishing("body", headers={"kind": "x"}), "a-1"))
     span = only(recorded)
-    context = TraceContext.of(sent.properties.headers)
+    context = TraceContext.from_headers(sent.properties.headers)
     assert context is not None
     assert (context.trace_id, context.span_id) == ids(span)
     assert sent.properties.headers is not None
@@ -99,11 +100,11 @@ def test_publish_creates_span_and_injects_trace_headers(
 def test_publish_span_continues_trace_from_source(
     spans: Spans, recorded: InMemorySpanExporter
 ) -> None:
-    sent = spans.outgoing(outgoing(Publishing("body", headers={**GIVEN, "n": 1}), "a-1"))
+    sent = spans.outgoing(encode_message(Publishing("body", headers={**GIVEN, "n": 1}), "a-1"))
     span = only(recorded)
     assert span.parent is not None
     assert f"{span.parent.span_id:016x}" == SPAN_ID
-    context = TraceContext.of(sent.properties.headers)
+    context = TraceContext.from_headers(sent.properties.headers)
     assert context == TraceContext(TRACE_ID, ids(span)[1], (context and context.flags) or 0, "a=b")
 
 
@@ -187,11 +188,11 @@ def test_trace_context_propagates_without_sdk(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     silent = trace.NoOpTracerProvider()
-    monkeypatch.setattr("rabbitmq_workers.telemetry.spans.get_tracer", silent.get_tracer)
+    monkeypatch.setattr("rabbitmq_workers.telemetry.tracing.get_tracer", silent.get_tracer)
     spans = Spans("orders")
-    assert TraceContext.of(spans.outgoing(outgoing("", "a-1")).properties.headers)
-    given = outgoing(Publishing("", headers=GIVEN), "a-1")
-    kept = TraceContext.of(spans.outgoing(given).properties.headers)
+    assert TraceContext.from_headers(spans.outgoing(encode_message("", "a-1")).properties.headers)
+    given = encode_message(Publishing("", headers=GIVEN), "a-1")
+    kept = TraceContext.from_headers(spans.outgoing(given).properties.headers)
     assert kept is not None
     assert kept.trace_id == TRACE_ID
     seen: list[TraceContext | None] = []

@@ -10,10 +10,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from rabbitmq_workers import Message, TraceContext
+from rabbitmq_workers.amqp.encoding import encode_message as made
 from rabbitmq_workers.message import Outgoing, Publishing
-from rabbitmq_workers.message import outgoing as made
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.spans import Spans
+from rabbitmq_workers.telemetry.tracing import Spans
 from rabbitmq_workers.testing import consume
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
@@ -31,14 +31,14 @@ contexts = st.builds(
 
 @given(contexts)
 def test_trace_context_round_trips_through_headers(context: TraceContext) -> None:
-    assert TraceContext.of(context.headers) == context
+    assert TraceContext.from_headers(context.headers) == context
 
 
 def test_new_trace_context_is_unique_and_sampled() -> None:
     made = [TraceContext.new() for _ in range(100)]
     assert len({each.trace_id for each in made}) == 100
     for each in made:
-        assert TraceContext.of(each.headers) == each
+        assert TraceContext.from_headers(each.headers) == each
         assert each.headers["traceparent"].endswith("-01")
 
 
@@ -52,7 +52,7 @@ def test_new_trace_context_is_unique_and_sampled() -> None:
     ],
 )
 def test_a_valid_parent_is_read(parent: str) -> None:
-    context = TraceContext.of({"traceparent": parent})
+    context = TraceContext.from_headers({"traceparent": parent})
     assert context is not None
     assert (context.trace_id, context.span_id) == (TRACE_ID, SPAN_ID)
 
@@ -76,7 +76,7 @@ def test_a_valid_parent_is_read(parent: str) -> None:
     ],
 )
 def test_invalid_traceparent_is_ignored(parent: object) -> None:
-    assert TraceContext.of({"traceparent": parent}) is None
+    assert TraceContext.from_headers({"traceparent": parent}) is None
 
 
 def test_a_message_has_the_trace_of_its_headers() -> None:
@@ -93,7 +93,7 @@ def test_publish_with_invalid_traceparent_starts_trace_keeps_headers() -> None:
     sent = Spans("orders").outgoing(outgoing(kind="x", traceparent="broken"))
     assert sent.properties.headers is not None
     assert sent.properties.headers["kind"] == "x"
-    assert TraceContext.of(sent.properties.headers)
+    assert TraceContext.from_headers(sent.properties.headers)
 
 
 @pytest.mark.parametrize(
@@ -129,7 +129,7 @@ def test_trace_setting_propagates_trace_from_producer_to_handler(
 ) -> None:
     assert harness.start("produce", count=3, trace=asked).exit_code() == 0
     sent = [properties.headers or {} for properties, _ in harness.fetch(harness.queue)]
-    assert len({*map(TraceContext.of, sent)} - {None}) == (3 if asked else 0)
+    assert len({*map(TraceContext.from_headers, sent)} - {None}) == (3 if asked else 0)
     assert harness.start("produce", source="sources:in_a_trace", trace=asked).exit_code() == 0
     consumer = harness.start("run", handler="trial:tell_its_trace", count=1, trace=asked)
     assert consumer.exit_code() == 0

@@ -23,9 +23,10 @@ from rabbitmq_workers import TraceContext
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.produce import checkpoint
 from rabbitmq_workers.runtime import health, loader
-from rabbitmq_workers.runtime.health import CONNECTIONS, ProcessStatus, Status
-from rabbitmq_workers.settings import load_settings, renewed
+from rabbitmq_workers.runtime.health import CONNECTIONS
+from rabbitmq_workers.settings import load_settings, reload_secrets
 from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.status import ProcessStatus, Status
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import WORKERS, ask
 
@@ -87,8 +88,9 @@ import os, time
 from prometheus_client import CollectorRegistry
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain
+from rabbitmq_workers.telemetry.status import ProcessStatus, Status
 
-port = health.serve(0, health.ProcessStatus({"": health.Status()}), CollectorRegistry())
+port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry())
 Drain(1).listen()
 child = os.fork()
 if child == 0:
@@ -156,9 +158,7 @@ def test_thread_started_on_import_does_not_block_error_exit(tmp_path: Path) -> N
 def test_only_checkpoint_requires_file_locks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    done = run(
-        "import sys; sys.modules['fcntl'] = None; import rabbitmq_workers.cli.main, rabbitmq_workers.testing"
-    )
+    done = run("import sys; sys.modules['fcntl'] = None; import rabbitmq_workers.cli.main")
     assert done.returncode == 0, done.stderr
     monkeypatch.setitem(sys.modules, "fcntl", None)
     with pytest.raises(ConfigError, match="file locks"):
@@ -174,7 +174,7 @@ def test_chdir_and_random_seed_do_not_affect_paths_or_trace_ids(
         {"MQ_SECRETS_DIR": ".", "MQ_QUEUE": "orders", "MQ_CHECKPOINT_FILE": "mark"}
     )
     monkeypatch.chdir("/")
-    assert renewed(settings).checkpoint_file == tmp_path / "mark"
+    assert reload_secrets(settings).checkpoint_file == tmp_path / "mark"
     traces = set()
     for _ in range(2):
         random.seed(1)

@@ -12,11 +12,12 @@ from collections.abc import Callable, Iterable
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
 
-from rabbitmq_workers.amqp import faults
+from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.connection import Disconnect, reconnect
-from rabbitmq_workers.amqp.faults import Retry
+from rabbitmq_workers.amqp.failures import Reconnect
+from rabbitmq_workers.amqp.forks import Forked
 from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, Publication
-from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Forked, Role, Session
+from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Role, Session
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
@@ -24,7 +25,7 @@ from rabbitmq_workers.telemetry import logs
 MAX_BACKOFF = 2.0
 """Seconds between connection attempts. Short, because a caller is waiting."""
 MAX_UNCONFIRMED = 500
-MESSAGE_FAULTS = {reason for reason, _ in faults.CHANNEL_REASONS.values()}
+MESSAGE_FAULTS = {reason for reason, _ in failures.CHANNEL_REASONS.values()}
 """Faults caused by one message. Its caller gets the error, and the others are resent at once."""
 SILENT = "the broker is not responding"
 BLOCKED = "the broker is low on memory or disk and is blocking publishers"
@@ -38,7 +39,7 @@ class BackgroundPublisher(Role):
     """
 
     def __init__(self, load_settings: Callable[[], Settings]) -> None:
-        self.trouble = SILENT
+        self.stall_reason = SILENT
         """Why confirms may be late."""
         self._load_settings = load_settings
         self._publisher = ConfirmingPublisher(self._on_answered, MAX_UNCONFIRMED)
@@ -104,7 +105,7 @@ class BackgroundPublisher(Role):
         session = self._session
         if session is None or not session.open:
             return
-        self.trouble = BLOCKED if session.blocked else SILENT
+        self.stall_reason = BLOCKED if session.blocked else SILENT
         if session.blocked:
             self._drop_abandoned()
         else:
@@ -139,15 +140,15 @@ class BackgroundPublisher(Role):
 
     def _on_disconnect(self, disconnect: Disconnect) -> float:
         """Pass a refusal on to the callers. Returns the seconds to wait."""
-        fault = disconnect.fault
+        failure = disconnect.failure
         was_connected = disconnect.lasted is not None
-        if fault is None or (was_connected and fault.reason in MESSAGE_FAULTS):
+        if failure is None or (was_connected and failure.reason in MESSAGE_FAULTS):
             return 0.0
-        self.trouble = f"{fault.reason}: {fault.text}"
-        if fault.reason == faults.MISCONFIGURED:
-            self._fail_waiting(ConfigError(fault.text))
-        elif not was_connected and fault.retry is not Retry.ALWAYS:
-            self._fail_waiting(RefusedError(fault.text))
+        self.stall_reason = f"{failure.reason}: {failure.text}"
+        if failure.reason == failures.MISCONFIGURED:
+            self._fail_waiting(ConfigError(failure.text))
+        elif not was_connected and failure.reconnect is not Reconnect.ALWAYS:
+            self._fail_waiting(RefusedError(failure.text))
         return disconnect.delay
 
     def _drop_abandoned(self) -> None:

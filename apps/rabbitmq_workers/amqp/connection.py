@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterator
 from time import monotonic
 from typing import NamedTuple
 
-from rabbitmq_workers.amqp import faults
-from rabbitmq_workers.amqp.address import HostSelector
-from rabbitmq_workers.amqp.faults import Backoff, Fault, Retry
+from rabbitmq_workers.amqp import failures
+from rabbitmq_workers.amqp.backoff import Backoff, HostSelector
+from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.settings import Settings
@@ -17,7 +17,7 @@ from rabbitmq_workers.settings import Settings
 class Disconnect(NamedTuple):
     """How a session ended."""
 
-    fault: Fault | None
+    failure: ConnectionFailure | None
     """None if the role closed it."""
     broker: str | None
     """The last broker that was tried, as host:port/vhost."""
@@ -43,7 +43,7 @@ def reconnect(
     broker = None
     while True:
         lasted = None
-        fault: Fault | None
+        failure: ConnectionFailure | None
         try:
             settings = load_settings()
             host = hosts.take(settings.broker.hosts)
@@ -51,14 +51,14 @@ def reconnect(
             session = Session(settings, host, role)
         except ConfigError as error:
             hosts.renew()  # No other host can help, so back off now.
-            fault = Fault(faults.MISCONFIGURED, str(error), Retry.FOR_A_WHILE)
+            failure = ConnectionFailure(failures.MISCONFIGURED, str(error), Reconnect.FOR_A_WHILE)
         except OSError as error:
-            fault = faults.classify(error)
+            failure = failures.classify(error)
         else:
             started = monotonic()
-            fault = session.run(on_tick)
+            failure = session.run(on_tick)
             if session.begun:
                 hosts.renew()
                 lasted = monotonic() - started
-        delay = backoff.delay(lasted or 0.0) if fault and hosts.over else 0.0
-        yield Disconnect(fault, broker, lasted, delay)
+        delay = backoff.delay(lasted or 0.0) if failure and hosts.over else 0.0
+        yield Disconnect(failure, broker, lasted, delay)

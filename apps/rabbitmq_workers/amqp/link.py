@@ -16,28 +16,28 @@ from pika.adapters.select_connection import IOLoop
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 
-from rabbitmq_workers.amqp import faults
-from rabbitmq_workers.amqp.address import Host
-from rabbitmq_workers.amqp.faults import Fault
+from rabbitmq_workers.address import Host
+from rabbitmq_workers.amqp import failures
+from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, TICK, Role, Session
 from rabbitmq_workers.errors import WorkersError
 from rabbitmq_workers.settings import NO_QUEUE, Settings
 
-LULL = 2.0
+IDLE_SECONDS = 2.0
 """Seconds without a delivery that end a batch: messages can expire after they were counted."""
 
 
 class LinkError(WorkersError):
     """A connection can't be used any longer."""
 
-    def __init__(self, broker: str, fault: Fault) -> None:
-        super().__init__(f"{broker}: {fault.text}")
-        self.fault = fault
+    def __init__(self, broker: str, failure: ConnectionFailure) -> None:
+        super().__init__(f"{broker}: {failure.text}")
+        self.failure = failure
 
 
 class Received(NamedTuple):
-    """The arguments of pika's delivery callback, under `keeping_bytes()`."""
+    """The arguments of pika's delivery callback, under `keep_raw_properties()`."""
 
     method: Any
     properties: ReceivedProperties
@@ -120,7 +120,7 @@ class Link:
         self._consumer_tag = reply.consumer_tag
 
         for _ in range(count):
-            if not self.wait(lambda: arrived, LULL):
+            if not self.wait(lambda: arrived, IDLE_SECONDS):
                 self.unsubscribe()
                 yield from arrived  # On a slow network, the lull was not the end.
                 return
@@ -137,7 +137,9 @@ class Link:
         """Like `wait`, but raise LinkError after MQ_CONFIRM_TIMEOUT."""
         seconds = self.timeout
         if not self.wait(condition, seconds):
-            raise LinkError(self.session.broker, Fault("timeout", f"no answer in {seconds:g} s"))
+            raise LinkError(
+                self.session.broker, ConnectionFailure("timeout", f"no answer in {seconds:g} s")
+            )
 
     def wait(self, condition: Callable[[], object], seconds: float) -> bool:
         """Run the loop until the condition holds, and return False if it times out.
@@ -149,8 +151,8 @@ class Link:
             self._check()
             if self.session.blocked:
                 if self.is_stopped():
-                    fault = Fault("blocked", "stopped during a resource alarm")
-                    raise LinkError(self.session.broker, fault)
+                    failure = ConnectionFailure("blocked", "stopped during a resource alarm")
+                    raise LinkError(self.session.broker, failure)
                 deadline = monotonic() + seconds
             elif monotonic() >= deadline:
                 return False
@@ -179,12 +181,12 @@ class Link:
             self._loop.poll()
             self._loop.process_timeouts()
         except ValueError as error:
-            self.session.fault = faults.classify(faults.behind(error))
+            self.session.failure = failures.classify(failures.unwrap_network_error(error))
         self._loop.remove_timeout(timer)
 
     def _check(self) -> None:
-        if self.session.fault:
-            raise LinkError(self.session.broker, self.session.fault)
+        if self.session.failure:
+            raise LinkError(self.session.broker, self.session.failure)
         if refusal := self._refusal:
             self._refusal = None
             raise refusal

@@ -51,7 +51,7 @@ class ReceivedProperties(BasicProperties):
 
 
 @contextmanager
-def keeping_bytes() -> Iterator[None]:
+def keep_raw_properties() -> Iterator[None]:
     """Make every pika connection of this process deliver ReceivedProperties."""
     before = spec.props[BasicProperties.INDEX]
     spec.props[BasicProperties.INDEX] = ReceivedProperties
@@ -119,7 +119,7 @@ class VerbatimProperties(BasicProperties):
             self.set_header(name, text)
 
 
-def forwarded(method: Any, encoded: bytes) -> VerbatimProperties:
+def copy_for_forwarding(method: Any, encoded: bytes) -> VerbatimProperties:
     """Return the properties for sending a delivered message on to one queue."""
     copy = VerbatimProperties(encoded)
     copy.drop_headers(*headers.COUNTS)
@@ -131,12 +131,12 @@ def forwarded(method: Any, encoded: bytes) -> VerbatimProperties:
     return copy
 
 
-def restarted(method: Any, encoded: bytes) -> VerbatimProperties:
+def copy_for_new_attempt(method: Any, encoded: bytes) -> VerbatimProperties:
     """Return the properties for a retry, a dead letter or a redrive, without earlier failures.
 
     The copy must not expire, and the broker refuses a `user_id` that isn't the publisher's.
     """
-    copy = forwarded(method, encoded)
+    copy = copy_for_forwarding(method, encoded)
     copy.drop_headers(headers.RETRIES, *headers.DEATHS, *headers.CAUSE)
     copy.move_to_header(copy.FLAG_EXPIRATION, headers.ORIGINAL_EXPIRATION)
     copy.move_to_header(copy.FLAG_USER_ID, headers.ORIGINAL_USER_ID)

@@ -48,7 +48,7 @@ class Publication:
 class Sender(Protocol):
     """Publishes for any thread, like BackgroundPublisher."""
 
-    trouble: str
+    stall_reason: str
     """Why confirms may be late."""
 
     @property

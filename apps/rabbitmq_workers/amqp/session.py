@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-import os
 import re
 from collections.abc import Callable
 from functools import partial
@@ -14,11 +13,11 @@ import pika
 from pika.adapters.select_connection import IOLoop
 from pika.channel import Channel
 
-from rabbitmq_workers.amqp import faults
-from rabbitmq_workers.amqp.address import Host
-from rabbitmq_workers.amqp.beyond_pika import hang_up
-from rabbitmq_workers.amqp.faults import Fault
-from rabbitmq_workers.runtime.shutdown import disown, own
+from rabbitmq_workers.address import Host
+from rabbitmq_workers.amqp import failures
+from rabbitmq_workers.amqp.failures import ConnectionFailure
+from rabbitmq_workers.amqp.forks import ForkSafeLoop
+from rabbitmq_workers.amqp.pika_internals import abort_connection
 from rabbitmq_workers.settings import NO_QUEUE, Settings
 from rabbitmq_workers.telemetry import logs
 
@@ -53,42 +52,6 @@ class Role:
         """Clean up after a session. Its in-flight messages are unsettled."""
 
 
-class Forked(BaseException):
-    """Ends the copy of a loop in a fork. Threads don't survive a fork, but greenlets do."""
-
-
-class OwnLoop(IOLoop):
-    """An I/O loop that shares its sockets with no fork."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self._process_id = os.getpid()
-
-    def add_handler(self, fd: int, handler: Callable[[int, int], None], events: int) -> None:
-        """Watch a socket."""
-
-        def handle(fd: int, events: int) -> None:
-            self._check_process()
-            handler(fd, events)
-
-        own(fd)
-        super().add_handler(fd, handle, events)
-
-    def process_timeouts(self) -> None:
-        """Run the callbacks that are due."""
-        self._check_process()
-        super().process_timeouts()
-
-    def _check_process(self) -> None:
-        if os.getpid() != self._process_id:
-            raise Forked
-
-    def remove_handler(self, fd: int) -> None:
-        """Stop watching a socket."""
-        disown(fd)
-        super().remove_handler(fd)
-
-
 class Session:
     """A single-use connection with one channel. Raises OSError for unreadable TLS files.
 
@@ -114,13 +77,13 @@ class Session:
         self._address = settings.broker
         self.broker = self._address.at(host)
         """Its address as host:port/vhost."""
-        self.fault: Fault | None = None
+        self.failure: ConnectionFailure | None = None
         self._closing = False
         self._connect_timeout = settings.connect_timeout
         self._stage = "the connection"
         """What the broker has to answer next, for logs."""
         parameters = connection_parameters(settings, host)
-        self._loop = loop or OwnLoop()
+        self._loop = loop or ForkSafeLoop()
         self._connection = pika.SelectConnection(
             parameters,
             on_open_callback=self._on_open,
@@ -152,17 +115,17 @@ class Session:
         text = (self._connection.server_properties or {}).get("version", "")
         return tuple(map(int, re.findall(r"\d+", text)))
 
-    def run(self, on_tick: Callable[[Session], None]) -> Fault | None:
+    def run(self, on_tick: Callable[[Session], None]) -> ConnectionFailure | None:
         """Run until the connection closes. Returns None if the role finished; raises its errors."""
         self._tick(on_tick)
         try:
             self._loop.start()
         except ValueError as error:
-            self.fault = faults.classify(faults.behind(error))
+            self.failure = failures.classify(failures.unwrap_network_error(error))
         finally:
             self._role.end()
             self._loop.close()
-        return self.fault
+        return self.failure
 
     def open_channel(self, on_open: Callable[[Channel], None]) -> None:
         """Open a second channel, for requests that may close it."""
@@ -180,7 +143,7 @@ class Session:
         """Give up on a host that exceeds the connect timeout."""
         if not self.begun:
             text = f"no answer to {self._stage} in {self._connect_timeout:g} s"
-            self.close(Fault("connect_timeout", text), within=0.0)
+            self.close(ConnectionFailure("connect_timeout", text), within=0.0)
 
     def _on_open(self, connection: Any) -> None:
         self._stage = "the channel request"
@@ -215,26 +178,26 @@ class Session:
         self._role.tick()
 
     def _on_channel_closed(self, _channel: Channel, error: Exception) -> None:
-        self.close(faults.classify(error))
+        self.close(failures.classify(error))
 
     def _on_closed(self, _connection: object, error: BaseException) -> None:
         if not self._closing:
-            self.fault = faults.explain_login(faults.classify(error), self._address)
+            self.failure = failures.explain_login(failures.classify(error), self._address)
         self._loop.stop()
 
-    def close(self, fault: Fault | None = None, within: float = CLOSE_WITHIN) -> None:
+    def close(self, failure: ConnectionFailure | None = None, within: float = CLOSE_WITHIN) -> None:
         """Close gracefully, and abort if the broker doesn't answer `within` seconds."""
         if self._closing:
             return
         self._closing = True
-        self.fault = fault
+        self.failure = failure
         # Stop even if pika is still waiting for something.
         self._loop.call_later(within + CLOSE_WITHIN, self._loop.stop)
         if self.closes_abruptly:
             within = 0.0
         elif not (self._connection.is_closing or self._connection.is_closed):
             self._connection.close()
-        self._loop.call_later(within, partial(hang_up, self._connection))
+        self._loop.call_later(within, partial(abort_connection, self._connection))
 
     def _tick(self, on_tick: Callable[[Session], None]) -> None:
         on_tick(self)

@@ -8,10 +8,10 @@ import os
 import sys
 from uuid import uuid4
 
+from rabbitmq_workers.amqp.encoding import BINARY, JSON, TEXT
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev.broker import DEFAULT_URL
 from rabbitmq_workers.errors import BadMessageError, ConfigError, PublishError, UnconfirmedError
-from rabbitmq_workers.message import BINARY, JSON, TEXT
 from rabbitmq_workers.publishing import Publisher
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import SECRETS_DIR, publisher_settings

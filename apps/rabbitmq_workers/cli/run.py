@@ -7,8 +7,8 @@ import argparse
 from rabbitmq_workers import handlers
 from rabbitmq_workers.app import App, ConsumerSpec, load_app, select_consumers
 from rabbitmq_workers.cli import terminal
+from rabbitmq_workers.consume.service import Service
 from rabbitmq_workers.errors import ConfigError, LifespanError
-from rabbitmq_workers.runtime.service import Service
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import Settings, load_settings
 from rabbitmq_workers.telemetry import logs

@@ -13,7 +13,7 @@ from pika.channel import Channel
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.link import Link, Received
-from rabbitmq_workers.amqp.properties import VerbatimProperties, forwarded
+from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_forwarding
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import LINGER
 from rabbitmq_workers.headers import (
@@ -123,7 +123,7 @@ class Scan:
         for future in futures:
             future.add_done_callback(lambda _: self.link.session.call_threadsafe(lambda: None))
         self.link.wait(lambda: all(each.done() for each in futures), self.link.timeout)
-        late = TimeoutError(f"no confirm: {self._publisher.trouble}")
+        late = TimeoutError(f"no confirm: {self._publisher.stall_reason}")
         return [late if each.cancel() else each.exception() for each in futures]
 
     def _can_stop_after(self, last: Received) -> bool:
@@ -218,7 +218,7 @@ class Scan:
         """Publish again what a delivery limit dropped: a dead letter keeps its delivery count."""
         copies = []
         for method, properties, body in dropped:
-            copy = forwarded(method, properties.encoded)
+            copy = copy_for_forwarding(method, properties.encoded)
             copy.move_to_header(copy.FLAG_USER_ID, ORIGINAL_USER_ID)
             copy.add_header(REPUBLISHED, True)
             copies.append(Publication(Outgoing(body, copy), self.queue))

@@ -12,10 +12,10 @@ from contextlib import suppress
 from math import inf
 from threading import Thread
 
-from rabbitmq_workers.amqp.faults import Fault, Retry
+from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
+from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import Link
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.message import LONGEST_SHORT_STRING
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
@@ -78,10 +78,10 @@ def log_to_stderr(settings: Settings) -> None:
     logs.set_up(settings.log_level, settings.log_format if is_set else "human", sys.stderr)
 
 
-def fail(fault: Fault, detail: str | None = None) -> Exit:
+def fail(fault: ConnectionFailure, detail: str | None = None) -> Exit:
     """Log the fault that ended a command, and return its exit code."""
     # A missing queue is usually a typo, so a retry can't help.
-    is_final = fault.retry is not Retry.ALWAYS or fault.reason == "no_queue"
+    is_final = fault.reconnect is not Reconnect.ALWAYS or fault.reason == "no_queue"
     event = "refused" if is_final else "disconnected"
     logs.event(event, logging.ERROR, reason=fault.reason, detail=detail or fault.text)
     return Exit.REFUSED if is_final else Exit.FAILED

@@ -6,7 +6,8 @@ import logging
 from collections import deque
 from time import monotonic
 
-from rabbitmq_workers.consume.results import Delivery, Result
+from rabbitmq_workers.consume.results import Delivery
+from rabbitmq_workers.message import Result
 from rabbitmq_workers.telemetry import logs
 
 IN_A_ROW = 10

@@ -5,17 +5,17 @@ from __future__ import annotations
 from time import monotonic
 from typing import Any
 
-from rabbitmq_workers.amqp.faults import Fault
+from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, Throttle
 from rabbitmq_workers.consume.failures import FailurePath
 from rabbitmq_workers.consume.queue_check import inspect_queue
-from rabbitmq_workers.consume.results import Delivery, Outcome, Result
+from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Isolation, Subscription
-from rabbitmq_workers.message import Message
+from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
@@ -26,7 +26,7 @@ CANCELLED = (
 
 
 class Consumer(Role):
-    """Acknowledges each message after its handler has returned. Run it under `keeping_bytes()`."""
+    """Acknowledges each message after its handler returns. Needs `keep_raw_properties()`."""
 
     def __init__(
         self, settings: Settings, runner: Runner, metrics: ConsumerMetrics, sender: Sender
@@ -214,4 +214,4 @@ class Consumer(Role):
             self._collect()
             self._acks.flush()
             self._failures.note_taken_back(self._runner.deliveries)
-            session.close(Fault("cancelled", CANCELLED))
+            session.close(ConnectionFailure("cancelled", CANCELLED))

@@ -12,15 +12,20 @@ from time import monotonic
 from typing import Any, NamedTuple
 
 from rabbitmq_workers import headers
-from rabbitmq_workers.amqp.properties import ReceivedProperties, VerbatimProperties, restarted
+from rabbitmq_workers.amqp.encoding import FRAME_RESERVE
+from rabbitmq_workers.amqp.properties import (
+    ReceivedProperties,
+    VerbatimProperties,
+    copy_for_new_attempt,
+)
 from rabbitmq_workers.amqp.publisher import Publication, Sender
 from rabbitmq_workers.consume.acks import Acks, audit_dead_letter
 from rabbitmq_workers.consume.reports import Reporter
-from rabbitmq_workers.consume.results import Delivery, Failure, Result
+from rabbitmq_workers.consume.results import Delivery, Failure
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.errors import HandlerTimeout, Reject
 from rabbitmq_workers.headers import read_count
-from rabbitmq_workers.message import FRAME_RESERVE, Message, Outgoing
+from rabbitmq_workers.message import Message, Outgoing, Result
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
@@ -119,7 +124,7 @@ class FailurePath:
         for future, copy in list(self.copying.items()):
             if (self._sender.blocked or now >= copy.deadline) and future.cancel():
                 del self.copying[future]
-                copy.then(f"its copy was not confirmed: {self._sender.trouble}")
+                copy.then(f"its copy was not confirmed: {self._sender.stall_reason}")
 
     def end(self) -> None:
         """Forget everything that is unsettled: the broker redelivers it."""
@@ -161,11 +166,11 @@ class FailurePath:
             if trouble is None:
                 self._acks.ack(delivery)
                 return
-            fields = logs.about(_as_received(delivery))
+            fields = logs.message_fields(_as_received(delivery))
             logs.event("retry_queue_failed", logging.ERROR, **fields, queue=queue, detail=trouble)
             self._requeue_later(delivery, failure)
 
-        copy = restarted(delivery.method, delivery.properties)
+        copy = copy_for_new_attempt(delivery.method, delivery.properties)
         copy.set_header(headers.RETRIES, delivery.attempt)
         copy.set_header(headers.REPUBLISHED, True)
         self._publish(delivery, copy, "", queue, then)
@@ -184,7 +189,7 @@ class FailurePath:
         self, delivery: Delivery, failure: Failure, trouble: str | None
     ) -> None:
         message = _as_received(delivery)
-        fields: dict[str, Any] = {"queue": self._settings.queue, **logs.about(message)}
+        fields: dict[str, Any] = {"queue": self._settings.queue, **logs.message_fields(message)}
         fields |= {
             "attempts": delivery.attempt,
             "detail": failure.detail,
@@ -207,7 +212,7 @@ class FailurePath:
             then("its copy's headers would not fit into a frame")
             return
         if self._sender.blocked:
-            then(self._sender.trouble)
+            then(self._sender.stall_reason)
             return
         message = Outgoing(delivery.body, copy, delivery.tag)
         [future] = self._sender.send([Publication(message, key, exchange)])
@@ -224,7 +229,7 @@ class FailurePath:
 
 def annotated(delivery: Delivery, failure: Failure, settings: Settings) -> VerbatimProperties:
     """Return the properties of a dead letter. The traceback loses its start if it doesn't fit."""
-    copy = restarted(delivery.method, delivery.properties)
+    copy = copy_for_new_attempt(delivery.method, delivery.properties)
     copy.add_header(headers.ORIGINAL_EXCHANGE, delivery.method.exchange)
     copy.add_header(headers.ORIGINAL_ROUTING_KEY, delivery.method.routing_key)
     copy.set_header(headers.ATTEMPTS, delivery.attempt)

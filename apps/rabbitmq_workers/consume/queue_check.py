@@ -8,7 +8,7 @@ from typing import Any
 
 from pika.channel import Channel
 
-from rabbitmq_workers.amqp.faults import Fault, Retry
+from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.telemetry import logs
 
@@ -39,7 +39,7 @@ def inspect_queue(session: Session) -> None:
         current = CURRENT.search(reply)
         if "current is 'stream'" in reply:
             why = f"{queue!r} is a stream, which workers can't consume; expected a quorum queue"
-            session.close(Fault("stream", why, Retry.NEVER))
+            session.close(ConnectionFailure("stream", why, Reconnect.NEVER))
         elif "'auto_delete'" in reply:
             detail = (
                 f"queue {queue!r} and its messages are deleted with its last consumer: declare it"

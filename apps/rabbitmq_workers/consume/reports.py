@@ -10,10 +10,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from rabbitmq_workers.consume.results import Failure, Failures, Result
+from rabbitmq_workers.consume.results import Failure, Failures
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.errors import HandlerTimeout, PartialBatchFailure, Reject
-from rabbitmq_workers.message import Message
+from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
@@ -75,7 +75,7 @@ class Reporter:
             return  # Its dead letter gets the line.
         fields: dict[str, Any] = {"queue": self._queue}
         with suppress(BaseException):  # The handler may have modified the message.
-            fields |= logs.about(message)
+            fields |= logs.message_fields(message)
             fields |= {"attempt": message.attempt, "retry": self._policy.describe(message.attempt)}
         name = failure.result.value
         is_new = fields.get("attempt") == 1 or (failure.type, failure.location) not in self.causes
@@ -91,12 +91,14 @@ def describe(error: BaseException) -> Failure:
     trace, location = "", ""
     with suppress(BaseException):  # An exception's attributes can raise anything.
         frames = error.__traceback__
-        while frames is not None and frames.tb_frame.f_code.co_filename.startswith(loader.OWN):
+        while frames is not None and frames.tb_frame.f_code.co_filename.startswith(
+            loader.INTERNAL_PATHS
+        ):
             frames = frames.tb_next
         error.__traceback__ = frames
         location = _location(traceback.extract_tb(frames))
         trace = "".join(traceback.format_exception(error))
-    text = logs.text(error)[:LONGEST_MESSAGE]
+    text = logs.error_text(error)[:LONGEST_MESSAGE]
     return Failure(_result(error), _type_name(type(error)), text, location, trace, error)
 
 
@@ -113,7 +115,7 @@ def _type_name(kind: type) -> str:
 
 def _location(frames: traceback.StackSummary) -> str:
     """Return the innermost line of the application, or else of a library."""
-    foreign = [each for each in frames if not each.filename.startswith(loader.OWN)]
+    foreign = [each for each in frames if not each.filename.startswith(loader.INTERNAL_PATHS)]
     application = [each for each in foreign if not _is_library(each.filename)]
     if not foreign:
         return ""

@@ -2,28 +2,10 @@
 
 from __future__ import annotations
 
-from enum import Enum
 from typing import Any, NamedTuple
 
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.message import Message
-
-
-class Result(Enum):
-    """How a handler ended; the value is the metric's label."""
-
-    HANDLED = "handled"
-    FAILED = "failed"
-    REJECTED = "rejected"
-    TIMEOUT = "timeout"
-    """It exceeded its timeout, which counts as a failure."""
-    DUPLICATE = "duplicate"
-    """The deduplication store has seen it, so the handler was skipped."""
-
-    @property
-    def failed(self) -> bool:
-        """True if the message should be retried."""
-        return self in (Result.FAILED, Result.TIMEOUT)
+from rabbitmq_workers.message import Message, Result
 
 
 class Delivery(NamedTuple):

@@ -85,7 +85,7 @@ class Isolation:
             "isolating",
             logging.WARNING,
             queue=delivery.session.queue,
-            **logs.about(delivery.message),
+            **logs.message_fields(delivery.message),
             detail=detail,
         )
         return True

@@ -11,20 +11,22 @@ from math import inf
 from time import monotonic
 from typing import Any
 
-from rabbitmq_workers.amqp.faults import Backoff, Fault
+from rabbitmq_workers.amqp.backoff import Backoff
+from rabbitmq_workers.amqp.encoding import TEXT, encode_message
+from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, NackedError, Publication
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.errors import BadMessageError, ConfigError, UnroutableError
 from rabbitmq_workers.headers import AUDIT_ID
-from rabbitmq_workers.message import TEXT, Outgoing, outgoing
+from rabbitmq_workers.message import Outgoing
 from rabbitmq_workers.produce import checkpoint, source
 from rabbitmq_workers.produce.checkpoint import Checkpoint, CheckpointWriter
-from rabbitmq_workers.produce.source import Origin, SourceReader
-from rabbitmq_workers.runtime.health import Status
+from rabbitmq_workers.produce.source import LoadedSource, SourceReader
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ProducerMetrics
-from rabbitmq_workers.telemetry.spans import Spans
+from rabbitmq_workers.telemetry.status import Status
+from rabbitmq_workers.telemetry.tracing import Spans
 
 MAX_LAG = 1.0
 """Seconds of lag to catch up on. More would cause a burst."""
@@ -169,7 +171,7 @@ class Producer(Role):
             waited = now - max(oldest.sent_at, session.unblocked_at)
             if waited > self._settings.confirm_timeout:
                 text = f"nothing was confirmed for {waited:.0f} s"
-                session.close(Fault("confirm_timeout", text))
+                session.close(ConnectionFailure("confirm_timeout", text))
 
     def drain(self) -> None:
         """Stop reading the source, and publish what was read regardless of the rate."""
@@ -289,7 +291,7 @@ READ_AHEAD = 0.1
 
 @contextmanager
 def create_producer(
-    settings: Settings, metrics: ProducerMetrics, given: Origin | None = None
+    settings: Settings, metrics: ProducerMetrics, given: LoadedSource | None = None
 ) -> Iterator[Producer]:
     """Open a producer on `given` or MQ_SOURCE.
 
@@ -333,7 +335,7 @@ def _message_factory(settings: Settings, progress: Checkpoint) -> Callable[[obje
 
     def make(given: object, sequence: int) -> Outgoing:
         own_id = f"{progress.instance}-{sequence}"
-        message = outgoing(given, own_id, settings.app_id, sequence, bytes_type=TEXT)
+        message = encode_message(given, own_id, settings.app_id, sequence, bytes_type=TEXT)
         size, most = len(message.body), settings.max_body
         if size > most:
             text = f"the body has {size} bytes; expected at most {most} (MQ_MAX_BODY)"

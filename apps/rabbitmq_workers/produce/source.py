@@ -16,8 +16,9 @@ from pathlib import Path
 from threading import Event, Lock, Thread
 from typing import Any, BinaryIO, Protocol
 
+from rabbitmq_workers.amqp.encoding import ONE_PAYLOAD
 from rabbitmq_workers.errors import BadMessageError
-from rabbitmq_workers.message import ONE_PAYLOAD, Body, Outgoing
+from rabbitmq_workers.message import Body, Outgoing
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.telemetry import logs
 
@@ -48,7 +49,7 @@ class PositionedSource(Protocol):
 
 
 @dataclass(frozen=True)
-class Origin:
+class LoadedSource:
     """A loaded source."""
 
     spec: str
@@ -58,20 +59,20 @@ class Origin:
     """True if it can resume at any message."""
 
 
-def load(spec: str, largest: int) -> Origin:
+def load(spec: str, largest: int) -> LoadedSource:
     """Load the source that MQ_SOURCE names, for bodies up to `largest` bytes.
 
     Raises ConfigError.
     """
     if spec == COUNTER:
-        return Origin(spec, greetings, has_position=True)
+        return LoadedSource(spec, greetings, has_position=True)
     if spec.startswith(LINES):
         return _lines(spec, spec.removeprefix(LINES), largest)
     if ":" not in spec:
         nearest = difflib.get_close_matches(spec, [COUNTER], n=1)
         hint = f"did you mean {nearest[0]}?" if nearest else f"expected {SHAPES}"
-        raise loader.fault(VARIABLE, spec, f"there is no such source; {hint}")
-    return of(loader.load(VARIABLE, spec), spec)
+        raise loader.config_error(VARIABLE, spec, f"there is no such source; {hint}")
+    return from_function(loader.load(VARIABLE, spec), spec)
 
 
 def greetings(start: int = 1) -> Iterator[bytes]:
@@ -80,30 +81,30 @@ def greetings(start: int = 1) -> Iterator[bytes]:
         yield b"Hello World %d!" % number
 
 
-def _lines(spec: str, path: str, largest: int) -> Origin:
+def _lines(spec: str, path: str, largest: int) -> LoadedSource:
     if path == STANDARD_INPUT:
         # Not sys.stdin: Python crashes at exit if a thread is blocked reading it.
         given = open(0, "rb", closefd=False)  # noqa: SIM115 - it has no path
-        return Origin(spec, lambda _: _each_line(given, largest), has_position=False)
+        return LoadedSource(spec, lambda _: _each_line(given, largest), has_position=False)
     try:
         is_file = stat.S_ISREG(os.stat(path).st_mode)  # noqa: PTH116 - no Path for an empty name
     except OSError as error:
-        raise loader.fault(VARIABLE, spec, f"{error.strerror}; expected {SHAPES}") from None
+        raise loader.config_error(VARIABLE, spec, f"{error.strerror}; expected {SHAPES}") from None
 
     def read(start: int) -> Iterator[bytes]:
         try:
             file = Path(path).open("rb")  # noqa: SIM115 - _each_line closes it
         except OSError as error:
-            raise loader.fault(VARIABLE, spec, str(error.strerror)) from None
+            raise loader.config_error(VARIABLE, spec, str(error.strerror)) from None
         lines = _each_line(file, largest)
         skipped = sum(1 for _ in islice(lines, start - 1))
         if skipped < start - 1:
-            raise loader.fault(
+            raise loader.config_error(
                 VARIABLE, spec, f"it has {skipped} lines, and {start - 1} were published before"
             )
         return lines
 
-    return Origin(spec, read, has_position=is_file)
+    return LoadedSource(spec, read, has_position=is_file)
 
 
 def _each_line(file: BinaryIO, largest: int) -> Iterator[bytes]:
@@ -113,7 +114,7 @@ def _each_line(file: BinaryIO, largest: int) -> Iterator[bytes]:
             yield line.removesuffix(b"\n")
 
 
-def of(function: Callable[..., Any], spec: str) -> Origin:
+def from_function(function: Callable[..., Any], spec: str) -> LoadedSource:
     """Wrap a user function, called `spec` in errors. Raises ConfigError if it isn't a source."""
     why = None
     parameters = loader.parameters(function) or []
@@ -127,7 +128,7 @@ def of(function: Callable[..., Any], spec: str) -> Origin:
     elif set(needed) - {START}:
         why = f"it takes ({', '.join(needed)}); expected nothing, or start: int"
     if why:
-        raise loader.fault(VARIABLE, spec, f"{why}{loader.where(function)}")
+        raise loader.config_error(VARIABLE, spec, f"{why}{loader.defined_at(function)}")
     has_position = any(
         each.name == START and each.kind is not each.POSITIONAL_ONLY for each in parameters
     )
@@ -136,10 +137,10 @@ def of(function: Callable[..., Any], spec: str) -> Origin:
         given = loader.call(VARIABLE, spec, function, **({START: start} if has_position else {}))
         if isinstance(given, ONE_PAYLOAD) or not isinstance(given, Iterable):
             why = f"it returned {type(given).__name__}; expected a generator of messages"
-            raise loader.fault(VARIABLE, spec, f"{why}{loader.where(function)}")
+            raise loader.config_error(VARIABLE, spec, f"{why}{loader.defined_at(function)}")
         return given
 
-    return Origin(spec, begin, has_position)
+    return LoadedSource(spec, begin, has_position)
 
 
 CLOSE_WITHIN = 1.0
@@ -255,7 +256,7 @@ class SourceReader:
             self._fail(str(error))
         except BaseException as error:  # a SystemExit would end this thread silently
             where = loader.raised_at(error)
-            self._fail(f"the source raised {type(error).__name__}: {logs.text(error)}{where}")
+            self._fail(f"the source raised {type(error).__name__}: {logs.error_text(error)}{where}")
         finally:
             self._ended = True
             self._notify()

@@ -16,7 +16,11 @@ from typing import Any, get_type_hints
 
 from rabbitmq_workers.errors import ConfigError
 
-OWN = (f"{Path(__file__).parents[1]}/", f"{Path(importlib.__file__).parent}/", "<frozen ")
+INTERNAL_PATHS = (
+    f"{Path(__file__).parents[1]}/",
+    f"{Path(importlib.__file__).parent}/",
+    "<frozen ",
+)
 """Path prefixes of frames that are not user code."""
 
 
@@ -25,7 +29,7 @@ def load(variable: str, spec: str) -> Callable[..., Any]:
     found = find(variable, spec)
     if not callable(found):
         why = f"{spec.partition(':')[2]!r} is of type {type(found).__name__}, not a function"
-        raise fault(variable, spec, why)
+        raise config_error(variable, spec, why)
     return found
 
 
@@ -35,18 +39,22 @@ def find(variable: str, spec: str) -> object:
     try:
         module = importlib.import_module(module_name)
     except (Exception, SystemExit) as error:
-        why = import_fault(module_name, error)
-        raise fault(variable, spec, why) from (None if isinstance(error, ImportError) else error)
+        why = explain_import_error(module_name, error)
+        raise config_error(variable, spec, why) from (
+            None if isinstance(error, ImportError) else error
+        )
     if not inspect.isbuiltin(_thread.start_new_thread):
         why = (
             "it replaces Python's threads, which the worker needs; remove gevent.monkey.patch_all()"
             " or its equivalent, and use MQ_CONCURRENCY or async def"
         )
-        raise fault(variable, spec, why)
+        raise config_error(variable, spec, why)
     found = getattr(module, function, None)
     if found is None:
-        why = missing_function(module_name, function, vars(module), getattr(module, "__file__", ""))
-        raise fault(variable, spec, why)
+        why = explain_missing_name(
+            module_name, function, vars(module), getattr(module, "__file__", "")
+        )
+        raise config_error(variable, spec, why)
     return found
 
 
@@ -54,11 +62,11 @@ def split(variable: str, spec: str) -> tuple[str, str]:
     """Return the two names in `module:function`. Raises ConfigError."""
     module_name, _, function = spec.partition(":")
     if not (module_name and function):
-        raise fault(variable, spec, "expected module:function or module:app")
+        raise config_error(variable, spec, "expected module:function or module:app")
     return module_name, function
 
 
-def missing_function(module_name: str, function: str, names: Iterable[str], file: str) -> str:
+def explain_missing_name(module_name: str, function: str, names: Iterable[str], file: str) -> str:
     """Explain that a module has only other names."""
     nearest = difflib.get_close_matches(function, names, n=1)
     hint = f"; did you mean {nearest[0]!r}?" if nearest else ""
@@ -72,7 +80,7 @@ def call(variable: str, spec: str, function: Callable[..., Any], **arguments: An
         return function(**arguments)
     except (Exception, SystemExit) as error:
         why = f"it raised {type(error).__name__}: {error}{raised_at(error)}"
-        raise fault(variable, spec, why) from error
+        raise config_error(variable, spec, why) from error
 
 
 def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
@@ -83,16 +91,16 @@ def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
         return None
 
 
-def routine(function: Callable[..., Any]) -> Any:
+def unwrap_callable(function: Callable[..., Any]) -> Any:
     """Return what a call runs: the function itself, or an object's `__call__`."""
     is_plain = inspect.isroutine(function) or isinstance(function, partial)
     return function if is_plain else type(function).__call__
 
 
-def hints(function: Callable[..., Any]) -> dict[str, Any]:
+def type_hints(function: Callable[..., Any]) -> dict[str, Any]:
     """Return a function's type hints, or none if they can't be resolved."""
     try:
-        return get_type_hints(inspect.unwrap(routine(function)))
+        return get_type_hints(inspect.unwrap(unwrap_callable(function)))
     except Exception:  # A name may be imported for type checkers only.
         return {}
 
@@ -104,7 +112,7 @@ def resolve(function: Callable[..., Any], annotation: Any, fallbacks: Mapping[st
     """
     while isinstance(function, partial):
         function = function.func
-    names = {**fallbacks, **getattr(inspect.unwrap(routine(function)), "__globals__", {})}
+    names = {**fallbacks, **getattr(inspect.unwrap(unwrap_callable(function)), "__globals__", {})}
     holder = SimpleNamespace(__annotations__={"it": annotation})
     return get_type_hints(holder, names, include_extras=True)["it"]
 
@@ -115,7 +123,7 @@ def name(function: Callable[..., Any]) -> str:
     return getattr(inner, "__name__", type(inner).__name__)
 
 
-def misfit(function: Callable[..., Any], arguments: int = 1) -> str | None:
+def describe_mismatch(function: Callable[..., Any], arguments: int = 1) -> str | None:
     """Describe a function's parameters, unless it can be called with this many arguments."""
     try:
         inspect.signature(function).bind(*[None] * arguments)
@@ -127,7 +135,7 @@ def misfit(function: Callable[..., Any], arguments: int = 1) -> str | None:
     return None
 
 
-def where(thing: Any) -> str:
+def defined_at(thing: Any) -> str:
     """Return " (file:line)" for a definition, or "" if unknown."""
     inner = inspect.unwrap(thing)
     inner = getattr(inner, "func", inner)
@@ -135,7 +143,7 @@ def where(thing: Any) -> str:
         file = inspect.getsourcefile(inner)
         line = inspect.getsourcelines(inner)[1]
     except TypeError:  # An instance: use its class.
-        return where(type(inner)) if not inspect.isclass(inner) else ""
+        return defined_at(type(inner)) if not inspect.isclass(inner) else ""
     except OSError:
         return ""
     return f" ({file}:{line})"
@@ -146,11 +154,11 @@ def raised_at(error: BaseException) -> str:
     if isinstance(error, SyntaxError) and error.filename:
         return f" ({error.filename}:{error.lineno})"
     frames = traceback.extract_tb(error.__traceback__)
-    theirs = [each for each in frames if not each.filename.startswith(OWN)]
+    theirs = [each for each in frames if not each.filename.startswith(INTERNAL_PATHS)]
     return "".join(f" ({each.filename}:{each.lineno})" for each in theirs[-1:])
 
 
-def import_fault(module_name: str, error: BaseException) -> str:
+def explain_import_error(module_name: str, error: BaseException) -> str:
     """Explain why a module cannot be imported."""
     if isinstance(error, ConfigError):
         return f"{error}{raised_at(error)}"
@@ -169,6 +177,6 @@ def import_fault(module_name: str, error: BaseException) -> str:
     return f"there is no module {error.name!r}; {hint}"
 
 
-def fault(variable: str, spec: str, why: str) -> ConfigError:
+def config_error(variable: str, spec: str, why: str) -> ConfigError:
     """Return a ConfigError that names the variable and its value."""
     return ConfigError(f"{variable}={spec}: {why}" if variable else f"{spec}: {why}")

@@ -12,6 +12,8 @@ from pathlib import Path
 from time import monotonic
 from types import FrameType
 
+from rabbitmq_workers.amqp import forks
+
 
 class Exit(IntEnum):
     """The exit codes of every command, each with its `meaning` in words."""
@@ -110,18 +112,7 @@ def end_children() -> None:
                 os.kill(-child if leads_group else child, signal.SIGKILL)
 
 
-_descriptors: set[int] = set()
 _forked = False
-
-
-def own(descriptor: int) -> None:
-    """Stop forks from inheriting a socket, which could then outlive the worker."""
-    _descriptors.add(descriptor)
-
-
-def disown(descriptor: int) -> None:
-    """Forget a socket before it is closed."""
-    _descriptors.discard(descriptor)
 
 
 def guard_forks() -> None:
@@ -143,11 +134,7 @@ def _begin_fork() -> None:
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.pthread_sigmask(signal.SIG_UNBLOCK, SIGNALS)
-    # If closed, the numbers could be reused for the child's files and then closed twice.
-    null = os.open(os.devnull, os.O_RDWR)
-    for descriptor in _descriptors:
-        os.dup2(null, descriptor, inheritable=False)
-    os.close(null)
+    forks.release_sockets()
 
 
 def end_fork() -> None:

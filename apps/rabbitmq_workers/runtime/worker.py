@@ -7,11 +7,12 @@ from functools import partial
 from time import monotonic, sleep
 from typing import Any
 
+from rabbitmq_workers.amqp.backoff import Backoff
 from rabbitmq_workers.amqp.connection import reconnect
-from rabbitmq_workers.amqp.faults import Backoff, Fault, Retry
+from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import TICK, Role, Session
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.settings import Settings, renewed
+from rabbitmq_workers.settings import Settings, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Metrics
 
@@ -41,7 +42,10 @@ class Worker:
 
     def _run(self) -> Exit:
         self._status.ticked_at = monotonic()
-        settings, max_backoff = partial(renewed, self._settings), self._settings.reconnect_wait
+        settings, max_backoff = (
+            partial(reload_secrets, self._settings),
+            self._settings.reconnect_wait,
+        )
         for fault, broker, lasted, delay in reconnect(
             self._role, settings, self._tick, max_backoff
         ):
@@ -74,9 +78,9 @@ class Worker:
         self._status.blocked = session.blocked
         self._beat()
         if self._over and not session.ready:
-            session.close(Fault("stopped", "stopped while connecting"))
+            session.close(ConnectionFailure("stopped", "stopped while connecting"))
         elif self._drain.expired:
-            session.close(Fault("stopped", "the grace period is over"))
+            session.close(ConnectionFailure("stopped", "the grace period is over"))
 
     def _beat(self) -> None:
         """Run the role's periodic work, and warn if the loop stalled."""
@@ -98,14 +102,14 @@ class Worker:
             sleep(min(left, TICK))
             self._beat()
 
-    def _is_final(self, fault: Fault, lasted: float) -> bool:
+    def _is_final(self, fault: ConnectionFailure, lasted: float) -> bool:
         """Return True if a refusal is permanent. A stable session resets the timeout."""
-        if lasted >= Backoff.stable or fault.retry is not Retry.FOR_A_WHILE:
+        if lasted >= Backoff.stable or fault.reconnect is not Reconnect.FOR_A_WHILE:
             self._refused_since = None
-        if fault.retry is Retry.FOR_A_WHILE:
+        if fault.reconnect is Reconnect.FOR_A_WHILE:
             self._refused_since = self._refused_since or monotonic()
             return monotonic() - self._refused_since >= self._timeout
-        return fault.retry is Retry.NEVER
+        return fault.reconnect is Reconnect.NEVER
 
     def _end(self) -> Exit:
         if left := self._role.in_flight:

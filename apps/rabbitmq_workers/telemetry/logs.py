@@ -11,7 +11,7 @@ from typing import Any, TextIO
 
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.telemetry.tracing import current_trace
+from rabbitmq_workers.trace_context import current_trace
 
 NAME = "workers"
 OWN_FIELDS = ("time", "level", "event", "logger", "traceback")
@@ -85,13 +85,13 @@ def lifespan_failed(error: LifespanError) -> None:
     event("lifespan_failed", logging.ERROR, detail=str(error))
 
 
-def about(message: Message) -> dict[str, Any]:
+def message_fields(message: Message) -> dict[str, Any]:
     """Return the log fields that identify a message."""
     context = message.trace
     return {"id": message.id, **(context.fields if context else {})}
 
 
-def text(error: BaseException) -> str:
+def error_text(error: BaseException) -> str:
     """Return an exception's message, even if its `__str__` raises."""
     try:
         return str(error)

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator, Mapping
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, Metric
 from prometheus_client.registry import Collector
 
-from rabbitmq_workers.consume.results import Result
-from rabbitmq_workers.runtime.health import ProcessStatus, Status
+from rabbitmq_workers.message import Result
+from rabbitmq_workers.telemetry.status import ProcessStatus, Status
 
 NAMESPACE = "workers"
 LATENCIES = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60)

@@ -1,58 +1,101 @@
-"""W3C Trace Context (https://www.w3.org/TR/trace-context/) in message headers and log lines."""
+"""OpenTelemetry spans for MQ_TRACE. Without an SDK they only propagate the context.
+
+Conventions: https://opentelemetry.io/docs/specs/semconv/messaging/rabbitmq/.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from secrets import token_hex
-from typing import Any, NamedTuple
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
 
 from opentelemetry.context import Context
-from opentelemetry.trace import TraceFlags, get_current_span
-from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
+from opentelemetry.trace import (
+    Link,
+    Span,
+    SpanKind,
+    StatusCode,
+    get_current_span,
+    get_tracer,
+    set_span_in_context,
+    use_span,
+)
+
+from rabbitmq_workers.errors import PartialBatchFailure
+from rabbitmq_workers.message import Message, Outgoing
+from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.trace_context import TraceContext, carrier
+
+PUBLISH = {"messaging.operation.name": "publish", "messaging.operation.type": "send"}
+PROCESS = {"messaging.operation.name": "process", "messaging.operation.type": "process"}
 
 
-class TraceContext(NamedTuple):
-    """A message's place in a trace."""
+class Spans:
+    """Creates a span for each publish and each handler call."""
 
-    trace_id: str
-    """32 lowercase hex digits."""
-    span_id: str
-    """16 lowercase hex digits: the parent span, such as the publish."""
-    flags: int = TraceFlags.SAMPLED
-    state: str = ""
-    """The `tracestate` header."""
+    def __init__(self, queue: str) -> None:
+        # The import loads OTEL_PROPAGATORS, which must not break a worker that doesn't trace.
+        from opentelemetry.propagate import get_global_textmap
 
-    @classmethod
-    def new(cls) -> TraceContext:
-        """Start a trace."""
-        return cls(token_hex(16), token_hex(8))
+        self._propagator = get_global_textmap()
+        self._queue = queue
+        self._tracer = get_tracer("workers")
 
-    @classmethod
-    def of(cls, headers: Mapping[str, Any] | None) -> TraceContext | None:
-        """Read it from headers. Returns None if they have no valid context."""
-        return current_trace(TraceContextTextMapPropagator().extract(carrier(headers), Context()))
+    def outgoing(self, message: Outgoing) -> Outgoing:
+        """Record a publish in the source's trace, and add its context to the message."""
+        parent = self._context(message)
+        attributes = PUBLISH | self._destination("", self._queue) | _identity(message)
+        name = f"publish {self._queue}"
+        span = self._tracer.start_span(name, parent, SpanKind.PRODUCER, attributes)
+        span.end()
+        headers = TraceContext.new().headers  # Stays if there is no SDK and no parent.
+        self._propagator.inject(headers, set_span_in_context(span, parent))
+        return message.with_headers(headers)
 
-    @property
-    def headers(self) -> dict[str, str]:
-        """The headers that propagate it, for example in an HTTP request."""
-        parent = f"00-{self.trace_id}-{self.span_id}-{self.flags:02x}"
-        return {"traceparent": parent, **({"tracestate": self.state} if self.state else {})}
+    @contextmanager
+    def processing(self, given: Message | list[Message]) -> Iterator[None]:
+        """Record a handler's call. A batch starts its own trace, linked to each message's."""
+        span = self._process(given)
+        with use_span(span, True, record_exception=False, set_status_on_exception=False):
+            try:
+                yield
+            except BaseException as error:
+                _fail(span, error)
+                raise
 
-    @property
-    def fields(self) -> dict[str, str]:
-        """Its fields in a log line."""
-        return {"trace_id": self.trace_id, "span_id": self.span_id}
+    def _process(self, given: Message | list[Message]) -> Span:
+        first = given[0] if isinstance(given, list) else given
+        attributes: dict[str, Any] = PROCESS | self._destination(first.exchange, first.routing_key)
+        if isinstance(given, list):
+            spans = [get_current_span(self._context(each)).get_span_context() for each in given]
+            parent, links = Context(), [Link(each) for each in spans if each.is_valid]
+            attributes["messaging.batch.message_count"] = len(given)
+        else:
+            parent, links = self._context(given), []
+            attributes |= _identity(given)
+        name = f"process {attributes['messaging.destination.name']}"
+        return self._tracer.start_span(name, parent, SpanKind.CONSUMER, attributes, links)
+
+    def _context(self, message: Message | Outgoing) -> Context:
+        return self._propagator.extract(carrier(message.properties.headers), Context())
+
+    def _destination(self, exchange: str, routing_key: str) -> dict[str, Any]:
+        parts = dict.fromkeys(filter(None, (exchange, routing_key, self._queue)))
+        return {
+            "messaging.system": "rabbitmq",
+            "messaging.destination.name": ":".join(parts),
+            "messaging.rabbitmq.destination.routing_key": routing_key,
+        }
 
 
-def current_trace(context: Context | None = None) -> TraceContext | None:
-    """Return the trace of an OpenTelemetry context, by default the current one."""
-    span = get_current_span(context).get_span_context()
-    if not span.is_valid:
-        return None
-    state = span.trace_state.to_header()
-    return TraceContext(f"{span.trace_id:032x}", f"{span.span_id:016x}", span.trace_flags, state)
+def _identity(message: Message | Outgoing) -> dict[str, Any]:
+    size: dict[str, Any] = {"messaging.message.body.size": len(message.body)}
+    return size | {"messaging.message.id": message.id} if message.id else size
 
 
-def carrier(headers: Mapping[str, Any] | None) -> dict[str, str]:
-    """Return the text headers: propagators fail on other types."""
-    return {name: text for name, text in (headers or {}).items() if isinstance(text, str)}
+def _fail(span: Span, error: BaseException) -> None:
+    name = f"{type(error).__module__}.{type(error).__qualname__}"
+    span.set_attribute("error.type", name.removeprefix("builtins."))
+    if not isinstance(error, PartialBatchFailure):
+        span.record_exception(error)
+    span.set_status(StatusCode.ERROR, logs.error_text(error))

@@ -10,9 +10,9 @@ from typing import Any
 
 from pika import spec
 
-from rabbitmq_workers.amqp.faults import Fault
+from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.session import Role, Session
-from rabbitmq_workers.settings import Settings, checked
+from rabbitmq_workers.settings import Settings, validate_settings
 
 TICK = 0.01
 """Seconds between ticks: shorter than a worker's, to keep tests fast."""
@@ -38,7 +38,7 @@ class FakeSession(Session):
         """True if the channel is usable."""
         return not (self.lost or self.finished)
 
-    def close(self, fault: Fault | None = None, _within: float = 0.0) -> None:
+    def close(self, fault: ConnectionFailure | None = None, _within: float = 0.0) -> None:
         """Finish, or lose the connection if there is a fault."""
         self.finished, self.lost = not fault, bool(fault)
 
@@ -115,4 +115,4 @@ def settings(**fields: Any) -> Settings:
     """Return test settings. None keeps a field's default. Raises ConfigError."""
     given = {name: value for name, value in fields.items() if value is not None}
     url = "amqp://test:test@in-memory"
-    return checked({"url": url, "queue": NAME, "name": "test", **given})
+    return validate_settings({"url": url, "queue": NAME, "name": "test", **given})

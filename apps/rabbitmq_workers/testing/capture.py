@@ -21,7 +21,7 @@ Returned = TypeVar("Returned")
 class Capture:
     """Within a `with` block, it gets and confirms the messages of every Publisher."""
 
-    trouble = ""
+    stall_reason = ""
     blocked = False
 
     def __init__(self) -> None:

@@ -16,17 +16,18 @@ from typing import Any, NamedTuple
 from pika import BasicProperties, spec
 
 from rabbitmq_workers import handlers
+from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.consumer import Consumer
-from rabbitmq_workers.consume.results import Outcome, Result
+from rabbitmq_workers.consume.results import Outcome
 from rabbitmq_workers.consume.retries import UNLIMITED
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.headers import COUNTS
-from rabbitmq_workers.message import Body, Message, outgoing, with_headers
+from rabbitmq_workers.message import Body, Message, Result, with_headers
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 from rabbitmq_workers.testing import broker
@@ -128,7 +129,7 @@ class Queue(FakeChannel):
     """
 
     blocked = False
-    trouble = ""
+    stall_reason = ""
 
     def __init__(self, name: str, messages: Iterable[Message], lose_after: int | None) -> None:
         super().__init__(name)
@@ -309,8 +310,8 @@ def consume(
 
     Raises ConfigError for invalid input, and TimeoutError after `timeout` without progress.
     """
-    if why := handlers.fault(handler):
-        raise loader.fault(handlers.VARIABLE, loader.name(handler), why)
+    if why := handlers.find_problem(handler):
+        raise loader.config_error(handlers.VARIABLE, loader.name(handler), why)
     options = {
         "retries": retries,
         "handler_timeout": handler_timeout,
@@ -333,7 +334,7 @@ def as_message(given: Body, number: int) -> Message:
     """Return a Message as it is, or else one with this payload and the id `test-NUMBER`."""
     if isinstance(given, Message):
         return given
-    body, properties, _ = outgoing(given, f"test-{number}")
+    body, properties, _ = encode_message(given, f"test-{number}")
     message = Message(body)
     message.properties = properties
     return message

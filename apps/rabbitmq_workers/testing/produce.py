@@ -13,7 +13,7 @@ from rabbitmq_workers.errors import WorkersError
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.produce import source
 from rabbitmq_workers.produce.producer import create_producer
-from rabbitmq_workers.produce.source import Origin, PositionedSource, Source
+from rabbitmq_workers.produce.source import LoadedSource, PositionedSource, Source
 from rabbitmq_workers.telemetry.metrics import ProducerMetrics
 from rabbitmq_workers.testing import broker
 from rabbitmq_workers.testing.broker import NAME, FakeChannel
@@ -83,10 +83,10 @@ def produce(
     return produced
 
 
-def _origin(given: Source | PositionedSource | str, max_body: int) -> Origin:
+def _origin(given: Source | PositionedSource | str, max_body: int) -> LoadedSource:
     if isinstance(given, str):
         return source.load(given, max_body)
-    return source.of(given, f"{getattr(given, '__name__', given)}")
+    return source.from_function(given, f"{getattr(given, '__name__', given)}")
 
 
 class Exchange(FakeChannel):

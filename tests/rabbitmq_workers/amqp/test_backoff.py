@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from rabbitmq_workers.amqp.faults import Backoff
+from rabbitmq_workers.amqp.backoff import Backoff
 
 
 def longest(_low: float, high: float) -> float:

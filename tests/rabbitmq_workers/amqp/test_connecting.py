@@ -9,7 +9,7 @@ from threading import Thread
 
 import pytest
 
-from rabbitmq_workers.amqp.faults import Fault, Retry
+from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session
 from rabbitmq_workers.cli.wait import Waiter
@@ -79,7 +79,7 @@ def settings(url: str, **given: object) -> Settings:
     return Settings.model_validate({"url": url, "queue": "queue", **given})
 
 
-def session(url: str, timeout: float) -> Fault | None:
+def session(url: str, timeout: float) -> ConnectionFailure | None:
     """Run a session, and return its fault."""
     told = settings(url, connect_timeout=timeout)
     return Session(told, told.broker.hosts[0], Waiter()).run(lambda _session: None)
@@ -99,14 +99,14 @@ def test_connect_times_out_at_any_handshake_step(
 ) -> None:
     with FakeBroker(stopping(script)) as fake_broker:
         fault = session(fake_broker.url, TIMEOUT)
-    assert fault == Fault("connect_timeout", f"no answer to {unanswered} in 0.5 s")
+    assert fault == ConnectionFailure("connect_timeout", f"no answer to {unanswered} in 0.5 s")
     assert max(timers) == TIMEOUT
 
 
 def test_connect_times_out_over_tls(timers: list[float]) -> None:
     with FakeBroker(stopping(silent)) as fake_broker:
         fault = session(fake_broker.url.replace("amqp:", "amqps:"), TIMEOUT)
-        assert fault == Fault("connect_timeout", "no answer to the connection in 0.5 s")
+        assert fault == ConnectionFailure("connect_timeout", "no answer to the connection in 0.5 s")
         assert max(timers) == TIMEOUT
 
 
@@ -176,7 +176,7 @@ def test_proxy_without_backend_is_always_retryable(refuser: str) -> None:
     for _ in range(100):
         fault = session(refuser, TIMEOUT)
         assert fault
-        assert fault.retry is Retry.ALWAYS
+        assert fault.reconnect is Reconnect.ALWAYS
         with pytest.raises(LinkError), open_link(settings(refuser)):
             pass
 

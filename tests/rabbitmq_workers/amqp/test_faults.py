@@ -6,7 +6,7 @@ import pytest
 from pika import exceptions
 from pika.adapters.utils import connection_workflow as workflow
 
-from rabbitmq_workers.amqp.faults import Fault, Retry, classify
+from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect, classify
 
 LOGIN = repr(exceptions.ConnectionClosedByBroker(403, "ACCESS_REFUSED - Login was refused"))
 VHOST = repr(exceptions.ConnectionClosedByBroker(530, "NOT_ALLOWED - vhost shop not found"))
@@ -22,55 +22,64 @@ LOST = repr(exceptions.StreamLostError("Stream connection lost: reset by peer"))
     [
         (
             exceptions.ChannelClosedByBroker(403, "ACCESS_REFUSED - no write permission"),
-            Fault("refused", "ACCESS_REFUSED - no write permission", Retry.FOR_A_WHILE),
+            ConnectionFailure(
+                "refused", "ACCESS_REFUSED - no write permission", Reconnect.FOR_A_WHILE
+            ),
         ),
         (
             exceptions.ChannelClosedByBroker(404, "NOT_FOUND - no queue"),
-            Fault("no_queue", "NOT_FOUND - no queue"),
+            ConnectionFailure("no_queue", "NOT_FOUND - no queue"),
         ),
         (
             exceptions.ChannelClosedByBroker(406, "PRECONDITION_FAILED - unknown delivery tag"),
-            Fault("precondition", "PRECONDITION_FAILED - unknown delivery tag", Retry.NEVER),
+            ConnectionFailure(
+                "precondition", "PRECONDITION_FAILED - unknown delivery tag", Reconnect.NEVER
+            ),
         ),
         (
             exceptions.ChannelClosedByBroker(406, "PRECONDITION_FAILED - delivery timed out"),
-            Fault("ack_timeout", "PRECONDITION_FAILED - delivery timed out"),
+            ConnectionFailure("ack_timeout", "PRECONDITION_FAILED - delivery timed out"),
         ),
         (
             exceptions.ChannelClosedByBroker(541, "INTERNAL_ERROR"),
-            Fault("channel_closed", "INTERNAL_ERROR"),
+            ConnectionFailure("channel_closed", "INTERNAL_ERROR"),
         ),
         (
             exceptions.ConnectionClosedByBroker(320, "CONNECTION_FORCED - shutdown"),
-            Fault("closed_by_broker", "CONNECTION_FORCED - shutdown"),
+            ConnectionFailure("closed_by_broker", "CONNECTION_FORCED - shutdown"),
         ),
-        (exceptions.StreamLostError("reset by peer"), Fault("connection_lost", "reset by peer")),
-        (exceptions.AMQPHeartbeatTimeout("too late"), Fault("heartbeat", "too late")),
-        (WEB_SERVER, Fault("protocol", repr(WEB_SERVER))),
+        (
+            exceptions.StreamLostError("reset by peer"),
+            ConnectionFailure("connection_lost", "reset by peer"),
+        ),
+        (exceptions.AMQPHeartbeatTimeout("too late"), ConnectionFailure("heartbeat", "too late")),
+        (WEB_SERVER, ConnectionFailure("protocol", repr(WEB_SERVER))),
         (
             exceptions.ProbableAuthenticationError(LOGIN),
-            Fault("refused", LOGIN, Retry.FOR_A_WHILE),
+            ConnectionFailure("refused", LOGIN, Reconnect.FOR_A_WHILE),
         ),
         (
             exceptions.ProbableAccessDeniedError(VHOST),
-            Fault("refused", VHOST, Retry.FOR_A_WHILE),
+            ConnectionFailure("refused", VHOST, Reconnect.FOR_A_WHILE),
         ),
         (
             exceptions.ProbableAuthenticationError(LOST),
-            Fault("connection_lost", LOST, Retry.ALWAYS),
+            ConnectionFailure("connection_lost", LOST, Reconnect.ALWAYS),
         ),
         (
             exceptions.ProbableAccessDeniedError(SHUT_DOWN),
-            Fault("connection_lost", SHUT_DOWN, Retry.ALWAYS),
+            ConnectionFailure("connection_lost", SHUT_DOWN, Reconnect.ALWAYS),
         ),
-        (TimeoutError(), Fault("unreachable", "TimeoutError")),
+        (TimeoutError(), ConnectionFailure("unreachable", "TimeoutError")),
     ],
 )
-def test_error_is_classified_by_reason_and_retryability(error: Exception, fault: Fault) -> None:
+def test_error_is_classified_by_reason_and_retryability(
+    error: Exception, fault: ConnectionFailure
+) -> None:
     assert classify(error) == fault
 
 
 def test_pika_wrapper_exceptions_are_unwrapped() -> None:
     inner = workflow.AMQPConnectorSocketConnectError(ConnectionRefusedError("no one listens"))
     wrapped = exceptions.AMQPConnectionError(workflow.AMQPConnectionWorkflowFailed([inner]))
-    assert classify(wrapped) == Fault("unreachable", "no one listens")
+    assert classify(wrapped) == ConnectionFailure("unreachable", "no one listens")

@@ -7,7 +7,8 @@ from collections import Counter
 from hypothesis import given
 from hypothesis import strategies as st
 
-from rabbitmq_workers.amqp.address import Host, HostSelector
+from rabbitmq_workers.address import Host
+from rabbitmq_workers.amqp.backoff import HostSelector
 
 THREE = [Host(name, 5672) for name in "abc"]
 

@@ -14,14 +14,15 @@ import pytest
 
 from rabbitmq_workers import Message
 from rabbitmq_workers.amqp.background import BackgroundPublisher
-from rabbitmq_workers.amqp.faults import Backoff, Fault
-from rabbitmq_workers.amqp.properties import keeping_bytes
+from rabbitmq_workers.amqp.backoff import Backoff
+from rabbitmq_workers.amqp.encoding import encode_message
+from rabbitmq_workers.amqp.failures import ConnectionFailure
+from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.message import outgoing
 from rabbitmq_workers.produce.producer import Producer
 from rabbitmq_workers.produce.source import SourceReader
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
@@ -72,7 +73,7 @@ class Unlucky(Role):
         if self.sessions == self._last:
             session.close()
         elif self.sessions % 2:
-            session.close(Fault("trial", "given up by the worker"))
+            session.close(ConnectionFailure("trial", "given up by the worker"))
         else:
             session.channel.queue_declare("there-is-none", passive=True)
 
@@ -90,7 +91,7 @@ def consumer(settings: Settings) -> tuple[Role, ConsumerMetrics]:
 def producer(settings: Settings) -> tuple[Role, ProducerMetrics]:
     metrics = ProducerMetrics()
     reader = SourceReader(
-        repeat(b"x"), lambda body, number: outgoing(body, f"trial-{number}"), ahead=5
+        repeat(b"x"), lambda body, number: encode_message(body, f"trial-{number}"), ahead=5
     )
     return Producer(settings, reader, metrics, "trial"), metrics
 
@@ -139,7 +140,7 @@ def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
     unlucky = Unlucky(role, SESSIONS, footprint.take)
     tracemalloc.start()
     try:
-        with keeping_bytes():
+        with keep_raw_properties():
             end = Worker(settings, unlucky, Drain(1.0), metrics, timeout=0.0).run()
     finally:
         tracemalloc.stop()

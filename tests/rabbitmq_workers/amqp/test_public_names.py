@@ -1,4 +1,4 @@
-"""The workers use pika's public API, except in beyond_pika.py."""
+"""The workers use pika's public API, except in pika_internals.py."""
 
 from __future__ import annotations
 
@@ -30,8 +30,8 @@ def test_only_one_module_uses_a_private_name() -> None:
         for name in set(names_used(file)) - documented
         if name.startswith("_") and not name.endswith("__")
     }
-    assert private == {("beyond_pika.py", "_transport")}
+    assert private == {("pika_internals.py", "_transport")}
 
 
 def test_pika_still_has_no_public_abort() -> None:
-    assert not hasattr(pika.SelectConnection, "abort"), "use it, and delete beyond_pika.py"
+    assert not hasattr(pika.SelectConnection, "abort"), "use it, and delete pika_internals.py"

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from rabbitmq_workers.amqp.address import TlsFiles
+from rabbitmq_workers.address import TlsFiles
 from rabbitmq_workers.cli.transfer.management import Management, ManagementError
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.management import serving

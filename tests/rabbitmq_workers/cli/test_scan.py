@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.link import open_link
-from rabbitmq_workers.amqp.properties import keeping_bytes
+from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.cli import scan
 from rabbitmq_workers.settings import NO_QUEUE, load_settings
 from tests.rabbitmq_workers.conftest import WorkerHarness
@@ -24,7 +24,7 @@ pytestmark = pytest.mark.needs("broker")
 def scanning(harness: WorkerHarness, queue: str) -> Iterator[scan.Scan]:
     login = load_settings({"MQ_URL": harness.broker.url()}, NO_QUEUE)
     with (
-        keeping_bytes(),
+        keep_raw_properties(),
         closing(BackgroundPublisher(lambda: login)) as publisher,
         open_link(login) as link,
     ):

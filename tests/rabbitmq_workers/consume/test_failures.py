@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from pika import BasicProperties
 
-from rabbitmq_workers.amqp.properties import keeping_bytes
+from rabbitmq_workers.amqp.properties import keep_raw_properties
 from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
 from tests.rabbitmq_workers.consume.test_handling import Odd
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
@@ -142,7 +142,7 @@ def test_int16_header_is_unchanged_by_retry_and_dead_letter(
     header = b"\x01ns" + struct.pack(">h", 7)
     harness.publish(b"bad \xff", properties=Odd(header))
     start(harness, retries=1, retry_queue=retry_queue)
-    with keeping_bytes():
+    with keep_raw_properties():
         properties, body = dead_letter(harness)
     assert (header in properties.encoded, body) == (True, b"bad \xff")
 

@@ -135,7 +135,7 @@ def takes_an_object(message: object) -> None:
     ],
 )
 def test_any_callable_taking_one_message_is_accepted(handler: Any) -> None:
-    assert handlers.fault(handler) is None
+    assert handlers.find_problem(handler) is None
 
 
 def test_the_default_handler_logs_the_body(caplog: pytest.LogCaptureFixture) -> None:
@@ -195,10 +195,12 @@ def test_batch_handler_is_detected_from_type_annotation(handler: Any, batches: b
 
 
 def test_callable_object_location_is_its_class_definition() -> None:
-    assert told(loader.where(Counting())) == " (test_handlers.py: class Counting:)"
+    assert told(loader.defined_at(Counting())) == " (test_handlers.py: class Counting:)"
 
 
 def test_object_without_source_file_has_empty_location() -> None:
     scope: dict[str, Any] = {}
     exec("def handle(message): ...", scope)  # noqa: S102
-    assert loader.where(scope["handle"]) == loader.where(max) == loader.where({}) == ""
+    assert (
+        loader.defined_at(scope["handle"]) == loader.defined_at(max) == loader.defined_at({}) == ""
+    )

@@ -14,10 +14,11 @@ from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.backlog import IN_A_ROW, Backlog, Throttle
 from rabbitmq_workers.consume.limits import Limits
-from rabbitmq_workers.consume.results import Delivery, Result
+from rabbitmq_workers.consume.results import Delivery
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing import broker, consume
 from tests.support.waiting import wait_until
 

@@ -12,10 +12,11 @@ import pytest
 from rabbitmq_workers import Dedup, Message, PartialBatchFailure, Reject
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.results import Delivery, Outcome, Result
+from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.dedup import Recent
+from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing import broker
 from tests.support.waiting import wait_until
 

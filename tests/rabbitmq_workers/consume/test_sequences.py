@@ -15,7 +15,7 @@ from hypothesis import HealthCheck, Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
-from rabbitmq_workers.amqp.properties import keeping_bytes
+from rabbitmq_workers.amqp.properties import keep_raw_properties
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.consume.test_handling import Odd, nested
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
@@ -96,7 +96,7 @@ class ConsumerMachine(RuleBasedStateMachine):
         found, dead = {line["body"] for line in lines}, set[str]()
 
         def all_are_found() -> bool:  # The broker may still be requeuing or dead-lettering.
-            with keeping_bytes():
+            with keep_raw_properties():
                 dead.update(body.decode() for _, body in self.harness.fetch(self.harness.dead))
                 found.update(body.decode() for _, body in self.harness.fetch(self.harness.queue))
             return found | dead == self.published

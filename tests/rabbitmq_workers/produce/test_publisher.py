@@ -20,8 +20,9 @@ from pika import spec
 import rabbitmq_workers
 from rabbitmq_workers import Publisher, Publishing
 from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.publisher import Publication
-from rabbitmq_workers.message import Body, outgoing
+from rabbitmq_workers.message import Body
 from rabbitmq_workers.publishing import TIMEOUT
 from rabbitmq_workers.settings import publisher_settings
 from rabbitmq_workers.telemetry import logs
@@ -125,7 +126,7 @@ def test_refused_message_in_batch_fails_alone(
     background = BackgroundPublisher(partial(publisher_settings, harness.broker.url()))
     bodies: list[Body] = [f"{n}" for n in range(20)]
     bodies.insert(10, Publishing("bad", headers={"CC": "no list"}))
-    messages = [outgoing(body, f"{number}") for number, body in enumerate(bodies)]
+    messages = [encode_message(body, f"{number}") for number, body in enumerate(bodies)]
     confirms = background.send(Publication(each, harness.queue) for each in messages)
     assert isinstance(confirms.pop(10).exception(TIMEOUT), rabbitmq_workers.RefusedError)
     assert [each.result(TIMEOUT) for each in confirms] == [None] * 20

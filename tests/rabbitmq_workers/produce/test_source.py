@@ -65,7 +65,7 @@ def test_generator_source_yields_messages_and_is_not_resumable() -> None:
 
 
 def test_source_without_signature_is_called_without_arguments() -> None:
-    assert list(source.of(set, "trial:it").open(1)) == []
+    assert list(source.from_function(set, "trial:it").open(1)) == []
 
 
 def test_function_source_with_start_parameter_is_resumable() -> None:

@@ -10,7 +10,8 @@ from time import sleep
 import pytest
 
 from rabbitmq_workers import Publishing
-from rabbitmq_workers.message import Outgoing, outgoing
+from rabbitmq_workers.amqp.encoding import encode_message
+from rabbitmq_workers.message import Outgoing
 from rabbitmq_workers.produce.source import SourceReader
 from tests.support.waiting import wait_until
 
@@ -18,7 +19,7 @@ PATIENCE = 60.0
 
 
 def made(given: object, number: int) -> Outgoing:
-    return outgoing(given, f"a-{number}", sequence=number)
+    return encode_message(given, f"a-{number}", sequence=number)
 
 
 def reader(given: Iterable[object], ahead: int = 5, limit: int = 0, after: int = 0) -> SourceReader:

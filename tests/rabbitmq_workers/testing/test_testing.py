@@ -1,4 +1,4 @@
-"""What `rabbitmq_workers.testing` says of a handler or a source is what a broker would have made of it."""
+"""What `testing` says of a handler or a source is what a real broker would do."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ import pytest
 from pika import BasicProperties
 
 from rabbitmq_workers import Message, Publishing, Reject
-from rabbitmq_workers.consume.results import Result
 from rabbitmq_workers.dedup import Recent
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing import SourceFailedError, consume, produce
 from tests.rabbitmq_workers.conftest import DELIVERY_LIMIT, WorkerHarness
 from tests.rabbitmq_workers.handlers import faithful

@@ -22,14 +22,14 @@ from rabbitmq_workers.app import (
 from rabbitmq_workers.cli.check.static import check_static
 from rabbitmq_workers.cli.destinations import undeclared
 from rabbitmq_workers.cli.terminal import header, positive
-from rabbitmq_workers.contexts import ManagerFactory
 from rabbitmq_workers.errors import ConfigError, LifespanError
 from rabbitmq_workers.handlers import Signature, takes_batches
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.payloads import type_name
 from rabbitmq_workers.produce import source
-from rabbitmq_workers.produce.source import Origin
+from rabbitmq_workers.produce.source import LoadedSource
 from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.runtime.contexts import ManagerFactory
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
@@ -46,7 +46,7 @@ VARIABLES = {
 
 def kind_of(found: Callable[..., Any]) -> str:
     """Guess whether a callable is meant as a handler, a source or a deduplication store."""
-    returned = found if inspect.isclass(found) else loader.hints(found).get("return")
+    returned = found if inspect.isclass(found) else loader.type_hints(found).get("return")
     if hasattr(returned, "seen"):
         return "dedup"
     parameters = loader.parameters(found)
@@ -102,7 +102,7 @@ def _try_consumer(
     return all(history.acked for history in consumed.results)
 
 
-def _try_source(origin: Origin, count: int, seconds: float) -> bool:
+def _try_source(origin: LoadedSource, count: int, seconds: float) -> bool:
     """Print up to `count` messages of a source, with a timeout. Returns False if it fails."""
     given = origin.open(1)
     fault = None
@@ -172,12 +172,12 @@ def check(arguments: argparse.Namespace) -> Exit:
             if takes_batches(found):
                 what = "a batch handler: each call gets up to MQ_BATCH messages"
         case "source":
-            origin = source.load(spec, LARGEST) if is_named else source.of(found, spec)
+            origin = source.load(spec, LARGEST) if is_named else source.from_function(found, spec)
             what = "a resumable source" if origin.has_position else "a source that cannot resume"
         case _:
             dedup.load(spec)
             what = "a deduplication store"
-    print(f"{VARIABLES[kind]}={spec} is {what}{'' if is_named else loader.where(found)}")
+    print(f"{VARIABLES[kind]}={spec} is {what}{'' if is_named else loader.defined_at(found)}")
     good = True
     if messages:
         [consumer] = app.consumers.values()
@@ -195,10 +195,12 @@ def _check_app(app: App, arguments: argparse.Namespace, messages: list[Message])
         raise ConfigError(f"{arguments.name} has several queues; add --queue {specs[0].queue}")
     print(f"{handlers.VARIABLE}={arguments.name} is an app")
     for spec in specs:
-        signature = Signature.of(spec.handler)
+        signature = Signature.from_handler(spec.handler)
         takes = f"{'batches of ' * signature.takes_batches}{type_name(signature.payload)}"
         print(
-            logs.printable(f"{spec.queue}: {spec.name} takes {takes}{loader.where(spec.handler)}")
+            logs.printable(
+                f"{spec.queue}: {spec.name} takes {takes}{loader.defined_at(spec.handler)}"
+            )
         )
     for warning in undeclared(app):
         print(logs.printable(f"warning: {warning}"), file=sys.stderr)

@@ -25,15 +25,17 @@ def check_static(spec: str, *, imports: bool) -> None:
         # Parsing alone accepts a `return` outside of a function.
         compile(source, file, "exec", dont_inherit=True)
     except (ImportError, SyntaxError, ValueError, OSError) as error:
-        raise loader.fault("", spec, loader.import_fault(module, error)) from None
+        raise loader.config_error("", spec, loader.explain_import_error(module, error)) from None
     tree = ast.parse(source)
     if imports and (missing := _missing_import(tree)):
         name, line = missing
         why = f"its module imports {name!r}, which is not installed ({file}:{line})"
-        raise loader.fault("", spec, why)
+        raise loader.config_error("", spec, why)
     names = set(_global_names(symtable.symtable(ast.unparse(tree), str(file), "exec")))
     if function not in names and DYNAMIC.isdisjoint(_mentioned_names(tree)):
-        raise loader.fault("", spec, loader.missing_function(module, function, names, str(file)))
+        raise loader.config_error(
+            "", spec, loader.explain_missing_name(module, function, names, str(file))
+        )
 
 
 def _source_file(module: str) -> Path:

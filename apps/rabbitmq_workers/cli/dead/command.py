@@ -19,10 +19,11 @@ from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 
 from rabbitmq_workers import headers
-from rabbitmq_workers.amqp import faults
+from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.amqp.link import Link, LinkError, Received, open_link
-from rabbitmq_workers.amqp.properties import keeping_bytes, restarted
+from rabbitmq_workers.amqp.properties import copy_for_new_attempt, keep_raw_properties
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dead import report
@@ -30,9 +31,9 @@ from rabbitmq_workers.cli.dead.letter import UNKNOWN, DeadLetter
 from rabbitmq_workers.cli.scan import Scan, fingerprint
 from rabbitmq_workers.consume.queue_check import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
-from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, Outgoing
+from rabbitmq_workers.message import Message, Outgoing
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.settings import NO_QUEUE, load_settings, renewed
+from rabbitmq_workers.settings import NO_QUEUE, load_settings, reload_secrets
 from rabbitmq_workers.telemetry import logs
 
 SUFFIX = ".dead"
@@ -197,7 +198,7 @@ def _copy(run: Run, received: Received, letter: DeadLetter) -> Publication | Non
         return None
     # The dead-letter exchange is not where the message came from.
     origin = spec.Basic.Deliver(exchange=letter.exchange, routing_key=letter.routing_key)
-    copy = restarted(origin, received.properties.encoded)
+    copy = copy_for_new_attempt(origin, received.properties.encoded)
     copy.set_header(headers.REDRIVES, letter.redrives + 1)
     copy.set_header(headers.REPUBLISHED, True)
     if copy.size > run.scan.largest_properties:
@@ -285,16 +286,16 @@ def dead(arguments: argparse.Namespace) -> Exit:
     drain.listen()
     try:
         with (
-            keeping_bytes(),
-            closing(BackgroundPublisher(lambda: renewed(settings))) as publisher,
+            keep_raw_properties(),
+            closing(BackgroundPublisher(lambda: reload_secrets(settings))) as publisher,
             open_link(settings) as link,
         ):
             act: Callable[[Callable[[], Run]], Exit] = arguments.act
             return act(lambda: Run(_scan_alone(link, publisher, queue), arguments, drain))
     except LinkError as error:
-        return terminal.fail(error.fault, str(error))
+        return terminal.fail(error.failure, str(error))
     except ChannelClosedByBroker as error:
-        return terminal.fail(faults.classify(error), _explain_refusal(error, queue, arguments))
+        return terminal.fail(failures.classify(error), _explain_refusal(error, queue, arguments))
     except UnreadableQueueError as error:
         print(error, file=sys.stderr)
         return Exit.FAILED

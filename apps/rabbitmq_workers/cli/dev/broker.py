@@ -23,7 +23,7 @@ from urllib.request import url2pathname
 from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.cli.terminal import ignore_signals
 from rabbitmq_workers.errors import ConfigError, WorkersError
-from rabbitmq_workers.settings import NO_QUEUE, checked
+from rabbitmq_workers.settings import NO_QUEUE, validate_settings
 
 IMAGE = "docker.io/library/rabbitmq:4.3-management"
 AMQP_PORT, MANAGEMENT_PORT = 5672, 15672
@@ -135,7 +135,7 @@ def _port(preferred: int) -> int:
 
 
 def _wait_for(url: str, process: subprocess.Popen[bytes], log: IO[bytes]) -> None:
-    settings = checked({"url": url, "queue": NO_QUEUE})
+    settings = validate_settings({"url": url, "queue": NO_QUEUE})
     deadline = time.monotonic() + START_WITHIN
     while process.poll() is None and time.monotonic() < deadline:
         with suppress(LinkError), open_link(settings):

@@ -12,7 +12,7 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from rabbitmq_workers.amqp.address import parse_address
+from rabbitmq_workers.address import parse_address
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev import worker as dev_worker
 from rabbitmq_workers.cli.dev.broker import DEFAULT_URL, BrokerError, dev_broker

@@ -17,7 +17,7 @@ from typing import Any
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 
-from rabbitmq_workers.amqp import faults
+from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.link import Link, LinkError, open_link
 from rabbitmq_workers.app import (
     BUILT_IN_EXCHANGES,
@@ -73,9 +73,9 @@ def work(name: str, queues: Sequence[str], state: Path) -> Exit:
         with open_link(settings) as link:
             declare(link, app, state / "bindings.json")
     except LinkError as error:
-        return terminal.fail(error.fault, str(error))
+        return terminal.fail(error.failure, str(error))
     except ChannelClosedByBroker as error:
-        return terminal.fail(faults.classify(error))
+        return terminal.fail(failures.classify(error))
     detail = (
         f"a failed message is retried up to {RETRIES} times within a second, unlike in production"
     )

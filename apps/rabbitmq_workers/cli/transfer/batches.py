@@ -12,7 +12,7 @@ from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 
 from rabbitmq_workers.amqp.link import Link, Received
-from rabbitmq_workers.amqp.properties import forwarded
+from rabbitmq_workers.amqp.properties import copy_for_forwarding
 from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, NackedError, Publication
 from rabbitmq_workers.amqp.session import LINGER
 from rabbitmq_workers.errors import UnroutableError
@@ -47,7 +47,7 @@ class Queue:
 class Transfer:
     """Publishes batches to the target, and acknowledges at the source what the target confirms.
 
-    Use it under `keeping_bytes()`. All methods raise LinkError.
+    Use it under `keep_raw_properties()`. All methods raise LinkError.
     """
 
     def __init__(self, source: Link, target: Link, window: int) -> None:
@@ -112,7 +112,7 @@ class Transfer:
             for method, properties, body in deliveries:
                 if self._rejection:
                     continue
-                copy = forwarded(method, properties.encoded)
+                copy = copy_for_forwarding(method, properties.encoded)
                 if method.redelivered:
                     copy.add_header(REPUBLISHED, True)
                 publication = Publication(Outgoing(body, copy), name)

@@ -15,7 +15,7 @@ from urllib.parse import quote
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.link import Link, Received, open_link
-from rabbitmq_workers.amqp.properties import VerbatimProperties, keeping_bytes
+from rabbitmq_workers.amqp.properties import VerbatimProperties, keep_raw_properties
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.scan import Scan
 from rabbitmq_workers.cli.transfer.backup import BackupError, find_queue, run_logging_failure
@@ -30,7 +30,7 @@ from rabbitmq_workers.cli.transfer.management import (
 )
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.settings import NO_QUEUE, Settings, load_settings, renewed
+from rabbitmq_workers.settings import NO_QUEUE, Settings, load_settings, reload_secrets
 from rabbitmq_workers.telemetry import logs
 
 POLL = 0.25
@@ -226,8 +226,8 @@ def dump(arguments: argparse.Namespace) -> Exit:
 
     def run() -> None:
         with (
-            keeping_bytes(),
-            closing(BackgroundPublisher(lambda: renewed(settings))) as publisher,
+            keep_raw_properties(),
+            closing(BackgroundPublisher(lambda: reload_secrets(settings))) as publisher,
             open_link(settings) as link,
         ):
             count = Dump(arguments, settings, link, drain).run(publisher)

@@ -13,7 +13,7 @@ from pika import spec
 
 from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.link import Link, open_link
-from rabbitmq_workers.amqp.properties import VerbatimProperties, forwarded
+from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_forwarding
 from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, NackedError, Publication
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.scan import PROGRESS_EVERY
@@ -127,7 +127,7 @@ class Load:
             origin = spec.Basic.Deliver(exchange=record.exchange, routing_key=record.routing_key)
         if "CC" in VerbatimProperties(record.properties).raw_headers:
             self._renamed[headers.ORIGINAL_CC] += 1
-        copy = forwarded(origin, record.properties)
+        copy = copy_for_forwarding(origin, record.properties)
         user_id = copy.short_string(copy.FLAG_USER_ID)
         if user_id is None or self._arguments.keep_user_id:
             return copy

@@ -11,7 +11,7 @@ from http.client import HTTPConnection, HTTPException
 from typing import Any
 from urllib.parse import urlsplit
 
-from rabbitmq_workers.amqp.address import Host, TlsFiles
+from rabbitmq_workers.address import Host, TlsFiles
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.settings import Settings
 

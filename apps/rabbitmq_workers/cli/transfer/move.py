@@ -15,10 +15,10 @@ from time import monotonic
 from typing import Any
 from urllib.parse import quote
 
-from rabbitmq_workers.amqp.address import parse_address
-from rabbitmq_workers.amqp.faults import Fault, Retry
+from rabbitmq_workers.address import parse_address
+from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import Link, LinkError, shared_loop
-from rabbitmq_workers.amqp.properties import keeping_bytes
+from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.transfer.batches import Queue, Transfer
 from rabbitmq_workers.cli.transfer.management import (
@@ -57,7 +57,7 @@ class Move:
     def run(self, source: Settings, target: Settings, management: str | None = None) -> None:
         """Move messages until done or stopped. Raises ConfigError, LinkError or ManagementError."""
         with (
-            keeping_bytes(),
+            keep_raw_properties(),
             shared_loop() as loop,
             closing(Link(source, loop)) as old,
             closing(Link(target, loop)) as new,
@@ -207,11 +207,15 @@ def move(arguments: argparse.Namespace) -> Exit:
     try:
         job.run(source, target, arguments.management)
     except LinkError as error:
-        fault = replace(error.fault, text=str(error))
+        fault = replace(error.failure, text=str(error))
     except RefusedError as error:
-        fault = Fault("refused", f"{error}; give it the management tag", Retry.NEVER)
+        fault = ConnectionFailure(
+            "refused", f"{error}; give it the management tag", Reconnect.NEVER
+        )
     except ManagementError as error:
-        fault = Fault("unreachable", f"cannot list the queues: {error}; check --management")
+        fault = ConnectionFailure(
+            "unreachable", f"cannot list the queues: {error}; check --management"
+        )
     # Without a count of every queue, "left 0" would mislead.
     if not fault or any(queue.left for queue in job.queues.values()):
         sys.stdout.writelines(f"{line}\n" for line in job.report())

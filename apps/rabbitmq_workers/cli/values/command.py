@@ -121,7 +121,7 @@ def _code(arguments: argparse.Namespace) -> dict[str, str]:
     sources = [path for path in (f"{stem}.py", f"{stem}/__init__.py") if Path(path).is_file()]
     if not sources:
         why = f"there is no {stem}.py or {stem}/ here; run this in the folder that has it"
-        raise loader.fault("", name, f"{why}, or pass --no-code if your image has the code")
+        raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
 
     outputs = [os.fstat(sys.stdout.fileno())]
     if arguments.check:
@@ -133,7 +133,7 @@ def _code(arguments: argparse.Namespace) -> dict[str, str]:
 
     if not code.files.keys() & sources:
         why = f"{sources[0]} is left out of the code; see whether git ignores it"
-        raise loader.fault("", name, f"{why}, or pass --no-code if your image has the code")
+        raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
     return code.files
 
 
@@ -154,7 +154,7 @@ def load(name: str) -> App:
     app = loader.find("", name)
     if not isinstance(app, App):
         why = f"it is of type {type(app).__name__}; expected an App, which names its queues"
-        raise loader.fault("", name, why)
+        raise loader.config_error("", name, why)
     check_app(app, "", name)
     return app
 

@@ -11,11 +11,11 @@ from time import monotonic
 
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.limits import Limits
-from rabbitmq_workers.consume.results import Delivery, Failures, Outcome, Result
+from rabbitmq_workers.consume.results import Delivery, Failures, Outcome
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.dedup import Dedup
-from rabbitmq_workers.message import Message
+from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.settings import Settings
 
 Job = list[Delivery]

@@ -15,12 +15,12 @@ from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failures
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, completed
-from rabbitmq_workers.contexts import ManagerFactory
 from rabbitmq_workers.handlers import Signature, is_async
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.runtime.contexts import ManagerFactory
 from rabbitmq_workers.runtime.shutdown import end_fork
 from rabbitmq_workers.settings import Settings
-from rabbitmq_workers.telemetry.spans import Spans
+from rabbitmq_workers.telemetry.tracing import Spans
 
 NO_SPAN = nullcontext()
 
@@ -37,7 +37,7 @@ class Invocation:
 
     def __init__(self, settings: Settings, spec: ConsumerSpec, awaiter: Awaiter) -> None:
         self._handler = spec.handler
-        self._signature = Signature.of(spec.handler)
+        self._signature = Signature.from_handler(spec.handler)
         self._is_async = is_async(spec.handler)
         self._context = None if spec.context is None else ManagerFactory(spec.context)
         self._awaiter = awaiter

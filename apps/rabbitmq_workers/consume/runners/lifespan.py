@@ -12,8 +12,8 @@ from threading import Thread
 from rabbitmq_workers.app import App
 from rabbitmq_workers.consume.reports import describe
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.contexts import ManagerFactory
 from rabbitmq_workers.errors import LifespanError
+from rabbitmq_workers.runtime.contexts import ManagerFactory
 
 URL_PASSWORD = re.compile(r"(://[^\s:/@]*:)\S*@")
 """Errors at the start often quote a connection string."""

@@ -15,6 +15,7 @@ from threading import Lock, Thread
 from typing import Any
 
 from rabbitmq_workers import handlers
+from rabbitmq_workers.amqp.forks import hide_from_forks
 from rabbitmq_workers.app import load_app
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failure, Failures
@@ -25,13 +26,7 @@ from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
 from rabbitmq_workers.errors import ConfigError, LifespanError, WorkersError
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.runtime.shutdown import (
-    SIGNALS,
-    begin_shutdown,
-    guard_forks,
-    is_shutting_down,
-    own,
-)
+from rabbitmq_workers.runtime.shutdown import SIGNALS, begin_shutdown, guard_forks, is_shutting_down
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
 
@@ -207,7 +202,7 @@ def serve(descriptor: int) -> None:
         signal.signal(number, lambda *_: begin_shutdown())
     # A grandchild that kept the connection would hide this process's exit.
     os.set_inheritable(descriptor, False)
-    own(descriptor)
+    hide_from_forks(descriptor)
     guard_forks()
     child = Child(Connection(descriptor))
     Thread(target=child.end_with_worker, daemon=True).start()

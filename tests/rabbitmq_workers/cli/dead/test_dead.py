@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from pika import BasicProperties
 
-from rabbitmq_workers.amqp.properties import keeping_bytes
+from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.cli.scan import BATCH
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers import program
@@ -121,7 +121,7 @@ def test_odd_letters_are_skipped_and_the_rest_moves(harness: WorkerHarness) -> N
     assert (done.returncode, ids(harness, harness.queue)) == (Exit.FAILED, ["fine"])
     assert "skipped 2: original queue unknown" in dead(harness, "redrive").stdout
     assert dead(harness, "redrive", "--to", harness.queue).returncode == Exit.DRAINED
-    with keeping_bytes():
+    with keep_raw_properties():
         moved: Any = harness.fetch(harness.queue)
     assert nested(40) in moved[0][0].encoded
 

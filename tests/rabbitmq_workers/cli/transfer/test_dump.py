@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 from pika import BasicProperties
 
-from rabbitmq_workers.amqp.properties import ReceivedProperties, keeping_bytes
+from rabbitmq_workers.amqp.properties import ReceivedProperties, keep_raw_properties
 from rabbitmq_workers.cli.scan import BATCH
 from rabbitmq_workers.cli.transfer.dump import delivery_limit
 from rabbitmq_workers.cli.transfer.dump_file import BadFileError, Reader, Record, Writer
@@ -126,7 +126,7 @@ def test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order(
 
     done = load(harness, file)
     assert (done.returncode, done.stdout) == (0, f"loaded {len(sent)} into {harness.dead}\n")
-    with keeping_bytes():
+    with keep_raw_properties():
         loaded = [(encoded(properties), body) for properties, body in harness.fetch(harness.dead)]
         left = harness.fetch(harness.queue)
     assert loaded == [(b"".join(properties.encode()), body) for properties, body in sent]

@@ -18,8 +18,8 @@ from uuid import uuid4
 import pytest
 from pika import BasicProperties
 
-from rabbitmq_workers.amqp.link import LULL
-from rabbitmq_workers.amqp.properties import VerbatimProperties, keeping_bytes
+from rabbitmq_workers.amqp.link import IDLE_SECONDS
+from rabbitmq_workers.amqp.properties import VerbatimProperties, keep_raw_properties
 from rabbitmq_workers.cli.transfer.move import broker_settings
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers import program
@@ -198,7 +198,7 @@ def test_headers_that_pika_would_change_or_discard_arrive_byte_for_byte(pair: Pa
     pair.declare()
     pair.send(properties=Foreign())
     pair.move()
-    with keeping_bytes():
+    with keep_raw_properties():
         assert [VerbatimProperties(it.encoded).raw_headers for _, it in take(pair.new)] == [fields]
 
 
@@ -317,7 +317,7 @@ def test_slowly_arriving_message_is_not_requeued(pair: Pair, proxy: FaultProxy) 
     with pair.old.channel() as channel:
         channel.confirm_delivery()
         channel.basic_publish("", QUEUE, b"%500000d" % 0)
-    proxy.from_broker.bytes_per_second = 500_000 / (LULL + 0.7)
+    proxy.from_broker.bytes_per_second = 500_000 / (IDLE_SECONDS + 0.7)
     assert pair.move("--from", f"{proxy.url}/{pair.old.vhost}").returncode == Exit.DRAINED
     [(_, properties)] = take(pair.new)
     assert not properties.headers

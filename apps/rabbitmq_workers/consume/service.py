@@ -11,7 +11,7 @@ from time import monotonic
 
 from rabbitmq_workers import dedup, handlers
 from rabbitmq_workers.amqp.background import BackgroundPublisher
-from rabbitmq_workers.amqp.properties import keeping_bytes
+from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
 from rabbitmq_workers.app import App, ConsumerSpec, FunctionApp
 from rabbitmq_workers.consume.consumer import Consumer
@@ -24,7 +24,7 @@ from rabbitmq_workers.errors import ConfigError, LifespanError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import NO_QUEUE, Settings, find_overridden, for_queue, renewed
+from rabbitmq_workers.settings import NO_QUEUE, Settings, find_overridden, for_queue, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics
 
@@ -80,8 +80,10 @@ class Service:
         process = ProcessMetrics(metrics)
         anywhere = self._settings.model_copy(update={"queue": NO_QUEUE})
         with ExitStack() as stack:
-            stack.enter_context(keeping_bytes())
-            sender = stack.enter_context(closing(BackgroundPublisher(lambda: renewed(anywhere))))
+            stack.enter_context(keep_raw_properties())
+            sender = stack.enter_context(
+                closing(BackgroundPublisher(lambda: reload_secrets(anywhere)))
+            )
             workers = []
             for queue, settings in self._by_queue.items():
                 consumer = Consumer(settings, self._runners[queue], metrics[queue], sender)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pika import SelectConnection
 
 
-def hang_up(connection: SelectConnection) -> None:
+def abort_connection(connection: SelectConnection) -> None:
     """Close the socket of a peer that doesn't answer `close`. This triggers the close callback.
 
     Without it the socket would stay open until pika misses enough heartbeats.

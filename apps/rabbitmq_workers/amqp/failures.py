@@ -4,18 +4,16 @@ from __future__ import annotations
 
 import re
 import ssl
-from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from enum import Enum, auto
-from random import SystemRandom
 
 from pika import exceptions
 from pika.adapters.utils import connection_workflow as workflow
 
-from rabbitmq_workers.amqp.address import Address
+from rabbitmq_workers.address import Address
 
 
-class Retry(Enum):
+class Reconnect(Enum):
     """Whether to connect again."""
 
     ALWAYS = auto()
@@ -25,13 +23,13 @@ class Retry(Enum):
 
 
 @dataclass(frozen=True)
-class Fault:
+class ConnectionFailure:
     """The error that ended a session."""
 
     reason: str
     """A fixed word, safe as a metric label."""
     text: str
-    retry: Retry = Retry.ALWAYS
+    reconnect: Reconnect = Reconnect.ALWAYS
 
 
 MISCONFIGURED = "misconfigured"
@@ -39,16 +37,16 @@ MISCONFIGURED = "misconfigured"
 
 # Reply codes of AMQP 0-9-1 and RabbitMQ's extensions to it.
 CHANNEL_REASONS = {
-    403: ("refused", Retry.FOR_A_WHILE),
-    404: ("no_queue", Retry.ALWAYS),
-    406: ("precondition", Retry.NEVER),
+    403: ("refused", Reconnect.FOR_A_WHILE),
+    404: ("no_queue", Reconnect.ALWAYS),
+    406: ("precondition", Reconnect.NEVER),
 }
-REASONS: tuple[tuple[type[BaseException], str, Retry], ...] = (
-    (ssl.SSLCertVerificationError, "untrusted", Retry.FOR_A_WHILE),
-    (exceptions.ConnectionClosedByBroker, "closed_by_broker", Retry.ALWAYS),
-    (exceptions.AMQPHeartbeatTimeout, "heartbeat", Retry.ALWAYS),
-    (exceptions.StreamLostError, "connection_lost", Retry.ALWAYS),
-    (exceptions.FrameTooLargeError, "protocol", Retry.ALWAYS),
+REASONS: tuple[tuple[type[BaseException], str, Reconnect], ...] = (
+    (ssl.SSLCertVerificationError, "untrusted", Reconnect.FOR_A_WHILE),
+    (exceptions.ConnectionClosedByBroker, "closed_by_broker", Reconnect.ALWAYS),
+    (exceptions.AMQPHeartbeatTimeout, "heartbeat", Reconnect.ALWAYS),
+    (exceptions.StreamLostError, "connection_lost", Reconnect.ALWAYS),
+    (exceptions.FrameTooLargeError, "protocol", Reconnect.ALWAYS),
 )
 
 PROBABLE = (exceptions.ProbableAuthenticationError, exceptions.ProbableAccessDeniedError)
@@ -60,38 +58,38 @@ TIMED_OUT = "timed out"
 """Before 4.3, RabbitMQ reports a consumer timeout as a precondition error. A retry may work."""
 
 
-def classify(error: BaseException) -> Fault:
+def classify(error: BaseException) -> ConnectionFailure:
     """Classify a pika exception."""
     cause = _innermost(error)
     text = _text(cause)
     if isinstance(cause, exceptions.ChannelClosedByBroker):
         if TIMED_OUT in cause.reply_text:
-            return Fault("ack_timeout", text)
-        reason, retry = CHANNEL_REASONS.get(cause.reply_code, ("channel_closed", Retry.ALWAYS))
-        return Fault(reason, text, retry)
+            return ConnectionFailure("ack_timeout", text)
+        reason, retry = CHANNEL_REASONS.get(cause.reply_code, ("channel_closed", Reconnect.ALWAYS))
+        return ConnectionFailure(reason, text, retry)
     if isinstance(cause, PROBABLE):
         # A connection that drops during the login is not a refusal.
         refused = REFUSAL.search(text)
-        retry = Retry.FOR_A_WHILE if refused else Retry.ALWAYS
-        return Fault("refused" if refused else "connection_lost", text, retry)
+        retry = Reconnect.FOR_A_WHILE if refused else Reconnect.ALWAYS
+        return ConnectionFailure("refused" if refused else "connection_lost", text, retry)
     for kind, reason, retry in REASONS:
         if isinstance(cause, kind):
-            return Fault(reason, text, retry)
-    return Fault("unreachable", text)
+            return ConnectionFailure(reason, text, retry)
+    return ConnectionFailure("unreachable", text)
 
 
-def explain_login(fault: Fault, address: Address) -> Fault:
+def explain_login(failure: ConnectionFailure, address: Address) -> ConnectionFailure:
     """Add a hint to a refused login that has whitespace around it, as `echo` leaves in a Secret."""
-    if fault.reason != "refused" or "(403)" not in fault.text:
-        return fault
+    if failure.reason != "refused" or "(403)" not in failure.text:
+        return failure
     login = {"username": address.username or "", "password": address.password or ""}
     hints = [f"the {name} {flaw}" for name, text in login.items() if (flaw := _whitespace(text))]
     if not hints:
-        return fault
+        return failure
     advice = (
         "remove it from the Secret, file or variable; `echo` adds a newline, `printf %s` doesn't"
     )
-    return replace(fault, text=f"{fault.text}; {' and '.join(hints)}: {advice}")
+    return replace(failure, text=f"{failure.text}; {' and '.join(hints)}: {advice}")
 
 
 def _whitespace(text: str) -> str | None:
@@ -104,7 +102,7 @@ def _whitespace(text: str) -> str | None:
     return None
 
 
-def behind(error: ValueError) -> OSError:
+def unwrap_network_error(error: ValueError) -> OSError:
     """Return the network error that pika wrapped in a ValueError, or raise the ValueError.
 
     This happens when the peer hangs up immediately, as a proxy without a broker does.
@@ -135,24 +133,3 @@ def _text(error: BaseException) -> str:
     if isinstance(error, exceptions.FrameTooLargeError):
         return repr(error)  # str() is just two numbers.
     return str(error) or type(error).__name__
-
-
-@dataclass
-class Backoff:
-    """Exponential backoff with full jitter, in seconds.
-
-    Only a connection that lasts `stable` seconds resets it, to spare a flapping broker.
-    """
-
-    base: float = 0.5
-    cap: float = 30.0
-    stable: float = 10.0
-    draw: Callable[[float, float], float] = SystemRandom().uniform
-    _ceiling: float = field(init=False, default=0.0)
-
-    def delay(self, lasted: float = 0.0) -> float:
-        """Return the seconds to wait after a connection that stayed up for `lasted` seconds."""
-        if lasted >= self.stable:
-            self._ceiling = 0.0
-        self._ceiling = min(self.cap, self._ceiling * 2 or self.base)
-        return self.draw(0.0, self._ceiling)

@@ -25,7 +25,7 @@ class ManagerFactory:
 
     def __init__(self, function: Callable[..., object]) -> None:
         self._function = function
-        self._takes_argument = loader.misfit(function, arguments=0) is not None
+        self._takes_argument = loader.describe_mismatch(function, arguments=0) is not None
 
     def __call__(self, argument: object) -> Manager:
         """Return a new context manager. Raises TypeError if the function returns none."""
@@ -40,7 +40,7 @@ class ManagerFactory:
             made.close()
         raise TypeError(
             f"{loader.name(self._function)} returned {type(made).__name__}; expected a context"
-            f" manager, or a function that yields once{loader.where(self._function)}"
+            f" manager, or a function that yields once{loader.defined_at(self._function)}"
         )
 
 

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import ssl
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from random import SystemRandom
 from urllib.parse import unquote
 
 from pydantic_core import MultiHostHost, MultiHostUrl, ValidationError
@@ -79,38 +78,6 @@ def parse_address(url: str) -> Address:
 def _host(given: MultiHostHost, default_port: int) -> Host:
     port = default_port if given["port"] is None else given["port"]
     return Host(unquote(given["host"] or "").strip("[]").lower(), port)
-
-
-@dataclass
-class HostSelector:
-    """Tries hosts in rounds, shuffled so that workers spread over a cluster.
-
-    The host that failed most recently comes last in the next round.
-    """
-
-    mix: Callable[[list[Host]], None] = SystemRandom().shuffle
-    _hosts: frozenset[Host] = field(init=False, default=frozenset())
-    _left: list[Host] = field(init=False, default_factory=list)
-    _last: Host | None = field(init=False, default=None)
-
-    @property
-    def over(self) -> bool:
-        """True once every host of this round was tried."""
-        return not self._left
-
-    def renew(self) -> None:
-        """Start a new round."""
-        self._left = []
-
-    def take(self, hosts: Sequence[Host]) -> Host:
-        """Return the host to try now."""
-        if self.over or self._hosts != frozenset(hosts):
-            self._hosts = frozenset(hosts)
-            self._left = list(dict.fromkeys(hosts))
-            self.mix(self._left)
-            self._left.sort(key=lambda host: host == self._last)
-        self._last = self._left.pop(0)
-        return self._last
 
 
 @dataclass(frozen=True)

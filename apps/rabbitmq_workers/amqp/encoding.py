@@ -1,0 +1,164 @@
+"""Turns what users publish into a body and properties, and refuses what AMQP can't carry."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import is_dataclass
+from time import time
+from typing import Any, NamedTuple
+
+from pika import BasicProperties, spec
+from pika.exceptions import UnsupportedAMQPFieldException
+from pydantic import BaseModel
+from pydantic_core import PydanticSerializationError, to_json
+
+from rabbitmq_workers.errors import BadMessageError
+from rabbitmq_workers.message import Message, Outgoing, Publishing, decode_short_string
+
+ONE_PAYLOAD = (str, bytes, Mapping, BaseModel)
+"""Payloads that are iterable, and so could be mistaken for several."""
+TEXT, JSON, BINARY = "text/plain", "application/json", "application/octet-stream"
+LONGEST_SHORT_STRING = 255
+"""Bytes; AMQP 0-9-1 has one byte for the length of an id or a content type."""
+FRAME_RESERVE = 2048
+"""Bytes of a frame to leave for the other properties, and for what the broker adds."""
+LARGEST_HEADERS = spec.FRAME_MAX_SIZE - FRAME_RESERVE
+"""Bytes: all properties have to fit into one frame, and headers are the only large ones."""
+LONGEST_EXPIRATION = (2**32 - 1) // 1000
+"""Seconds; RabbitMQ's limit."""
+HIGHEST_PRIORITY = 255
+LATEST_TIMESTAMP = 2**63 - 1
+PERSISTENT, TRANSIENT = spec.PERSISTENT_DELIVERY_MODE, spec.TRANSIENT_DELIVERY_MODE
+TEXTS = (
+    "id",
+    "content_type",
+    "content_encoding",
+    "reply_to",
+    "correlation_id",
+    "type",
+    "app_id",
+    "user_id",
+)
+"""The fields of Publishing that are short strings."""
+
+
+def encode_message(
+    given: object,
+    default_id: str,
+    app_id: str | None = None,
+    sequence: int = 0,
+    bytes_type: str = BINARY,
+) -> Outgoing:
+    """Build a message from a body or a Publishing. Raises BadMessageError."""
+    message = given if isinstance(given, Publishing) else Publishing(given)  # type: ignore[arg-type]
+    _check(message)
+    body, content_type, kind, content_encoding = _encode(message.body, bytes_type)
+    properties = BasicProperties(
+        content_type=message.content_type or content_type,
+        headers=dict(message.headers) if message.headers else None,
+        delivery_mode=PERSISTENT if message.persistent else TRANSIENT,
+        priority=message.priority,
+        correlation_id=message.correlation_id,
+        reply_to=message.reply_to,
+        expiration=None if message.expiration is None else str(int(message.expiration * 1000)),
+        message_id=default_id if message.id is None else message.id,
+        timestamp=int(time()) if message.timestamp is None else message.timestamp,
+        content_encoding=message.content_encoding or content_encoding,
+        type=message.type or kind,
+        app_id=message.app_id or app_id,
+        user_id=message.user_id,
+    )
+    return Outgoing(body, properties, sequence)
+
+
+class _Encoded(NamedTuple):
+    body: bytes
+    content_type: str | None
+    type: str | None = None
+    content_encoding: str | None = None
+
+
+def _encode(payload: object, bytes_type: str) -> _Encoded:
+    kind = type(payload).__name__
+    if isinstance(payload, Publishing):
+        raise BadMessageError("the body is a Publishing; pass it to publish_many()")
+    if isinstance(payload, str):
+        return _Encoded(_encoded("body", payload), TEXT)
+    if isinstance(payload, bytes | bytearray | memoryview):
+        return _Encoded(bytes(payload), bytes_type)
+    if isinstance(payload, Message):
+        encoding = decode_short_string(payload.properties.content_encoding)
+        return _Encoded(payload.body, payload.content_type, payload.type, encoding)
+    if isinstance(payload, BaseModel) or is_dataclass(type(payload)):
+        return _Encoded(_json(payload), JSON, kind)
+    if isinstance(payload, Mapping):
+        return _Encoded(_json(dict(payload)), JSON)
+    if isinstance(payload, list):
+        return _Encoded(_json(payload), JSON)
+    raise BadMessageError(
+        f"{kind} is not a message; expected a pydantic model, dataclass, dict, list, str or bytes"
+    )
+
+
+def _json(payload: object) -> bytes:
+    try:
+        return to_json(payload, by_alias=True, round_trip=True)
+    except (PydanticSerializationError, ValueError) as error:
+        raise BadMessageError(f"the body can't be written as JSON: {error}") from None
+
+
+def _check(given: Publishing) -> None:
+    """Refuse properties that cannot be encoded."""
+    for name in TEXTS:
+        if (text := getattr(given, name)) is not None:
+            check_text(name, text)
+    _check_number("timestamp", given.timestamp, int, LATEST_TIMESTAMP)
+    _check_number("priority", given.priority, int, HIGHEST_PRIORITY)
+    _check_number("expiration", given.expiration, int | float, LONGEST_EXPIRATION)
+    if given.headers is None:
+        return
+    if not isinstance(given.headers, Mapping):
+        kind = type(given.headers).__name__
+        raise BadMessageError(f"the headers are of type {kind}; expected a dict with str keys")
+    for name in given.headers:
+        if not isinstance(name, str):
+            raise BadMessageError(f"the header {name!r} is not a str")
+        check_text("header name", name)
+    try:
+        properties = BasicProperties(headers=dict(given.headers))
+        size = len(b"".join(properties.encode()))
+    except UnsupportedAMQPFieldException as error:
+        value = error.args[-1]
+        raise BadMessageError(
+            f"AMQP can't encode a header of type {type(value).__name__}: {value!r}"
+        ) from None
+    except Exception as error:
+        raise BadMessageError(f"the headers cannot be encoded: {error}") from None
+    if size > LARGEST_HEADERS:
+        raise BadMessageError(f"the headers take {size} bytes; expected at most {LARGEST_HEADERS}")
+
+
+def _check_number(what: str, number: Any, kind: Any, highest: int) -> None:
+    if number is None:
+        return
+    if not (isinstance(number, kind) and 0 <= number <= highest):
+        raise BadMessageError(f"the {what} is {number!r}; expected a number from 0 to {highest}")
+
+
+def check_text(what: str, text: object, least: int = 1) -> None:
+    """Raise BadMessageError unless it is None or an AMQP short string of at least `least` bytes."""
+    if text is None:
+        return
+    if not isinstance(text, str):
+        raise BadMessageError(f"the {what} is of type {type(text).__name__}; expected str")
+    size = len(_encoded(what, text))
+    if not least <= size <= LONGEST_SHORT_STRING:
+        expected = f"expected {least} to {LONGEST_SHORT_STRING}"
+        raise BadMessageError(f"the {what} takes {size} bytes; {expected}: {text[:40]!r}")
+
+
+def _encoded(what: str, text: str) -> bytes:
+    try:
+        return text.encode()
+    except UnicodeEncodeError as error:
+        raise BadMessageError(f"the {what} is not valid text: {error}") from None
