@@ -26,7 +26,7 @@ from rich.console import Console
 from rich.table import Table
 
 from chartproof import yamlio
-from chartproof.chart.config.file import cases_of
+from chartproof.chart.config.file import load_cases
 
 DONE, TIMED_OUT, FAILED = "done", "out of time", "failed"
 
@@ -114,7 +114,7 @@ def survey(chart: Path, seconds: float) -> Outcome:
     return Outcome(
         str(about.get("name", chart.name)),
         str(about.get("version", "")),
-        1 + len(cases_of(chart)),
+        1 + len(load_cases(chart)),
         round(time.perf_counter() - begin, 2),
         state,
         findings,

@@ -11,4 +11,4 @@ from chartproof.git import Git
 def test_an_invalid_config_count_is_an_input_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("GIT_CONFIG_COUNT", "x")
     with pytest.raises(InputError, match="GIT_CONFIG_COUNT: expected a number, found 'x'"):
-        Git(Path()).commit_of("HEAD")
+        Git(Path()).find_commit("HEAD")

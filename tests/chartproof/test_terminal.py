@@ -9,7 +9,7 @@ from chartproof.chart.findings import Finding
 from chartproof.errors import ChartproofError
 from chartproof.lint.report_text import TextReport
 from chartproof.lint.run import Report
-from chartproof.terminal import legible
+from chartproof.terminal import sanitize
 
 CLEAR = "\x1b[2J"
 
@@ -24,7 +24,7 @@ CLEAR = "\x1b[2J"
     ],
 )
 def test_what_a_terminal_would_obey_is_shown(text: str, shown: str) -> None:
-    assert legible(text) == shown
+    assert sanitize(text) == shown
 
 
 def test_a_finding_cannot_wipe_the_terminal() -> None:

@@ -29,7 +29,7 @@ def test_text_that_could_be_something_else_is_written_as_text(text: str) -> None
 
 def test_an_anchor_may_be_given_again_as_yaml_allows() -> None:
     text = "a: &it {k: 1}\nb: *it\nc: &it {k: 2, k: 3}\n"
-    assert yamlio.repeated_keys(text) == [yamlio.Repeated(("c", "k"), 3, 3)]
+    assert yamlio.duplicate_keys(text) == [yamlio.DuplicateKey(("c", "k"), 3, 3)]
     assert yamlio.line_of(text, ("c", "k")) == 3
     assert yamlio.load(text)["b"] == {"k": 1}
 

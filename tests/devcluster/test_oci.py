@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart.archive import unpacked
+from chartproof.chart.archive import unpack_files
 from devcluster.oci import Entry, layer, manifest_digest, write_archive
 
 
@@ -32,7 +32,7 @@ def follow(files: dict[str, bytes], descriptor: dict[str, Any]) -> bytes:
 
 
 def test_archive_index_leads_to_every_blob_by_its_digest(archive: Path) -> None:
-    files = dict(unpacked(archive.read_bytes()))
+    files = dict(unpack_files(archive.read_bytes()))
     [named] = json.loads(files["index.json"])["manifests"]
     manifest = json.loads(follow(files, named))
     config = json.loads(follow(files, manifest["config"]))

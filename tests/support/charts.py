@@ -6,7 +6,7 @@ from pathlib import Path
 
 from chartproof import Chart
 from chartproof.chart.cases import Case
-from chartproof.chart.config.file import cases_of
+from chartproof.chart.config.file import load_cases
 
 CHARTS = Path(__file__).parents[1] / "chartproof" / "charts"
 
@@ -18,4 +18,4 @@ def chart(name: str) -> Chart:
 
 def rendering_cases(folder: Path) -> list[Case]:
     """Return a chart's cases, except those that are expected to fail."""
-    return [case for case in cases_of(folder) if case.expected_failure is None]
+    return [case for case in load_cases(folder) if case.expected_failure is None]

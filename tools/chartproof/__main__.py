@@ -4,7 +4,7 @@ import sys
 import traceback
 
 from chartproof.chart import go_runtime
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 
 def main() -> None:
@@ -15,7 +15,7 @@ def main() -> None:
     try:
         main()
     except Exception:
-        say(traceback.format_exc(), nl=False, err=True)  # A crash can quote the chart.
+        echo(traceback.format_exc(), nl=False, err=True)  # A crash can quote the chart.
         sys.exit(1)
 
 

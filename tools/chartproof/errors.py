@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from difflib import get_close_matches
 
-from chartproof.terminal import legible
+from chartproof.terminal import sanitize
 
 _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
 _TYPO_LENGTH = 2
@@ -20,7 +20,7 @@ class ChartproofError(Exception):
     exit_code = 1
 
     def __str__(self) -> str:
-        return legible(_LOGIN.sub("***", super().__str__()))
+        return sanitize(_LOGIN.sub("***", super().__str__()))
 
 
 class InputError(ChartproofError):

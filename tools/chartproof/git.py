@@ -15,7 +15,7 @@ _OF_FOLDER = {"local", "worktree"}
 _WITH_HOOKS = {"commit", "merge", "push"}
 
 
-def clone_of(folder: Path) -> Path | None:
+def find_clone(folder: Path) -> Path | None:
     """Return the root of the clone around a folder, or None.
 
     Git isn't asked: it may be missing, and a clone's `core.worktree` can name any folder.
@@ -48,7 +48,7 @@ class Git:
 
     folder: Path
 
-    def tried(
+    def run(
         self, *words: str, env: Mapping[str, str] | None = None
     ) -> subprocess.CompletedProcess[bytes]:
         """Run git without checking its exit code. `env` extends the current environment.
@@ -56,7 +56,7 @@ class Git:
         Raises ChartproofError if git isn't installed.
         """
         settings = {"core.fsmonitor": "false", **dict.fromkeys(self._own_filters, "")}
-        if clone_of(self.folder):
+        if find_clone(self.folder):
             # Git would prefer a bare repository that is committed on the way to the clone's root.
             settings["safe.bareRepository"] = "explicit"
         if words[0] not in _WITH_HOOKS:
@@ -91,7 +91,7 @@ class Git:
 
     def read(self, *words: str, env: Mapping[str, str] | None = None) -> bytes:
         """Run git and return its output as bytes. Raises ChartproofError if it fails."""
-        done = self.tried(*words, env=env)
+        done = self.run(*words, env=env)
         if done.returncode:
             said = (done.stderr or done.stdout).decode("utf-8", "replace")
             if "lazy fetching disabled" in said:
@@ -102,24 +102,24 @@ class Git:
             raise ChartproofError(failure(["git", *words], done.returncode, said))
         return done.stdout
 
-    def git(self, *words: str, env: Mapping[str, str] | None = None) -> str:
+    def output(self, *words: str, env: Mapping[str, str] | None = None) -> str:
         """Run git and return its output as text. Raises ChartproofError if it fails."""
         return self.read(*words, env=env).decode("utf-8", "replace")
 
-    def said(self, *words: str) -> str | None:
+    def try_output(self, *words: str) -> str | None:
         """Run git and return its stripped output, or None if it fails."""
-        done = self.tried(*words)
+        done = self.run(*words)
         return None if done.returncode else done.stdout.decode("utf-8", "replace").strip()
 
-    def commit_of(self, name: str) -> str | None:
+    def find_commit(self, name: str) -> str | None:
         """Return the commit that a tag, a branch or another reference names, or None."""
-        return self.said("rev-parse", "--verify", "--quiet", f"{name}^{{commit}}")
+        return self.try_output("rev-parse", "--verify", "--quiet", f"{name}^{{commit}}")
 
     @property
     def top(self) -> Path | None:
         """The root of the work tree, or None outside a repository."""
-        clone = self.folder if "GIT_DIR" in os.environ else clone_of(self.folder)
-        top = clone and Git(clone).said("rev-parse", "--show-toplevel")
+        clone = self.folder if "GIT_DIR" in os.environ else find_clone(self.folder)
+        top = clone and Git(clone).try_output("rev-parse", "--show-toplevel")
         return Path(top) if top else None
 
 

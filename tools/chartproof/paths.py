@@ -81,14 +81,14 @@ def leaves(body: Any, path: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
         yield path, body
 
 
-def tokens_of(pointer: str) -> tuple[str, ...]:
+def parse_pointer(pointer: str) -> tuple[str, ...]:
     """Split a JSON pointer. Raises ValueError if it is invalid or points at the root."""
     if not re.fullmatch(r"(?:/(?:[^~/]|~[01])*)+", pointer) or pointer == "/":
         raise ValueError(pointer)
     return tuple(token.replace("~1", "/").replace("~0", "~") for token in pointer.split("/")[1:])
 
 
-def pointer_of(path: Sequence[str | int]) -> str:
+def format_pointer(path: Sequence[str | int]) -> str:
     """Write a path as a JSON pointer."""
     steps = (str(step).replace("~", "~0").replace("/", "~1") for step in path)
     return "".join(f"/{step}" for step in steps)

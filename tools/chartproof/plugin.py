@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from chartproof.terminal import legible
+from chartproof.terminal import sanitize
 from chartproof.testing.snapshots import settings
 
 if TYPE_CHECKING:
@@ -77,7 +77,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     reports = terminalreporter.getreports("passed") + terminalreporter.getreports("failed")
     results = results_of(reports)
     for line in summary(results) if results else ():
-        terminalreporter.line(legible(line))
+        terminalreporter.line(sanitize(line))
 
 
 @pytest.fixture(scope="session")

@@ -12,7 +12,7 @@ NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 """The characters that XML 1.0 forbids."""
 
 
-def legible(text: str) -> str:
+def sanitize(text: str) -> str:
     r"""Escape control characters and workflow commands: `\x1b` for ESC, `:\u003a` for `::`."""
     text = _CONTROL.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
     return _COMMAND_START.sub(_escape_last_character, text)
@@ -32,13 +32,13 @@ def find_workflow_command(text: str) -> str | None:
     return None
 
 
-def say(text: object, *, nl: bool = True, err: bool = False) -> None:
+def echo(text: object, *, nl: bool = True, err: bool = False) -> None:
     """Print text with its control characters and workflow commands escaped."""
     stream = sys.stderr if err else sys.stdout
-    stream.write(legible(str(text)) + ("\n" if nl else ""))
+    stream.write(sanitize(str(text)) + ("\n" if nl else ""))
     stream.flush()
 
 
-def counted(count: int, noun: str) -> str:
+def pluralize(count: int, noun: str) -> str:
     """Format a count with its noun: `1 case`, `2 cases`."""
     return f"{count:,} {noun}{'' if count == 1 else 's'}"

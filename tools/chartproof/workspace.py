@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from chartproof.errors import ChartproofError, InputError
-from chartproof.git import Git, clone_of
+from chartproof.git import Git, find_clone
 
 SETTINGS_FILE = "chartproof.yaml"
 
@@ -28,7 +28,7 @@ class Workspace:
 
     def __init__(self, folder: Path) -> None:
         self.folder = Path(os.path.realpath(folder))
-        self.clone = clone_of(self.folder)
+        self.clone = find_clone(self.folder)
         self.settings_folder = self._find_settings_folder()
         """The closest folder that has a chartproof.yaml and is not a chart, or None."""
         self.root = self.clone or self.settings_folder or self.folder

@@ -189,7 +189,7 @@ def _child(node: Node | None, step: str | int) -> tuple[int, Node] | None:
     return None
 
 
-class Repeated(NamedTuple):
+class DuplicateKey(NamedTuple):
     """A duplicate key, with its line and the line of its first occurrence."""
 
     path: FieldPath
@@ -197,7 +197,7 @@ class Repeated(NamedTuple):
     first: int
 
 
-def repeated_keys(text: str) -> list[Repeated]:
+def duplicate_keys(text: str) -> list[DuplicateKey]:
     """Find duplicate keys in all documents of `text`.
 
     The merge key `<<` may be repeated. Raises yaml.YAMLError.
@@ -206,14 +206,14 @@ def repeated_keys(text: str) -> list[Repeated]:
     return [found for node in nodes for found in _repeated(node)]
 
 
-def _repeated(node: Node, path: FieldPath = ()) -> Iterator[Repeated]:
+def _repeated(node: Node, path: FieldPath = ()) -> Iterator[DuplicateKey]:
     if isinstance(node, MappingNode):
         lines: dict[str, int] = {}
         for key, value in node.value:
             line = key.start_mark.line + 1
             name = str(key.value)
             if name in lines and name != "<<":
-                yield Repeated((*path, name), line, lines[name])
+                yield DuplicateKey((*path, name), line, lines[name])
             lines.setdefault(name, line)
             yield from _repeated(value, (*path, name))
     if isinstance(node, SequenceNode):
@@ -221,25 +221,25 @@ def _repeated(node: Node, path: FieldPath = ()) -> Iterator[Repeated]:
             yield from _repeated(item, (*path, index))
 
 
-class Fault(NamedTuple):
+class Problem(NamedTuple):
     """A syntax error. Line and column start at 1, and are 0 if unknown."""
 
     line: int
     column: int
     problem: str
 
-    def told(self, file: object, text: str) -> str:
+    def format(self, file: object, text: str) -> str:
         """Format it as `file:line:column: problem`, followed by the source line."""
         place = ":".join(str(part) for part in (file, self.line, self.column) if part)
         return "\n".join(filter(None, [f"{place}: {self.problem}", quote(text, self.line)]))
 
 
-def text_of(file: Path) -> str:
+def read_text(file: Path) -> str:
     """Read a file, removing any byte order mark and converting line endings to LF.
 
     Raises InputError.
     """
-    return _normalized(exact_text_of(file))
+    return _normalized(read_verbatim(file))
 
 
 def decode(content: bytes, file: Path) -> str:
@@ -254,7 +254,7 @@ def _normalized(text: str) -> str:
     return re.sub("\r\n?", "\n", text.removeprefix("\ufeff"))
 
 
-def exact_text_of(file: Path) -> str:
+def read_verbatim(file: Path) -> str:
     """Read a UTF-8 file verbatim. Raises InputError."""
     try:
         return file.read_bytes().decode()
@@ -264,27 +264,27 @@ def exact_text_of(file: Path) -> str:
         raise InputError(f"{file}: not UTF-8 text") from error
 
 
-def fault(text: str) -> Fault | None:
+def find_problem(text: str) -> Problem | None:
     """Return the first error in `text`, or None if all its documents are mappings."""
     try:
         for document in load_all(text):
             if not isinstance(document, dict | None):
                 found = "a list" if isinstance(document, list) else "a scalar"
-                return Fault(0, 0, f"expected a mapping, found {found}")
+                return Problem(0, 0, f"expected a mapping, found {found}")
             if "*" in text and is_inflated(document):
-                return Fault(0, 0, "excessive aliasing")
+                return Problem(0, 0, "excessive aliasing")
     except RecursionError:
-        return Fault(0, 0, TOO_DEEP)
+        return Problem(0, 0, TOO_DEEP)
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
         problem = getattr(error, "problem", None) or str(error)
         if mark is None:
-            return Fault(0, 0, problem)
+            return Problem(0, 0, problem)
         # At an unexpected end of input, libyaml points past the last line.
         lines = text.splitlines()
         if mark.line >= len(lines):
-            return Fault(len(lines), len(lines[-1]) + 1, problem)
-        return Fault(mark.line + 1, mark.column + 1, problem)
+            return Problem(len(lines), len(lines[-1]) + 1, problem)
+        return Problem(mark.line + 1, mark.column + 1, problem)
     return None
 
 

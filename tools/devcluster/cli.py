@@ -10,10 +10,10 @@ from typing import Annotated
 
 import typer
 
-from chartproof.chart.values import assignments
+from chartproof.chart.values import parse_overrides
 from chartproof.cli.options import Files, Namespace, Release, SetFiles, Sets, SetStrings
 from chartproof.errors import ChartproofError
-from chartproof.terminal import say
+from chartproof.terminal import echo
 from devcluster import DEFAULT_NAMESPACE, DEFAULT_RELEASE
 from devcluster.broker import run_broker
 from devcluster.down import remove_clusters, remove_release
@@ -60,7 +60,7 @@ def up(
     """Install the chart on a cluster, and check that no message is lost."""
     request = Request(
         files=files or (),
-        sets=assignments(sets, set_strings, set_files),
+        sets=parse_overrides(sets, set_strings, set_files),
         build=build,
         release=release,
         namespace=namespace,
@@ -84,7 +84,7 @@ def status(
 ) -> None:
     """Show the release's pods, revision and queue lengths."""
     current = release_status(context, engine, namespace, release)
-    say(current.headline)
+    echo(current.headline)
     if current.pods:
         console().print(table(current.pods))
     if not current.all_ready:
@@ -121,7 +121,7 @@ def down(
         else:
             was_up = remove_clusters(engine, progress)
     if not was_up:
-        say("nothing is up")
+        echo("nothing is up")
 
 
 @app.command()
@@ -141,7 +141,7 @@ def _interruptible() -> Iterator[Progress]:
         yield progress
     except KeyboardInterrupt:
         progress.close()
-        say("interrupted; run the command again to continue", err=True)
+        echo("interrupted; run the command again to continue", err=True)
         os._exit(INTERRUPTED)
 
 
@@ -151,8 +151,8 @@ def main() -> None:
     try:
         app(prog_name="python -m devcluster")
     except ChartproofError as error:
-        say(error, err=True)
+        echo(error, err=True)
         sys.exit(error.exit_code)
     except OSError as error:
-        say(f"{error.filename}: {error.strerror}" if error.filename else error, err=True)
+        echo(f"{error.filename}: {error.strerror}" if error.filename else error, err=True)
         sys.exit(1)

@@ -11,7 +11,7 @@ from rich.progress import Progress as Live
 from rich.progress import SpinnerColumn, TextColumn, TimeElapsedColumn
 from rich.table import Column
 
-from chartproof.terminal import legible
+from chartproof.terminal import sanitize
 
 # Without a terminal, a step reports its status only this often.
 PLAIN_EVERY_SECONDS = 60.0
@@ -43,14 +43,14 @@ class Progress:
     @contextmanager
     def step(self, name: str) -> Iterator[Callable[[str], None]]:
         """Show a step, and tick it unless the block raises. Yields a setter for its status."""
-        task = self._live.add_task(escape(legible(name)), total=None, status="")
+        task = self._live.add_task(escape(sanitize(name)), total=None, status="")
         if self.console.is_terminal:
             self._live.start()
         started = reported = time.monotonic()
 
         def show(status: str) -> None:
             nonlocal reported
-            self._live.update(task, status=escape(legible(status)), refresh=True)
+            self._live.update(task, status=escape(sanitize(status)), refresh=True)
             if not self.console.is_terminal and time.monotonic() - reported >= PLAIN_EVERY_SECONDS:
                 reported = time.monotonic()
                 self.note(f"  {name}: {status}")
@@ -61,7 +61,7 @@ class Progress:
             mark = "[green]✓[/]"
         finally:
             self._live.remove_task(task)
-            line = f"{mark} {escape(legible(name))} ({time.monotonic() - started:.0f} s)"
+            line = f"{mark} {escape(sanitize(name))} ({time.monotonic() - started:.0f} s)"
             self.console.print(line, highlight=False, soft_wrap=True)
             if not self._live.tasks:
                 self.close()
@@ -69,7 +69,7 @@ class Progress:
     def note(self, text: str) -> None:
         """Print a permanent line."""
         self.console.print(
-            legible(text), markup=False, emoji=False, highlight=False, soft_wrap=True
+            sanitize(text), markup=False, emoji=False, highlight=False, soft_wrap=True
         )
 
     def close(self) -> None:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from rich.table import Table
 
 from chartproof.errors import ChartproofError, InputError
-from chartproof.terminal import legible
+from chartproof.terminal import sanitize
 from devcluster.choose import Engine, running_engine
 from devcluster.engine import PodStatus
 from devcluster.helm import Helm, Target
@@ -109,7 +109,7 @@ def _running(context: str | None, engine: str | None) -> Engine:
 def write(line: Line) -> None:
     """Print a line with its source in one write. Exit if the pipe is closed, as by `| head`."""
     try:
-        sys.stdout.write(legible(f"{line.source} | {line.text}") + "\n")
+        sys.stdout.write(sanitize(f"{line.source} | {line.text}") + "\n")
         sys.stdout.flush()
     except BrokenPipeError:
         os._exit(0)  # Unlike sys.exit, this works from any thread.

@@ -12,7 +12,7 @@ from chartproof import Chart
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
-from chartproof.chart.values import Given, load_values, merge
+from chartproof.chart.values import Override, load_values, merge
 from chartproof.errors import InputError
 from devcluster import CHART, DEFAULT_NAMESPACE, DEFAULT_RELEASE
 from devcluster.choose import ClusterEngine, candidates, choose
@@ -48,7 +48,7 @@ class Request:
     """What to bring up, and where. `build` is a folder whose Dockerfile extends the worker's."""
 
     files: Sequence[Path] = ()
-    sets: Sequence[Given] = ()
+    sets: Sequence[Override] = ()
     build: Path | None = None
     release: str = DEFAULT_RELEASE
     namespace: str = DEFAULT_NAMESPACE

@@ -11,7 +11,7 @@ from typer import Argument, Exit, Option, Typer
 from chartproof import Chart
 from chartproof.errors import ChartproofError, InputError
 from chartproof.paths import fields
-from chartproof.terminal import say
+from chartproof.terminal import echo
 from rabbitmq_migrate import definitions, documents, values
 from rabbitmq_migrate.report import Report
 
@@ -79,7 +79,7 @@ def convert_definitions(
     if len(text) >= SECRET_BYTES:
         report.notes.append("the result is too big for a Secret; import it in the management UI")
     _print_findings(report)
-    say(text)
+    echo(text)
 
 
 def _load(path: Path) -> Chart:
@@ -91,12 +91,12 @@ def _load(path: Path) -> Chart:
 def _print_findings(report: Report) -> None:
     """Print to stderr, and exit with 1 if there are errors."""
     for note in report.notes:
-        say(f"note: {note}", err=True)
+        echo(f"note: {note}", err=True)
     for error in report.errors:
-        say(f"error: {error}", err=True)
+        echo(f"error: {error}", err=True)
     if report.errors:
         raise Exit(1)
-    say(report.summary, err=True)
+    echo(report.summary, err=True)
 
 
 def main(arguments: list[str] | None = None) -> None:
@@ -104,5 +104,5 @@ def main(arguments: list[str] | None = None) -> None:
     try:
         app(arguments, prog_name="rabbitmq-migrate")
     except ChartproofError as error:
-        say(f"error: {error}", err=True)
+        echo(f"error: {error}", err=True)
         sys.exit(error.exit_code)

@@ -16,7 +16,7 @@ from chartproof.paths import dig, fields
 def read_json(file: Path) -> Any:
     """Parse a JSON file. Raises InputError."""
     try:
-        return json.loads(yamlio.text_of(file))
+        return json.loads(yamlio.read_text(file))
     except json.JSONDecodeError as error:
         raise InputError(f"{file}:{error.lineno}: invalid JSON: {error.msg}") from error
 
@@ -24,7 +24,7 @@ def read_json(file: Path) -> Any:
 def read_yaml(file: Path) -> dict[str, Any]:
     """Return a file's only document, or its only RabbitmqCluster. Raises InputError."""
     try:
-        documents = [it for it in yamlio.load_all(yamlio.text_of(file)) if it is not None] or [{}]
+        documents = [it for it in yamlio.load_all(yamlio.read_text(file)) if it is not None] or [{}]
     except (yaml.YAMLError, ValueError) as error:
         mark = getattr(error, "problem_mark", None)
         raise InputError(f"{file}:{mark.line + 1 if mark else 1}: invalid YAML") from error

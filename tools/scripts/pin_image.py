@@ -19,7 +19,7 @@ def pin_image(chart: Path, registry: str, digest: str) -> None:
     """Edit values.yaml, Chart.yaml and README.md, and check the render. Raises ChartproofError."""
     if not re.fullmatch("sha256:[0-9a-f]{64}", digest):
         raise InputError(f"the digest is {digest!r}, expected sha256:HEX: check the image's build")
-    metadata = yamlio.load(yamlio.text_of(chart / "Chart.yaml"))
+    metadata = yamlio.load(yamlio.read_text(chart / "Chart.yaml"))
     image = f"{registry}/{metadata['name']}:{metadata['version']}@{digest}"
     set_value(chart / "values.yaml", "worker.image.registry", registry)
     set_value(chart / "values.yaml", "worker.image.digest", digest)
@@ -30,7 +30,7 @@ def pin_image(chart: Path, registry: str, digest: str) -> None:
 
 def set_value(file: Path, path: str, value: str) -> None:
     """Replace the empty string at a dotted path. Comments stay, because they are the docs."""
-    text = yamlio.text_of(file)
+    text = yamlio.read_text(file)
     node = yaml.compose(text, Loader=yaml.SafeLoader)
     for name in path.split("."):
         fields = node.value if isinstance(node, yaml.MappingNode) else []
@@ -48,20 +48,20 @@ def list_image(file: Path, name: str, image: str) -> None:
     """Add an image to those that Artifact Hub scans."""
     images = [*listed_images(file), {"name": name, "image": image}]
 
-    metadata = yamlio.load(yamlio.text_of(file))
+    metadata = yamlio.load(yamlio.read_text(file))
     metadata.setdefault("annotations", {})[IMAGES] = yamlio.dump(images, wraps=False)
     file.write_text(yamlio.dump(metadata), "utf-8")
 
 
 def listed_images(file: Path) -> list[dict[str, str]]:
     """Return the `name` and `image` of each image that Chart.yaml lists for Artifact Hub."""
-    annotations = yamlio.load(yamlio.text_of(file)).get("annotations", {})
+    annotations = yamlio.load(yamlio.read_text(file)).get("annotations", {})
     return list(yamlio.load(annotations.get(IMAGES, "[]")))
 
 
 def fill_in_registry(file: Path, registry: str) -> None:
     """Make the README's commands work as printed."""
-    text = yamlio.text_of(file)
+    text = yamlio.read_text(file)
     if "oci://REGISTRY/" not in text:
         raise InputError(f"{file}: no command has oci://REGISTRY/: update pin_image.py")
     text = text.replace(" --set worker.image.registry=REGISTRY", "")

@@ -8,7 +8,7 @@ import pytest
 from chartproof import Chart
 from chartproof.chart.render import render
 from chartproof.errors import InputError
-from chartproof.yamlio import text_of
+from chartproof.yamlio import read_text
 from tests.support.charts import CHARTS, chart
 from tests.support.inline import write_chart
 
@@ -120,4 +120,4 @@ def test_excessive_nesting_is_refused_with_the_file_name(tmp_path: Path, file: s
 
 def test_a_byte_order_mark_is_not_part_of_the_first_comment(tmp_path: Path) -> None:
     marked = write_chart(tmp_path, {"values.yaml": "\ufeff# -- first"})
-    assert marked.files["shop/values.yaml"] == text_of(tmp_path / "values.yaml") == "# -- first"
+    assert marked.files["shop/values.yaml"] == read_text(tmp_path / "values.yaml") == "# -- first"

@@ -9,7 +9,7 @@ from chartproof import yamlio
 from chartproof.chart.cases import Mask
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.masks import MASKED, masked
-from chartproof.paths import pointer_of, tokens_of
+from chartproof.paths import format_pointer, parse_pointer
 from tests.support.charts import chart
 
 BODY = {
@@ -41,7 +41,7 @@ def test_star_matches_any_key_or_index() -> None:
 def test_slashes_and_tildes_in_keys_are_escaped() -> None:
     annotations = left("/metadata/annotations/a~1b", "/metadata/annotations/c~0d")["metadata"]
     assert annotations["annotations"] == {"a/b": MASKED, "c~d": MASKED}
-    assert tokens_of(pointer_of(("a/b", 0, "c~d"))) == ("a/b", "0", "c~d")
+    assert parse_pointer(format_pointer(("a/b", 0, "c~d"))) == ("a/b", "0", "c~d")
 
 
 @pytest.mark.parametrize("pattern", ["Secret/demo-broker", "Secret/broker", "*/bro*", "Secret/*"])
@@ -62,4 +62,4 @@ def test_mask_with_missing_path_changes_nothing(path: str) -> None:
 @pytest.mark.parametrize("path", ["", "/", "data/password", "/data/~2", "/a" * 50 + "~"])
 def test_invalid_json_pointer_is_refused(path: str) -> None:
     with pytest.raises(ValueError, match=f"^{path}$"):
-        tokens_of(path)
+        parse_pointer(path)

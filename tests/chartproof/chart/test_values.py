@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from chartproof.chart import helm_sdk
 from chartproof.chart.render import render
-from chartproof.chart.values import assignments, load_values, merge, set_values
+from chartproof.chart.values import load_values, merge, parse_overrides, set_values
 from chartproof.errors import InputError
 from tests.support.charts import CHARTS, chart
 from tests.support.tools import HELM4
@@ -163,21 +163,21 @@ def test_invalid_set_expression_is_refused(below: Path, expression: str, said: s
 
 def test_set_string_and_set_file_override_other_values(tmp_path: Path) -> None:
     (tmp_path / "a.py").write_text("a = {1, 2}\n")
-    options = assignments(["a.b=1,c=x"], ["a.b=2,a.n=3"], [f"c={tmp_path / 'a.py'}"])
+    options = parse_overrides(["a.b=1,c=x"], ["a.b=2,a.n=3"], [f"c={tmp_path / 'a.py'}"])
     assert load_values((), options) == {"a": {"b": "2", "n": "3"}, "c": "a = {1, 2}\n"}
 
 
 def test_set_file_passes_the_text_unchanged(tmp_path: Path) -> None:
     (tmp_path / "a.txt").write_bytes(b"\xef\xbb\xbfa\r\nb\r")
-    options = assignments((), (), [f"a={tmp_path / 'a.txt'}"])
+    options = parse_overrides((), (), [f"a={tmp_path / 'a.txt'}"])
     assert load_values((), options) == {"a": "\ufeffa\r\nb\r"}
 
 
 def test_set_file_without_a_key_is_refused() -> None:
     with pytest.raises(InputError, match=r'^--set-file s: key "s" has no value$'):
-        assignments((), (), ["s"])
+        parse_overrides((), (), ["s"])
 
 
 def test_missing_set_file_is_named_in_the_error() -> None:
     with pytest.raises(InputError, match="nowhere: No such file"):
-        assignments((), (), ["a=nowhere"])
+        parse_overrides((), (), ["a=nowhere"])

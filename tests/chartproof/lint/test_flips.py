@@ -8,7 +8,7 @@ import pytest
 
 from chartproof.chart.cases import Case
 from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.values import assignments, load_values
+from chartproof.chart.values import load_values, parse_overrides
 from chartproof.lint.flips import check_flips
 from chartproof.lint.options import LintOptions
 from chartproof.lint.run import lint, lint_with_waivers
@@ -184,4 +184,4 @@ def test_waiver_for_a_flip_applies_with_deep_and_is_not_unused_without(
 def test_printed_options_set_exactly_the_flipped_value(choice: bool | int | str) -> None:
     option, expression = shlex.split(format_flip(((("a.b", "c"), choice),)))
     sets, strings = ([expression], []) if option == "--set" else ([], [expression])
-    assert load_values(sets=assignments(sets, strings, None)) == {"a.b": {"c": choice}}
+    assert load_values(sets=parse_overrides(sets, strings, None)) == {"a.b": {"c": choice}}

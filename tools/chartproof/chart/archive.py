@@ -18,13 +18,13 @@ def is_schema(name: str) -> bool:
     return _SCHEMA.fullmatch(name) is not None
 
 
-def rewritten(files: Files, change: Change) -> bytes:
+def repack(files: Files, change: Change) -> bytes:
     """Pack files after applying `change` to each."""
     changed = ((name, change(name, content)) for name, content in files.items())
-    return packed((name, content) for name, content in changed if content is not None)
+    return pack_files((name, content) for name, content in changed if content is not None)
 
 
-def unpacked(archive: bytes) -> Files:
+def unpack_files(archive: bytes) -> Files:
     """Read every file of an archive."""
     return dict(entries(archive))
 
@@ -35,7 +35,7 @@ def entries(archive: bytes) -> list[tuple[str, bytes]]:
         return [(entry.name, file.read()) for entry in tar if (file := tar.extractfile(entry))]
 
 
-def packed(files: Iterable[tuple[str, bytes]]) -> bytes:
+def pack_files(files: Iterable[tuple[str, bytes]]) -> bytes:
     """Pack files without compression, because renders unpack them again."""
     made = io.BytesIO()
     # GNU entries are four times as fast to write as the default PAX ones.

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from chartproof.chart.options import RenderOptions
-from chartproof.chart.values import Given, load_values, merge
+from chartproof.chart.values import Override, load_values, merge
 from chartproof.workspace import Workspace
 
 _SUFFIX = "-values.yaml"
@@ -40,7 +40,7 @@ class Case:
 
     name: str
     files: tuple[Path, ...] = ()
-    sets: tuple[Given, ...] = ()
+    sets: tuple[Override, ...] = ()
     options: RenderOptions = field(default_factory=RenderOptions)
     inline: Mapping[str, Any] = field(default_factory=dict, hash=False)
     masks: tuple[Mask, ...] = ()
@@ -56,7 +56,7 @@ class Case:
         """Its values, merged. Raises InputError."""
         return load_values(self.files, self.sets, self.inline)
 
-    def with_values(self, files: Sequence[Path], sets: Sequence[Given]) -> Case:
+    def with_values(self, files: Sequence[Path], sets: Sequence[Override]) -> Case:
         """Return a copy with extra values files and `--set` expressions. Raises InputError."""
         inline = merge(self.inline, load_values(files)) if self.inline else self.inline
         return replace(self, files=(*self.files, *files), inline=inline, sets=(*self.sets, *sets))

@@ -12,9 +12,9 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart import helm_sdk, loader
-from chartproof.chart.archive import Files, is_schema, packed, unpacked
+from chartproof.chart.archive import Files, is_schema, pack_files, unpack_files
 from chartproof.chart.cases import Case
-from chartproof.chart.config.file import case_of, cases_of
+from chartproof.chart.config.file import load_case, load_cases
 from chartproof.chart.includes import Includes
 from chartproof.chart.kube_version import fits
 from chartproof.chart.template import with_actions
@@ -103,7 +103,7 @@ class Chart:
     @cached_property
     def contents(self) -> Files:
         """Every file Helm sees, by its name in messages: `<chart name>/templates/...`."""
-        return unpacked(self.archive)
+        return unpack_files(self.archive)
 
     @cached_property
     def files(self) -> Mapping[str, str]:
@@ -126,7 +126,7 @@ class Chart:
     def without_schema(self) -> Chart:
         """The chart without its schemas, which renders faster."""
         kept = [(name, it) for name, it in self.contents.items() if not is_schema(name)]
-        return self if len(kept) == len(self.contents) else replace(self, archive=packed(kept))
+        return self if len(kept) == len(self.contents) else replace(self, archive=pack_files(kept))
 
     def with_actions(self, change: Callable[[str], str]) -> Chart:
         """Return the chart with `change` applied to every action of its templates."""
@@ -136,7 +136,7 @@ class Chart:
             files[name] = text.encode(errors="surrogateescape")
         if files == self.contents:
             return self
-        return replace(self, archive=packed(files.items()), originals=self.files)
+        return replace(self, archive=pack_files(files.items()), originals=self.files)
 
     def locate(self, name: str) -> Path:
         """Convert Helm's name for a file, `<chart name>/templates/...`, to its path on disk."""
@@ -206,11 +206,11 @@ class Chart:
 
     def cases(self) -> list[Case]:
         """Return the cases in ci/ and chartproof.yaml, sorted by name. Raises InputError."""
-        return cases_of(self.path)
+        return load_cases(self.path)
 
     def case(self, name: str) -> Case:
         """Return a case by name. Raises InputError if it doesn't exist."""
-        return case_of(self.path, name)
+        return load_case(self.path, name)
 
 
 def _folders(name: str, source: loader.Source | None) -> Iterator[str]:
@@ -239,7 +239,7 @@ def _closed(chart: Chart) -> Chart:
             raise InputError(f"{name}: {yamlio.TOO_DEEP}") from error
         if inner != schema:
             files[name], refs[name] = json.dumps(inner, indent=2).encode(), removed
-    return replace(chart, archive=packed(files.items()), external_refs=refs) if refs else chart
+    return replace(chart, archive=pack_files(files.items()), external_refs=refs) if refs else chart
 
 
 def check(path: Path) -> None:

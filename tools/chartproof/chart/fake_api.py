@@ -13,7 +13,7 @@ from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, NamedTuple
 
-from chartproof.chart.kinds import place_of_named
+from chartproof.chart.kinds import effective_namespace
 
 # A pattern that starts with \b would be tried at every position of the chart.
 _LOOKUP = re.compile(r'lookup(?<!\wlookup)\s+"(?P<api>[^"]+)"\s+"(?P<kind>[^"]+)"')
@@ -90,7 +90,7 @@ class _Cluster(NamedTuple):
             {
                 "name": kind.plural,
                 "kind": kind.name,
-                "namespaced": bool(place_of_named(kind.name, "any")),
+                "namespaced": bool(effective_namespace(kind.name, "any")),
                 "verbs": ["get", "list"],
             }
             for kind in sorted(kinds)

@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING, Any
 
 from chartproof import yamlio
 from chartproof.chart import saved, whole_numbers
-from chartproof.chart.archive import packed
+from chartproof.chart.archive import pack_files
 from chartproof.chart.options import RenderOptions
 from chartproof.errors import ChartproofError, InputError
 
@@ -68,13 +68,13 @@ def pack(path: Path) -> bytes:
     ):
         archive = Path(chart.save(folder)).read_bytes()
     try:
-        return packed(saved.restore(archive, path, _read_chart_yaml).items())
+        return pack_files(saved.restore(archive, path, _read_chart_yaml).items())
     except InputError as error:
         raise SdkError(str(error)) from error
 
 
 def _read_chart_yaml(content: bytes) -> dict[str, Any]:
-    return metadata(packed([("chart/Chart.yaml", content)]))
+    return metadata(pack_files([("chart/Chart.yaml", content)]))
 
 
 def package(chart: Path, destination: Path, version: str | None, app_version: str | None) -> Path:

@@ -1,6 +1,6 @@
 """Which kinds are namespaced and which are cluster-scoped."""
 
-SHARED = {
+PROVIDED_BY_CLUSTER = {
     "ClusterIssuer",
     "ClusterTriggerAuthentication",
     "GatewayClass",
@@ -11,7 +11,7 @@ SHARED = {
 }
 """Kinds that cluster administrators provide. Charts refer to them but rarely create them."""
 
-_OF_CLUSTER = SHARED | {
+_CLUSTER_SCOPED = PROVIDED_BY_CLUSTER | {
     "APIService",
     "ClusterRole",
     "ClusterRoleBinding",
@@ -27,6 +27,6 @@ _OF_CLUSTER = SHARED | {
 }
 
 
-def place_of_named(kind: str, namespace: str) -> str:
+def effective_namespace(kind: str, namespace: str) -> str:
     """Return `namespace`, or "" for a cluster-scoped kind."""
-    return "" if kind in _OF_CLUSTER else namespace
+    return "" if kind in _CLUSTER_SCOPED else namespace

@@ -3,7 +3,7 @@
 from functools import cache
 
 from chartproof.chart import helm_sdk
-from chartproof.chart.archive import packed
+from chartproof.chart.archive import pack_files
 from chartproof.chart.options import RenderOptions
 from chartproof.errors import InputError
 
@@ -41,6 +41,6 @@ def fits(constraint: str | None, version: str) -> bool:
 
 def _evaluate(expression: str, options: RenderOptions, **values: str) -> str:
     files = {"Chart.yaml": "{name: ask, version: 0.0.0}", "templates/it": f"{{{{ {expression} }}}}"}
-    archive = packed((f"ask/{name}", text.encode()) for name, text in files.items())
+    archive = pack_files((f"ask/{name}", text.encode()) for name, text in files.items())
     (answer,) = helm_sdk.render_templates(archive, values, options).values()
     return answer

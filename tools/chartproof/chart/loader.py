@@ -15,7 +15,7 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart import helm_sdk
-from chartproof.chart.archive import unpacked
+from chartproof.chart.archive import unpack_files
 from chartproof.errors import InputError
 from chartproof.paths import each, fields
 from chartproof.workspace import Workspace
@@ -135,7 +135,7 @@ def _copy_differs(listing: Listing, dependency: str, source: Source) -> bool:
         return False
 
     def contents(archive: bytes) -> dict[str, bytes]:
-        return {**unpacked(archive), f"{dependency}/.helmignore": b""}
+        return {**unpack_files(archive), f"{dependency}/.helmignore": b""}
 
     with staged(copies) as folder:
         try:
@@ -159,8 +159,8 @@ def read_metadata(folder: Path) -> dict[str, Any]:
     metadata: dict[str, Any] = {}
     for name in ("Chart.yaml", "requirements.yaml"):
         file = Workspace(folder).find(folder / name)
-        text = yamlio.text_of(file) if file else ""
-        if not yamlio.fault(text):
+        text = yamlio.read_text(file) if file else ""
+        if not yamlio.find_problem(text):
             metadata |= fields(yamlio.load_all(text), 0)
     return metadata
 
@@ -299,15 +299,15 @@ def _pack(
         except helm_sdk.SdkError as error:
             reason = str(error).replace(str(copy), str(folder))
             raise InputError(explain_unreadable(folder, files, reason)) from error
-    return archive, {name.partition("/")[2]: it for name, it in unpacked(archive).items()}
+    return archive, {name.partition("/")[2]: it for name, it in unpack_files(archive).items()}
 
 
 def explain_unreadable(path: Path, files: Mapping[str, bytes], reason: str) -> str:
     """Explain why Helm can't load a chart, with file and line if possible. Raises InputError."""
     for name in ("Chart.yaml", "values.yaml"):
         text = yamlio.decode(files.get(name, b""), path / name)
-        if fault := yamlio.fault(text):
-            return fault.told(path / name, text)
+        if fault := yamlio.find_problem(text):
+            return fault.format(path / name, text)
     if ".helmignore" in files and ("pattern" in reason or "double-star" in reason):
         ignore = path / ".helmignore"
         lines = files[".helmignore"].splitlines()

@@ -58,7 +58,7 @@ class Manifest:
 
         Never quote the output itself, because any object may contain passwords.
         """
-        fault = yamlio.fault(self.text)
+        fault = yamlio.find_problem(self.text)
         if fault is None or not fault.line:
             problem = fault.problem if fault else "more than one document"
             return f"{self.chart.locate(self.source)}: its output is not a YAML object: {problem}"
@@ -66,8 +66,8 @@ class Manifest:
         # PyYAML quotes tags and aliases, which may be the start of a password.
         problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", fault.problem)
         problem = f"its output is invalid YAML at line {fault.line}: {problem}"
-        told = yamlio.Fault(line or 0, 0, problem)
-        return told.told(self.chart.locate(template), self.chart.files.get(template, ""))
+        told = yamlio.Problem(line or 0, 0, problem)
+        return told.format(self.chart.locate(template), self.chart.files.get(template, ""))
 
     @cached_property
     def kind(self) -> str:

@@ -6,7 +6,7 @@ from typing import Any
 
 from chartproof.chart.cases import Mask
 from chartproof.chart.manifest import Manifest
-from chartproof.paths import tokens_of
+from chartproof.paths import parse_pointer
 
 MASKED = "<masked>"
 """The placeholder for a masked value."""
@@ -26,7 +26,7 @@ def masked(manifest: Manifest, masks: Sequence[Mask]) -> Mapping[str, Any]:
     for mask in masks:
         if covers(mask, manifest):
             for pointer in mask.paths:
-                body = _replaced(body, tokens_of(pointer))
+                body = _replaced(body, parse_pointer(pointer))
     assert isinstance(body, Mapping)  # noqa: S101 - a pointer has at least one token
     return body
 

@@ -12,7 +12,7 @@ from chartproof.chart.masks import NAME, masked
 from chartproof.chart.pinning import EARLY, LATE, Draw, render_pinned
 from chartproof.chart.release import Release
 from chartproof.comparison import Sides, changes
-from chartproof.paths import FieldPath, pointer_of
+from chartproof.paths import FieldPath, format_pointer
 
 
 def random_fields(release: Release, masks: Sequence[Mask], draw: Draw | None = None) -> list[Mask]:
@@ -39,7 +39,7 @@ def _missing_masks(once: Release, again: Release, masks: Sequence[Mask]) -> list
     for name in sorted(first.keys() & second.keys()):
         for one, other in zip(first[name], second[name], strict=False):
             paths = differing(masked(one, masks), masked(other, masks))
-            if pointers := tuple(map(pointer_of, paths)):
+            if pointers := tuple(map(format_pointer, paths)):
                 missing.append(Mask(_label(one), pointers))
     return missing
 
@@ -85,7 +85,7 @@ def _named_at_random(one: Manifest, other: Manifest, masks: Sequence[Mask]) -> M
     named = Mask(f"{one.kind}/{kept}-*", (NAME,))
     masks = [*masks, named]
     found = differing(masked(one, masks), masked(other, masks))
-    return replace(named, paths=(NAME, *map(pointer_of, found)))
+    return replace(named, paths=(NAME, *map(format_pointer, found)))
 
 
 def _label(manifest: Manifest) -> str:

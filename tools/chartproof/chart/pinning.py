@@ -14,7 +14,7 @@ from importlib.resources import files
 from itertools import count
 from typing import Any
 
-from chartproof.chart.archive import packed
+from chartproof.chart.archive import pack_files
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm_sdk import ValuesRefusedError
 from chartproof.chart.options import RenderOptions
@@ -115,7 +115,7 @@ def _pinned(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
         return chart
     replacements = {action: rewriter.rewrite(action) for action in for_tpl}
     contents = {**rewritten.contents, f"{chart.name}/{_HELPERS}": _helpers(draw, replacements)}
-    return replace(rewritten, archive=packed(contents.items()))
+    return replace(rewritten, archive=pack_files(contents.items()))
 
 
 @lru_cache(maxsize=8)

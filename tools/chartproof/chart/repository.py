@@ -5,11 +5,11 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from chartproof.chart.config.file import base_case, cases_of, shared_sections
+from chartproof.chart.config.file import base_case, load_cases, shared_sections
 from chartproof.chart.inputs import inputs_of, steps_to
 from chartproof.chart.loader import read_metadata
 from chartproof.errors import ChartproofError, InputError
-from chartproof.git import Git, clone_of
+from chartproof.git import Git, find_clone
 from chartproof.workspace import SETTINGS_FILE, Workspace, is_chart
 
 
@@ -71,7 +71,7 @@ def changed_since(
     changes: dict[Path, set[Path]] = {}
     selected = []
     for chart in charts:
-        clone = clone_of(chart)
+        clone = find_clone(chart)
         if clone is None:
             raise InputError(f"{chart}: --changed-since needs a chart in a git repository")
         if clone not in changes:
@@ -87,7 +87,7 @@ def changed_since(
 
 def fork_point(clone: Path, revision: str) -> str:
     """Return the last commit that HEAD shares with `revision`. Raises InputError."""
-    commit = Git(clone).said("merge-base", "--end-of-options", revision, "HEAD")
+    commit = Git(clone).try_output("merge-base", "--end-of-options", revision, "HEAD")
     if commit is None:
         raise InputError(
             f"--changed-since {revision}: no such revision, or it shares no history with HEAD;"
@@ -108,7 +108,7 @@ def _changed_paths(clone: Path, revision: str) -> set[Path]:
 
 def _is_in_changed_submodule(inputs: Iterable[Path], changed: set[Path], clone: Path) -> bool:
     """Git reports a submodule as one path, whichever of its files changed."""
-    return bool(({clone_of(path) for path in inputs} - {clone}) & changed)
+    return bool(({find_clone(path) for path in inputs} - {clone}) & changed)
 
 
 def _inputs(chart: Path) -> Iterator[Path]:
@@ -116,7 +116,7 @@ def _inputs(chart: Path) -> Iterator[Path]:
     if chart.is_file():
         return
     yield from inputs_of(chart)
-    for case in (base_case(chart), *cases_of(chart)):
+    for case in (base_case(chart), *load_cases(chart)):
         yield from (file.resolve() for file in (*case.files, *case.object_files))
     # It may have been deleted, so don't look for it.
     yield from (folder / SETTINGS_FILE for folder in chart.resolve().parents)
@@ -126,7 +126,7 @@ def _search(folder: Path) -> Iterator[Path]:
     workspace = Workspace(folder)
     root = workspace.settings_folder or workspace.folder
     section = shared_sections(folder).get("exclude")
-    excluded = [pattern.strip("/") for pattern in section.words()] if section else []
+    excluded = [pattern.strip("/") for pattern in section.strings()] if section else []
 
     def is_searched(path: Path) -> bool:
         if path.name.startswith(".") or path.is_symlink() or not path.is_dir():

@@ -4,7 +4,7 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
-from chartproof.chart.archive import packed
+from chartproof.chart.archive import pack_files
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
 
@@ -32,4 +32,4 @@ def with_selected_templates(chart: Chart, case: Case) -> Chart:
         return name not in chart.templates or is_partial or is_selected(chart, case, name)
 
     kept = [(name, content) for name, content in chart.contents.items() if is_kept(name)]
-    return replace(chart, archive=packed(kept))
+    return replace(chart, archive=pack_files(kept))

@@ -17,7 +17,7 @@ from typing import Any
 from chartproof import yamlio
 from chartproof.chart import helm_sdk
 from chartproof.chart.cases import Case
-from chartproof.chart.config.file import case_of
+from chartproof.chart.config.file import load_case
 from chartproof.chart.config.node import Node
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.values import assign, merge, parse
@@ -57,7 +57,7 @@ def suite_cases(folder: Path) -> list[Case]:
 def find_case(folder: Path, name: str) -> Case:
     """Return a case of ci/, chartproof.yaml or a suite by name. Raises InputError."""
     if "/" not in name:
-        return case_of(folder, name)
+        return load_case(folder, name)
     cases = {case.name: case for case in _named(_all_cases(folder))}
     if name not in cases:
         hint = did_you_mean(name, cases)
@@ -68,7 +68,7 @@ def find_case(folder: Path, name: str) -> Case:
 def _read(workspace: Workspace, file: Path) -> str:
     """Read a file of the chart's project. Raises InputError."""
     workspace.resolve(file)
-    return yamlio.text_of(file)
+    return yamlio.read_text(file)
 
 
 def _all_cases(folder: Path) -> Iterator[Case]:
@@ -112,8 +112,8 @@ def _suites(workspace: Workspace, file: Path) -> Iterator[Fields]:
     for part in _SEPARATOR.split(text):
         document = "\n" * lines_above + part  # keeps the file's line numbers
         lines_above += part.count("\n")
-        if fault := yamlio.fault(document):
-            raise InputError(fault.told(file, text))
+        if fault := yamlio.find_problem(document):
+            raise InputError(fault.format(file, text))
         for body in yamlio.load_all(document):
             yield _fields(Node(file, document, body))
 
@@ -130,7 +130,7 @@ def _items(fields: Fields, key: str) -> list[Node]:
 
 
 def _words(fields: Fields, key: str) -> tuple[str, ...]:
-    return tuple(item.word() for item in _items(fields, key))
+    return tuple(item.string() for item in _items(fields, key))
 
 
 def _is_skipped(fields: Fields) -> bool:
@@ -158,12 +158,12 @@ def _case(workspace: Workspace, file: Path, suite: Fields, test: Fields) -> Case
 
 
 def _file_values(workspace: Workspace, node: Node) -> dict[str, Any]:
-    file = node.file.parent / node.word()
+    file = node.file.parent / node.string()
     if not os.path.isfile(file):  # noqa: PTH113 - Path.is_file raises for a name that is too long
-        raise node.fault(f"no such file: {file}; expected a path relative to the suite")
+        raise node.error(f"no such file: {file}; expected a path relative to the suite")
     text = _read(workspace, file)
-    if fault := yamlio.fault(text):
-        raise InputError(fault.told(file, text))
+    if fault := yamlio.find_problem(text):
+        raise InputError(fault.format(file, text))
     try:
         return parse(text)
     except helm_sdk.SdkError as error:
@@ -192,7 +192,7 @@ def _set_path(key: str, node: Node) -> FieldPath:
     text = f".{key}"
     steps = list(_STEP.finditer(text))
     if "".join(step[0] for step in steps) != text:
-        raise node.fault("expected a path such as image.tag, hosts[0].name or labels.[a.io/b]")
+        raise node.error("expected a path such as image.tag, hosts[0].name or labels.[a.io/b]")
     return tuple(map(_step, steps))
 
 
@@ -207,7 +207,7 @@ def _as_json(node: Node) -> Any:
     try:
         return json.loads(json.dumps(node.value, allow_nan=False))
     except (TypeError, ValueError, RecursionError) as error:
-        raise node.fault("expected maps, lists, strings, finite numbers or booleans") from error
+        raise node.error("expected maps, lists, strings, finite numbers or booleans") from error
 
 
 def _options(suite: Fields, test: Fields) -> RenderOptions:
@@ -237,7 +237,7 @@ def _text(fields: Fields, key: str) -> str:
         return ""
     node = fields[key]
     if isinstance(node.value, dict | list):
-        raise node.fault(f"expected a string, found {node.value!r:.60}")
+        raise node.error(f"expected a string, found {node.value!r:.60}")
     return str(node.value)
 
 
@@ -245,7 +245,7 @@ def _number(node: Node) -> int:
     """Read a whole number. Managed clusters report minor versions such as "30+"."""
     found = re.fullmatch(r"v?(\d{1,9})\+?", str(node.value))
     if found is None:
-        raise node.fault(f"expected a whole number, found {node.value!r:.60}")
+        raise node.error(f"expected a whole number, found {node.value!r:.60}")
     return int(found[1])
 
 
@@ -269,7 +269,7 @@ def _objects(fields: Fields) -> Iterator[str]:
         body = _fields(node)
         name = _text(_fields(body.get("metadata")), "name")
         if not (_text(body, "apiVersion") and _text(body, "kind") and name):
-            raise node.fault("expected an object with apiVersion, kind and metadata.name")
+            raise node.error("expected an object with apiVersion, kind and metadata.name")
         yield json.dumps(_as_json(node), sort_keys=True)
 
 

@@ -22,47 +22,47 @@ _BEHIND_SEPARATOR = re.compile(r"^---[ \t]*([^\s#].*)$", re.MULTILINE)
 _STEP = re.compile(r"\[(?P<index>\d+)\]|\.?(?P<key>(?:\\.|[^\\.\[])+)", re.DOTALL)
 
 
-class Strings(NamedTuple):
+class SetString(NamedTuple):
     """A `--set-string` expression."""
 
     expression: str
 
 
-class Text(NamedTuple):
+class SetFile(NamedTuple):
     """The key path and file content of a `--set-file` option."""
 
     path: str
     text: str
 
 
-Given = str | Strings | Text
+Override = str | SetString | SetFile
 """A command-line override. A plain string is a `--set` expression."""
 
 
-def assignments(
+def parse_overrides(
     sets: Iterable[str] | None, strings: Iterable[str] | None, files: Iterable[str] | None
-) -> tuple[Given, ...]:
+) -> tuple[Override, ...]:
     """Return overrides in Helm's order of precedence. Raises InputError for unreadable files."""
     return (
         *(sets or ()),
-        *map(Strings, strings or ()),
+        *map(SetString, strings or ()),
         *(text for expression in files or () for text in _texts(expression)),
     )
 
 
-def _texts(expression: str) -> Iterator[Text]:
+def _texts(expression: str) -> Iterator[SetFile]:
     """Read the files that a `--set-file` expression names."""
     try:
         helm_sdk.parse_set_string(expression)
     except helm_sdk.SdkError as error:
         raise InputError(f"--set-file {expression}: {error}") from error
     for found in _ASSIGNMENT.finditer(expression):
-        yield Text(found["path"], yamlio.exact_text_of(Path(found["value"])))
+        yield SetFile(found["path"], yamlio.read_verbatim(Path(found["value"])))
 
 
 def load_values(
     files: Sequence[Path] = (),
-    sets: Sequence[Given] = (),
+    sets: Sequence[Override] = (),
     inline: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
     """Merge values files, `inline` values and `--set` expressions. Later ones win.
@@ -104,16 +104,16 @@ def with_value(values: Mapping[str, Any], path: FieldPath, value: Any) -> dict[s
 
 def read(file: Path) -> dict[str, Any]:
     """Read a values file. Raises InputError with file:line:column."""
-    text = yamlio.text_of(file)
+    text = yamlio.read_text(file)
     if found := _BEHIND_SEPARATOR.search(text):
         line, column = text.count("\n", 0, found.start()) + 1, found.start(1) - found.start() + 1
         problem = f"expected only a comment after ---, found {found[1]}"
-        raise InputError(yamlio.Fault(line, column, problem).told(file, text))
+        raise InputError(yamlio.Problem(line, column, problem).format(file, text))
     try:
         return parse(text)
     except helm_sdk.ValuesRefusedError as error:
-        fault = yamlio.fault(text)
-        raise InputError(fault.told(file, text) if fault else f"{file}: {error}") from error
+        fault = yamlio.find_problem(text)
+        raise InputError(fault.format(file, text) if fault else f"{file}: {error}") from error
 
 
 def parse(text: str) -> dict[str, Any]:
@@ -127,13 +127,13 @@ def parse(text: str) -> dict[str, Any]:
     return values
 
 
-def set_values(values: Mapping[str, Any], given: Given) -> dict[str, Any]:
+def set_values(values: Mapping[str, Any], given: Override) -> dict[str, Any]:
     """Apply a `--set` expression: `a.b=1,list[0].name=x,other={p,q}`. Raises InputError.
 
     Helm checks the syntax and converts the values. The merge happens here, because the SDK's parser
     can't update an existing list.
     """
-    if isinstance(given, Text):
+    if isinstance(given, SetFile):
         return _set_path(values, given.path, given.text)
     is_plain = isinstance(given, str)
     expression = given if isinstance(given, str) else given.expression

@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import Any, NamedTuple
 from urllib.parse import urldefrag, urljoin
 
-from chartproof.paths import FieldPath, dig, fields, leaves, tokens_of
+from chartproof.paths import FieldPath, dig, fields, leaves, parse_pointer
 
 Schema = Mapping[str, Any]
 
@@ -93,7 +93,7 @@ def _subschemas(root: Schema, path: FieldPath) -> Iterator[FieldPath]:
             yield (*path, key)
         elif key == "$ref" and str(item).startswith("#/"):
             with suppress(ValueError):
-                yield tokens_of(item[1:])
+                yield parse_pointer(item[1:])
 
 
 def embedded_ids(schema: Schema) -> set[str]:
@@ -111,7 +111,7 @@ def resolve(root: Schema, node: Schema) -> Schema:
             return {}
         followed.add(reference)
         try:
-            tokens = tokens_of(reference[1:])
+            tokens = parse_pointer(reference[1:])
         except ValueError:
             return {}
         target: Any = root

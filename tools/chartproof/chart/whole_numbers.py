@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from typing import Any
 
-from chartproof.chart.archive import packed, unpacked
+from chartproof.chart.archive import pack_files, unpack_files
 from chartproof.paths import fields, leaves
 
 # Helm renders the deepest path first: see sortTemplates in pkg/engine/engine.go.
@@ -57,9 +57,9 @@ def own(name: str) -> bool:
 
 @lru_cache(maxsize=16)
 def _with(archive: bytes, script: str) -> bytes:
-    files = unpacked(archive)
+    files = unpack_files(archive)
     top = next(iter(files)).partition("/")[0]
-    return packed([*files.items(), (f"{top}/{_FILE}", script.encode())])
+    return pack_files([*files.items(), (f"{top}/{_FILE}", script.encode())])
 
 
 def _settings(value: Any, place: str) -> Iterator[str]:

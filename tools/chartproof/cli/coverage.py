@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 if TYPE_CHECKING:
     from chartproof.testing.coverage import Coverage
@@ -49,11 +49,11 @@ def coverage(
     for _, measured in selection.run(partial(_measure, cases or (), selection.libraries)):
         for chart, found in measured.items():
             coverages[chart] = coverages.get(chart, found).merged(found)
-    say(_format(coverages, output, is_single=selection.is_single), nl=False)
+    echo(_format(coverages, output, is_single=selection.is_single), nl=False)
     below = [str(chart) for chart, found in coverages.items() if found.percent < fail_under]
     if below:
         where = "" if selection.is_single else f" in {', '.join(below)}"
-        say(f"coverage is below --fail-under {fail_under:g}{where}", err=True)
+        echo(f"coverage is below --fail-under {fail_under:g}{where}", err=True)
     selection.finish(has_failed=bool(below))
 
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from chartproof.cli.options import ChangedSince, Charts
 from chartproof.errors import ChartproofError
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 
 def dependencies(charts: Charts = None, changed_since: ChangedSince = None) -> None:
@@ -17,7 +17,7 @@ def dependencies(charts: Charts = None, changed_since: ChangedSince = None) -> N
     for chart in filter(Path.is_dir, selection.charts):
         try:
             for archive in download_missing(chart):
-                say(archive)
+                echo(archive)
         except ChartproofError as error:
             selection.report(chart, error)
     selection.finish(has_failed=False)

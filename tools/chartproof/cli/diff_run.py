@@ -21,8 +21,8 @@ from chartproof.diff.reference import GIT, check_out, load_checked_out
 from chartproof.diff.reports import json_of, print_verdict
 from chartproof.diff.wording import one_line
 from chartproof.errors import InputError
-from chartproof.git import clone_of, path_in
-from chartproof.terminal import counted, say
+from chartproof.git import find_clone, path_in
+from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace, is_chart
 
 _SHORTEST_MARKDOWN = 5000
@@ -52,7 +52,7 @@ def print_one(verdict: Verdict, output: str) -> None:
     if output == "text":
         print_verdict(verdict)
     else:
-        say(_format(verdict, output, COMMENT_LIMIT).rstrip("\n"))
+        echo(_format(verdict, output, COMMENT_LIMIT).rstrip("\n"))
 
 
 def diff_repository(
@@ -73,8 +73,8 @@ def diff_repository(
     if not all(file.is_file() for file in chosen.files):
         raise InputError("--values: several charts need files, which can be read more than once")
     paths = [Path(path) for path in (references[1:] if has_old else references)] or [Path()]
-    clone = clone_of(paths[0])
-    if clone is None or any(clone_of(path) != clone for path in paths):
+    clone = find_clone(paths[0])
+    if clone is None or any(find_clone(path) != clone for path in paths):
         raise InputError(f"{paths[0]}: expected folders of one git repository")
     selection = select(paths, changed_since, jobs)
     old = references[0].removeprefix(GIT) if has_old else fork_point(clone, str(changed_since))
@@ -150,17 +150,17 @@ def _format(verdict: Verdict, output: str, limit: int) -> str:
 
 def _print_json(upgrades: Mapping[Path, _Upgrade], unpaired: Mapping[str, Sequence[str]]) -> None:
     compared = [{"path": str(chart), **json.loads(it.text)} for chart, it in upgrades.items()]
-    say(json.dumps({"compared": compared, **unpaired}, indent=2, ensure_ascii=False))
+    echo(json.dumps({"compared": compared, **unpaired}, indent=2, ensure_ascii=False))
 
 
 def _print_all(upgrades: Mapping[Path, _Upgrade], summary: Sequence[str], output: str) -> None:
     texts = [upgrade.text for upgrade in upgrades.values() if upgrade.level > Level.NONE]
     if output == "text":
-        say("\n".join([*texts, *summary]))
+        echo("\n".join([*texts, *summary]))
         return
     # First, since a comment may be cut. As code, since a folder's name must not become markup.
     code = "".join(f"    {one_line(line)}\n" for line in summary)
-    say("\n".join([code, *texts]), nl=False)
+    echo("\n".join([code, *texts]), nl=False)
 
 
 def _summary(
@@ -175,4 +175,4 @@ def _summary(
     counts |= {what: len(paths) for what, paths in unpaired.items()}
     counts["not compared"] = len(selection.errors)
     listed = ", ".join(f"{count} {what}" for what, count in counts.items() if count)
-    yield counted(sum(counts.values()), "chart") + (f": {listed}" if listed else "")
+    yield pluralize(sum(counts.values()), "chart") + (f": {listed}" if listed else "")

@@ -9,7 +9,7 @@ import typer
 
 from chartproof.cli.options import ChangedSince, Charts, Jobs
 from chartproof.errors import InputError
-from chartproof.terminal import counted, say
+from chartproof.terminal import echo, pluralize
 
 Pages = Annotated[
     list[Path] | None,
@@ -44,22 +44,22 @@ def docs(
     outdated, has_warnings = [], False
     for chart, documentation in selection.run(partial(document, pages=pages or ())):
         for warning in documentation.warnings:
-            say(f"warning: {warning}", err=True)
+            echo(f"warning: {warning}", err=True)
             has_warnings = True
         for edit in documentation.edits:
             if check:
-                say(edit.difference(), nl=False)
+                echo(edit.difference(), nl=False)
             else:
                 edit.write()
-                say(edit.file)
+                echo(edit.file)
         if not documentation.edits:
-            say(f"{chart}: {len(documentation.values)} values, docs up to date")
+            echo(f"{chart}: {len(documentation.values)} values, docs up to date")
         elif check:
             outdated.append(str(chart))
     if skipped := len(found) - len(selection.charts):
-        say(f"skipped {counted(skipped, 'chart')} without a table; name a chart to add one")
+        echo(f"skipped {pluralize(skipped, 'chart')} without a table; name a chart to add one")
     if outdated:
         options = [word for page in pages or () for word in ("--page", str(page))]
         command = shlex.join(["chartproof", "docs", *outdated, *options])
-        say(f"the docs are out of date; run: {command}", err=True)
+        echo(f"the docs are out of date; run: {command}", err=True)
     selection.finish(has_failed=bool(outdated) or (strict and has_warnings))

@@ -9,7 +9,7 @@ import typer
 from chartproof.cli.options import ChangedSince, Charts, Jobs
 from chartproof.cli.request import Request, requesting
 from chartproof.errors import InputError, nearest
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 
 class OutputFormat(StrEnum):
@@ -30,7 +30,7 @@ def explain(rule: str | None) -> None:
         near = nearest(rule, EXPLAINED)
         hint = f"did you mean {near}?" if near else f"choose from: {', '.join(EXPLAINED)}"
         raise InputError(f"no rule {rule!r}; {hint}")
-    say(explanation(rule))
+    echo(explanation(rule))
     raise typer.Exit
 
 

@@ -19,7 +19,7 @@ from chartproof.lint.report_text import TextReport
 from chartproof.lint.repository import Repository
 from chartproof.lint.run import Report, lint_with_waivers
 from chartproof.lint.waivers import Waived
-from chartproof.terminal import counted, say
+from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace
 
 
@@ -54,7 +54,7 @@ class LintRun:
         if output == "github":
             typer.echo(document)  # Our own workflow commands, whose texts are escaped.
         else:
-            say(document)
+            echo(document)
 
     def _reports(self) -> Iterator[tuple[Path | None, list[str], Report]]:
         """Yield each chart with its cases and report, and then the repository's own findings."""
@@ -81,10 +81,10 @@ class LintRun:
         file = repository.baseline.file
         if self.updates_baseline:
             repository.baseline.save()
-            say(f"wrote {file}" if file.exists() else "no finding needs a baseline", err=True)
+            echo(f"wrote {file}" if file.exists() else "no finding needs a baseline", err=True)
         elif repository.fixed:
-            fixed = counted(repository.fixed, "finding")
-            say(f"{file}: {fixed} no longer found; remove them with --update-baseline", err=True)
+            fixed = pluralize(repository.fixed, "finding")
+            echo(f"{file}: {fixed} no longer found; remove them with --update-baseline", err=True)
 
 
 def _lint(

@@ -23,7 +23,7 @@ from chartproof.cli.sign import sign
 from chartproof.cli.test import test
 from chartproof.cli.verify import verify
 from chartproof.errors import ChartproofError, user_errors
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 COMMANDS: Mapping[str, Sequence[Callable[..., None]]] = {
     "Check": (lint, test, coverage, diff),
@@ -69,7 +69,7 @@ def _print_version(is_given: bool) -> None:
 
         from chartproof.chart.helm_sdk import helm_version
 
-        say(f"chartproof {version('chartproof')}, with Helm {helm_version()}")
+        echo(f"chartproof {version('chartproof')}, with Helm {helm_version()}")
         raise typer.Exit
 
 
@@ -90,5 +90,5 @@ def main() -> None:
         with user_errors():
             app()
     except ChartproofError as error:
-        say(error, err=True)
+        echo(error, err=True)
         sys.exit(error.exit_code)

@@ -6,7 +6,7 @@ from typing import Annotated
 
 import typer
 
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 Name = Annotated[
     Path, typer.Argument(metavar="NAME", help="The chart's name, or a path that ends in it.")
@@ -18,10 +18,10 @@ def new(name: Name) -> None:
     from chartproof.cli.scaffold import create
 
     for file in create(name):
-        say(file)
+        echo(file)
     if "file://" in (name / "requirements.txt").read_text("utf-8"):
-        say(
+        echo(
             "\nrequirements.txt:2 installs chartproof from a local path, which CI cannot reach."
             "\nBefore you push, replace the path with git+https://HOST/OWNER/REPO@TAG."
         )
-    say(f"\nNext: cd {shlex.quote(str(name))}, chartproof lint chart, chartproof test chart")
+    echo(f"\nNext: cd {shlex.quote(str(name))}, chartproof lint chart, chartproof test chart")

@@ -6,7 +6,7 @@ from typing import Annotated
 import typer
 
 from chartproof.cli.options import ChartFolder
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 Destination = Annotated[
     Path, typer.Option("--destination", "-d", metavar="FOLDER", help="Where to write the archive.")
@@ -34,4 +34,4 @@ def package(
     packed = pack(
         chart, destination, version=version, app_version=app_version, allow_dirty=allow_dirty
     )
-    say(f"{packed.path}\nsha256:{packed.digest}")
+    echo(f"{packed.path}\nsha256:{packed.digest}")

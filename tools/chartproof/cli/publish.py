@@ -9,7 +9,7 @@ import typer
 
 from chartproof.cli.options import PlainHttp
 from chartproof.errors import InputError
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 Archives = Annotated[
     list[Path],
@@ -76,12 +76,12 @@ def publish(
         registry_config=registry_config,
     )
     plan = put(archives, to, settings, apply=apply)
-    say("\n".join(plan.format_lines()))
+    echo("\n".join(plan.format_lines()))
     if not plan.changes:
-        say("nothing to do")
+        echo("nothing to do")
     elif apply:
-        say("published")
+        echo("published")
     else:
-        say("nothing was changed; add --apply to do this")
+        echo("nothing was changed; add --apply to do this")
     for line in plan.done:
-        say(line)
+        echo(line)

@@ -16,7 +16,7 @@ from chartproof.cli import options
 
 if TYPE_CHECKING:
     from chartproof.chart.cases import Case
-    from chartproof.chart.values import Given
+    from chartproof.chart.values import Override
 
 CaseName = Annotated[
     str | None,
@@ -58,7 +58,7 @@ class Request:
 
     case_name: str | None
     files: Sequence[Path]
-    sets: Sequence[Given]
+    sets: Sequence[Override]
     given: Mapping[str, Any]
 
     @property
@@ -81,13 +81,13 @@ class Request:
 
     def cases(self, chart: Path) -> list[Case]:
         """Return the case, plus the chart's cases if no values were given. Raises InputError."""
-        from chartproof.chart.config.file import cases_of
+        from chartproof.chart.config.file import load_cases
         from chartproof.chart.unittest_suites import suite_cases
 
         first = self.case(chart)
         if self.has_values:
             return [first]
-        others = [*cases_of(chart), *suite_cases(chart)]
+        others = [*load_cases(chart), *suite_cases(chart)]
         return [first, *(with_options(case, self.given) for case in others)]
 
 
@@ -108,7 +108,7 @@ def request(
     namespace: Namespace = None,
 ) -> Request:
     """Build a request from the command-line options."""
-    from chartproof.chart.values import assignments
+    from chartproof.chart.values import parse_overrides
 
     apis = tuple(api for given in api_versions or () for api in given.split(","))
     given = {
@@ -118,7 +118,7 @@ def request(
         "api_versions": apis,
     }
     set_options = {name: value for name, value in given.items() if value}
-    return Request(case, files or (), assignments(sets, set_strings, set_files), set_options)
+    return Request(case, files or (), parse_overrides(sets, set_strings, set_files), set_options)
 
 
 def requesting(run: Callable[..., None]) -> Callable[..., None]:

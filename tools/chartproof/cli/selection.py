@@ -10,7 +10,7 @@ import typer
 from chartproof.chart import repository
 from chartproof.errors import ChartproofError, InputError
 from chartproof.isolation import map_charts
-from chartproof.terminal import counted, say
+from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace
 
 Result = TypeVar("Result")
@@ -41,13 +41,13 @@ class Selection:
             raise error
         self.errors[chart] = error
         has_path = str(error).startswith(str(chart))
-        say(error if has_path else f"{chart}: {error}", err=True)
+        echo(error if has_path else f"{chart}: {error}", err=True)
 
     def finish(self, *, has_failed: bool) -> None:
         """Name the charts that had errors, and exit with the highest code."""
         if self.errors:
             names = ", ".join(map(str, self.errors))
-            say(f"{counted(len(self.errors), 'chart')} could not be checked: {names}", err=True)
+            echo(f"{pluralize(len(self.errors), 'chart')} could not be checked: {names}", err=True)
         codes = [error.exit_code for error in self.errors.values()]
         raise typer.Exit(max([int(has_failed), *codes]))
 
@@ -80,10 +80,10 @@ def select(
         charts = [chart for chart in charts if chart in changed]
         libraries = [library for library in libraries if library in changed]
         if not changed:
-            say(f"no chart has changed since {changed_since}", err=True)
+            echo(f"no chart has changed since {changed_since}", err=True)
     for library in libraries:
         if not any(repository.depends_on(chart, library) for chart in charts):
-            say(f"{library}: not checked, because no chart here uses this library", err=True)
+            echo(f"{library}: not checked, because no chart here uses this library", err=True)
     return Selection(charts, is_single and not libraries, jobs, libraries)
 
 

@@ -5,7 +5,7 @@ from typing import Annotated
 
 import typer
 
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 Archive = Annotated[Path, typer.Argument(help="The chart's archive.", show_default=False)]
 Key = Annotated[
@@ -34,4 +34,4 @@ def sign(
     """Sign an archive, writing ARCHIVE.prov for `helm verify` and `helm pull --verify`."""
     from chartproof.publish.provenance import sign as write
 
-    say(write(archive, key, keyring, passphrase_file))
+    echo(write(archive, key, keyring, passphrase_file))

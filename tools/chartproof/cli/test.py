@@ -8,7 +8,7 @@ import typer
 
 from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
 from chartproof.errors import InputError
-from chartproof.terminal import legible, say
+from chartproof.terminal import echo, sanitize
 
 Update = Annotated[bool, typer.Option("--update", "-u", help="Update the snapshots.")]
 Snapshots = Annotated[
@@ -42,17 +42,17 @@ def test(
     for chart, of_chart in selection.run(work):
         results += of_chart
         for result in (it for it in of_chart if it.failure):
-            typer.secho(legible(f"FAILED {chart}, case {result.case}"), bold=True)
+            typer.secho(sanitize(f"FAILED {chart}, case {result.case}"), bold=True)
             for line in result.failure:
-                typer.secho(legible(line), fg=color_of(line))
-            say("")
+                typer.secho(sanitize(line), fg=color_of(line))
+            echo("")
         if any(result.is_fixed_by_update for result in of_chart):
             outdated.append(str(chart))
     if outdated:
         options = [f"--case={name}" for name in cases or ()]
         options += [f"--snapshots={snapshots}"] if snapshots else []
         command = shlex.join(["chartproof", "test", *outdated, "--update", *options])
-        say(f"If the chart is right, run: {command}")
+        echo(f"If the chart is right, run: {command}")
     for line in summary(results, len(selection.charts) - len(selection.errors)):
-        say(line)
+        echo(line)
     selection.finish(has_failed=any(result.failure for result in results))

@@ -6,7 +6,7 @@ from typing import Annotated
 import typer
 
 from chartproof.cli.sign import Archive
-from chartproof.terminal import say
+from chartproof.terminal import echo
 
 Keyring = Annotated[
     Path | None,
@@ -21,6 +21,6 @@ def verify(archive: Archive, keyring: Keyring = None) -> None:
     from chartproof.publish.provenance import verify as check
 
     verified = check(archive, keyring)
-    say(f"{archive}: sha256:{verified.digest}")
+    echo(f"{archive}: sha256:{verified.digest}")
     for name in verified.signed_by:
-        say(f"signed by {name}")
+        echo(f"signed by {name}")

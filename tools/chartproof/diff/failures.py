@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
-from chartproof.chart.archive import packed
+from chartproof.chart.archive import pack_files
 from chartproof.chart.chart import Chart
 from chartproof.chart.manifest import ManifestError
 from chartproof.chart.release import Release
@@ -114,4 +114,4 @@ def _coalesced(release: Release) -> dict[str, Any]:
 @lru_cache(maxsize=4)
 def _without_defaults(chart: Chart) -> Chart:
     contents = {**chart.contents, f"{chart.name}/values.yaml": b""}
-    return replace(chart, archive=packed(contents.items()))
+    return replace(chart, archive=pack_files(contents.items()))

@@ -143,13 +143,13 @@ def check_out(revision: str, into: Path, around: Path) -> Path:
     """
     top = Git(around).top
     verify = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{object}}")
-    if top is None or Git(top).said(*verify) is None:
+    if top is None or Git(top).try_output(*verify) is None:
         raise InputError(f"{revision}: no such revision in the repository at {around.absolute()}")
     tree, index = into / "tree", {"GIT_INDEX_FILE": str(into / "index")}
-    Git(top).git("read-tree", revision, env=index)
+    Git(top).output("read-tree", revision, env=index)
     (tree / ".git").mkdir(parents=True)  # marks how far links may lead
     # With --prefix instead, the .gitattributes of today's work tree would apply.
-    Git(top).git("checkout-index", "--all", env={**index, "GIT_WORK_TREE": str(tree)})
+    Git(top).output("checkout-index", "--all", env={**index, "GIT_WORK_TREE": str(tree)})
     return tree
 
 

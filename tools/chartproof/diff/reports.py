@@ -21,7 +21,7 @@ from chartproof.diff.wording import (
     format_place,
     one_line,
 )
-from chartproof.terminal import counted
+from chartproof.terminal import pluralize
 
 __all__ = ["json_of", "markdown_of", "print_verdict"]
 
@@ -49,7 +49,7 @@ def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
             print_line(f"       {line}", "dim")
 
     listed = f": {', '.join(verdict.cases)}" if verdict.cases else ""
-    print_line(f"{format_charts(verdict)}, {counted(len(verdict.cases), 'case')}{listed}")
+    print_line(f"{format_charts(verdict)}, {pluralize(len(verdict.cases), 'case')}{listed}")
     for change in verdict.changes:
         if not change.is_routine:
             print_change(change)

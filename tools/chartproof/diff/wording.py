@@ -10,7 +10,7 @@ from chartproof.diff.change import Change, Level, is_digest
 from chartproof.diff.failures import REUSE_VALUES
 from chartproof.diff.schema_comparison import cut
 from chartproof.diff.verdict import Verdict
-from chartproof.terminal import counted, legible
+from chartproof.terminal import pluralize, sanitize
 from chartproof.text_diff import NEW, OLD, PATH, Line, difference
 
 ROUTINE = "Every upgrade of this chart does this, even to the same version"
@@ -18,7 +18,7 @@ ROUTINE = "Every upgrade of this chart does this, even to the same version"
 
 def one_line(text: str) -> str:
     """Escape control characters and newlines, so that a chart can't forge a line of the report."""
-    return legible(text).replace("\n", "\\n")
+    return sanitize(text).replace("\n", "\\n")
 
 
 def format_charts(verdict: Verdict) -> str:
@@ -73,7 +73,7 @@ def format_difference(field: FieldChange) -> str:
         if isinstance(field.old, list):
             return name + ", ".join(cut(f"{it.mark}{it.text}") for it in lines)
         removed, added = (sum(it.mark == mark for it in lines) for mark in (OLD, NEW))
-        return f"{name}{counted(removed, 'line')} removed, {added} added"
+        return f"{name}{pluralize(removed, 'line')} removed, {added} added"
     sides = (
         f'"{it[:8]}..."' if is_digest(it) else cut(_value(it)) for it in (field.old, field.new)
     )

@@ -16,7 +16,7 @@ from chartproof.docs.subcharts import with_subcharts
 from chartproof.docs.value import Value
 from chartproof.errors import InputError
 from chartproof.workspace import Workspace
-from chartproof.yamlio import Fault
+from chartproof.yamlio import Problem
 
 README, VALUES, SCHEMA = "README.md", "values.yaml", "values.schema.json"
 
@@ -105,14 +105,14 @@ def uses_tables(folder: Path) -> bool:
 def _read(folder: Path) -> ValuesFile:
     file = folder / VALUES
     text = (_text(file) or "").removeprefix("\N{BYTE ORDER MARK}")
-    if fault := yamlio.fault(text):
-        raise InputError(fault.told(file, text))
+    if fault := yamlio.find_problem(text):
+        raise InputError(fault.format(file, text))
     try:
         return read(text)
     except yaml.MarkedYAMLError as error:  # a second document, or an undefined alias
         line = error.problem_mark.line + 1 if error.problem_mark else 0
         problem = f"{error.context or ''} {error.problem}".strip()
-        raise InputError(Fault(line, 0, problem).told(file, text)) from error
+        raise InputError(Problem(line, 0, problem).format(file, text)) from error
 
 
 def _typed(value: Value, schema_text: str) -> Value:
@@ -132,4 +132,4 @@ def _page(file: Path) -> str:
 
 def _text(file: Path) -> str | None:
     """Return a file's text with its original line endings, or None if it doesn't exist."""
-    return yamlio.exact_text_of(file) if file.is_file() else None
+    return yamlio.read_verbatim(file) if file.is_file() else None

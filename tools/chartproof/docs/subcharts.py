@@ -51,7 +51,7 @@ def _subcharts(files: Mapping[str, str], folder: str) -> dict[str, str]:
 def _dependencies(files: Mapping[str, str], folder: str) -> Iterator[Mapping[str, Any]]:
     for name in ("Chart.yaml", "requirements.yaml"):
         text = files.get(f"{folder}/{name}", "")
-        for body in [] if yamlio.fault(text) else yamlio.load_all(text):
+        for body in [] if yamlio.find_problem(text) else yamlio.load_all(text):
             yield from (dependency for _, dependency in each(body, "dependencies"))
 
 
@@ -64,7 +64,7 @@ def _keys(name: str, dependencies: Sequence[Mapping[str, Any]]) -> list[str]:
 def _read(text: str) -> ValuesFile:
     """Read a subchart's values. Their problems aren't the parent's to fix."""
     try:
-        return ValuesFile() if yamlio.fault(text) else read(text)
+        return ValuesFile() if yamlio.find_problem(text) else read(text)
     except yaml.YAMLError:
         return ValuesFile()
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release, once
+from chartproof.chart.release import Release, cached_per_release
 from chartproof.kubernetes.texts import name_of, text_at, texts, without_comments, words_of
 from chartproof.paths import FieldPath, each, fields
 
@@ -107,7 +107,7 @@ class Address:
     is_certain: bool
 
 
-@once
+@cached_per_release
 def addresses(release: Release) -> Iterator[Address]:
     """Yield the release's URLs, `host:port` pairs, and settings such as DB_HOST."""
     for manifest, path in texts(release):

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release, once
+from chartproof.chart.release import Release, cached_per_release
 from chartproof.paths import FieldPath, each, fields
 
 TEMPLATE: dict[str, FieldPath] = {
@@ -83,7 +83,7 @@ class Pod:
         return form is not None and bool(re.fullmatch(form.replace("*", name), value))
 
 
-@once
+@cached_per_release
 def pods(release: Release) -> list[Pod]:
     """Return all pods and pod templates, including those in custom resources."""
     found = [Pod(manifest, TEMPLATE[manifest.kind]) for manifest in release.of_kind(*TEMPLATE)]

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from chartproof.chart.kinds import place_of_named
+from chartproof.chart.kinds import effective_namespace
 from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release, once
+from chartproof.chart.release import Release, cached_per_release
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.reference_fields import (
     BACKENDS,
@@ -49,7 +49,7 @@ class Reference:
         return self.kind, self.namespace, self.name
 
 
-@once
+@cached_per_release
 def references(release: Release) -> Iterator[Reference]:
     """Yield all references of the release."""
     for pod in pods(release):
@@ -92,7 +92,7 @@ def _at(manifest: Manifest, place: Place, above: FieldPath = ()) -> Iterator[Ref
         kind, name = str(source.get("kind") or place.kind), _text(source.get(place.name))
         if kind in _PEOPLE or (place.may_be_empty and not name):
             continue
-        namespace = place_of_named(kind, _text(source.get("namespace")) or manifest.namespace)
+        namespace = effective_namespace(kind, _text(source.get("namespace")) or manifest.namespace)
         optional = source.get("optional") is True
         arguments = (manifest, kind, name, namespace, (*path, place.name))
         if place.key is None:

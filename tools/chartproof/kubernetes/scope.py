@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
-from chartproof.chart.kinds import place_of_named
+from chartproof.chart.kinds import effective_namespace
 from chartproof.chart.manifest import Manifest
 
 SYSTEM_NAMESPACES = {"kube-system", "kube-public"}
@@ -42,7 +42,7 @@ def api_group(manifest: Manifest) -> str:
 
 def place_of(manifest: Manifest) -> str:
     """Return an object's namespace, or "" if it is cluster-scoped."""
-    return place_of_named(manifest.kind, manifest.namespace)
+    return effective_namespace(manifest.kind, manifest.namespace)
 
 
 def selects_cluster_component(labels: Mapping[str, Any]) -> bool:

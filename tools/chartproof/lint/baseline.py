@@ -109,4 +109,4 @@ def _scope(finding: Finding) -> str:
 
 def _read_entry(node: Node) -> Entry:
     fields = node.fields(Entry._fields)
-    return Entry(*(fields[name].word() if name in fields else "" for name in Entry._fields))
+    return Entry(*(fields[name].string() if name in fields else "" for name in Entry._fields))

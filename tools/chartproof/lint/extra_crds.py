@@ -26,7 +26,7 @@ def _documents(path: Path) -> list[str]:
     files = [path]
     if path.is_dir():
         files = sorted(it for it in path.rglob("*") if it.suffix in _SUFFIXES and it.is_file())
-    texts = (text for file in files for text in _SEPARATOR.split(yamlio.text_of(file)))
+    texts = (text for file in files for text in _SEPARATOR.split(yamlio.read_text(file)))
     documents = [text for text in texts if CRD in text]
     if not documents:
         raise InputError(f"--crds {path}: found no {CRD}; expected YAML or JSON files with CRDs")

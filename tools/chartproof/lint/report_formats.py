@@ -11,7 +11,7 @@ from xml.etree import ElementTree as Xml
 from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.explanations import EXPLAINED
 from chartproof.lint.waivers import Waived
-from chartproof.terminal import NOT_XML, legible
+from chartproof.terminal import NOT_XML, sanitize
 
 _SARIF_SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 
@@ -109,7 +109,7 @@ def _github_properties(finding: Finding) -> Iterator[tuple[str, str]]:
 
 
 def _escaped(text: str) -> str:
-    return legible(text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A"))
+    return sanitize(text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A"))
 
 
 FORMATS: Mapping[str, Callable[[Sequence[Finding], Sequence[Waived]], str]] = {

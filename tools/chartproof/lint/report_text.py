@@ -10,7 +10,7 @@ from rich.text import Text
 from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.repository import IN_BASELINE
 from chartproof.lint.run import Report
-from chartproof.terminal import counted, legible
+from chartproof.terminal import pluralize, sanitize
 
 _STYLE = {Severity.ERROR: "bold red", Severity.WARNING: "yellow", Severity.NOTE: "cyan"}
 _SHOWN = 3
@@ -66,7 +66,7 @@ class TextReport:
                 for detail in _details(finding, cases):
                     self._print(f"    {detail}", "dim")
             if hidden := len(group) - len(shown):
-                self._print(f"... and {counted(hidden, f'more {severity}')} from {rule}\n")
+                self._print(f"... and {pluralize(hidden, f'more {severity}')} from {rule}\n")
                 self._is_shortened = True
 
     def finish(self) -> None:
@@ -76,28 +76,28 @@ class TextReport:
         if self._unchecked_kinds:
             kinds = ", ".join(sorted(self._unchecked_kinds))
             self._print(f"Not checked without a CRD (use --crds or --server): {kinds}")
-        counts = [counted(self._severities[severity], severity) for severity in Severity]
+        counts = [pluralize(self._severities[severity], severity) for severity in Severity]
         known = self._reasons[IN_BASELINE]
         if waived := self._reasons.total() - known:
             counts.append(f"{waived:,} waived")
         if known:
             counts.append(f"{known:,} known")
-        scope = counted(len(self._cases), "case")
+        scope = pluralize(len(self._cases), "case")
         if self._is_single:
             scope += f": {_listed(self._cases)}"
         else:
-            scope += f" of {counted(self._charts, 'chart')}"
+            scope += f" of {pluralize(self._charts, 'chart')}"
         self._print(f"{', '.join(counts)} in {scope}")
 
     def _print(self, line: str, style: str = "") -> None:
-        self._console.print(Text(legible(line), style))
+        self._console.print(Text(sanitize(line), style))
 
 
 def _headline(finding: Finding) -> Text:
     line = f":{finding.line}" if finding.line else ""
     place = f"{finding.template}{line}: " if finding.template else ""
     severity = (str(finding.severity), _STYLE[finding.severity])
-    return Text.assemble((legible(place), "bold"), severity, f": {legible(finding.message)}")
+    return Text.assemble((sanitize(place), "bold"), severity, f": {sanitize(finding.message)}")
 
 
 def _details(finding: Finding, cases: Sequence[str]) -> Iterator[str]:

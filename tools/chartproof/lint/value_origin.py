@@ -11,7 +11,7 @@ from contextlib import suppress
 from typing import Any
 
 from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release, once
+from chartproof.chart.release import Release, cached_per_release
 from chartproof.chart.render import render
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
@@ -58,7 +58,7 @@ def _trace(release: Release, mention: Mention, changes: Changes) -> FieldPath | 
     return None
 
 
-@once
+@cached_per_release
 def _strings(release: Release) -> list[tuple[FieldPath, str]]:
     return [(at, text) for at, text in leaves(release.all_values) if isinstance(text, str)]
 

@@ -79,8 +79,8 @@ def _waiver(node: Node, known: Collection[str] = _FIELDS) -> Waiver:
     fields = node.fields(known)
     for needed in ("rule", "reason"):
         if needed not in fields:
-            raise node.fault(f"lacks {needed}: a waiver needs a rule and a reason")
-    texts = {name: field.word() for name, field in fields.items()}
+            raise node.error(f"lacks {needed}: a waiver needs a rule and a reason")
+    texts = {name: field.string() for name, field in fields.items()}
     return Waiver(**texts, line=node.line)
 
 

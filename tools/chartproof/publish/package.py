@@ -17,7 +17,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.inputs import inputs_of
 from chartproof.errors import InputError
 from chartproof.files import write
-from chartproof.git import Git, clone_of
+from chartproof.git import Git, find_clone
 
 SOURCE_DATE_EPOCH = "SOURCE_DATE_EPOCH"
 OLDEST = 315_532_800
@@ -100,8 +100,8 @@ def check_committed(folder: Path, *paths: str, otherwise: str = "") -> None:
     Submodules are skipped, because git would run programs from their settings.
     """
     status = ("status", "--porcelain", "-z", "--ignore-submodules=dirty")
-    git = Git(clone_of(folder) or folder)
-    lines = git.git(*status, "--", str(folder.resolve()), *paths).split("\0")
+    git = Git(find_clone(folder) or folder)
+    lines = git.output(*status, "--", str(folder.resolve()), *paths).split("\0")
     changes = [" ".join(line.split(maxsplit=1)) for line in lines if line.strip()]
     if changes:
         shown = "\n".join(f"  {change}" for change in changes[:SHOWN])

@@ -10,7 +10,7 @@ import yaml
 
 from chartproof.cache import locked
 from chartproof.errors import ChartproofError, InputError
-from chartproof.terminal import counted
+from chartproof.terminal import pluralize
 from devcluster.cache import once, private, remove
 from devcluster.debian import Root, install_missing
 from devcluster.engine import Image, requested_version
@@ -99,7 +99,7 @@ class NodeEngine:
             software = _download(version, progress)
             nodes = self._nodes_to_start(cluster)
 
-            with progress.step(f"start Kubernetes {version} on {counted(len(nodes), 'node')}"):
+            with progress.step(f"start Kubernetes {version} on {pluralize(len(nodes), 'node')}"):
                 once(cluster.version_file, lambda part: part.write_text(version))
                 _start_nodes(cluster, nodes, software)
                 _set_up(cluster, nodes, version, software)

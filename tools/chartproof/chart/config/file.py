@@ -86,12 +86,12 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
     return dict(sorted(cases.items()))
 
 
-def cases_of(folder: Path) -> list[Case]:
+def load_cases(folder: Path) -> list[Case]:
     """Return the cases of the chart in `folder`, sorted by name. Raises InputError."""
     return list(cases_by_name(folder).values())
 
 
-def case_of(folder: Path, name: str) -> Case:
+def load_case(folder: Path, name: str) -> Case:
     """Return a case of the chart in `folder`. Raises InputError if it doesn't exist."""
     cases = cases_by_name(folder)
     if name in cases:
@@ -110,12 +110,12 @@ def _cases(known: Mapping[str, Case], entries: Mapping[str, Node], new: Case) ->
     for name, settings in own.items():
         if "*" in name:
             if not any(fnmatchcase(case, name) for case in known):
-                raise entries[name].fault("matches no file in ci/")
+                raise entries[name].error("matches no file in ci/")
         elif name not in known:
             if _VALUES.isdisjoint([*settings, *_axes(settings)]):
                 near = nearest(name, known)
                 hint = f", did you mean {near}?" if near else "; use values: {} for the defaults"
-                raise entries[name].fault(f"has no values, and no ci/{name}-values.yaml{hint}")
+                raise entries[name].error(f"has no values, and no ci/{name}-values.yaml{hint}")
             yield from _settled(replace(new, name=name), [settings])
 
 

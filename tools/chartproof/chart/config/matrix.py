@@ -41,10 +41,10 @@ def _choices(axis: Node) -> Iterator[tuple[str, Node]]:
             problem = (
                 f"{label!r} is not a valid folder name; label it: {{label: {setting.value!r}}}"
             )
-            raise setting.fault(problem)
+            raise setting.error(problem)
         yield label, setting
     if not offered:
-        raise axis.fault("an axis needs at least one choice")
+        raise axis.error("an axis needs at least one choice")
 
 
 def _label(setting: Node) -> str:

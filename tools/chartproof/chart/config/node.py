@@ -24,11 +24,11 @@ class Node:
     @classmethod
     def read(cls, file: Path) -> Node:
         """Read a file whose root is a mapping; an empty one is an empty mapping."""
-        text = yamlio.text_of(file)
-        if fault := yamlio.fault(text):
-            raise InputError(fault.told(file, text))
+        text = yamlio.read_text(file)
+        if fault := yamlio.find_problem(text):
+            raise InputError(fault.format(file, text))
         node = cls(file, text, yamlio.load(text) or {})
-        for again in yamlio.repeated_keys(text):
+        for again in yamlio.duplicate_keys(text):
             name = format_path(again.path)
             raise InputError(
                 f"{file}:{again.line}: {name}: is already defined on line {again.first}"
@@ -40,7 +40,7 @@ class Node:
         """The 1-based line number."""
         return yamlio.line_of(self.text, self.path)
 
-    def fault(self, problem: str) -> InputError:
+    def error(self, problem: str) -> InputError:
         """Create an error that points at this node."""
         return InputError(
             f"{self.file}:{self.line}: {format_path(self.path) or 'the file'}: {problem}"
@@ -53,46 +53,46 @@ class Node:
             if key not in known:
                 near = nearest(key, known)
                 hint = f"did you mean {near}?" if near else f"expected one of: {', '.join(known)}"
-                raise node.fault(f"unknown key, {hint}")
+                raise node.error(f"unknown key, {hint}")
         return entries
 
     def entries(self) -> dict[str, Node]:
         """Return the entries of a mapping with any keys."""
         if not isinstance(self.value, dict):
-            raise self.fault(f"expected a mapping, found {self.value!r:.60}")
+            raise self.error(f"expected a mapping, found {self.value!r:.60}")
         return {str(key): self._at((*self.path, str(key)), it) for key, it in self.value.items()}
 
     def items(self) -> list[Node]:
         """Return the items of a list."""
         if not isinstance(self.value, list):
-            raise self.fault(f"expected a list, found {self.value!r:.60}")
+            raise self.error(f"expected a list, found {self.value!r:.60}")
         return [self._at((*self.path, index), it) for index, it in enumerate(self.value)]
 
     def each(self) -> list[Node]:
         """Return a list's items, treating any other value as a list of one."""
         return self.items() if isinstance(self.value, list) else [self]
 
-    def word(self) -> str:
+    def string(self) -> str:
         """Return a nonempty string."""
         if not isinstance(self.value, str) or not self.value.strip():
-            raise self.fault(f"expected a string, found {self.value!r:.60}")
+            raise self.error(f"expected a string, found {self.value!r:.60}")
         return self.value
 
     def version(self) -> str:
         """Return a version string. It must be quoted, because YAML reads 1.30 as 1.3."""
         if isinstance(self.value, int | float):
-            raise self.fault(f'expected a version in quotes, "1.30", found the number {self.value}')
-        return self.word()
+            raise self.error(f'expected a version in quotes, "1.30", found the number {self.value}')
+        return self.string()
 
     def flag(self) -> bool:
         """Return true or false."""
         if not isinstance(self.value, bool):
-            raise self.fault(f"expected true or false, found {self.value!r:.60}")
+            raise self.error(f"expected true or false, found {self.value!r:.60}")
         return self.value
 
-    def words(self) -> tuple[str, ...]:
+    def strings(self) -> tuple[str, ...]:
         """Return a list of strings, treating a single string as a list of one."""
-        return tuple(item.word() for item in self.each())
+        return tuple(item.string() for item in self.each())
 
     def _at(self, path: FieldPath, value: Any) -> Node:
         return Node(self.file, self.text, value, path)

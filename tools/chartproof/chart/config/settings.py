@@ -12,7 +12,7 @@ from chartproof import yamlio
 from chartproof.chart.cases import Case, Mask
 from chartproof.chart.config.node import Node
 from chartproof.chart.values import merge
-from chartproof.paths import tokens_of
+from chartproof.paths import parse_pointer
 from chartproof.workspace import Workspace
 
 Setting = Callable[[Case, Node], Case]
@@ -38,14 +38,14 @@ def _mask(node: Node) -> Mask:
     fields = node.fields(("object", "paths"))
     for needed in ("object", "paths"):
         if needed not in fields:
-            raise node.fault(f"lacks {needed}; a mask is object: Kind/name and paths: [/data/key]")
+            raise node.error(f"lacks {needed}; a mask is object: Kind/name and paths: [/data/key]")
     for path in fields["paths"].each():
         try:
-            tokens_of(path.word())
+            parse_pointer(path.string())
         except ValueError:
             problem = f"expected a JSON pointer such as /data/password, found {path.value!r}"
-            raise path.fault(problem) from None
-    return Mask(fields["object"].word(), fields["paths"].words())
+            raise path.error(problem) from None
+    return Mask(fields["object"].string(), fields["paths"].strings())
 
 
 def _values(case: Case, node: Node) -> Case:
@@ -66,7 +66,7 @@ def _check_keys(values: Node) -> None:
     for key, node in dotted.items():
         if key not in known:
             ways = [*_as_set(key, node.value), "nested maps"]
-            raise node.fault(f"is one key with a dot in it; write {', or '.join(ways)}")
+            raise node.error(f"is one key with a dot in it; write {', or '.join(ways)}")
 
 
 def _own_keys(file: Path) -> Mapping[str, Node]:
@@ -85,14 +85,14 @@ def _as_set(key: str, value: Any) -> Iterator[str]:
 def _set(case: Case, node: Node) -> Case:
     for item in node.each():
         if isinstance(item.value, dict):
-            raise item.fault("expected strings such as image.tag=7.0, found a mapping")
-    return replace(case, sets=(*case.sets, *node.words()))
+            raise item.error("expected strings such as image.tag=7.0, found a mapping")
+    return replace(case, sets=(*case.sets, *node.strings()))
 
 
 def _file(node: Node) -> Path:
-    file = node.file.parent / node.word()
+    file = node.file.parent / node.string()
     if not os.path.lexists(file) or not Workspace(node.file.parent).resolve(file).is_file():
-        raise node.fault(f"no such file: {file}")
+        raise node.error(f"no such file: {file}")
     return file
 
 
@@ -109,14 +109,14 @@ def _bodies(node: Node) -> Iterator[Mapping[str, Any]]:
         bodies: list[Any] = [node.value]
     else:
         file = _file(node)
-        text = yamlio.text_of(file)
-        if fault := yamlio.fault(text):
-            raise node.fault(fault.told(file, text))
+        text = yamlio.read_text(file)
+        if fault := yamlio.find_problem(text):
+            raise node.error(fault.format(file, text))
         bodies = [body for body in yamlio.load_all(text) if body]
     for body in bodies:
         name = body["metadata"].get("name") if isinstance(body.get("metadata"), dict) else None
         if not (body.get("apiVersion") and body.get("kind") and name):
-            raise node.fault("expected an object with apiVersion, kind and metadata.name")
+            raise node.error("expected an object with apiVersion, kind and metadata.name")
         yield body
 
 
@@ -127,13 +127,13 @@ def _with_options(case: Case, **changes: Any) -> Case:
 SETTINGS: Mapping[str, Setting] = {
     "values": _values,
     "set": _set,
-    "release": lambda case, node: _with_options(case, release=node.word()),
-    "namespace": lambda case, node: _with_options(case, namespace=node.word()),
+    "release": lambda case, node: _with_options(case, release=node.string()),
+    "namespace": lambda case, node: _with_options(case, namespace=node.string()),
     "kubeVersion": lambda case, node: _with_options(case, kube_version=node.version()),
-    "apiVersions": lambda case, node: _with_options(case, api_versions=node.words()),
+    "apiVersions": lambda case, node: _with_options(case, api_versions=node.strings()),
     "upgrade": lambda case, node: _with_options(case, is_upgrade=node.flag()),
     "objects": _objects,
-    "expectFailure": lambda case, node: replace(case, expected_failure=node.word()),
+    "expectFailure": lambda case, node: replace(case, expected_failure=node.string()),
     "masks": lambda case, node: replace(case, masks=masks_of(node)),
 }
 """The case settings, in the order of docs/chartproof/cases.md."""

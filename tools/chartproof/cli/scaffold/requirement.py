@@ -29,12 +29,12 @@ def _origin(folder: Path) -> str | None:
     if not (which("git") and (folder / ".git").exists()):
         return None
     git = Git(folder)
-    remote = git.said("config", "remote.origin.url") or ""
+    remote = git.try_output("config", "remote.origin.url") or ""
     # CI has no SSH key.
     remote = re.sub(r"^git@([^:/]+):", r"https://\1/", remote)
     url = urlsplit(remote)
     if url.scheme not in ("http", "https"):
         return None
     # The remote lacks commits that are not pushed yet.
-    commit = git.said("merge-base", "HEAD", "origin/HEAD") or git.commit_of("HEAD")
+    commit = git.try_output("merge-base", "HEAD", "origin/HEAD") or git.find_commit("HEAD")
     return f"git+{url.scheme}://{url.netloc.rpartition('@')[2]}{url.path}@{commit}"

@@ -23,7 +23,7 @@ from chartproof.chart.values_schema import (
     used_locations,
 )
 from chartproof.lint.context import LintContext
-from chartproof.paths import each, fields, pointer_of
+from chartproof.paths import each, fields, format_pointer
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
@@ -38,7 +38,7 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
         for reference in references:
             if reference.path[:-1] in used and reference.address not in embedded_ids(schema):
                 problem, severity = _problem(reference)
-                field = pointer_of(reference.path)
+                field = format_pointer(reference.path)
                 message = f"{field} is {_without_login(reference.text)}, {problem}"
                 yield Finding(message, severity, field=field, template=file)
         if _refuses_global(schema):

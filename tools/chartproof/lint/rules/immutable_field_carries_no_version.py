@@ -17,7 +17,7 @@ from dataclasses import replace
 from functools import lru_cache
 
 from chartproof.chart import helm_sdk
-from chartproof.chart.archive import rewritten
+from chartproof.chart.archive import repack
 from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding
 from chartproof.chart.manifest import Manifest
@@ -88,7 +88,7 @@ def _by_key(release: Release) -> Mapping[_Key, Manifest]:
 @lru_cache(maxsize=8)
 def _next_version(chart: Chart) -> Chart:
     """Return the chart with new versions for itself and its subcharts."""
-    changed = rewritten(chart.contents, _with_other_versions)
+    changed = repack(chart.contents, _with_other_versions)
     return replace(chart, archive=changed, metadata=helm_sdk.metadata(changed), originals=None)
 
 

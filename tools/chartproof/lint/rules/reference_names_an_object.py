@@ -34,7 +34,7 @@ These don't have to be rendered:
 from collections.abc import Iterator
 
 from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.kinds import SHARED
+from chartproof.chart.kinds import PROVIDED_BY_CLUSTER
 from chartproof.chart.release import Release
 from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.generated import generated_objects
@@ -112,7 +112,7 @@ def _creator(release: Release, reference: Reference, value: str | None) -> str |
         return None
     own = {manifest.namespace for manifest in release.manifests} - SYSTEM_NAMESPACES
     own_namespaces = own | {release.options.namespace, ""}
-    if reference.kind in SHARED or reference.namespace not in own_namespaces:
+    if reference.kind in PROVIDED_BY_CLUSTER or reference.namespace not in own_namespaces:
         owner = reference.namespace or "the cluster"
         return f"belongs to {owner}: it must exist before you install"
     return None

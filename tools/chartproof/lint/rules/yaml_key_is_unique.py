@@ -12,7 +12,7 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.lint.context import LintContext
 from chartproof.paths import format_path
-from chartproof.yamlio import Repeated, decode, repeated_keys, text_of
+from chartproof.yamlio import DuplicateKey, decode, duplicate_keys, read_text
 
 SEVERITIES = (Severity.WARNING,)
 
@@ -38,20 +38,20 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
         if f"/{name}".endswith(_FILES)
     }
     texts |= {
-        file: text_of(file) for case in context.cases for file in case.files if file.is_file()
+        file: read_text(file) for case in context.cases for file in case.files if file.is_file()
     }
     for file, text in texts.items():
-        for repeated in repeated_keys(text):
+        for repeated in duplicate_keys(text):
             yield _in_file(file, repeated)
 
 
 @lru_cache(maxsize=1024)
-def _in_output(text: str) -> list[Repeated]:
+def _in_output(text: str) -> list[DuplicateKey]:
     """Cached, because cases render mostly the same documents."""
-    return repeated_keys(text)
+    return duplicate_keys(text)
 
 
-def _in_file(file: Path, repeated: Repeated) -> Finding:
+def _in_file(file: Path, repeated: DuplicateKey) -> Finding:
     return Finding(
         f"{_message(repeated.path[-1])} on line {repeated.first}",
         Severity.WARNING,

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from chartproof.chart import helm_sdk
-from chartproof.chart.archive import unpacked
+from chartproof.chart.archive import unpack_files
 from chartproof.errors import ChartproofError, InputError
 from chartproof.publish.provenance import archive_at, check_digest, provenance_of
 
@@ -49,7 +49,9 @@ class Archive:
         try:
             # Helm refuses archives that unpack to an excessive size, and tarfile doesn't.
             return bool(
-                other and helm_sdk.metadata(other) and unpacked(other) == unpacked(self.content)
+                other
+                and helm_sdk.metadata(other)
+                and unpack_files(other) == unpack_files(self.content)
             )
         except (helm_sdk.SdkError, tarfile.TarError, OSError, EOFError, zlib.error):
             return False

@@ -35,7 +35,7 @@ class Tree:
     def _blobs(self) -> Mapping[str, str]:
         if self.commit is None:
             return {}
-        listed = self.clone.git("ls-tree", "-r", "-z", "--full-tree", self.commit)
+        listed = self.clone.output("ls-tree", "-r", "-z", "--full-tree", self.commit)
         rows = (row.partition("\t") for row in listed.split("\0") if row)
         return {path: facts.split()[2] for facts, _, path in rows}
 
@@ -53,17 +53,17 @@ class Tree:
         with TemporaryDirectory() as folder:
             env = {"GIT_INDEX_FILE": str(Path(folder, "index"))}
             if self.commit:
-                self.clone.git("read-tree", self.commit, env=env)
+                self.clone.output("read-tree", self.commit, env=env)
             for path, content in files.items():
                 blob = Path(folder, "blob")
                 blob.write_bytes(content)
                 # Skip filters, so that git doesn't convert line endings.
-                name = self.clone.git("hash-object", "-w", "--no-filters", str(blob))
+                name = self.clone.output("hash-object", "-w", "--no-filters", str(blob))
                 entry = f"100644,{name.strip()},{path}"
-                self.clone.git("update-index", "--add", "--cacheinfo", entry, env=env)
-            tree = self.clone.git("write-tree", env=env).strip()
+                self.clone.output("update-index", "--add", "--cacheinfo", entry, env=env)
+            tree = self.clone.output("write-tree", env=env).strip()
         parent = ["-p", self.commit] if self.commit else []
-        return self.clone.git("commit-tree", tree, *parent, "-m", message).strip()
+        return self.clone.output("commit-tree", tree, *parent, "-m", message).strip()
 
 
 def put(
@@ -71,12 +71,12 @@ def put(
 ) -> Plan:
     """Publish to a branch of the clone that contains `around`, and optionally push it."""
     branch, clone = to.removeprefix(SCHEME), Git(around)
-    if clone.said("rev-parse", "--git-dir") is None:
+    if clone.try_output("rev-parse", "--git-dir") is None:
         raise InputError(f"{around.resolve()}: expected a folder in a git clone")
-    if clone.said("check-ref-format", "--branch", branch) is None:
+    if clone.try_output("check-ref-format", "--branch", branch) is None:
         raise InputError(f"--to {to}: invalid branch name")
     where = ("for-each-ref", "--format=%(worktreepath)", f"refs/heads/{branch}")
-    if apply and (folder := clone.git(*where).strip()):
+    if apply and (folder := clone.output(*where).strip()):
         raise InputError(
             f"--to {to}: the branch is checked out in {folder};"
             f" switch branches there, or publish to that folder and commit"
@@ -110,29 +110,29 @@ def _apply(
         commit = Tree(clone, base.commit).commit_with(files, message)
     if settings.push:
         lease = f"--force-with-lease={reference}:{base.remote or ''}"
-        clone.git("push", lease, settings.remote, f"{commit}:{reference}")
+        clone.output("push", lease, settings.remote, f"{commit}:{reference}")
     # After a push, update the local branch only if it exists.
     if base.local or not settings.push:
         # An empty old value means that the branch must not exist.
-        clone.git("update-ref", "-m", "chartproof publish", reference, commit, base.local or "")
+        clone.output("update-ref", "-m", "chartproof publish", reference, commit, base.local or "")
     return f"{f'{settings.remote} ' if settings.push else ''}{branch} is at {commit}"
 
 
 def _base(clone: Git, branch: str, settings: Settings) -> Base:
     """Find the commit to build on. Before a push, fetch the remote branch."""
-    local = clone.commit_of(f"refs/heads/{branch}")
+    local = clone.find_commit(f"refs/heads/{branch}")
     if settings.push:
-        listed = clone.git("ls-remote", settings.remote, f"refs/heads/{branch}").split()
+        listed = clone.output("ls-remote", settings.remote, f"refs/heads/{branch}").split()
         remote = listed[0] if listed else None
-        if remote and clone.commit_of(remote) is None:
+        if remote and clone.find_commit(remote) is None:
             fetch = ("fetch", "--quiet", "--no-tags", "--no-write-fetch-head", settings.remote)
-            clone.git(*fetch, f"refs/heads/{branch}")
+            clone.output(*fetch, f"refs/heads/{branch}")
     else:
-        remote = clone.commit_of(f"refs/remotes/{settings.remote}/{branch}")
+        remote = clone.find_commit(f"refs/remotes/{settings.remote}/{branch}")
     if local is None or remote is None:
         return Base(local, remote, local or remote)
     for newer, older in ((remote, local), (local, remote)):
-        if clone.said("merge-base", "--is-ancestor", older, newer) is not None:
+        if clone.try_output("merge-base", "--is-ancestor", older, newer) is not None:
             return Base(local, remote, newer)
     raise ChartproofError(
         f"git:{branch}: the local branch and {settings.remote} have diverged; merge them first"

@@ -31,19 +31,19 @@ class Index:
         if content is None:
             return cls({}, {"apiVersion": "v1"})
         text = content.decode("utf-8", errors="replace")
-        if fault := yamlio.fault(text):
-            raise InputError(fault.told(where, text))
+        if fault := yamlio.find_problem(text):
+            raise InputError(fault.format(where, text))
         body = Node(Path(where), text, yamlio.load(text) or {})
         fields = body.entries()
         if body.value.get("apiVersion") != "v1":
-            raise body.fault(f"apiVersion is {body.value.get('apiVersion')!r}, expected v1")
+            raise body.error(f"apiVersion is {body.value.get('apiVersion')!r}, expected v1")
         charts = fields.pop("entries", None)
         if charts is None or charts.value is None:
             return cls({}, body.value)
         for chart in charts.entries().values():
             for entry in chart.items():
                 if not isinstance(entry.value, dict) or not entry.value.get("version"):
-                    raise entry.fault(f"expected a version of a chart, found {entry.value!r:.60}")
+                    raise entry.error(f"expected a version of a chart, found {entry.value!r:.60}")
         return cls(charts.value, {key: it.value for key, it in fields.items()})
 
     def find(self, name: str, version: str) -> Entry | None:

@@ -37,8 +37,8 @@ class Settings:
     def artifact_hub(self, old: bytes | None, where: str) -> bytes | None:
         """Return the Artifact Hub file with the ID and owners updated. Raises InputError."""
         text = (old or b"").decode("utf-8", errors="replace")
-        if fault := yamlio.fault(text):
-            raise InputError(fault.told(where, text))
+        if fault := yamlio.find_problem(text):
+            raise InputError(fault.format(where, text))
         before = yamlio.load(text) or {}
         after = dict(before)
         if self.repository_id is not None:

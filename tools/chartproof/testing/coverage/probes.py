@@ -9,7 +9,7 @@ import json
 import re
 from collections.abc import Callable, Iterable, Mapping
 
-from chartproof.chart.archive import rewritten, unpacked
+from chartproof.chart.archive import repack, unpack_files
 from chartproof.testing.coverage.branches import Branch
 
 Branches = Mapping[int, Branch]
@@ -54,7 +54,7 @@ def with_marks(archive: bytes, branches: Branches) -> bytes:
     """Return an archive whose output lists the branches taken."""
     files = {branch.file for branch in branches.values()}
     # A template without branches may be the last to include a partial that has some.
-    files |= {name for name in unpacked(archive) if name.split("/")[1:2] == ["templates"]}
+    files |= {name for name in unpack_files(archive) if name.split("/")[1:2] == ["templates"]}
     return _written(archive, branches, _mark, dict.fromkeys(files, _SHOW), _MARK)
 
 
@@ -103,4 +103,4 @@ def _written(
             text = text[:at] + inserted + text[at:]
         return (text + (ends or {}).get(name, "") + (more if name == first else "")).encode()
 
-    return rewritten(unpacked(archive), change)
+    return repack(unpack_files(archive), change)

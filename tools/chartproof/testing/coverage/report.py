@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from chartproof.terminal import counted
+from chartproof.terminal import pluralize
 from chartproof.testing.coverage.coverage import Coverage
 
 
@@ -56,7 +56,7 @@ def _with_table(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> 
         lines.append(f"{name:<{width}}  {len(row.taken):>4} of {len(row.branches):>4}")
     total = sum(len(coverage.branches) for coverage in coverages)
     if total:
-        of_charts = f" in {counted(len(coverages), 'chart')}" if len(coverages) > 1 else ""
+        of_charts = f" in {pluralize(len(coverages), 'chart')}" if len(coverages) > 1 else ""
         lines.append(
             f"{_shown(100 * (total - len(missing)) / total)} % of {total} branches{of_charts}"
         )

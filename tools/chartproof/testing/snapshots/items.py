@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.terminal import legible
+from chartproof.terminal import sanitize
 from chartproof.testing.snapshots.suite import UPDATE, Policy, Result, Suite
 from chartproof.testing.snapshots.summary import color_of
 
@@ -44,7 +44,7 @@ class SnapshotTest(pytest.Item):
         lines = [*map(self._colored, result.failure)]
         if result.is_fixed_by_update:
             command = f"pytest {shlex.quote(self._selector)} --snapshot-update"
-            lines.append(legible(f"If the chart is right, run: {command}"))
+            lines.append(sanitize(f"If the chart is right, run: {command}"))
         pytest.fail("\n".join(lines), pytrace=False)
 
     def reportinfo(self) -> tuple[Path, None, str]:
@@ -76,8 +76,8 @@ class SnapshotTest(pytest.Item):
     def _colored(self, line: str) -> str:
         color = color_of(line)
         if color is None:
-            return legible(line)
-        return self.config.get_terminal_writer().markup(legible(line), **{color: True})
+            return sanitize(line)
+        return self.config.get_terminal_writer().markup(sanitize(line), **{color: True})
 
 
 def results_of(reports: Iterable[pytest.TestReport]) -> list[Result]:

@@ -64,9 +64,9 @@ def _configured_pattern(chart: Path) -> str:
     node = _shared_settings(chart).get("folder")
     if node is None:
         return _DEFAULT
-    pattern = PurePosixPath(node.word())
+    pattern = PurePosixPath(node.string())
     leaves_root = pattern.is_absolute() or {"..", ".git"} & {it.lower() for it in pattern.parts}
     if leaves_root or CHART not in pattern.parts:
         expected = f"expected a folder in the repository with {CHART} in its path"
-        raise node.fault(f"{expected}, such as {_DEFAULT}, found {pattern}")
+        raise node.error(f"{expected}, such as {_DEFAULT}, found {pattern}")
     return str(pattern)

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from chartproof.chart.chart import check
-from chartproof.chart.config.file import case_of
+from chartproof.chart.config.file import load_case
 from chartproof.errors import InputError
 from chartproof.testing.snapshots.location import snapshot_folder
 from chartproof.testing.snapshots.suite import DEFAULT, UPDATE, Policy, Result, Suite
@@ -21,7 +21,7 @@ def run(
     if not folder.is_dir():
         raise InputError(f"{folder}: expected a chart's folder, this is a file")
     suite = Suite(folder, snapshot_folder(folder, Path.cwd(), snapshots), Path.cwd())
-    chosen = [name if name in suite.cases else case_of(folder, name).name for name in cases]
+    chosen = [name if name in suite.cases else load_case(folder, name).name for name in cases]
     names = chosen or [*suite.cases, *suite.deleted_cases()]
     suite.select(names)
     # The other cases refer to the default one.

@@ -10,7 +10,7 @@ from functools import cached_property
 from pathlib import Path
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.config.file import base_case, cases_of
+from chartproof.chart.config.file import base_case, load_cases
 from chartproof.chart.loader import would_load
 from chartproof.chart.nondeterminism import proposal
 from chartproof.chart.pinning import FIXED
@@ -65,7 +65,7 @@ class Suite:
         self.folder = folder
         self.snapshots = snapshots
         self._start = start
-        cases = cases_of(folder) or [
+        cases = load_cases(folder) or [
             replace(base_case(folder, DEFAULT), home=folder / "Chart.yaml")
         ]
         self.cases = {case.name: case for case in cases}

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from chartproof.terminal import counted
+from chartproof.terminal import pluralize
 from chartproof.testing.snapshots.suite import Result
 from chartproof.text_diff import NEW, OLD
 
@@ -19,11 +19,11 @@ def summary(results: Sequence[Result], charts: int = 1) -> Iterator[str]:
     for result in results:
         yield from (f"deleted unused snapshot: {file}" for file in result.deleted)
         yield from (f"unused snapshot: {file}" for file in result.kept_unused)
-    counts = [counted(charts, "chart")] if charts > 1 else []
-    counts.append(counted(len(results), "case"))
+    counts = [pluralize(charts, "chart")] if charts > 1 else []
+    counts.append(pluralize(len(results), "case"))
     if failed := sum(bool(result.failure) for result in results):
         counts.append(f"{failed:,} failed")
-    counts.append(f"{counted(sum(it.unchanged for it in results), 'snapshot')} unchanged")
+    counts.append(f"{pluralize(sum(it.unchanged for it in results), 'snapshot')} unchanged")
     if written := sum(result.written for result in results):
         counts.append(f"{written:,} written")
     yield f"chartproof: {', '.join(counts)}"

@@ -6,7 +6,7 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart import helm_sdk
-from chartproof.chart.archive import rewritten
+from chartproof.chart.archive import repack
 from chartproof.chart.chart import Chart
 from chartproof.paths import each, fields
 
@@ -29,7 +29,7 @@ def with_pinned_version(chart: Chart) -> Chart:
                 dependency["version"] = PINNED_VERSION
         return yamlio.dump(metadata).encode()
 
-    archive = rewritten(chart.contents, pin)
+    archive = repack(chart.contents, pin)
     return replace(chart, archive=archive, metadata=helm_sdk.metadata(archive))
 
 
