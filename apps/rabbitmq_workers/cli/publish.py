@@ -23,12 +23,16 @@ def publish(arguments: argparse.Namespace) -> Exit:
 
     Without MQ_URL, it uses the broker that `workers dev` starts. The content type is
     application/json if the body is JSON.
+
+    Example: workers publish orders '{"id": 1}'
     """
     is_configured = os.environ.get("MQ_URL") or os.environ.get(SECRETS_DIR)
     url = None if is_configured else DEFAULT_URL
     broker = publisher_settings(url).broker
+
     body = sys.stdin.buffer.read() if arguments.body == "-" else os.fsencode(arguments.body)
     message_id = arguments.id or uuid4().hex
+
     try:
         with Publisher(url) as publisher:
             publisher.publish(
@@ -38,7 +42,7 @@ def publish(arguments: argparse.Namespace) -> Exit:
                 id=message_id,
                 type=arguments.type,
                 headers=dict(map(terminal.header, arguments.header)),
-                content_type=content_type(body),
+                content_type=_guess_content_type(body),
                 timeout=arguments.timeout,
             )
     except BadMessageError as error:
@@ -47,13 +51,13 @@ def publish(arguments: argparse.Namespace) -> Exit:
         hint = "" if is_configured else "; start `workers dev`, or set MQ_URL"
         print(logs.printable(f"{broker.at(broker.hosts[0])}: {error}{hint}"), file=sys.stderr)
         return Exit.FAILED if isinstance(error, UnconfirmedError) else Exit.REFUSED
+
     target = " on ".join(filter(None, [arguments.queue, arguments.exchange]))
     print(logs.printable(f"published {message_id} to {target}"))
     return Exit.DRAINED
 
 
-def content_type(body: bytes) -> str:
-    """Guess a body's MIME type."""
+def _guess_content_type(body: bytes) -> str:
     try:
         json.loads(body.decode())
     except UnicodeDecodeError:

@@ -19,28 +19,35 @@ def run(arguments: argparse.Namespace) -> Exit:
 
     A message is acknowledged when its handler returns, and retried if it raises. On SIGTERM it
     finishes the running handlers and requeues the other messages. Queues are never declared.
+
+    Example: workers run shop:app
     """
     settings = load_settings(needs_queue=False)
     logs.set_up(settings.log_level, settings.log_format)
+
+    variable = handlers.VARIABLE  # Errors name the variable that the handler came from.
     if arguments.app:
+        variable = ""
         settings = settings.model_copy(update={"handler": arguments.app})
-    queues = arguments.queues or _queues_of(settings)
-    app = load_app("" if arguments.app else handlers.VARIABLE, settings.handler, queues)
+
+    queues = arguments.queues or _configured_queues(settings)
+    app = load_app(variable, settings.handler, queues)
     return serve(settings, app, select_consumers(app, queues))
 
 
 def serve(settings: Settings, app: App, specs: list[ConsumerSpec]) -> Exit:
     """Run these consumers of an app until they have ended. Raises ConfigError."""
     try:
-        end = Service(settings, app, specs).run()
+        code = Service(settings, app, specs).run()
     except LifespanError as error:
         logs.lifespan_failed(error)
         return Exit.FAILED
-    logs.event("ended", exit=end.name.lower())
-    return end
+
+    logs.event("ended", exit=code.name.lower())
+    return code
 
 
-def _queues_of(settings: Settings) -> list[str]:
+def _configured_queues(settings: Settings) -> list[str]:
     # The chart sets MQ_QUEUES, and a user's Secret may name the same queue again.
     if settings.queue and settings.queues and list(settings.queues) != [settings.queue]:
         raise ConfigError(f"MQ_QUEUE={settings.queue}: MQ_QUEUES is set too; remove one of them")
@@ -56,6 +63,6 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         "queues",
         nargs="*",
         metavar="QUEUE",
-        type=terminal.name,
+        type=terminal.queue_name,
         help="the queues to consume; default: MQ_QUEUE or MQ_QUEUES, or else all of the app's",
     )

@@ -29,16 +29,14 @@ from rabbitmq_workers.telemetry import logs
 BATCH = 200
 FRAME_OVERHEAD = 20
 """Bytes of a content header frame beside its properties (AMQP 0-9-1, 4.2.3 and 4.2.6.1)."""
-AT_RISK = 2
+AT_RISK_DELIVERIES = 2
 """Failed deliveries. Every rejected message has one, and keeping those too would cost memory."""
-RETURN_WITHIN = 3.0
-"""Seconds for returned messages to be counted again."""
-RECOUNT_EVERY = 0.02
-"""Seconds."""
+RETURN_TIMEOUT_SECONDS = 3.0
+"""How long the queue may take to count returned messages again."""
+POLL_SECONDS = 0.02
 NACKS_AT_ONCE = 8
 """With over 32 commands pending for a quorum queue, the broker sends the rest in any order."""
-PROGRESS_EVERY = 5.0
-"""Seconds."""
+PROGRESS_SECONDS = 5.0
 
 
 def fingerprint(received: Received) -> Hashable:
@@ -64,6 +62,7 @@ class Scan:
         self.queue = queue
         self.link = link
         self._publisher = publisher
+
         counts = link.call(Channel.queue_declare, queue, passive=True)
         self.total: int = counts.message_count
         self.other_readers: int = counts.consumer_count
@@ -77,6 +76,7 @@ class Scan:
         self.not_returned = 0
         """Messages that were given back but are not in the queue."""
         self.largest_properties = link.session.frame_max - FRAME_OVERHEAD
+
         self._held: list[list[int]] = []
         """The delivery tags to give back, by batch."""
         self._at_risk: dict[int, Received] = {}
@@ -91,7 +91,7 @@ class Scan:
             if self.wanted and not any(self._held):
                 size = int(min(size, self.wanted))
 
-            batch = [self._note(each) for each in self._receive(size)]
+            batch = [self._track(received) for received in self._receive(size)]
             if not batch:
                 self.unread = self.total - self.seen
                 break
@@ -103,7 +103,7 @@ class Scan:
 
     def messages(self) -> Iterator[Received]:
         """Yield the messages in order, with one in memory at a time. Then call `give_back`."""
-        return map(self._note, self._read(self.total))
+        return map(self._track, self._read(self.total))
 
     def count_ready(self) -> int:
         """Return how many messages the queue could deliver now."""
@@ -121,10 +121,15 @@ class Scan:
         """Publish, and return each error, or None for a confirm."""
         futures = self._publisher.send(publications)
         for future in futures:
-            future.add_done_callback(lambda _: self.link.session.call_threadsafe(lambda: None))
-        self.link.wait(lambda: all(each.done() for each in futures), self.link.timeout)
-        late = TimeoutError(f"no confirm: {self._publisher.stall_reason}")
-        return [late if each.cancel() else each.exception() for each in futures]
+            future.add_done_callback(self._wake_link)
+        self.link.wait(lambda: all(future.done() for future in futures), self.link.timeout)
+
+        timeout = TimeoutError(f"no confirm: {self._publisher.stall_reason}")
+        return [timeout if future.cancel() else future.exception() for future in futures]
+
+    def _wake_link(self, _future: object) -> None:
+        """Make `link.wait` check its condition. Futures complete on the publisher's thread."""
+        self.link.session.call_threadsafe(lambda: None)
 
     def _can_stop_after(self, last: Received) -> bool:
         """Return whether giving back now keeps the order.
@@ -145,16 +150,18 @@ class Scan:
     def _receive(self, count: int) -> Iterator[Received]:
         """Yield one batch as it arrives."""
         self._held.append([])
-        for each in self.link.receive(self.queue, count, keep=True):
-            self._held[-1].append(each.method.delivery_tag)
-            yield each
+        for received in self.link.receive(self.queue, count, keep=True):
+            self._held[-1].append(received.method.delivery_tag)
+            yield received
 
-    def _note(self, received: Received) -> Received:
+    def _track(self, received: Received) -> Received:
         """Count a message, and keep it if a delivery limit may drop it."""
         self.seen += 1
-        if read_count(received.properties.headers or {}, DELIVERY_COUNT) >= self._risky_count:
+        failures = read_count(received.properties.headers or {}, DELIVERY_COUNT)
+        if failures >= self._risky_count:
             self._at_risk[received.method.delivery_tag] = received
-        if monotonic() >= self._logged_at + PROGRESS_EVERY:
+
+        if monotonic() >= self._logged_at + PROGRESS_SECONDS:
             self._logged_at = monotonic()
             logs.event("progress", read=self.seen, total=self.total)
         return received
@@ -164,13 +171,15 @@ class Scan:
         """The number of failed deliveries from which a message is at risk."""
         if self._delivery_limit is not None:
             return self._delivery_limit
-        # Before RabbitMQ 4.3, giving a message back is itself a failed delivery.
-        return AT_RISK if self.link.session.version >= (4, 3) else 0
+        if self.link.session.version < (4, 3):
+            return 0  # Giving a message back is itself a failed delivery.
+        return AT_RISK_DELIVERIES
 
     def give_back(self) -> None:
         """Return the messages that were read and not removed."""
         if not self.seen:
             return
+
         at_risk = list(self._at_risk.values())
         missing = self._nack_all()
         if at_risk and self.link.session.version >= (4, 3):
@@ -184,6 +193,7 @@ class Scan:
         """Give back what is held, and return how many fewer the queue has than it should."""
         ready = self.count_ready()
         expected = ready + sum(map(len, self._held))
+
         # One nack for all would mix up the batches.
         for number, tags in enumerate(filter(None, self._held), start=1):
             if tags is self._held[-1]:  # Only now, so that other scans see this one to its end.
@@ -192,14 +202,17 @@ class Scan:
             ready += len(tags)
             if number % NACKS_AT_ONCE == 0:
                 ready = self._wait_for_ready(ready)
+
         self.link.sleep(LINGER)
         return expected - self._wait_for_ready(expected)
 
     def _wait_for_ready(self, expected: int) -> int:
         """Wait a while for the queue to count this many messages, and return its count."""
-        deadline = monotonic() + RETURN_WITHIN
-        while (ready := self.count_ready()) < expected and monotonic() < deadline:
-            self.link.sleep(RECOUNT_EVERY)
+        deadline = monotonic() + RETURN_TIMEOUT_SECONDS
+        ready = self.count_ready()
+        while ready < expected and monotonic() < deadline:
+            self.link.sleep(POLL_SECONDS)
+            ready = self.count_ready()
         return ready
 
     def _find_dropped(self, at_risk: list[Received]) -> list[Received]:
@@ -207,11 +220,14 @@ class Scan:
         self._held = []
         present = Counter(map(fingerprint, self._read(self.count_ready())))
         self._nack_all()
+
         dropped = []
-        for each in at_risk:
-            present[fingerprint(each)] -= 1
-            if present[fingerprint(each)] < 0:
-                dropped.append(each)
+        for received in at_risk:
+            key = fingerprint(received)
+            if present[key]:
+                present[key] -= 1
+            else:
+                dropped.append(received)
         return dropped
 
     def _restore(self, dropped: list[Received], missing: int) -> None:
@@ -222,6 +238,7 @@ class Scan:
             copy.move_to_header(copy.FLAG_USER_ID, ORIGINAL_USER_ID)
             copy.add_header(REPUBLISHED, True)
             copies.append(Publication(Outgoing(body, copy), self.queue))
+
         restored = self.publish(copies).count(None) if copies else 0
         self.not_returned = max(0, missing - restored)
         detail = (

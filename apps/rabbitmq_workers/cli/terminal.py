@@ -16,9 +16,14 @@ from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import Link
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.runtime.shutdown import Exit
+from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
+
+STOP_SIGNALS = [
+    getattr(signal, name) for name in ("SIGINT", "SIGTERM", "SIGHUP") if hasattr(signal, name)
+]
+"""Windows has no SIGHUP."""
 
 
 def positive(kind: type[float]) -> Callable[[str], float]:
@@ -33,7 +38,7 @@ def positive(kind: type[float]) -> Callable[[str], float]:
     return parse
 
 
-def name(text: str) -> str:
+def queue_name(text: str) -> str:
     """Parse a queue's name, as an argparse type."""
     if not text.isprintable() or not 0 < len(text.encode()) <= LONGEST_SHORT_STRING:
         expected = f"expected a name of 1 to {LONGEST_SHORT_STRING} bytes"
@@ -47,6 +52,13 @@ def header(text: str) -> tuple[str, str]:
     if not (key and equals):
         raise ConfigError(f"--header {text}: expected NAME=VALUE")
     return key, value
+
+
+def hide_login(queue: str) -> str:
+    """Return a queue's name for an error. A URL typed in its place would show its password."""
+    if "://" in queue:
+        return queue.rpartition("@")[2]
+    return queue
 
 
 def confirm(question: str, link: Link, is_stopped: Callable[[], bool]) -> bool:
@@ -67,24 +79,34 @@ def confirm(question: str, link: Link, is_stopped: Callable[[], bool]) -> bool:
 
 def ignore_signals() -> None:
     """Let a clean-up finish, whatever is typed or sent."""
-    for each in ("SIGINT", "SIGTERM", "SIGHUP"):
-        if hasattr(signal, each):
-            signal.signal(getattr(signal, each), signal.SIG_IGN)
+    for number in STOP_SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
 
 
-def log_to_stderr(settings: Settings) -> None:
-    """Log in the human format, unless MQ_LOG_FORMAT is set."""
+def set_up(settings: Settings) -> Drain:
+    """Log to standard error, and return the drain that Ctrl-C or SIGTERM requests.
+
+    The log has the human format, unless MQ_LOG_FORMAT is set.
+    """
     is_set = "log_format" in settings.model_fields_set
     logs.set_up(settings.log_level, settings.log_format if is_set else "human", sys.stderr)
 
+    drain = Drain(settings.shutdown_timeout)
+    drain.listen()
+    return drain
 
-def fail(fault: ConnectionFailure, detail: str | None = None) -> Exit:
-    """Log the fault that ended a command, and return its exit code."""
+
+def fail(failure: ConnectionFailure, detail: str | None = None) -> Exit:
+    """Log the failure that ended a command, and return its exit code."""
+    detail = detail or failure.text
+
     # A missing queue is usually a typo, so a retry can't help.
-    is_final = fault.reconnect is not Reconnect.ALWAYS or fault.reason == "no_queue"
-    event = "refused" if is_final else "disconnected"
-    logs.event(event, logging.ERROR, reason=fault.reason, detail=detail or fault.text)
-    return Exit.REFUSED if is_final else Exit.FAILED
+    if failure.reconnect is not Reconnect.ALWAYS or failure.reason == "no_queue":
+        logs.event("refused", logging.ERROR, reason=failure.reason, detail=detail)
+        return Exit.REFUSED
+
+    logs.event("disconnected", logging.ERROR, reason=failure.reason, detail=detail)
+    return Exit.FAILED
 
 
 def table(rows: Sequence[Sequence[object]]) -> Iterator[str]:

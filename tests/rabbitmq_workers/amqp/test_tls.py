@@ -74,9 +74,9 @@ def test_management_api_cert_is_verified_against_tls_server_name(
     authority = harness.broker.authority
     files = TlsFiles(Path(harness.broker.tls()["tls_ca"]))
     with serving({"/api/queues": (200, [])}, authority.issue("management", name)) as url:
-        assert Management(url, "guest", "guest", files, name).ask("/api/queues") == []
+        assert Management(url, "guest", "guest", files, name).get("/api/queues") == []
         with pytest.raises(ManagementError, match="Hostname mismatch"):
-            Management(url, "guest", "guest", files, "other.example.com").ask("/api/queues")
+            Management(url, "guest", "guest", files, "other.example.com").get("/api/queues")
 
 
 def test_context_accepts_a_plain_private_ca_on_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -26,12 +26,15 @@ def check_static(spec: str, *, imports: bool) -> None:
         compile(source, file, "exec", dont_inherit=True)
     except (ImportError, SyntaxError, ValueError, OSError) as error:
         raise loader.config_error("", spec, loader.explain_import_error(module, error)) from None
+
     tree = ast.parse(source)
     if imports and (missing := _missing_import(tree)):
         name, line = missing
         why = f"its module imports {name!r}, which is not installed ({file}:{line})"
         raise loader.config_error("", spec, why)
-    names = set(_global_names(symtable.symtable(ast.unparse(tree), str(file), "exec")))
+
+    symbols = symtable.symtable(ast.unparse(tree), str(file), "exec")
+    names = set(_global_names(symbols))
     if function not in names and DYNAMIC.isdisjoint(_mentioned_names(tree)):
         raise loader.config_error(
             "", spec, loader.explain_missing_name(module, function, names, str(file))
@@ -39,12 +42,12 @@ def check_static(spec: str, *, imports: bool) -> None:
 
 
 def _source_file(module: str) -> Path:
-    found = find_spec(module)
-    if found is None:
+    module_spec = find_spec(module)
+    if module_spec is None:
         raise ModuleNotFoundError(name=module)
-    if not (found.origin and found.origin.endswith(".py")):
+    if not (module_spec.origin and module_spec.origin.endswith(".py")):
         raise ImportError(f"{module!r} is not a Python file; if it is yours, rename it")
-    return Path(found.origin)
+    return Path(module_spec.origin)
 
 
 def _missing_import(tree: ast.Module) -> tuple[str, int] | None:
@@ -52,10 +55,11 @@ def _missing_import(tree: ast.Module) -> tuple[str, int] | None:
     for name, line in _leading_imports(tree):
         if name in sys.modules:
             continue
-        found = find_spec(name)
-        if found is None:
+
+        module_spec = find_spec(name)
+        if module_spec is None:
             return name, line
-        is_installed = (found.origin or "").startswith(tuple(site.getsitepackages()))
+        is_installed = (module_spec.origin or "").startswith(tuple(site.getsitepackages()))
         if not (is_installed or name in sys.stdlib_module_names):
             break
     return None
@@ -65,7 +69,7 @@ def _leading_imports(tree: ast.Module) -> Iterator[tuple[str, int]]:
     for statement in tree.body:
         match statement:
             case ast.Import(names=names):
-                yield from ((each.name.partition(".")[0], each.lineno) for each in names)
+                yield from ((alias.name.partition(".")[0], alias.lineno) for alias in names)
             case ast.ImportFrom(module=str(module), level=0):
                 yield module.partition(".")[0], statement.lineno
             case ast.Expr(value=ast.Constant()):

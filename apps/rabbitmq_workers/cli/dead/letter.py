@@ -44,12 +44,13 @@ class DeadLetter:
         return cause in (self.cause, self.type, self.type.rpartition(".")[2])
 
     @classmethod
-    def of(cls, message: Message) -> DeadLetter:
+    def from_message(cls, message: Message) -> DeadLetter:
         """Read the headers, whatever a publisher has put there."""
-        given = message.headers
-        redrives = read_count(given, headers.REDRIVES)
+        table = message.headers
+        redrives = read_count(table, headers.REDRIVES)
+
         # A worker's copy has no x-death, so beside one any annotation is outdated or forged.
-        if death := _last_death(given):
+        if death := _last_death(table):
             return cls(
                 id=message.id,
                 type=read_text(death, "reason") or UNKNOWN,
@@ -60,25 +61,26 @@ class DeadLetter:
                 exchange=read_text(death, "exchange"),
                 routing_key=_first_text(death.get("routing-keys")),
             )
+
         return cls(
             id=message.id,
-            type=read_text(given, headers.EXCEPTION_TYPE) or UNKNOWN,
-            queue=read_text(given, headers.FAILED_QUEUE),
-            time=_time(given.get(headers.FAILED_AT)),
-            attempts=read_count(given, headers.ATTEMPTS) or None,
+            type=read_text(table, headers.EXCEPTION_TYPE) or UNKNOWN,
+            queue=read_text(table, headers.FAILED_QUEUE),
+            time=_time(table.get(headers.FAILED_AT)),
+            attempts=read_count(table, headers.ATTEMPTS) or None,
             redrives=redrives,
-            message=read_text(given, headers.EXCEPTION_MESSAGE),
-            location=read_text(given, headers.EXCEPTION_LOCATION),
-            worker=read_text(given, headers.FAILED_BY),
-            traceback=read_text(given, headers.EXCEPTION_STACKTRACE),
-            exchange=read_text(given, headers.ORIGINAL_EXCHANGE),
-            routing_key=read_text(given, headers.ORIGINAL_ROUTING_KEY),
+            message=read_text(table, headers.EXCEPTION_MESSAGE),
+            location=read_text(table, headers.EXCEPTION_LOCATION),
+            worker=read_text(table, headers.FAILED_BY),
+            traceback=read_text(table, headers.EXCEPTION_STACKTRACE),
+            exchange=read_text(table, headers.ORIGINAL_EXCHANGE),
+            routing_key=read_text(table, headers.ORIGINAL_ROUTING_KEY),
         )
 
 
-def _last_death(given: Mapping[str, Any]) -> Mapping[str, Any]:
+def _last_death(table: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return the newest entry of x-death, which comes first (RabbitMQ's docs: dlx, "Effects")."""
-    match given.get(headers.DEATH):
+    match table.get(headers.DEATH):
         case [dict(death), *_]:
             return death
     return {}

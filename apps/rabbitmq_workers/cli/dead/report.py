@@ -14,10 +14,10 @@ from rabbitmq_workers.cli.dead.letter import DeadLetter
 from rabbitmq_workers.message import Message
 
 Row = dict[str, Any]
-SHOWN_MESSAGE = 60
-"""Characters of an exception's message in a table."""
-SHOWN_BODY = 10_000
-"""Characters. --json has the whole body."""
+MAX_MESSAGE_CHARACTERS = 60
+"""Of an exception's message, in a table."""
+MAX_BODY_CHARACTERS = 10_000
+"""--json has the whole body."""
 HIDDEN = (*headers.CAUSE, *headers.COUNTS, *headers.DEATHS)
 """Headers that `show` leaves out, since it has their meaning."""
 
@@ -26,8 +26,16 @@ def group(letters: Iterable[DeadLetter]) -> list[Row]:
     """Return a row per cause, the most frequent first."""
     groups: dict[str, Row] = {}
     for letter in letters:
-        empty = {"cause": letter.cause, "count": 0, "first": None, "last": None}
-        row = groups.setdefault(letter.cause, {**empty, "message": letter.message})
+        if letter.cause not in groups:
+            groups[letter.cause] = {
+                "cause": letter.cause,
+                "count": 0,
+                "first": None,
+                "last": None,
+                "message": letter.message,
+            }
+
+        row = groups[letter.cause]
         row["count"] += 1
         if letter.time is not None:
             row["first"] = min(row["first"] or letter.time, letter.time)
@@ -44,8 +52,8 @@ def without_traceback(letter: DeadLetter) -> Row:
 
 def contents(message: Message) -> Row:
     """Return a message's own headers and its body, as text or else as Base64."""
-    own = {name: value for name, value in message.headers.items() if name not in HIDDEN}
-    row: Row = {"content_type": message.content_type, "headers": _with_text_keys(own)}
+    visible = {name: value for name, value in message.headers.items() if name not in HIDDEN}
+    row: Row = {"content_type": message.content_type, "headers": _with_text_keys(visible)}
     try:
         return row | {"body": message.body.decode()}
     except UnicodeDecodeError:
@@ -67,12 +75,15 @@ def detail_lines(details: Row) -> list[str]:
     blocks = ("traceback", "body", "body_base64")
     fields = [(name, value) for name, value in details.items() if name not in (*blocks, "headers")]
     fields += details["headers"].items()
-    lines = list(terminal.table([(name, _text(it)) for name, it in fields if it not in (None, "")]))
+    rows = [(name, _text(value)) for name, value in fields if value not in (None, "")]
+    lines = list(terminal.table(rows))
+
     for name in blocks:
         if text := details.get(name):
-            lines += ["", f"{name}:", *(f"  {line}" for line in text[:SHOWN_BODY].splitlines())]
-            if len(text) > SHOWN_BODY:
-                lines.append(f"  ... {len(text) - SHOWN_BODY} more characters; see --json")
+            lines += ["", f"{name}:"]
+            lines += [f"  {line}" for line in text[:MAX_BODY_CHARACTERS].splitlines()]
+            if len(text) > MAX_BODY_CHARACTERS:
+                lines.append(f"  ... {len(text) - MAX_BODY_CHARACTERS} more characters; see --json")
     return lines
 
 
@@ -89,9 +100,12 @@ def to_json(value: object) -> str:
 def _table(rows: list[Row], columns: tuple[str, ...]) -> list[str]:
     if not rows:
         return []
-    shortened = [{**row, "message": (row["message"] or "")[:SHOWN_MESSAGE]} for row in rows]
-    cells = [[_text(row[name]) for name in columns] for row in shortened]
-    return list(terminal.table([[name.upper() for name in columns], *cells]))
+
+    cells = [[name.upper() for name in columns]]
+    for row in rows:
+        shortened = row | {"message": (row["message"] or "")[:MAX_MESSAGE_CHARACTERS]}
+        cells.append([_text(shortened[name]) for name in columns])
+    return list(terminal.table(cells))
 
 
 def _text(value: object) -> str:
@@ -103,5 +117,7 @@ def _text(value: object) -> str:
 def _with_text_keys(value: Any) -> Any:
     """pika leaves a name that isn't UTF-8 as bytes, which JSON refuses as a key."""
     if isinstance(value, dict):
-        return {str(name): _with_text_keys(each) for name, each in value.items()}
-    return [_with_text_keys(each) for each in value] if isinstance(value, list) else value
+        return {str(name): _with_text_keys(item) for name, item in value.items()}
+    if isinstance(value, list):
+        return [_with_text_keys(item) for item in value]
+    return value

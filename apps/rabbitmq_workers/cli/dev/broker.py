@@ -26,13 +26,14 @@ from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.settings import NO_QUEUE, validate_settings
 
 IMAGE = "docker.io/library/rabbitmq:4.3-management"
-AMQP_PORT, MANAGEMENT_PORT = 5672, 15672
+AMQP_PORT = 5672
+MANAGEMENT_PORT = 15672
 URL = "amqp://guest:guest@127.0.0.1:{port}/"
 DEFAULT_URL = URL.format(port=AMQP_PORT)
-LOOK_AGAIN = 0.2
-START_WITHIN = 900.0
-"""Seconds, with the first download."""
-STOP_WITHIN = 10.0
+POLL_SECONDS = 0.2
+START_TIMEOUT_SECONDS = 900.0
+"""Includes the first download."""
+STOP_TIMEOUT_SECONDS = 10.0
 LAST_LINES = 5
 
 
@@ -59,9 +60,10 @@ class DevBroker(NamedTuple):
 @contextmanager
 def dev_broker() -> Iterator[DevBroker]:
     """Run an empty broker on loopback. Raises BrokerError, or ConfigError if there is no way to."""
-    amqp, management = _port(AMQP_PORT), _port(MANAGEMENT_PORT)
-    launch = _container(amqp, management) or _rootless(amqp, management)
+    amqp, management = _free_port(AMQP_PORT), _free_port(MANAGEMENT_PORT)
+    launch = _container_launch(amqp, management) or _rootless_launch(amqp, management)
     print(f"Starting RabbitMQ {launch.name}. The first time, it is downloaded.", flush=True)
+
     broker = DevBroker(URL.format(port=amqp), f"http://127.0.0.1:{management}")
     with TemporaryFile() as log:
         # In a session of its own, so that Ctrl-C lets the worker finish first.
@@ -76,10 +78,11 @@ def dev_broker() -> Iterator[DevBroker]:
             _stop(launch, process)
 
 
-def _container(amqp: int, management: int) -> Launch | None:
-    engine = next(filter(_works, ("docker", "podman")), None)
+def _container_launch(amqp: int, management: int) -> Launch | None:
+    engine = next(filter(_is_usable, ("docker", "podman")), None)
     if engine is None:
         return None
+
     name = f"workers-dev-{os.getpid()}"
     ports = [
         f"--publish=127.0.0.1:{amqp}:{AMQP_PORT}",
@@ -89,21 +92,24 @@ def _container(amqp: int, management: int) -> Launch | None:
     return Launch(f"with {engine}", command, [engine, "rm", "--force", "--volumes", name])
 
 
-def _works(engine: str) -> bool:
-    """An installed client may have no daemon."""
+def _is_usable(engine: str) -> bool:
+    """Return whether Docker or Podman responds: an installed client may have no daemon."""
     if not shutil.which(engine):
         return False
-    with suppress(subprocess.TimeoutExpired):
-        asked = subprocess.run([engine, "info"], capture_output=True, timeout=20, check=False)
-        return asked.returncode == 0
-    return False
+
+    try:
+        result = subprocess.run([engine, "info"], capture_output=True, timeout=20, check=False)
+    except subprocess.TimeoutExpired:
+        return False
+    return result.returncode == 0
 
 
-def _rootless(amqp: int, management: int) -> Launch:
+def _rootless_launch(amqp: int, management: int) -> Launch:
     arguments = ["-P", "-m", "devcluster", "broker", str(amqp), str(management)]
     if find_spec("devcluster"):
         return Launch("without a container", [sys.executable, *arguments])
-    clone = _clone()
+
+    clone = _find_clone()
     if clone is None or sys.platform != "linux" or not shutil.which("make"):
         raise ConfigError(
             "neither Docker nor Podman is running; start one of them, or name a RabbitMQ of your"
@@ -113,7 +119,7 @@ def _rootless(amqp: int, management: int) -> Launch:
     return Launch(f"from {clone}", make)
 
 
-def _clone() -> Path | None:
+def _find_clone() -> Path | None:
     """Return the repository that this package was installed from. See PEP 610."""
     with suppress(metadata.PackageNotFoundError):
         origin = metadata.distribution("rabbitmq-workers").read_text("direct_url.json")
@@ -124,23 +130,24 @@ def _clone() -> Path | None:
     return None
 
 
-def _port(preferred: int) -> int:
+def _free_port(preferred: int) -> int:
     """Return this port if it is free, or else another."""
     try:
-        trial = socket.create_server(("127.0.0.1", preferred))
+        listener = socket.create_server(("127.0.0.1", preferred))
     except OSError:
-        trial = socket.create_server(("127.0.0.1", 0))
-    with trial:
-        return int(trial.getsockname()[1])
+        listener = socket.create_server(("127.0.0.1", 0))
+    with listener:
+        return int(listener.getsockname()[1])
 
 
 def _wait_for(url: str, process: subprocess.Popen[bytes], log: IO[bytes]) -> None:
     settings = validate_settings({"url": url, "queue": NO_QUEUE})
-    deadline = time.monotonic() + START_WITHIN
+    deadline = time.monotonic() + START_TIMEOUT_SECONDS
     while process.poll() is None and time.monotonic() < deadline:
         with suppress(LinkError), open_link(settings):
             return
-        time.sleep(LOOK_AGAIN)
+        time.sleep(POLL_SECONDS)
+
     log.seek(0)
     lines = log.read().decode(errors="replace").splitlines()[-LAST_LINES:]
     raise BrokerError("\n".join(["RabbitMQ did not start; name your own with --url", *lines]))
@@ -152,8 +159,9 @@ def _stop(launch: Launch, process: subprocess.Popen[bytes]) -> None:
     if launch.remove:
         process.kill()  # First, or a client that is still pulling would start it afterwards.
         subprocess.run(launch.remove, capture_output=True, check=False, start_new_session=True)
+
     try:
-        process.wait(STOP_WITHIN)
+        process.wait(STOP_TIMEOUT_SECONDS)
     except subprocess.TimeoutExpired:  # `make` may still be installing.
         os.killpg(process.pid, signal.SIGKILL)
         process.wait()

@@ -30,7 +30,7 @@ DEFAULTS = {
     # Python compares a file's size and second, so it would miss a quick second save.
     "PYTHONDONTWRITEBYTECODE": "1",
 }
-LOOK_AGAIN_MS = 200
+POLL_MS = 200
 
 
 def dev(arguments: argparse.Namespace) -> Exit:
@@ -39,12 +39,14 @@ def dev(arguments: argparse.Namespace) -> Exit:
     It starts an empty RabbitMQ and removes it at the end. It ignores MQ_URL: only --url names
     another broker. It declares the app's queues, and retries a failed message three times within a
     second. Stop it with Ctrl-C.
+
+    Example: workers dev shop:app
     """
-    loader.split("", arguments.app)
+    loader.split("", arguments.app)  # Refuse a malformed name before the broker starts.
     logs.set_up("warning", "human")
-    for name in ("SIGINT", "SIGTERM", "SIGHUP"):
-        if hasattr(signal, name):
-            signal.signal(getattr(signal, name), signal.default_int_handler)
+    for number in terminal.STOP_SIGNALS:
+        signal.signal(number, signal.default_int_handler)
+
     environment = DEFAULTS | {name: text for name, text in os.environ.items() if text}
     try:
         with ExitStack() as stack:
@@ -52,6 +54,7 @@ def dev(arguments: argparse.Namespace) -> Exit:
                 environment = _start_broker(stack, environment)
             else:
                 environment = _use_broker(arguments.url, environment)
+
             state = stack.enter_context(TemporaryDirectory(prefix="workers-dev-"))
             command = dev_worker.command(arguments.app, arguments.queues, Path(state))
             _reload_on_save(command, environment)
@@ -111,12 +114,14 @@ def _reload_on_save(command: list[str], environment: dict[str, str]) -> None:
     worker: subprocess.Popen[bytes] | None = None
     has_started = False
     try:
-        for changed in _changes():
+        for changed in _watch_files():
+            if changed:
+                print(logs.printable(f"Reloading: {', '.join(changed)} changed."), flush=True)
+
             if changed or not has_started:  # The watch comes first, so that no save is missed.
-                if changed:
-                    print(logs.printable(f"Reloading: {', '.join(changed)} changed."), flush=True)
                 _stop(worker)
-                worker, has_started = subprocess.Popen(command, env=environment), True
+                worker = subprocess.Popen(command, env=environment)
+                has_started = True
             elif worker and worker.poll() is not None:
                 worker = None
                 print("Waiting for the next save.", flush=True)
@@ -125,14 +130,14 @@ def _reload_on_save(command: list[str], environment: dict[str, str]) -> None:
         _stop(worker)
 
 
-def _changes() -> Iterator[list[str]]:
-    """Yield the Python files below this folder that were saved; regularly none."""
+def _watch_files() -> Iterator[list[str]]:
+    """Yield the saved Python files below this folder, or an empty list every POLL_MS."""
     import watchfiles  # Workers don't need it.
 
     for changes in watchfiles.watch(
         Path.cwd(),
         watch_filter=watchfiles.PythonFilter(),
-        rust_timeout=LOOK_AGAIN_MS,
+        rust_timeout=POLL_MS,
         yield_on_timeout=True,
         ignore_permission_denied=True,
     ):
@@ -140,7 +145,7 @@ def _changes() -> Iterator[list[str]]:
 
 
 def _stop(worker: subprocess.Popen[bytes] | None) -> None:
-    """A worker ends by itself after MQ_SHUTDOWN_TIMEOUT."""
+    """Stop a worker and wait for it. It exits within MQ_SHUTDOWN_TIMEOUT."""
     if worker:
         with suppress(ProcessLookupError):
             worker.terminate()
@@ -154,7 +159,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         "queues",
         nargs="*",
         metavar="QUEUE",
-        type=terminal.name,
+        type=terminal.queue_name,
         help="the queues to consume; default: all of the app's",
     )
     command.add_argument(

@@ -16,6 +16,7 @@ from typing import Any
 
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
+from pika.spec import NOT_FOUND
 
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.link import Link, LinkError, open_link
@@ -42,8 +43,7 @@ RETRY_DELAY = 0.1
 DELIVERY_LIMIT = 25
 """The chart's, so that the queue also suits `workers run`."""
 BROKER_VARIABLES = ("MQ_URL", "MQ_USERNAME", "MQ_PASSWORD", "MQ_SECRETS_DIR")
-NOT_FOUND = 404
-LOOK_AGAIN = 0.5
+POLL_SECONDS = 0.5
 
 
 def command(app: str, queues: Sequence[str], state: Path) -> list[str]:
@@ -55,7 +55,7 @@ def command(app: str, queues: Sequence[str], state: Path) -> list[str]:
 def main() -> None:
     """Run what `command` describes."""
     state, app, *queues = sys.argv[1:]
-    Thread(target=_end_with_parent, args=[os.getppid()], daemon=True).start()
+    Thread(target=_exit_with_parent, args=[os.getppid()], daemon=True).start()
     run_and_exit(lambda: work(app, queues, Path(state)))
 
 
@@ -63,12 +63,16 @@ def work(name: str, queues: Sequence[str], state: Path) -> Exit:
     """Declare what an app needs, and run it with quick retries. Raises ConfigError."""
     settings = load_settings(needs_queue=False).model_copy(update={"handler": name, "queues": {}})
     logs.set_up(settings.log_level, settings.log_format)
+
     broker = {variable: os.environ.get(variable, "") for variable in BROKER_VARIABLES}
-    app = load_app("", name, queues or list(filter(None, [settings.queue])))
+    default_queues = [settings.queue] if settings.queue else []
+    app = load_app("", name, queues or default_queues)
     os.environ.update(broker)  # The app's .env file must not lead `publish` to another broker.
-    specs = list(map(_with_quick_retries, select_consumers(app, queues)))
+
+    specs = [_with_quick_retries(spec) for spec in select_consumers(app, queues)]
     for warning in undeclared(app):
         logs.event("undeclared", logging.WARNING, detail=warning)
+
     try:
         with open_link(settings) as link:
             declare(link, app, state / "bindings.json")
@@ -76,6 +80,7 @@ def work(name: str, queues: Sequence[str], state: Path) -> Exit:
         return terminal.fail(error.failure, str(error))
     except ChannelClosedByBroker as error:
         return terminal.fail(failures.classify(error))
+
     detail = (
         f"a failed message is retried up to {RETRIES} times within a second, unlike in production"
     )
@@ -90,17 +95,28 @@ def declare(link: Link, app: App, record: Path) -> None:
     """
     for queue in app.queues:
         _declare_queue(link, f"{queue}.dead", {"x-queue-type": "quorum", "x-delivery-limit": -1})
-        _declare_queue(link, queue, _arguments(queue))
+        _declare_queue(link, queue, _queue_arguments(queue))
+
     for exchange, kind in app.exchanges.items():
         if exchange not in BUILT_IN_EXCHANGES:
             link.call(Channel.exchange_declare, exchange, kind, durable=True)
-    earlier = {Binding(*it) for it in json.loads(record.read_text())} if record.exists() else set()
-    for exchange, key, queue in earlier - set(app.bindings):
+
+    _update_bindings(link, app, record)
+
+
+def _update_bindings(link: Link, app: App, record: Path) -> None:
+    previous = set()
+    if record.exists():
+        previous = {Binding(*fields) for fields in json.loads(record.read_text())}
+
+    for exchange, key, queue in previous - set(app.bindings):
         with suppress(ChannelClosedByBroker):  # Somebody has deleted one of its ends.
             link.call(Channel.queue_unbind, queue, exchange, key)
+
     draft = record.with_suffix(".part")
     draft.write_text(json.dumps(app.bindings))
     draft.replace(record)
+
     for exchange, key, queue in app.bindings:
         link.call(Channel.queue_bind, queue, exchange, key)
 
@@ -115,7 +131,7 @@ def _declare_queue(link: Link, name: str, arguments: dict[str, Any]) -> None:
         link.call(Channel.queue_declare, name, durable=True, arguments=arguments)
 
 
-def _arguments(queue: str) -> dict[str, Any]:
+def _queue_arguments(queue: str) -> dict[str, Any]:
     return {
         "x-queue-type": "quorum",
         "x-delivery-limit": DELIVERY_LIMIT,
@@ -130,10 +146,10 @@ def _arguments(queue: str) -> dict[str, Any]:
 
 
 def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
-    own = spec.options.get("retries", RETRIES)
+    retries = spec.options.get("retries", RETRIES)
     return with_options(
         spec,
-        retries=own if 0 <= own < RETRIES else RETRIES,
+        retries=retries if 0 <= retries < RETRIES else RETRIES,
         retry_delay=RETRY_DELAY,
         retry_max_delay=RETRIES * RETRY_DELAY,
         retry_queue=None,
@@ -144,8 +160,8 @@ def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
     )
 
 
-def _end_with_parent(parent: int) -> None:
+def _exit_with_parent(parent: int) -> None:
     """Stop even if `workers dev` was killed."""
     while os.getppid() == parent:
-        time.sleep(LOOK_AGAIN)
+        time.sleep(POLL_SECONDS)
     os.kill(os.getpid(), signal.SIGTERM)

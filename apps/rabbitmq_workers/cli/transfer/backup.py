@@ -1,4 +1,4 @@
-"""What `workers dump` and `workers load` share: the connection, and how they fail."""
+"""What `workers dump` and `workers load` share: finding the queue, and how they fail."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 
 from rabbitmq_workers.amqp.link import Link, LinkError
+from rabbitmq_workers.cli.terminal import hide_login
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.telemetry import logs
@@ -22,17 +23,15 @@ class BackupError(WorkersError):
 def find_queue(link: Link, queue: str) -> spec.Queue.DeclareOk:
     """Return a queue's counts of messages and consumers. Raises ConfigError if it is missing."""
     try:
-        found: spec.Queue.DeclareOk = link.call(Channel.queue_declare, queue, passive=True)
+        counts: spec.Queue.DeclareOk = link.call(Channel.queue_declare, queue, passive=True)
     except ChannelClosedByBroker as error:
         if error.reply_code != spec.NOT_FOUND:
             raise
-        # A URL in the place of a queue would show its password.
-        shown = queue.rpartition("@")[2] if "://" in queue else queue
         raise ConfigError(
-            f"{link.session.broker} has no queue {shown!r}; expected an existing queue."
+            f"{link.session.broker} has no queue {hide_login(queue)!r}; expected an existing queue."
             " Check the name and the virtual host, or create the queue"
         ) from None
-    return found
+    return counts
 
 
 def run_logging_failure(run: Callable[[], None]) -> Exit:
@@ -47,6 +46,7 @@ def run_logging_failure(run: Callable[[], None]) -> Exit:
         detail = f"the broker refused: {error.reply_text}. {_advice(error)}"
     else:
         return Exit.DRAINED
+
     logs.event("failed", logging.ERROR, detail=detail)
     return Exit.FAILED
 

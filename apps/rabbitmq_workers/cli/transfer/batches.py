@@ -20,8 +20,8 @@ from rabbitmq_workers.headers import REPUBLISHED
 from rabbitmq_workers.message import Outgoing
 from rabbitmq_workers.settings import LARGEST_PREFETCH
 
-SETTLE = 5.0
-"""Seconds that the source has to apply the acknowledgements of a batch."""
+SETTLE_TIMEOUT_SECONDS = 5.0
+"""How long the source may take to apply the acknowledgements of a batch."""
 
 
 @dataclass
@@ -79,9 +79,9 @@ class Transfer:
         queue.obstacle = ""
         side = "source"
         try:
-            found = self._source.call(Channel.queue_declare, queue.name, passive=True)
-            queue.left = found.message_count
-            if found.consumer_count:
+            counts = self._source.call(Channel.queue_declare, queue.name, passive=True)
+            queue.left = counts.message_count
+            if counts.consumer_count:
                 queue.obstacle = "it has consumers on the source; switch or stop them"
             elif queue.left:
                 side = "target"
@@ -92,7 +92,10 @@ class Transfer:
     def move_batch(self, queue: Queue) -> None:
         """Move up to a window of the `left` messages; update the counts, and `failure`."""
         size = min(queue.left, self._window)
-        self._sent, self._confirmed, self._rejection = {}, [], ""
+        self._sent = {}
+        self._confirmed = []
+        self._rejection = ""
+
         try:
             channel = self._source.channel()
             try:
@@ -112,6 +115,7 @@ class Transfer:
             for method, properties, body in deliveries:
                 if self._rejection:
                     continue
+
                 copy = copy_for_forwarding(method, properties.encoded)
                 if method.redelivered:
                     copy.add_header(REPUBLISHED, True)
@@ -128,6 +132,7 @@ class Transfer:
         channel = self._target.channel()
         if channel is self._confirming:
             return
+
         ready: list[bool] = []
         self._confirming = channel
         # A new one, since what a closed channel left unconfirmed stays on the source.
@@ -159,19 +164,24 @@ class Transfer:
             else:  # A nack would send them to the back of a quorum queue.
                 self._source.sleep(LINGER)
                 channel.close()
+
         queue.moved += len(tags)
         queue.marked += sum(method.redelivered for method in self._confirmed)
         queue.left -= len(tags)
-        # A quorum queue counts a cancelled consumer until all its messages are settled.
-        deadline = monotonic() + SETTLE
-        while True:
-            found = self._source.call(Channel.queue_declare, queue.name, passive=True)
-            if not found.consumer_count:
-                queue.left = min(queue.left, found.message_count)
-                break
-            if monotonic() > deadline:
-                self.inspect(queue)
-                break
+        self._wait_until_settled(queue)
+
         if len(tags) < size and channel.is_open:
             # pika hides a delivery that follows the cancel. The next batch must not ack it.
             channel.close()
+
+    def _wait_until_settled(self, queue: Queue) -> None:
+        """A quorum queue counts a cancelled consumer until all its messages are settled."""
+        deadline = monotonic() + SETTLE_TIMEOUT_SECONDS
+        while True:
+            counts = self._source.call(Channel.queue_declare, queue.name, passive=True)
+            if not counts.consumer_count:
+                queue.left = min(queue.left, counts.message_count)
+                return
+            if monotonic() > deadline:
+                self.inspect(queue)
+                return

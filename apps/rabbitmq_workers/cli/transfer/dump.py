@@ -25,7 +25,7 @@ from rabbitmq_workers.cli.transfer.management import (
     DEFAULT_DELIVERY_LIMIT,
     ManagementError,
     RefusedError,
-    management_of,
+    management_client,
     queue_setting,
 )
 from rabbitmq_workers.errors import ConfigError
@@ -33,8 +33,7 @@ from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import NO_QUEUE, Settings, load_settings, reload_secrets
 from rabbitmq_workers.telemetry import logs
 
-POLL = 0.25
-"""Seconds between requests for the queue's statistics."""
+POLL_SECONDS = 0.25
 
 
 class Dump:
@@ -48,7 +47,7 @@ class Dump:
         self._force: bool = arguments.force
         self._link = link
         self._drain = drain
-        self._api = management_of(settings, link.host, arguments.management)
+        self._api = management_client(settings, link.host, arguments.management)
         vhost = quote(settings.broker.vhost, safe="")
         self._api_path = f"/api/queues/{vhost}/{quote(self._queue, safe='')}"
 
@@ -58,6 +57,7 @@ class Dump:
         scan = Scan(self._link, publisher, self._queue, limit)
         messages = scan.messages()
         channel = self._link.channel()
+
         try:
             with create_output(self._file) as descriptor:
                 self._write(scan, messages, Output(descriptor, self._on_stall))
@@ -69,6 +69,7 @@ class Dump:
         finally:
             if channel.is_open:  # Otherwise the broker has taken them back.
                 self._give_back(scan, messages)
+
         if scan.not_returned:
             raise BackupError(
                 f"the dump is complete, but {scan.not_returned} of its {scan.seen} messages are"
@@ -80,10 +81,11 @@ class Dump:
         """Refuse a queue that reading could harm. Returns its delivery limit."""
         consumers = find_queue(self._link, self._queue).consumer_count
         # Unlike the statistics, this answer has a policy as soon as it is set.
-        listed = self._ask("disable_stats=true")
-        if reason := _unreadable(listed):
+        description = self._get_queue("disable_stats=true")
+        if reason := _unreadable_reason(description):
             raise BackupError(f"{self._queue} {reason}")
-        limit = delivery_limit(listed, self._link.session.version)
+
+        limit = delivery_limit(description, self._link.session.version)
         risks = []
         if consumers:
             risks.append(
@@ -104,6 +106,7 @@ class Dump:
             copy = VerbatimProperties(properties.encoded)
             copy.drop_counts()
             writer.add(Record(method.exchange, method.routing_key, b"".join(copy.encode()), body))
+
         output.flush()
         self._check_complete(scan)
         writer.finish()
@@ -116,6 +119,7 @@ class Dump:
                 f"read {scan.seen} messages; expected {scan.total}. The others expired, or a"
                 " consumer took them. Stop the consumers, and run it again"
             )
+
         hidden = self._count_unready(scan.seen) - scan.seen
         if hidden > 0:
             raise BackupError(
@@ -123,6 +127,7 @@ class Dump:
                 " delayed retry, or a consumer has them. Stop the consumers, wait until all"
                 " messages are ready, and run it again"
             )
+
         # Last, since a retry may become ready at any time, and then looks like a new message.
         if ready := scan.count_ready():
             raise BackupError(
@@ -135,12 +140,13 @@ class Dump:
         deadline = monotonic() + self._link.timeout
         while monotonic() < deadline:
             self._check_signal()
-            counts = self._ask("disable_stats=false")
+            counts = self._get_queue("disable_stats=false")
             # Statistics lag by seconds. They are recent once they show what the scan holds.
             # A new queue has none yet.
             if counts.get("messages_unacknowledged", -1) >= held:
                 return int(counts["messages"] - counts["messages_ready"])
-            self._link.sleep(POLL)
+            self._link.sleep(POLL_SECONDS)
+
         raise BackupError(
             f"after {self._link.timeout:g} s, {self._api.url} doesn't count the {held} messages"
             " that were read, so others may be missing. Enable the broker's management"
@@ -150,6 +156,7 @@ class Dump:
     def _give_back(self, scan: Scan, unread: Iterator[Received]) -> None:
         if not scan.seen:
             return
+
         if scan.seen < scan.total:
             detail = "reading to the end, so that the queue keeps its order; please wait"
             logs.event("stopping", logging.WARNING, detail=detail)
@@ -157,10 +164,10 @@ class Dump:
             pass
         scan.give_back()
 
-    def _ask(self, query: str) -> Any:
+    def _get_queue(self, query: str) -> Any:
         need = "dump needs the management API to see the delivery limit and delayed messages"
         try:
-            return self._api.ask(f"{self._api_path}?{query}")
+            return self._api.get(f"{self._api_path}?{query}")
         except RefusedError as error:
             raise BackupError(f"{error}; {need}. Give the user the management tag") from None
         except ManagementError as error:
@@ -175,11 +182,12 @@ class Dump:
             raise BackupError("stopped by a signal before the dump was complete. Run it again")
 
 
-def delivery_limit(listed: Mapping[str, Any], version: tuple[int, ...]) -> float:
+def delivery_limit(description: Mapping[str, Any], version: tuple[int, ...]) -> float:
     """Return the delivery limit of a queue from the management API, or infinity."""
-    if listed.get("type") != "quorum":
+    if description.get("type") != "quorum":
         return inf
-    limits = queue_setting(listed, "delivery-limit")
+
+    limits = queue_setting(description, "delivery-limit")
     if version < (4,):  # RabbitMQ 3 has no default, and takes -1 literally.
         return float(min(limits, default=inf))
     if not limits:
@@ -196,13 +204,13 @@ def _limit_risk(queue: str, limit: float, version: tuple[int, ...]) -> str:
     )
 
 
-def _unreadable(listed: Mapping[str, Any]) -> str:
+def _unreadable_reason(description: Mapping[str, Any]) -> str:
     """Return why even --force can't dump a queue; empty if it can."""
-    if listed.get("type") == "stream":
+    if description.get("type") == "stream":
         return "is a stream; expected a classic or quorum queue. Back up the broker's volume"
-    if listed.get("auto_delete"):
+    if description.get("auto_delete"):
         return "is an auto-delete queue, so reading would delete it. Let its consumers finish"
-    if {"all", "returned"} & set(queue_setting(listed, "delayed-retry-type")):
+    if {"all", "returned"} & set(queue_setting(description, "delayed-retry-type")):
         return "delays every message that is given back. Set its delayed-retry-type to failed"
     return ""
 
@@ -211,16 +219,16 @@ def dump(arguments: argparse.Namespace) -> Exit:
     """Copy a queue's messages to a file, and leave them in the queue.
 
     Stop the queue's publishers and consumers first: it fails unless it has read every message.
-    The user needs the management tag.
-    Stop it with one Ctrl-C or SIGTERM. A kill loses nothing, but can reorder a quorum queue, and
-    counts towards its delivery limit.
+    The user needs the management tag. Stop it with one Ctrl-C or SIGTERM. A kill loses nothing,
+    but can reorder a quorum queue, and counts towards its delivery limit.
+
+    Example: workers dump orders orders.dump
     """
     if "@" in (arguments.management or ""):
         raise ConfigError("--management: expected a URL without a login; that of MQ_URL is used")
+
     settings = load_settings(queue=NO_QUEUE)
-    terminal.log_to_stderr(settings)
-    drain = Drain(settings.shutdown_timeout)
-    drain.listen()
+    drain = terminal.set_up(settings)
     # A closed terminal must not kill it while it holds the messages.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
 
@@ -239,7 +247,7 @@ def dump(arguments: argparse.Namespace) -> Exit:
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the command's arguments."""
-    command.add_argument("queue", metavar="QUEUE", type=terminal.name, help="such as orders")
+    command.add_argument("queue", metavar="QUEUE", type=terminal.queue_name, help="such as orders")
     command.add_argument("file", metavar="FILE", help="a new file, or - for standard output")
     command.add_argument(
         "--force", action="store_true", help="read a queue that has consumers or a delivery limit"

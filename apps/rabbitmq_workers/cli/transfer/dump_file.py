@@ -28,6 +28,7 @@ END = b"end of dump\n"
 COUNT = struct.Struct(">Q")
 SIZES = struct.Struct(">HII")
 CHECKSUM = struct.Struct(">I")
+ADVICE = "Copy the file again, or dump the queue again"
 
 
 class BadFileError(WorkersError):
@@ -58,6 +59,7 @@ class Writer:
         data.encode_short_string(pieces, record.exchange)
         data.encode_short_string(pieces, record.routing_key)
         route = b"".join(pieces)
+
         self._write_block(SIZES.pack(len(route), len(record.properties), len(record.body)))
         self._write_block(route, record.properties, record.body)
 
@@ -79,6 +81,7 @@ class Reader:
         self._read = read
         self._checksum = 0
         self._place = "its header"
+
         start = read(len(MAGIC))
         if start != MAGIC:
             found = "is not a dump" if start else "is empty"
@@ -86,6 +89,7 @@ class Reader:
                 f"{found}; expected the first line {MAGIC.decode().strip()!r}."
                 " Pass a file from `workers dump`, uncompressed; `kubectl exec` needs -i for that"
             )
+
         [count] = self._read_block(COUNT.size)
         self.total: int = COUNT.unpack(count)[0]
 
@@ -98,6 +102,7 @@ class Reader:
             exchange, offset = data.decode_short_string(route, 0)
             routing_key, _ = data.decode_short_string(route, offset)
             yield Record(exchange, routing_key, properties, body)
+
         self._place = "its end mark"
         if self._read_exactly(len(END)) != END or self._read(1):
             raise self._corrupt("expected the end of the file")
@@ -111,14 +116,12 @@ class Reader:
         return parts
 
     def _read_exactly(self, size: int) -> bytes:
-        found = self._read(size)
-        if len(found) < size:
+        content = self._read(size)
+        if len(content) < size:
             raise BadFileError(
-                f"is truncated at {self._place}: the dump or a copy of it didn't finish."
-                " Copy the file again, or dump the queue again"
+                f"is truncated at {self._place}: the dump or a copy of it didn't finish. {ADVICE}"
             )
-        return found
+        return content
 
     def _corrupt(self, why: str) -> BadFileError:
-        advice = "Copy the file again, or dump the queue again"
-        return BadFileError(f"is corrupt at {self._place}: {why}. {advice}")
+        return BadFileError(f"is corrupt at {self._place}: {why}. {ADVICE}")

@@ -17,11 +17,11 @@ from rabbitmq_workers.telemetry import logs
 
 STANDARD = "-"
 """The file name for standard input or output."""
-STDIN, STDOUT = 0, 1
-CHUNK = 64 * 1024
-"""Bytes to buffer."""
-STALL = 0.25
-"""Seconds between calls of `on_stall`."""
+STDIN = 0
+STDOUT = 1
+CHUNK_BYTES = 64 * 1024
+STALL_SECONDS = 0.25
+"""The time between calls of `on_stall`."""
 
 
 class Input:
@@ -35,15 +35,16 @@ class Input:
     def read(self, size: int) -> bytes:
         """Return `size` bytes, or fewer at the end of the file."""
         while len(self._buffer) < size:
-            while not select.select([self._descriptor], [], [], STALL)[0]:
+            while not select.select([self._descriptor], [], [], STALL_SECONDS)[0]:
                 self._on_stall()
-            chunk = os.read(self._descriptor, CHUNK)
+            chunk = os.read(self._descriptor, CHUNK_BYTES)
             if not chunk:
                 break
             self._buffer += chunk
-        found = bytes(memoryview(self._buffer)[:size])
+
+        content = bytes(memoryview(self._buffer)[:size])
         del self._buffer[:size]
-        return found
+        return content
 
 
 class Output:
@@ -54,18 +55,18 @@ class Output:
         self._on_stall = on_stall
         self._buffer = bytearray()
         # A pipe that is ready only promises to take PIPE_BUF bytes without blocking.
-        self._largest_write = CHUNK if is_regular(descriptor) else select.PIPE_BUF
+        self._largest_write = CHUNK_BYTES if is_regular(descriptor) else select.PIPE_BUF
 
     def write(self, content: bytes) -> None:
         """Write now or later."""
         self._buffer += content
-        if len(self._buffer) >= CHUNK:
+        if len(self._buffer) >= CHUNK_BYTES:
             self.flush()
 
     def flush(self) -> None:
         """Write what is buffered."""
         while self._buffer:
-            while not select.select([], [self._descriptor], [], STALL)[1]:
+            while not select.select([], [self._descriptor], [], STALL_SECONDS)[1]:
                 self._on_stall()
             written = os.write(self._descriptor, self._buffer[: self._largest_write])
             del self._buffer[:written]
@@ -87,11 +88,12 @@ def open_input(name: str) -> Iterator[int]:
             )
         yield STDIN
         return
+
     try:
         descriptor = os.open(name, os.O_RDONLY)
     except OSError as error:
         why = f"{error.strerror}; expected a readable dump. Check the path"
-        raise _unusable(name, why) from None
+        raise _file_error(name, why) from None
     try:
         yield descriptor
     finally:
@@ -112,6 +114,7 @@ def create_output(name: str) -> Iterator[int]:
             )
         yield STDOUT
         return
+
     _check_unused(name)
     partial = Path(f"{name}.partial")
     descriptor = _create(partial)
@@ -131,7 +134,7 @@ def _check_unused(name: str) -> None:
     if not name:
         raise ConfigError("FILE is empty; expected a new file's name, or - for standard output")
     if os.path.lexists(name):
-        raise _unusable(name, "exists; expected a new file. Choose another name, or delete it")
+        raise _file_error(name, "exists; expected a new file. Choose another name, or delete it")
 
 
 def _create(path: Path) -> int:
@@ -141,8 +144,8 @@ def _create(path: Path) -> int:
         why = "exists: another dump is running or was killed. Choose another name, or delete it"
     except OSError as error:
         why = f"{error.strerror}; expected a writable folder. Choose one, or - for standard output"
-    raise _unusable(str(path), why)
+    raise _file_error(str(path), why)
 
 
-def _unusable(name: str, why: str) -> ConfigError:
+def _file_error(name: str, why: str) -> ConfigError:
     return ConfigError(f"{logs.printable(name)}: {why}")

@@ -16,7 +16,7 @@ from rabbitmq_workers.amqp.link import Link, open_link
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_forwarding
 from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, NackedError, Publication
 from rabbitmq_workers.cli import terminal
-from rabbitmq_workers.cli.scan import PROGRESS_EVERY
+from rabbitmq_workers.cli.scan import PROGRESS_SECONDS
 from rabbitmq_workers.cli.transfer.backup import BackupError, find_queue, run_logging_failure
 from rabbitmq_workers.cli.transfer.dump_file import BadFileError, Reader, Record
 from rabbitmq_workers.cli.transfer.file_io import STANDARD, Input, is_regular, open_input
@@ -39,6 +39,7 @@ class Load:
         self._drain = drain
         self._link: Link
         self._publisher = ConfirmingPublisher(self._on_answered, settings.max_unconfirmed)
+
         self._total = 0
         self._sent = 0
         self._confirmed = 0
@@ -71,6 +72,7 @@ class Load:
             line += f"; {count} got the header {header}"
         if is_complete or not self._sent:
             return line
+
         end = self._arguments.skip + self._sent
         done = min(self._unconfirmed_bytes, default=end)
         advice = f"continue with --skip {done}" if done else "run it again"
@@ -90,14 +92,17 @@ class Load:
     def _publish_all(self, source: Input) -> None:
         self._link.is_stopped = lambda: self._drain.requested
         find_queue(self._link, self._arguments.queue)
+
         ready: list[bool] = []
         self._publisher.attach(self._link.channel(), lambda: ready.append(True))
         self._link.expect(lambda: ready)
+
         reader = Reader(source.read)
         self._total = reader.total
         skip = self._arguments.skip
         if skip > reader.total:
             raise ConfigError(f"--skip {skip}: expected at most {reader.total}, the dump's size")
+
         try:
             for record in islice(reader.records(), skip, None):
                 self._publish(record)
@@ -112,6 +117,7 @@ class Load:
         self._link.keep_alive()  # Sends what pika has buffered, and raises if the channel closed.
         self._check_refusal()
         self._check_signal()
+
         position = self._arguments.skip + self._sent
         message = Outgoing(record.body, self._properties(record), position)
         self._unconfirmed_bytes[position] = len(record.body) + len(record.properties)
@@ -125,9 +131,11 @@ class Load:
         origin = spec.Basic.Deliver()
         if self._arguments.add_origin:
             origin = spec.Basic.Deliver(exchange=record.exchange, routing_key=record.routing_key)
+
         if "CC" in VerbatimProperties(record.properties).raw_headers:
             self._renamed[headers.ORIGINAL_CC] += 1
         copy = copy_for_forwarding(origin, record.properties)
+
         user_id = copy.short_string(copy.FLAG_USER_ID)
         if user_id is None or self._arguments.keep_user_id:
             return copy
@@ -148,14 +156,16 @@ class Load:
         self._link.keep_alive()  # Raises if the broker closed the channel instead of answering.
 
     def _on_answered(self, answered: list[Publication]) -> None:
-        for each in answered:
-            if each.error is None:
-                del self._unconfirmed_bytes[each.message.sequence]
+        for publication in answered:
+            if publication.error is None:
+                del self._unconfirmed_bytes[publication.message.sequence]
                 self._confirmed += 1
-            elif isinstance(each.error, UnroutableError):
+            elif isinstance(publication.error, UnroutableError):
                 self._refusal = "the queue was deleted. Create it, and load the whole file again"
-            elif isinstance(each.error, NackedError):
-                self._refusal = f"{each.error}. Raise its length limit, or wait for its replicas"
+            elif isinstance(publication.error, NackedError):
+                self._refusal = (
+                    f"{publication.error}. Raise its length limit, or wait for its replicas"
+                )
 
     def _check_refusal(self) -> None:
         if self._refusal:
@@ -170,7 +180,7 @@ class Load:
             raise BackupError("stopped by a signal")
 
     def _log_progress(self, **fields: int) -> None:
-        if monotonic() >= self._logged_at + PROGRESS_EVERY:
+        if monotonic() >= self._logged_at + PROGRESS_SECONDS:
             self._logged_at = monotonic()
             logs.event("progress", logging.INFO, None, **fields)
 
@@ -180,11 +190,12 @@ def load(arguments: argparse.Namespace) -> Exit:
 
     A file is checked before anything is published; a pipe is checked as it arrives. If it stops
     early, it prints how many messages were confirmed. Loading a file twice adds its messages twice.
+
+    Example: workers load orders.dump orders
     """
     settings = load_settings(queue=NO_QUEUE)
-    terminal.log_to_stderr(settings)
-    drain = Drain(settings.shutdown_timeout)
-    drain.listen()
+    drain = terminal.set_up(settings)
+
     job = Load(arguments, settings, drain)
     code = run_logging_failure(job.run)
     print(job.report(is_complete=code is Exit.DRAINED))
@@ -194,7 +205,7 @@ def load(arguments: argparse.Namespace) -> Exit:
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the command's arguments."""
     command.add_argument("file", metavar="FILE", help="a dump, or - for standard input")
-    command.add_argument("queue", metavar="QUEUE", type=terminal.name, help="such as orders")
+    command.add_argument("queue", metavar="QUEUE", type=terminal.queue_name, help="such as orders")
     command.add_argument(
         "--skip",
         metavar="N",

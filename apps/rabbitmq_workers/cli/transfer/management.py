@@ -15,8 +15,7 @@ from rabbitmq_workers.address import Host, TlsFiles
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.settings import Settings
 
-TIMEOUT = 10.0
-SHAPE = "http://host:15672"
+TIMEOUT_SECONDS = 10.0
 PORTS = {"http": 15672, "https": 15671}
 DEFAULT_DELIVERY_LIMIT = 20
 """Of quorum queues, since RabbitMQ 4.0."""
@@ -45,44 +44,47 @@ class Management:
         """Validate the URL."""
         parts = urlsplit(self.url)
         if parts.scheme not in PORTS or not parts.hostname:
-            why = f"{self.url!r} is not a management URL; expected {SHAPE}"
-            raise ConfigError(f"--management: {why}")
+            raise ConfigError(
+                f"--management: {self.url!r} is not a management URL; expected http://host:15672"
+            )
 
-    def ask(self, path: str) -> Any:
+    def get(self, path: str) -> Any:
         """GET a path and return its JSON. Raises ManagementError."""
-        status, body = self._get(path)
+        status, body = self._request(path)
         if status in (401, 403):
             raise RefusedError(f"{self.url} refuses the user {self.username} ({status})")
-        try:
-            answer = json.loads(body)
-        except ValueError:
-            answer = None
-        if status != 200 or answer is None:
-            raise ManagementError(f"{self.url}{path} answers {status}; expected RabbitMQ's JSON")
-        return answer
 
-    def _get(self, path: str) -> tuple[int, bytes]:
+        try:
+            document = json.loads(body)
+        except ValueError:
+            document = None
+        if status != 200 or document is None:
+            raise ManagementError(f"{self.url}{path} answers {status}; expected RabbitMQ's JSON")
+        return document
+
+    def _request(self, path: str) -> tuple[int, bytes]:
         """Return the status and body of a GET. Raises ManagementError."""
         parts = urlsplit(self.url)
-        host, port = parts.hostname or "", parts.port or PORTS[parts.scheme]
-        with closing(HTTPConnection(host, port, timeout=TIMEOUT)) as connection:
+        host = parts.hostname or ""
+        port = parts.port or PORTS[parts.scheme]
+        login = base64.b64encode(f"{self.username}:{self.password}".encode()).decode()
+        headers = {"Authorization": f"Basic {login}"}
+
+        with closing(HTTPConnection(host, port, timeout=TIMEOUT_SECONDS)) as connection:
             try:
                 if parts.scheme == "https":
                     connection.connect()
                     connection.sock = self.files.context().wrap_socket(
                         connection.sock, server_hostname=self.server_name or host
                     )
-                path = f"{parts.path.rstrip('/')}{path}"
-                login = base64.b64encode(f"{self.username}:{self.password}".encode()).decode()
-                headers = {"Authorization": f"Basic {login}"}
-                connection.request("GET", path, headers=headers)
-                answer = connection.getresponse()
-                return answer.status, answer.read()
+                connection.request("GET", f"{parts.path.rstrip('/')}{path}", headers=headers)
+                response = connection.getresponse()
+                return response.status, response.read()
             except (OSError, HTTPException) as error:
                 raise ManagementError(f"{self.url}: {error or type(error).__name__}") from None
 
 
-def management_of(settings: Settings, host: Host, url: str | None) -> Management:
+def management_client(settings: Settings, host: Host, url: str | None) -> Management:
     """Return the API at `url`, or on the host's default port, with the login of the settings."""
     broker = settings.broker
     scheme = "https" if broker.tls else "http"
@@ -95,8 +97,8 @@ def management_of(settings: Settings, host: Host, url: str | None) -> Management
     )
 
 
-def queue_setting(listed: Mapping[str, Any], name: str) -> list[Any]:
+def queue_setting(queue: Mapping[str, Any], name: str) -> list[Any]:
     """Return the values that a queue's argument and its policy give to a setting."""
-    argument = (listed.get("arguments") or {}).get(f"x-{name}")
-    policy = (listed.get("effective_policy_definition") or {}).get(name)
+    argument = (queue.get("arguments") or {}).get(f"x-{name}")
+    policy = (queue.get("effective_policy_definition") or {}).get(name)
     return [value for value in (argument, policy) if value is not None]

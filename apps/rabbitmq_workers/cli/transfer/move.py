@@ -7,7 +7,7 @@ import difflib
 import logging
 import os
 import sys
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import replace
 from datetime import timedelta
@@ -26,7 +26,7 @@ from rabbitmq_workers.cli.transfer.management import (
     Management,
     ManagementError,
     RefusedError,
-    management_of,
+    management_client,
     queue_setting,
 )
 from rabbitmq_workers.errors import ConfigError
@@ -34,10 +34,10 @@ from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import NO_QUEUE, SECRETS_DIR, Settings, load_settings
 from rabbitmq_workers.telemetry import logs
 
-POLL = 0.5
-"""Seconds between looks at empty queues, with --follow."""
-REFRESH = 5.0
-"""Seconds between progress lines and, with --follow, between looks for new queues."""
+POLL_SECONDS = 0.5
+"""How often --follow checks empty queues."""
+REFRESH_SECONDS = 5.0
+"""How often progress is logged, and --follow looks for new queues."""
 COLUMNS = "name,type,exclusive,auto_delete,arguments,effective_policy_definition"
 
 
@@ -51,67 +51,92 @@ class Move:
         self._follow = follow
         self._listed: list[Queue] = []
         self._listed_at = 0.0
-        self._logged = (monotonic(), 0)
-        """When progress was last logged, and how many messages were moved by then."""
+        self._logged_at = monotonic()
+        self._moved_when_logged = 0
 
     def run(self, source: Settings, target: Settings, management: str | None = None) -> None:
         """Move messages until done or stopped. Raises ConfigError, LinkError or ManagementError."""
         with (
             keep_raw_properties(),
             shared_loop() as loop,
-            closing(Link(source, loop)) as old,
-            closing(Link(target, loop)) as new,
+            closing(Link(source, loop)) as source_link,
+            closing(Link(target, loop)) as target_link,
         ):
-            old.is_stopped = new.is_stopped = lambda: self._drain.requested
-            transfer = Transfer(old, new, source.max_unconfirmed)
+            source_link.is_stopped = target_link.is_stopped = lambda: self._drain.requested
+            transfer = Transfer(source_link, target_link, source.max_unconfirmed)
             if transfer.is_circular():
-                sides = f"--from {old.session.broker} and --to {new.session.broker}"
+                sides = f"--from {source_link.session.broker} and --to {target_link.session.broker}"
                 raise ConfigError(f"{sides} are one virtual host")
-            api = management_of(source, old.host, management)
-            self._list(api, source.broker.vhost)
-            brokers: dict[str, Any] = {"source": old.session.broker, "target": new.session.broker}
+
+            api = management_client(source, source_link.host, management)
+            self._list_queues(api, source.broker.vhost)
+            brokers: dict[str, Any] = {
+                "source": source_link.session.broker,
+                "target": target_link.session.broker,
+            }
             logs.event("connected", **brokers, queues=len(self._listed))
+
             while True:
-                self._pass(transfer)
+                self._move_backlog(transfer)
                 if not self._follow or self._drain.requested:
                     return
                 if not self._movable():
-                    old.wait(lambda: self._drain.requested, POLL)
-                if monotonic() > self._listed_at + REFRESH:
-                    self._list(api, source.broker.vhost)
+                    source_link.wait(lambda: self._drain.requested, POLL_SECONDS)
+                if monotonic() > self._listed_at + REFRESH_SECONDS:
+                    self._list_queues(api, source.broker.vhost)
 
-    def _list(self, api: Management, vhost: str) -> None:
+    def _list_queues(self, api: Management, vhost: str) -> None:
+        """Select the source's queues. Raises ConfigError if a named one never existed."""
         query = f"disable_stats=true&columns={COLUMNS}"
-        listed = api.ask(f"/api/queues/{quote(vhost, safe='')}?{query}")
-        found = {each["name"]: each for each in listed}
-        for name in sorted(self._names - found.keys() - self.queues.keys()):
-            nearest = difflib.get_close_matches(name, found, n=1)
-            hint = f"; did you mean {nearest[0]!r}?" if nearest else ""
-            # A URL in the place of a queue would show its password.
-            shown = name.rpartition("@")[2] if "://" in name else name
-            raise ConfigError(f"--from: virtual host {vhost!r} has no queue {shown!r}{hint}")
-        for name in self.queues.keys() - found.keys():
-            self.queues[name] = replace(self.queues[name], left=0, obstacle="", failure="")
-        self._listed, self._listed_at = [], monotonic()
-        for name, each in sorted(found.items()):
-            if name in self._names or not (self._names or each.get("exclusive")):
-                if name not in self.queues:
-                    _check_delivery_limit(each)
-                queue = self.queues.setdefault(name, Queue(name))
-                self._listed.append(queue)
-                if not queue.failure and (reason := _unmovable(each)):
-                    queue.failure = reason
-                    _warn(queue)
+        response = api.get(f"/api/queues/{quote(vhost, safe='')}?{query}")
+        descriptions = {description["name"]: description for description in response}
 
-    def _pass(self, transfer: Transfer) -> None:
-        """Count the messages and move them; with --follow, count again after REFRESH."""
+        unknown = self._names - descriptions.keys() - self.queues.keys()
+        if unknown:
+            raise _unknown_queue_error(min(unknown), vhost, descriptions)
+
+        for name in self.queues.keys() - descriptions.keys():  # deleted meanwhile
+            self.queues[name] = replace(self.queues[name], left=0, obstacle="", failure="")
+
+        self._listed_at = monotonic()
+        self._listed = [
+            self._track(description)
+            for _, description in sorted(descriptions.items())
+            if self._is_selected(description)
+        ]
+
+    def _is_selected(self, description: Mapping[str, Any]) -> bool:
+        if self._names:
+            return description["name"] in self._names
+        return not description.get("exclusive")
+
+    def _track(self, description: Mapping[str, Any]) -> Queue:
+        """Return the state of a queue's transfer, and warn once if it is risky or impossible."""
+        name = description["name"]
+        if name not in self.queues:
+            _check_delivery_limit(description)
+            self.queues[name] = Queue(name)
+
+        queue = self.queues[name]
+        reason = _unmovable_reason(description)
+        if reason and not queue.failure:
+            queue.failure = reason
+            _warn(queue)
+        return queue
+
+    def _move_backlog(self, transfer: Transfer) -> None:
+        """Count the messages and move them. With --follow, return early to count again."""
         for queue in self._listed:
             known = queue.problem
             transfer.inspect(queue)
             _warn(queue, known)
         self._log_progress()
-        deadline = monotonic() + REFRESH
-        while (queues := self._movable()) and not (self._follow and monotonic() > deadline):
+
+        deadline = monotonic() + REFRESH_SECONDS
+        while queues := self._movable():
+            if self._follow and monotonic() > deadline:
+                return
+
             for queue in queues:
                 if self._drain.requested:
                     return
@@ -123,38 +148,57 @@ class Move:
         return [queue for queue in self._listed if queue.left and not queue.problem]
 
     def _log_progress(self) -> None:
-        then, before = self._logged
-        if (seconds := monotonic() - then) < REFRESH:
+        seconds = monotonic() - self._logged_at
+        if seconds < REFRESH_SECONDS:
             return
+
         moved = sum(queue.moved for queue in self.queues.values())
         left = sum(queue.left for queue in self.queues.values())
-        rate = (moved - before) / seconds
+        rate = (moved - self._moved_when_logged) / seconds
         eta = timedelta(seconds=round(left / rate)) if rate else "-"
         logs.event("progress", moved=moved, left=left, per_second=round(rate), time_left=eta)
-        self._logged = (monotonic(), moved)
+
+        self._logged_at = monotonic()
+        self._moved_when_logged = moved
 
     def report(self) -> Iterator[str]:
         """Yield a table of the queues that had messages or a problem, then the totals."""
-        queues = [each for each in self.queues.values() if each.moved or each.left or each.problem]
-        if rows := [(it.name, it.moved, it.marked, it.left, it.problem) for it in queues]:
+        queues = self.queues.values()
+        rows = [
+            (queue.name, queue.moved, queue.marked, queue.left, queue.problem)
+            for queue in queues
+            if queue.moved or queue.left or queue.problem
+        ]
+        if rows:
             yield from terminal.table([("QUEUE", "MOVED", "MARKED", "LEFT", ""), *rows])
-        yield f"moved {sum(it.moved for it in queues)}, left {sum(it.left for it in queues)}"
+
+        moved = sum(queue.moved for queue in queues)
+        left = sum(queue.left for queue in queues)
+        yield f"moved {moved}, left {left}"
 
 
-def _unmovable(listed: Mapping[str, object]) -> str:
-    if listed.get("type") == "stream":
+def _unknown_queue_error(name: str, vhost: str, known: Iterable[str]) -> ConfigError:
+    message = f"--from: virtual host {vhost!r} has no queue {terminal.hide_login(name)!r}"
+    if nearest := difflib.get_close_matches(name, list(known), n=1):
+        message += f"; did you mean {nearest[0]!r}?"
+    return ConfigError(message)
+
+
+def _unmovable_reason(description: Mapping[str, object]) -> str:
+    if description.get("type") == "stream":
         return "a stream keeps its messages; let its consumers finish on the source"
-    if listed.get("auto_delete"):
+    if description.get("auto_delete"):
         return "an auto-delete queue would vanish mid-move; let its consumers finish on the source"
     return ""
 
 
-def _check_delivery_limit(listed: Mapping[str, Any]) -> None:
+def _check_delivery_limit(description: Mapping[str, Any]) -> None:
     """Warn if a few kills would make the source give up on a batch."""
-    limits = queue_setting(listed, "delivery-limit")
-    if low := [limit for limit in limits if limit in range(DEFAULT_DELIVERY_LIMIT)]:
+    limits = queue_setting(description, "delivery-limit")
+    low = [limit for limit in limits if limit in range(DEFAULT_DELIVERY_LIMIT)]
+    if low:
         detail = "each kill counts towards it, and can drop a batch; stop with Ctrl-C or SIGTERM"
-        fields = {"queue": listed["name"], "limit": min(low), "detail": detail}
+        fields = {"queue": description["name"], "limit": min(low), "detail": detail}
         logs.event("low_delivery_limit", logging.WARNING, **fields)
 
 
@@ -169,20 +213,29 @@ def broker_settings(side: str, url: str, environ: Mapping[str, str] = os.environ
     A login in the URL overrides MQ_FROM_* or MQ_TO_*, which override MQ_*.
     """
     try:
-        address = parse_address(url)
-        # In a worker's pod, the secrets folder would replace the URL with the worker's own.
-        ignored = ("MQ_FROM_", "MQ_TO_", SECRETS_DIR, *(() if address.tls else ("MQ_TLS_",)))
-        given = {name: text for name, text in environ.items() if not name.startswith(ignored)}
-        prefix = f"MQ_{side.upper()}_"
-        for name, text in environ.items():
-            if name.startswith(prefix):
-                given[f"MQ_{name.removeprefix(prefix)}"] = text
-        in_url = {"MQ_URL": url, "MQ_USERNAME": address.username, "MQ_PASSWORD": address.password}
-        given |= {name: text for name, text in in_url.items() if text}
-        return load_settings(given, NO_QUEUE)
+        return load_settings(_variables_for(side, url, environ), NO_QUEUE)
     except (ValueError, ConfigError) as error:
         lines = str(error).replace("MQ_URL: ", "").replace("MQ_URL", "the URL").splitlines()
         raise ConfigError("\n".join(f"--{side}: {line}" for line in lines)) from None
+
+
+def _variables_for(side: str, url: str, environ: Mapping[str, str]) -> dict[str, str]:
+    """Return one side's variables under their usual names. Raises ValueError for a bad URL."""
+    address = parse_address(url)
+
+    # In a worker's pod, the secrets folder would replace the URL with the worker's own.
+    ignored: tuple[str, ...] = ("MQ_FROM_", "MQ_TO_", SECRETS_DIR)
+    if not address.tls:
+        ignored += ("MQ_TLS_",)
+    variables = {name: text for name, text in environ.items() if not name.startswith(ignored)}
+
+    prefix = f"MQ_{side.upper()}_"
+    for name, text in environ.items():
+        if name.startswith(prefix):
+            variables[f"MQ_{name.removeprefix(prefix)}"] = text
+
+    in_url = {"MQ_URL": url, "MQ_USERNAME": address.username, "MQ_PASSWORD": address.password}
+    return variables | {name: text for name, text in in_url.items() if text}
 
 
 def move(arguments: argparse.Namespace) -> Exit:
@@ -194,33 +247,36 @@ def move(arguments: argparse.Namespace) -> Exit:
 
     Set MQ_PASSWORD to keep the password out of the process list. It applies to both brokers, like
     MQ_USERNAME and MQ_TLS_*. For one broker, write MQ_FROM_PASSWORD, MQ_TO_TLS_CA and so on.
+
+    Example: workers move --from amqp://admin@old/ --to amqp://admin@new/ orders
     """
     source = broker_settings("from", arguments.source)
     target = broker_settings("to", arguments.target)
     if "@" in (arguments.management or ""):
         raise ConfigError("--management: expected a URL without a login; that of --from is used")
-    terminal.log_to_stderr(source)
-    drain = Drain(source.shutdown_timeout)
-    drain.listen()
+
+    drain = terminal.set_up(source)
     job = Move(arguments.queues, drain, arguments.follow)
-    fault = None
+    failure = None
     try:
         job.run(source, target, arguments.management)
     except LinkError as error:
-        fault = replace(error.failure, text=str(error))
+        failure = replace(error.failure, text=str(error))
     except RefusedError as error:
-        fault = ConnectionFailure(
+        failure = ConnectionFailure(
             "refused", f"{error}; give it the management tag", Reconnect.NEVER
         )
     except ManagementError as error:
-        fault = ConnectionFailure(
+        failure = ConnectionFailure(
             "unreachable", f"cannot list the queues: {error}; check --management"
         )
+
     # Without a count of every queue, "left 0" would mislead.
-    if not fault or any(queue.left for queue in job.queues.values()):
+    if not failure or any(queue.left for queue in job.queues.values()):
         sys.stdout.writelines(f"{line}\n" for line in job.report())
-    if fault:
-        return terminal.fail(fault)
+    if failure:
+        return terminal.fail(failure)
+
     is_left = any(queue.left or queue.problem for queue in job.queues.values())
     return Exit.FAILED if is_left else Exit.DRAINED
 

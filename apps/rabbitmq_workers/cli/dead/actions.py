@@ -1,0 +1,198 @@
+"""The actions of `workers dead`. Each one's docstring is its help."""
+
+from __future__ import annotations
+
+import sys
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterator
+from dataclasses import asdict
+from math import inf
+from typing import Any
+
+from pika import spec
+
+from rabbitmq_workers import headers
+from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
+from rabbitmq_workers.amqp.link import Received
+from rabbitmq_workers.amqp.properties import copy_for_new_attempt
+from rabbitmq_workers.amqp.publisher import Publication
+from rabbitmq_workers.cli import terminal
+from rabbitmq_workers.cli.dead import report
+from rabbitmq_workers.cli.dead.letter import UNKNOWN, DeadLetter
+from rabbitmq_workers.cli.dead.reader import Batch, LetterReader, Letters
+from rabbitmq_workers.cli.scan import fingerprint
+from rabbitmq_workers.message import Message, Outgoing
+from rabbitmq_workers.runtime.shutdown import Exit
+
+Action = Callable[[Callable[[], LetterReader]], Exit]
+"""It gets a function that starts a pass over the queue, because `purge` needs two."""
+
+
+def list_letters(start_reading: Callable[[], LetterReader]) -> Exit:
+    """Count the dead letters by cause."""
+    reader = start_reading()
+    if reader.arguments.each:
+        letters = [report.without_traceback(letter) for _, letter in reader.letters()]
+        count = len(letters)
+        result = {"letters": letters}
+        lines = report.letter_table(letters)
+    else:
+        groups = report.group(letter for _, letter in reader.letters())
+        count = sum(group["count"] for group in groups)
+        result = {"causes": groups}
+        lines = report.cause_table(groups)
+
+    summary = f"{report.plural(count)} in {reader.scan.queue}"
+    if reader.drain.requested or not reader.has_read_all:
+        summary = f"at least {summary}"
+    return reader.finish({"count": count, **result}, [*lines, summary])
+
+
+def show(start_reading: Callable[[], LetterReader]) -> Exit:
+    """Print the first selected dead letter, with its body and traceback."""
+    reader = start_reading()
+    reader.scan.wanted = 1
+    first = None
+    for pair in reader.letters():  # No break: the scan gives the letters back when it ends.
+        first = first or pair
+        reader.scan.wanted = 0
+
+    if first is None:
+        reader.finish({}, [f"no dead letter in {reader.scan.queue} matches"])
+        return Exit.FAILED
+
+    received, letter = first
+    details = asdict(letter) | report.contents(Message.delivered(*received))
+    return reader.finish({"letter": details}, report.detail_lines(details))
+
+
+def redrive(start_reading: Callable[[], LetterReader]) -> Exit:
+    """Send dead letters back to the queues that they failed in, with all their retries."""
+    reader = start_reading()
+    reader.scan.wanted = reader.arguments.limit or inf
+    moved: Counter[str] = Counter()
+    for batch in reader.batches():
+        while batch and reader.scan.wanted and not reader.drain.requested:
+            size = int(min(len(batch), reader.scan.wanted))
+            targets = _move(reader, batch[:size])
+            del batch[:size]
+            moved.update(targets)
+            reader.scan.wanted -= len(targets)
+
+    summary = f"moved {moved.total()} from {reader.scan.queue}"
+    if moved:
+        summary += ": " + ", ".join(f"{count} to {queue}" for queue, count in sorted(moved.items()))
+    return reader.finish({"moved": moved}, [summary])
+
+
+def _move(reader: LetterReader, letters: Batch) -> list[str]:
+    """Move letters or count them as skipped. Returns the target of each that moved."""
+    copies = []
+    for received, letter in letters:
+        if copy := _copy(reader, received, letter):
+            copies.append((received, copy))
+    errors = reader.scan.publish([copy for _, copy in copies])
+
+    targets = []
+    for (received, copy), error in zip(copies, errors, strict=True):
+        if error is None:
+            reader.scan.remove(received)
+            targets.append(copy.routing_key)
+        else:
+            reader.skipped[str(error)] += 1
+    return targets
+
+
+def _copy(reader: LetterReader, received: Received, letter: DeadLetter) -> Publication | None:
+    """Return a letter's copy for its target, or count it as skipped."""
+    arguments = reader.arguments
+    target = arguments.to or letter.queue
+    if arguments.max_redrives is not None and letter.redrives >= arguments.max_redrives:
+        target = arguments.parking
+
+    if not target or len(target.encode()) > LONGEST_SHORT_STRING:
+        reader.skipped["original queue unknown; choose a target with --to"] += 1
+        return None
+    if target == reader.scan.queue:
+        reader.skipped[f"{target} is the dead-letter queue itself; choose a target with --to"] += 1
+        return None
+
+    # The dead-letter exchange is not where the message came from.
+    origin = spec.Basic.Deliver(exchange=letter.exchange, routing_key=letter.routing_key)
+    copy = copy_for_new_attempt(origin, received.properties.encoded)
+    copy.set_header(headers.REDRIVES, letter.redrives + 1)
+    copy.set_header(headers.REPUBLISHED, True)
+    if copy.size > reader.scan.largest_properties:
+        reader.skipped["the copy's headers would not fit into a frame"] += 1
+        return None
+    return Publication(Outgoing(received.body, copy), target)
+
+
+def purge(start_reading: Callable[[], LetterReader]) -> Exit:
+    """Delete dead letters, after asking."""
+    reader = start_reading()
+    letters: Letters = (
+        (received, letter) for received, letter in reader.letters() if _has_failed(reader, letter)
+    )
+
+    if not reader.arguments.yes:
+        confirmed = _ask(reader, letters)
+        if confirmed is None:
+            print("nothing was purged", file=sys.stderr)
+            return Exit.FAILED
+        if confirmed:  # The first pass has given them back, so that the question can wait.
+            skipped = reader.skipped
+            reader = start_reading()
+            reader.skipped = skipped
+            letters = _find_again(reader, confirmed)
+
+    purged = 0
+    for received, _ in letters:
+        reader.scan.remove(received)
+        purged += 1
+    return reader.finish({"purged": purged}, [f"purged {purged} from {reader.scan.queue}"])
+
+
+def _has_failed(reader: LetterReader, letter: DeadLetter) -> bool:
+    """Spare what a live queue may hold, unless it is named: fresh messages and returned retries."""
+    if reader.arguments.id or reader.arguments.cause:
+        return True
+    if reader.arguments.exact and letter.type in (UNKNOWN, "expired"):
+        reader.skipped["no failure is recorded, so they may be live messages"] += 1
+        return False
+    if letter.type == UNKNOWN:
+        reader.skipped[f"no failure is recorded; select them with --cause {UNKNOWN}"] += 1
+        return False
+    return True
+
+
+def _ask(reader: LetterReader, letters: Letters) -> Counter[Hashable] | None:
+    """Show the letters by cause. Returns their fingerprints, or None if the user declines."""
+    fingerprints: Counter[Hashable] = Counter()
+
+    def remember() -> Iterator[DeadLetter]:
+        for received, letter in letters:
+            fingerprints[fingerprint(received)] += 1
+            yield letter
+
+    groups = report.group(remember())
+    if reader.drain.requested:
+        return None
+    if groups and not _confirm(reader, groups, fingerprints.total()):
+        return None
+    return fingerprints
+
+
+def _find_again(reader: LetterReader, fingerprints: Counter[Hashable]) -> Letters:
+    """Yield the letters that the user has seen, whatever has arrived or aged since."""
+    for received, letter in reader.letters(select=False):
+        key = fingerprint(received)
+        if fingerprints[key]:
+            fingerprints[key] -= 1
+            yield received, letter
+
+
+def _confirm(reader: LetterReader, groups: list[dict[str, Any]], count: int) -> bool:
+    print(*report.cause_table(groups), sep="\n", file=sys.stderr)
+    question = f"Delete {report.plural(count)} from {reader.scan.queue}? --yes skips this. [y/N] "
+    return terminal.confirm(question, reader.scan.link, lambda: reader.drain.requested)
