@@ -14,7 +14,7 @@ from tests.cluster.conftest import REPOSITORY
 from tests.cluster.package_index import package_index
 from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
 from tests.cluster.releases import end, sizes, wait_for, worker_image
-from tests.docs.commands import ROOT, commands
+from tests.docs.commands import inline_code
 from tests.docs.guide import Outcome, section
 from tests.support.certificates import Authority
 from tests.support.servers import registry
@@ -124,7 +124,7 @@ def test_the_reconcilers_log_and_doctor_show_a_healthy_release(demo: Reader) -> 
 
 
 def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reader) -> None:
-    typed = {it.text for it in commands([ROOT / "docs/chart/alerts.md"])}
+    typed = set(inline_code(page("docs/chart/alerts.md")))
     (within,) = (it for it in typed if it.startswith("kubectl exec"))
     inside = within.replace("<fullname>", FULLNAME)
     for command in sorted(it for it in typed if it.startswith("rabbitmq")):

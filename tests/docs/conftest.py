@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import site
-import venv
 from collections.abc import Iterator
 from pathlib import Path
+from venv import create as create_venv
 
 import pytest
 
@@ -36,13 +36,13 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
 
 
 @pytest.fixture
-def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def venv(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Provide a virtual environment that reuses this one's third-party packages.
 
     Its pip installs only this repository's packages, which takes seconds rather than minutes.
     """
     folder = tmp_path / "venv"
-    venv.create(folder)
+    create_venv(folder)
     (packages,) = folder.glob("lib/python*/site-packages")
     (packages / "others.pth").write_text(site.getsitepackages()[0])
     pip = folder / "bin/pip"

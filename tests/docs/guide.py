@@ -1,4 +1,8 @@
-"""A page that is followed literally: the files it gives and the commands it types."""
+"""Follows a page as its reader would: writes its files and types its commands.
+
+A code block after a line such as "`shop.py`:" is a file. In a `console` block, each line that
+starts with `$ ` is a command, and the lines below it must appear in its output.
+"""
 
 from __future__ import annotations
 
@@ -27,16 +31,23 @@ class Command:
 
 @dataclass(frozen=True)
 class File:
-    """A file that the reader writes, or one that there is and gets more text at its end."""
+    """A file that the reader writes, or appends to."""
 
     name: str
     text: str
-    is_more: bool = False
+    is_appended: bool = False
+
+    def write(self, folder: Path) -> None:
+        """Save it in `folder`."""
+        path = folder / self.name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        with path.open("a" if self.is_appended else "w") as file:
+            file.write(self.text)
 
 
 @dataclass(frozen=True)
 class Outcome:
-    """What came of a command; `code` is its exit code."""
+    """A command's output and exit code."""
 
     command: Command
     printed: str
@@ -49,48 +60,53 @@ class Outcome:
 
 
 def steps(page: str) -> Iterator[Command | File]:
-    """Give what a reader does, in order. What is neither a named file nor typed is only read."""
+    """Yield a page's files and commands, in order."""
     for fence in _FENCE.finditer(page):
         if fence["file"]:
-            yield File(fence["file"], fence["text"], is_more=bool(fence["more"]))
+            yield File(fence["file"], fence["text"], is_appended=bool(fence["more"]))
         elif fence["kind"] == "console":
             yield from _commands(fence["text"])
 
 
 def section(page: str, heading: str) -> str:
-    """Return what stands under a heading, up to the next of its level or a higher one."""
+    """Return the text under a heading, including its subsections."""
     found = re.search(rf"^(#+) {re.escape(heading)}$", page, re.M)
     assert found, f"no heading {heading!r}"
     next_one = re.compile(rf"^#{{1,{len(found[1])}}} ", re.M)
-    # A comment in a block of code begins as a heading does.
+    # Hide the code blocks, whose comments look like headings.
     blank = _FENCE.sub(lambda fence: re.sub(r"[^\n]", " ", fence[0]), page)
     end = next_one.search(blank, found.end())
     return page[found.end() : end.start() if end else len(page)]
 
 
-def follow(page: str, folder: Path, path: str, own: Path | None = None) -> Iterator[Outcome]:
-    """Do what a page says in `folder`; `path` are the folders that commands are looked up in.
+def follow(page: str, folder: Path, path: str = "", venv: Path | None = None) -> Iterator[Outcome]:
+    """Do what a page says in `folder`, with the programs of `venv` and of the folders in `path`.
 
-    With `own`, the folder of a virtual environment, that one's programs and packages are used in
-    place of this one's.
+    The default `venv` is the one that runs the tests.
     """
     for step in steps(page):
         if isinstance(step, File):
-            file = folder / step.name
-            file.parent.mkdir(parents=True, exist_ok=True)
-            before = file.read_text() if step.is_more else ""
-            file.write_text(before + step.text)
-        else:
-            typed = ["bash", "-c", step.words]
-            done = subprocess.run(
-                typed,
-                cwd=folder,
-                env=_environment(path, own),
-                capture_output=True,
-                text=True,
-                check=False,
-            )
-            yield Outcome(step, done.stdout + done.stderr, done.returncode)
+            step.write(folder)
+            continue
+
+        result = subprocess.run(
+            ["bash", "-c", step.words],
+            cwd=folder,
+            env=_environment(path, venv),
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        yield Outcome(step, result.stdout + result.stderr, result.returncode)
+
+
+def check_page(page: str, folder: Path, path: str = "", venv: Path | None = None) -> list[int]:
+    """Follow a page, check that each command prints what it shows, and return the exit codes."""
+    codes = []
+    for outcome in follow(page, folder, path, venv):
+        assert not outcome.missing, f"$ {outcome.command.words}\n{outcome.printed}"
+        codes.append(outcome.code)
+    return codes
 
 
 def _commands(text: str) -> Iterator[Command]:
@@ -99,14 +115,16 @@ def _commands(text: str) -> Iterator[Command]:
         yield Command(words, tuple(filter(None, shows)))
 
 
-def _environment(path: str, own: Path | None) -> Mapping[str, str]:
-    """Give a command the packages and programs of an environment, and no colours."""
-    programs = str(own / "bin" if own else Path(sys.executable).parent)
-    kept = {key: text for key, text in os.environ.items() if not key.startswith("PYTEST_")}
-    packages = "" if own else os.pathsep.join(filter(None, sys.path))
+def _environment(path: str, venv: Path | None) -> Mapping[str, str]:
+    programs = Path(sys.executable).parent
+    packages = os.pathsep.join(filter(None, sys.path))
+    if venv:
+        programs, packages = venv / "bin", ""
+
+    inherited = {key: text for key, text in os.environ.items() if not key.startswith("PYTEST_")}
     return {
-        **kept,
-        "PATH": os.pathsep.join([programs, path, os.environ["PATH"]]),
+        **inherited,
+        "PATH": os.pathsep.join(filter(None, [str(programs), path, os.environ["PATH"]])),
         "PYTHONPATH": packages,
         "PYTHONDONTWRITEBYTECODE": "1",
         "NO_COLOR": "1",

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import follow
+from tests.docs.guide import check_page
 from tests.support.broker import Broker, free_ports
 from tests.support.servers import running
 from tests.support.tools import installed
@@ -22,20 +22,11 @@ SERVER = re.compile(r"^\$ (.*) &\n", re.M)
 LEFTOVERS = shutil.ignore_patterns("*.db", "__pycache__")
 
 
-def exit_codes(page: str, folder: Path) -> list[int]:
-    """Type the commands of a page, and check that each prints what the page shows."""
-    codes = []
-    for outcome in follow(page, folder, ""):
-        assert not outcome.missing, f"$ {outcome.command.words}\n{outcome.printed}"
-        codes.append(outcome.code)
-    return codes
-
-
 @pytest.mark.slow
 @pytest.mark.needs("broker")
 @pytest.mark.timeout(120)  # a consumer whose handler is broken waits for ever
 @pytest.mark.parametrize("name", sorted(it.parent.name for it in EXAMPLES.glob("*/README.md")))
-def test_a_worker_example(
+def test_example_prints_what_its_readme_shows(
     name: str, broker: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     folder = shutil.copytree(EXAMPLES, tmp_path / "examples", ignore=LEFTOVERS) / name
@@ -54,9 +45,4 @@ def test_a_worker_example(
         stack.callback(broker.delete_vhost, name)
         for server in SERVER.findall(page):
             stack.enter_context(running(server.split(), port, tmp_path / "server.log"))
-        assert set(exit_codes(SERVER.sub("", page), folder)) == {0}
-
-
-def test_snapshots_are_added_to_an_existing_chart(tmp_path: Path) -> None:
-    folder = shutil.copytree(REPOSITORY / "docs/chartproof/existing-chart", tmp_path / "wiki")
-    assert exit_codes((folder / "README.md").read_text("utf-8"), folder) == [0, 0, 0, 1]
+        assert set(check_page(SERVER.sub("", page), folder)) == {0}

@@ -1,16 +1,15 @@
-"""docs/chartproof/publishing.md is followed to the letter, but for the ports of its servers."""
+"""docs/chartproof/publishing.md works as written; its last section in tests/cluster."""
 
 from __future__ import annotations
 
 import os
-import re
 import subprocess
 from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 
-from tests.docs.guide import follow, section
+from tests.docs.guide import check_page
 from tests.support.servers import registry, web_server, with_password
 from tests.support.tools import HELM4
 
@@ -22,29 +21,23 @@ INSTALL = "Install and upgrade"
 WEB, REGISTRY = "127.0.0.1:8080", "127.0.0.1:5000"
 
 
-def test_the_page_leads_where_it_says(clone: Path, tmp_path: Path) -> None:
+def test_signed_chart_is_published_to_a_folder_a_branch_and_a_registry(
+    clone: Path, tmp_path: Path
+) -> None:
     (clone / "site").mkdir()
-    closed = tmp_path / "registry"
+    registry_folder = tmp_path / "registry"
     with ExitStack() as stack:
         url = stack.enter_context(web_server(clone / "site"))
-        host = stack.enter_context(registry(closed, with_password(closed)))
+        host = stack.enter_context(registry(registry_folder, with_password(registry_folder)))
         page = (
             PAGE.partition(f"## {INSTALL}\n")[0]
             .replace(f"http://{WEB}", url)
             .replace(REGISTRY, host)
         )
-        for outcome in follow(page, clone, str(HELM4.path().parent)):
-            told = f"$ {outcome.command.words}\n{outcome.printed}"
-            assert outcome.code == 0, told
-            assert not outcome.missing, told
+        assert set(check_page(page, clone, str(HELM4.path().parent))) == {0}
+
     archive = (clone / "site/rabbitmq-workers-1.0.0.tgz").read_bytes()
     assert (clone / "rabbitmq-workers-1.0.0.tgz").read_bytes() == archive
-    shown = ["git", "cat-file", "blob", "gh-pages:rabbitmq-workers-1.0.0.tgz"]
-    pushed = subprocess.check_output(shown, cwd=tmp_path / "origin.git", env=os.environ)
+    show_blob = ["git", "cat-file", "blob", "gh-pages:rabbitmq-workers-1.0.0.tgz"]
+    pushed = subprocess.check_output(show_blob, cwd=tmp_path / "origin.git", env=os.environ)
     assert pushed == archive
-
-
-def test_what_needs_a_cluster_is_followed_on_one() -> None:
-    """tests/cluster/test_published.py follows this part; it must not come to be empty."""
-    commands = re.findall(r"^\$ helm (\w+)", section(PAGE, INSTALL), flags=re.M)
-    assert {"install", "test", "upgrade", "rollback", "uninstall"} <= set(commands)

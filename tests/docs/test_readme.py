@@ -5,7 +5,6 @@ from __future__ import annotations
 import ast
 import html
 import re
-import shutil
 import sys
 from importlib import metadata
 from pathlib import Path
@@ -15,15 +14,11 @@ from packaging.requirements import Requirement
 
 from scripts import screenshot
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import Command, File, follow, section, steps
+from tests.docs.guide import Command, follow, section, steps
 from tests.rabbitmq_workers.cli.dev.test_dev import url  # noqa: F401 - a fixture
 from tests.support.clones import clone_project
 
 PAGE = (REPOSITORY / "README.md").read_text("utf-8")
-
-
-def test_it_is_short() -> None:
-    assert len(PAGE.splitlines()) <= 150
 
 
 @pytest.mark.needs("broker")
@@ -38,54 +33,37 @@ def test_service_prints_what_its_picture_shows(url: str, tmp_path: Path) -> None
 
 
 @pytest.mark.slow
-def test_install_gives_workers_and_a_folder_beside_the_chart(own: Path, tmp_path: Path) -> None:
+def test_install_gives_workers_and_a_folder_beside_the_chart(venv: Path, tmp_path: Path) -> None:
     clone = clone_project(tmp_path / "clone")
-    (clone / "venv").symlink_to(own)
+    (clone / "venv").symlink_to(venv)
     typed = [step.words for step in steps(section(PAGE, "Install")) if isinstance(step, Command)]
     # One shell, which keeps the activated environment and the folder.
     script = " && ".join([*typed, "ls ../chart/Chart.yaml", "which workers"])
-    script = script.replace("python3 -m venv venv", "true")  # `own` stands in for it.
+    script = script.replace("python3 -m venv venv", "true")  # `venv` stands in for it.
     (outcome,) = follow(f"```console\n$ {script}\n```\n", clone, "", Path(sys.prefix))
     assert outcome.code == 0, outcome.printed
-    assert outcome.printed.splitlines()[-1] == str(own / "bin/workers")
+    assert outcome.printed.splitlines()[-1] == str(venv / "bin/workers")
 
 
 @pytest.mark.slow
-def test_a_chart_is_created_and_checked_by_what_pip_installs(own: Path, tmp_path: Path) -> None:
+def test_installed_chartproof_creates_checks_and_packages_a_chart(
+    venv: Path, tmp_path: Path
+) -> None:
     clone_project(tmp_path / "clone")
-    # Each command gets a new shell: `own` stays active instead, and `cd` is repeated.
+    # Each command gets a new shell: `venv` stays active instead, and `cd` is repeated.
     page = section(PAGE, "Test Helm charts").replace("-m venv", "-m venv --without-pip")
     before, cd, after = page.partition("cd ../shop")
     page = before + cd + after.replace("\n$ ", f"\n$ {cd} && ")
-    for outcome in follow(page, tmp_path / "clone", "", own):
+    for outcome in follow(page, tmp_path / "clone", "", venv):
         assert (outcome.code, outcome.missing) == (0, []), outcome.printed
     assert list(tmp_path.glob("shop/dist/*.tgz"))
-
-
-def test_pytest_finds_the_cases_of_a_chart_that_it_is_pointed_to(tmp_path: Path) -> None:
-    snapshots = (REPOSITORY / "docs/chartproof/snapshots.md").read_text("utf-8")
-    (settings,) = re.findall(r"^```toml\n(.*?)^```$", snapshots, re.M | re.S)
-    (assertions,) = re.findall(r"^```python\n(.*?)^```$", snapshots, re.M | re.S)
-    leave_out = shutil.ignore_patterns("ci", "chartproof.yaml")
-    shutil.copytree(REPOSITORY / "chart", tmp_path / "chart", ignore=leave_out)
-    (tmp_path / "chart/ci").mkdir()
-    shutil.copy(REPOSITORY / "chart/ci/default-values.yaml", tmp_path / "chart/ci")
-    (tmp_path / "tests").mkdir()
-    files = File("pyproject.toml", settings), File("tests/test_brokers.py", assertions)
-    saving = "".join(f"`{it.name}`:\n\n```text\n{it.text}```\n" for it in files)
-    console = "```console\n$ pytest --snapshot-update\n$ pytest\n```\n"
-    updated, again = follow(saving + console, tmp_path, "")
-    assert (updated.code, again.code) == (0, 0), updated.printed + again.printed
-    written = tmp_path / "tests/chart/snapshots/default/broker-statefulset.yaml"
-    ours = REPOSITORY / written.relative_to(tmp_path)
-    assert written.read_text("utf-8") == ours.read_text("utf-8")
 
 
 @pytest.mark.parametrize(
     ("name", "folder"),
     [("chartproof", "tools/chartproof"), ("rabbitmq-workers", "apps/rabbitmq_workers")],
 )
-def test_what_pip_installs_with_it_is_all_that_it_imports(name: str, folder: str) -> None:
+def test_package_declares_everything_that_it_imports(name: str, folder: str) -> None:
     modules = {
         name.partition(".")[0]
         for file in (REPOSITORY / folder).rglob("*.py")

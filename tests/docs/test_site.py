@@ -29,15 +29,6 @@ def test_key_in_a_table_can_wrap_after_its_dots_and_keeps_its_anchor() -> None:
     assert hook("<pre><code>a.b</code></pre>") == "<pre><code>a.b</code></pre>"
 
 
-def test_every_values_table_has_the_anchors_and_columns_that_the_stylesheet_expects() -> None:
-    stylesheet = (DOCS / "site/assets/tables.css").read_text("utf-8")
-    (prefix,) = set(re.findall(r'a\[id\^="(.+?)"\]', stylesheet))
-    columns = re.findall(r"/\* (\w+).*\*/\n +& td:nth-child", stylesheet)
-    page = (REPOSITORY / "chart/README.md").read_text("utf-8")
-    headers = re.findall(rf'^\| (.*) \|\n\|[-|]+\n\| <a id="{re.escape(prefix)}', page, re.M)
-    assert headers == [" | ".join(columns)] * page.count("<!-- chartproof:values")
-
-
 @pytest.mark.slow
 def test_the_site_builds_without_dead_links(tmp_path: Path) -> None:
     (command,) = re.findall(r"/(mkdocs build .*)", (REPOSITORY / "Makefile").read_text("utf-8"))

@@ -7,22 +7,17 @@ import sqlite3
 import sys
 from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 import yaml
 
 from chartproof import Chart, render
-from tests.docs.commands import ROOT, commands
-from tests.docs.guide import File, follow, section, steps
+from tests.docs.commands import shell_lines
+from tests.docs.conftest import REPOSITORY
+from tests.docs.guide import File, check_page, follow, section, steps
 from tests.rabbitmq_workers.cli.dev.test_dev import dev, url  # noqa: F401 - a fixture
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from tests.docs.guide import Outcome
-
-TUTORIAL = ROOT / "docs/workers/tutorial.md"
+TUTORIAL = REPOSITORY / "docs/workers/tutorial.md"
 PAGE = TUTORIAL.read_text("utf-8")
 
 
@@ -33,20 +28,15 @@ def files(heading: str) -> dict[str, str]:
 FIRST_SHOP = files("2. Write the service")["shop.py"]
 
 
-def check(outcomes: Iterable[Outcome]) -> None:
-    for outcome in outcomes:
-        assert not outcome.missing, f"$ {outcome.command.words}\n{outcome.printed}"
-
-
 @pytest.mark.slow
-def test_first_step_installs_what_the_others_take(own: Path, tmp_path: Path) -> None:
-    (tmp_path / "rabbitmq-workers").symlink_to(ROOT)
+def test_first_step_installs_a_working_command(venv: Path, tmp_path: Path) -> None:
+    (tmp_path / "rabbitmq-workers").symlink_to(REPOSITORY)
     folder = tmp_path / "shop"
     folder.mkdir()
-    (folder / own.name).symlink_to(own)
+    (folder / venv.name).symlink_to(venv)
     (folder / "shop.py").write_text(FIRST_SHOP)
-    lines = [it.text for it in commands([TUTORIAL]) if it.section == "1. Install"]
-    assert lines[0] == f"python3 -m venv {own.name}"
+    lines = list(shell_lines(section(PAGE, "1. Install")))
+    assert lines[0] == f"python3 -m venv {venv.name}"
     # One shell, as what one line exports the next ones have.
     script = "; ".join([*lines[1:], "workers values shop:app 2>&1", "which workers"])
     (outcome,) = follow(f"```console\n$ set -e; {script}\n```\n", folder, "", Path(sys.prefix))
@@ -61,23 +51,23 @@ def test_first_module_is_checked_run_and_tested(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_URL", url)
-    monkeypatch.setenv("MYPYPATH", str(ROOT / "apps"))
+    monkeypatch.setenv("MYPYPATH", str(REPOSITORY / "apps"))
     (tmp_path / "mypy.ini").write_text("[mypy]\nfollow_imports = silent\n")
-    check(follow(section(PAGE, "2. Write the service"), tmp_path, ""))
+    check_page(section(PAGE, "2. Write the service"), tmp_path)
     publishing, shown, redriving = re.split(
         r"```text\n(.*?)```", section(PAGE, "3. Run it"), flags=re.S
     )
     assert "workers dev shop:app\n" in publishing
     with dev(tmp_path, "--url", url) as terminal:
         terminal.expect("connected")
-        check(follow(publishing, tmp_path, ""))
+        check_page(publishing, tmp_path)
         terminal.expect("dead_lettered")
         assert [line for line in shown.splitlines() if line not in terminal.text] == []
         (tmp_path / "shop.py").write_text(FIRST_SHOP.replace("450}", '450, "spoon": 120}'))
         terminal.expect("Reloading(.|\n)*connected")
-        check(follow(redriving, tmp_path, ""))
+        check_page(redriving, tmp_path)
         terminal.expect("mailed a receipt for 120 cents")
-    check(follow(section(PAGE, "4. Test it"), tmp_path, ""))
+    check_page(section(PAGE, "4. Test it"), tmp_path)
 
 
 def test_values_select_the_image_that_it_builds(chart: Chart) -> None:
@@ -90,7 +80,7 @@ def test_values_select_the_image_that_it_builds(chart: Chart) -> None:
 def test_service_of_the_comparison_passes_its_test_and_has_the_lines_that_it_claims(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    page = (ROOT / "docs/workers/from-celery.md").read_text("utf-8")
+    page = (REPOSITORY / "docs/workers/from-celery.md").read_text("utf-8")
     modules = re.findall(r"^```python\n(.*?)^```", page, re.M | re.S)
     counts = [str(len(list(filter(None, module.splitlines())))) for module in modules]
     assert f"| {' | '.join(counts)} |" in page

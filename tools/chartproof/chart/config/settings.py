@@ -136,4 +136,4 @@ SETTINGS: Mapping[str, Setting] = {
     "expectFailure": lambda case, node: replace(case, expected_failure=node.string()),
     "masks": lambda case, node: replace(case, masks=masks_of(node)),
 }
-"""The case settings, in the order of docs/chartproof/cases.md."""
+"""The case settings, in the order of docs/chartproof/snapshots.md."""

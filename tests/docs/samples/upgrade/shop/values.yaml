@@ -1,0 +1,3 @@
+image: shop:1.0.0
+port: 80
+color: red

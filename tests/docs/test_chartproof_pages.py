@@ -1,0 +1,121 @@
+"""The pages in docs/chartproof work as written, on the projects in samples/."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from chartproof import yamlio
+from chartproof.cli.scaffold import create
+from tests.docs.conftest import REPOSITORY
+from tests.docs.guide import check_page, section
+from tests.support.clones import commit, git
+from tests.support.inline import write_chart
+
+SAMPLES = Path(__file__).parent / "samples"
+
+
+def read_page(name: str) -> str:
+    return (REPOSITORY / "docs/chartproof" / name).read_text("utf-8")
+
+
+def yaml_example(name: str, heading: str) -> str:
+    (example,) = re.findall(r"^```yaml\n(.*?)^```$", section(read_page(name), heading), re.M | re.S)
+    return str(example)
+
+
+def copy_sample(name: str, tmp_path: Path) -> Path:
+    return Path(shutil.copytree(SAMPLES / name, tmp_path / name))
+
+
+def test_existing_chart_gets_snapshots_that_catch_a_change(tmp_path: Path) -> None:
+    page = section(read_page("README.md"), "Test a chart that you have")
+    assert check_page(page, copy_sample("wiki", tmp_path)) == [0, 0, 0, 1]
+
+
+def test_new_chart_passes_every_check(tmp_path: Path) -> None:
+    assert check_page(section(read_page("README.md"), "Start a new chart"), tmp_path) == [0, 0]
+
+
+def test_values_are_documented_and_a_missing_description_fails(tmp_path: Path) -> None:
+    write_chart(tmp_path / "chart", {})
+    assert check_page(read_page("documenting.md"), tmp_path) == [0, 0, 0, 1]
+
+
+def test_renamed_value_needs_a_major_version(tmp_path: Path) -> None:
+    project = copy_sample("upgrade", tmp_path)
+    commit(project)
+    git(project, "tag", "v1.0.0")
+
+    assert check_page(read_page("diff.md"), project) == [0, 0, 0, 0, 1]
+
+
+def test_python_tests_pass_with_the_fixtures_and_the_new_helper(tmp_path: Path) -> None:
+    assert check_page(read_page("pytest.md"), copy_sample("subprocess", tmp_path)) == [0, 0, 0, 0]
+
+
+def test_helm_unittest_suites_are_replaced_and_lint_finds_their_gap(tmp_path: Path) -> None:
+    project = copy_sample("unittest", tmp_path)
+    assert check_page(read_page("from-helm-unittest.md"), project) == [0, 0, 0, 1]
+
+
+@pytest.mark.parametrize(
+    ("heading", "names"),
+    [
+        ("Cases", {"ha-1.29", "ha-1.37", "even-cluster", "kept-password"}),
+        ("Matrix", {"size-small-install-plain", "size-large-upgrade-tls"}),
+    ],
+)
+def test_example_settings_make_their_cases(heading: str, names: set[str], tmp_path: Path) -> None:
+    files = {f"ci/{case}-values.yaml": "" for case in ("ha", "small", "large")}
+    files["chartproof.yaml"] = yaml_example("snapshots.md", heading)
+
+    chart = write_chart(tmp_path / "chart", files)
+
+    assert {chart.case(name).name for name in names} == names
+
+
+def test_ci_commands_pass_on_a_new_repository(tmp_path: Path) -> None:
+    create(tmp_path / "shop")
+    commit(tmp_path / "shop")
+
+    assert check_page(read_page("ci.md"), tmp_path / "shop") == [0] * 7
+
+
+@pytest.mark.parametrize(
+    ("heading", "validator"),
+    [
+        ("GitHub", "check_jsonschema --builtin-schema vendor.github-workflows"),
+        ("GitLab", "check_jsonschema --builtin-schema vendor.gitlab-ci"),
+        ("pre-commit", "pre_commit validate-config"),
+    ],
+)
+def test_ci_example_is_valid(heading: str, validator: str, tmp_path: Path) -> None:
+    example = tmp_path / "example.yaml"
+    example.write_text(yaml_example("ci.md", heading))
+
+    command = [sys.executable, "-m", *validator.split(), str(example)]
+    result = subprocess.run(command, capture_output=True, text=True)
+
+    assert result.returncode == 0, result.stdout
+
+
+def test_ci_examples_name_our_action_template_and_hooks() -> None:
+    github = yamlio.load(yaml_example("ci.md", "GitHub"))
+    action = github["jobs"]["charts"]["steps"][-1]["uses"]
+    folder = action.removeprefix("OWNER/REPO/").removesuffix("@TAG")
+    assert (REPOSITORY / folder / "action.yml").exists()
+
+    gitlab = yamlio.load(yaml_example("ci.md", "GitLab"))
+    path = gitlab["include"][0]["remote"].partition("/TAG/")[2]
+    template = yamlio.load((REPOSITORY / path).read_text())
+    assert gitlab["variables"].keys() <= template["variables"].keys()
+
+    (repository,) = yamlio.load(yaml_example("ci.md", "pre-commit"))["repos"]
+    hooks = yamlio.load((REPOSITORY / ".pre-commit-hooks.yaml").read_text())
+    assert [hook["id"] for hook in repository["hooks"]] == [hook["id"] for hook in hooks]
