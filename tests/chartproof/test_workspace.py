@@ -213,6 +213,15 @@ def test_ignored_file_that_helm_would_render_is_a_warning(run: Run, name: str) -
     assert f"warning: git ignores {name}" in run("lint", "c").out
 
 
+def test_ignored_file_of_a_subchart_is_a_warning_unless_helmignore_lists_it(run: Run) -> None:
+    Path(".gitignore").write_text("*.pyc")
+    write_chart(Path("c/charts/sub"), {"Chart.yaml": SUB, "code/a.pyc": "bytecode"})
+    assert "git ignores charts/sub/code/a.pyc" in run("lint", "c").out
+
+    Path("c/.helmignore").write_text("*.pyc")
+    assert "a.pyc" not in run("lint", "c").out
+
+
 def test_ignored_file_of_a_tracked_subchart_is_not_packaged(run: Run) -> None:
     Path(".gitignore").write_text(".env")
     write_chart(Path("c/charts/sub"), {"Chart.yaml": SUB, ".env": "swordfish"})

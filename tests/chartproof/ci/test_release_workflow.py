@@ -17,7 +17,7 @@ IMAGE = f"{REGISTRY}/rabbitmq-workers:{VERSION}@{DIGEST}"
 
 def copy_chart(folder: Path) -> Path:
     """Copy what the step that pins the image needs, and return the chart."""
-    shutil.copytree(ROOT / ".github", folder / ".github")
+    shutil.copytree(ROOT / "tools/scripts", folder / "tools/scripts")
     ignored = shutil.ignore_patterns("ci")
     return shutil.copytree(ROOT / "chart", folder / "chart", ignore=ignored)
 

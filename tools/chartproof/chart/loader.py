@@ -74,7 +74,8 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
         dependencies[name] = load(source, parents)
         files = _with_dependency(files, listing, name, dependencies[name])
     # Only Helm knows what .helmignore excludes. It gets a marker for each file that we don't read.
-    left_out = [*listing.refused, *filter(_is_opaque, listing.ignored)]
+    markable = [name for name in listing.ignored if _is_opaque(_in_own_chart(name, files))]
+    left_out = [*listing.refused, *markable]
     left_out = [name for name in left_out if name not in files]
     markers = {name: f"# {os.urandom(16).hex()}".encode() for name in left_out}
     try:
@@ -89,7 +90,7 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     ignored = {
         name: size
         for name, size in listing.ignored.items()
-        if name in loaded or not _is_opaque(name)
+        if name not in markable or markers.get(name) in loaded.values()
     }
     if ignored:
         archive, loaded = _pack(folder, files, {})
@@ -281,6 +282,15 @@ class Listing:
 def _is_opaque(name: str) -> bool:
     """Return whether Helm loads a file without parsing it, so that a marker can stand in for it."""
     return name not in _ALWAYS_READ and not name.startswith("charts/")
+
+
+def _in_own_chart(name: str, files: Mapping[str, bytes]) -> str:
+    """Return a file's name relative to the innermost unpacked subchart that holds it."""
+    folders = [parent for parent in Path(name).parents if parent.parent.name == "charts"]
+    for folder in folders:
+        if f"{folder.as_posix()}/Chart.yaml" in files:
+            return Path(name).relative_to(folder).as_posix()
+    return name
 
 
 def is_copy_of(dependency: str, name: str) -> bool:
