@@ -1,22 +1,38 @@
-# The programs in charts/runtime/admin and charts/runtime/installer have their own tests, and would fill every snapshot.
+# Snapshots show what the templates make. They hide the rest, so that one edit is one diff.
 masks:
-  - &code
-    object: ConfigMap/*-reconciler
-    paths: [/data]
-  - &guard-code
-    object: ConfigMap/*-upgrade-guard
-    paths: [/data]
-  - &code-checksum
-    object: Deployment/*-reconciler
-    paths: [/spec/template/metadata/annotations/checksum~1code]
-  - &installer
-    object: ConfigMap/*-worker-installer
-    paths: [/data, /binaryData]
-  - &installer-checksum
-    object: "*"
+  # The files of charts/runtime, which have their own tests.
+  - {object: ConfigMap/reconciler, paths: [/data]}
+  - {object: ConfigMap/upgrade-guard, paths: [/data]}
+  - {object: ConfigMap/worker-installer, paths: [/data/*, /binaryData/*]}
+  - {object: ConfigMap/broker, paths: [/data/start.sh, /data/join.sh, /data/environment.sh]}
+  - {object: ConfigMap/*-dashboard, paths: [/data/*]}
+  - {object: Job/check-*, paths: [/spec/template/spec/containers/0/command/3]}
+
+  # Checksums. tests/chart checks which changes restart which pods.
+  - object: "*"
     paths:
+      - /spec/template/metadata/annotations/checksum~1address
+      - /spec/template/metadata/annotations/checksum~1code
+      - /spec/template/metadata/annotations/checksum~1code-files
+      - /spec/template/metadata/annotations/checksum~1configmap
       - /spec/template/metadata/annotations/checksum~1installer
       - /spec/jobTemplate/spec/template/metadata/annotations/checksum~1installer
+  - {object: Deployment/reconciler, paths: [/spec/template/spec/containers/0/env/1/value]}
+  - {object: Job/await-*, paths: [/spec/template/spec/containers/0/env/0/value]}
+
+  # Names that end with a checksum.
+  - {object: ConfigMap/check-*, paths: [/metadata/name]}
+  - {object: Job/check-*, paths: [/metadata/name, /spec/template/spec/volumes/0/configMap/name]}
+  - {object: Job/await-*, paths: [/metadata/name]}
+  - {object: Job/rollback-guard-*, paths: [/metadata/name]}
+  - {object: Job/scale-down-*, paths: [/metadata/name]}
+  - {object: Job/upgrade-guard-*, paths: [/metadata/name]}
+  - {object: Pod/doctor-*, paths: [/metadata/name]}
+  - {object: Pod/test-*, paths: [/metadata/name]}
+
+  # Generated certificates.
+  - {object: Secret/broker-ca, paths: [/stringData/*]}
+  - {object: Secret/broker-tls, paths: [/stringData/*]}
 
 # Cases that need more than a values file, such as a profile or existing cluster objects.
 cases:
@@ -34,23 +50,13 @@ cases:
       - profiles/ha.yaml
       - broker:
           auth: *pinned
-    masks:
-      - *code
-      - *guard-code
-      - *code-checksum
-      - *installer
-      - *installer-checksum
-      - object: Secret/broker-ca
-        paths: [/stringData/*]
-      - object: Secret/broker-tls
-        paths: [/stringData/*]
 
   profile-external-broker:
     values: profiles/external-broker.yaml
 
   tls-generated: # an upgrade keeps the existing certificates
     values: ci/default-values.yaml
-    set: broker.tls.enabled=true
+    set: broker.tls.enabled=true,producer.enabled=false,tests.enabled=false
     upgrade: true
     objects:
       - apiVersion: v1

@@ -22,3 +22,5 @@ monitoring:
     enabled: true
   dashboards:
     enabled: true
+tests:
+  enabled: false

@@ -14,3 +14,7 @@ broker:
   service:
     type: LoadBalancer
     externalTrafficPolicy: Local
+tests:
+  enabled: false
+producer:
+  enabled: false

@@ -300,7 +300,9 @@ def test_broker_plan_matches_its_manifests(tmp_path: Path, stored_rabbitmq: Stan
 
 @pytest.mark.usefixtures("stored_rabbitmq")
 def test_worker_plan_has_the_init_container_that_waits_for_the_broker(tmp_path: Path) -> None:
-    plans = own_plans(tmp_path, "ha")
+    plans = own_plans(
+        tmp_path, "default", "broker.replicas=3,producer.replicas=2,consumer.replicas=3"
+    )
     assert sum(one.component == "broker" for one in plans.values()) == 3
     producer = plans["producer-1"]
     assert [task.container.command for task in producer.init] == [["workers", "wait"]]

@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 8602bb7dde0e769dfc7e56f9b7d64e20f362adb1b3502b88ac1228949ef7326a
+              value: '<masked>'
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -10,5 +10,8 @@ metadata:
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
-binaryData: '<masked>'
-data: '<masked>'
+binaryData:
+  workers.tar.bz2: '<masked>'
+data:
+  install.py: '<masked>'
+  requirements.txt: '<masked>'

@@ -29,7 +29,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: b19dfdca5b5ab3a3aa09030e55331094f49bde1036259ed7e271e20a691ea637
+        checksum/configmap: '<masked>'
         example.com/backup: data
         example.com/owner: orders
       labels:

@@ -26,8 +26,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: 30a6245fb086bd02c0bd1092eb22face723a77e1a9658b634058f62431a605c5
-        checksum/configmap: 01d61b009d8a29ad9cc29b06af7a1f3404f65549b48f1a2ae5bdd44a9452e02b
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/handler-code: 47caee2cd01b079629cbbbef47174a8913f2a3c1e6ee53f546bb9c2b770c6cdc
         example.com/owner: orders
       labels:
@@ -42,7 +42,7 @@ spec:
         - name: consumer
           command:
             - workers
-            - consume
+            - run
           env:
             - name: LANGUAGE
               value: de

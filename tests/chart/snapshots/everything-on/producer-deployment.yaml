@@ -27,8 +27,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: 30a6245fb086bd02c0bd1092eb22face723a77e1a9658b634058f62431a605c5
-        checksum/configmap: feae5b5a43feb80743b41191be11831ede9d4f0c8ca3f061de1fad519bc44083
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/source-code: fa4e4303061ddf3b4bf9ffed873e7011f42a6ef9c9cc613eab5be857b17e9109
         example.com/owner: orders
         example.com/scrape: 'true'

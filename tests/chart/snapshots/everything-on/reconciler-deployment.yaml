@@ -48,7 +48,7 @@ spec:
             - name: ADMINISTRATOR
               value: root@orders
             - name: CHECKSUM
-              value: 194962dd909fe7643cebbbb2a69f37e6a427427f815934786e1e7bb543df5a52
+              value: '<masked>'
             - name: MANAGEMENT_URL
               value: http://orders-broker:15672
             - name: PYTHONPATH

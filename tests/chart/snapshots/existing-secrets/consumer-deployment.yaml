@@ -19,8 +19,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: a78d3af5ca741d3442b64ee8ef9426566bc9b29c28f0b1262fe05f4c19455ffc
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer
@@ -32,7 +32,7 @@ spec:
         - name: consumer
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

@@ -22,8 +22,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: ffe290c5e763dc34ad263cedd2ef632c15bf04619d29cb6d39dfb612dfd52729
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: producer

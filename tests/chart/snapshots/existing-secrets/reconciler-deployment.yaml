@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 08deb663840a4936aab57d8650dc90c6e04ddf373e2ed8c3c779fc651d0f77f6
+              value: '<masked>'
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -19,8 +19,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: 6bd2ba7451f46dee047edacefbcdf5d6d414e6406e6ba9b164ba44cd3b41593b
-        checksum/configmap: acf1bfbdc9595fee8382b770b72de2d2bf24745f65dfb89db894f91977c07b29
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name
@@ -31,7 +31,7 @@ spec:
         - name: consumer
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

@@ -19,8 +19,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: 6bd2ba7451f46dee047edacefbcdf5d6d414e6406e6ba9b164ba44cd3b41593b
-        checksum/configmap: 0791ce5521056ffbf06b711772cfdaa8cb575eaaf34793c7d05fb7f20eda3aef
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
       labels:
         app.kubernetes.io/component: mails
         app.kubernetes.io/instance: release-name
@@ -31,7 +31,7 @@ spec:
         - name: mails
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

@@ -20,8 +20,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: 6bd2ba7451f46dee047edacefbcdf5d6d414e6406e6ba9b164ba44cd3b41593b
-        checksum/configmap: c6611f5f3ff09ff378e2e7c1c868a21677973033d5419c879ee47b4893449201
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
       labels:
         app.kubernetes.io/component: producer
         app.kubernetes.io/instance: release-name

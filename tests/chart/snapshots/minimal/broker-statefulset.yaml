@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: cbbb61d13064bbe1a7b9a50e936d278d075fa0a6f01773024311ddd81c419875
+        checksum/configmap: '<masked>'
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

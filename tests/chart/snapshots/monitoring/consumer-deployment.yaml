@@ -20,8 +20,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: a78d3af5ca741d3442b64ee8ef9426566bc9b29c28f0b1262fe05f4c19455ffc
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer
@@ -33,7 +33,7 @@ spec:
         - name: consumer
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

@@ -20,8 +20,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: 44d11c050b3a0c4d52bdc6d5b02735478033261443fb9d927c593dd1e11ec77c
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: mails
@@ -33,7 +33,7 @@ spec:
         - name: mails
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

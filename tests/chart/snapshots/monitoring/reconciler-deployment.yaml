@@ -43,7 +43,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: e87bd2c200ab939556daa9b4972cef239c4907837bf4c943169b7df6aa253e6c
+              value: '<masked>'
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 8da3525db71eddb2d2df8b93bdb8e8fb926b041af06b1b775c770cc474d08b5f
+              value: '<masked>'
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

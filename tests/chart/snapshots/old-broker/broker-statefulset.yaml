@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 5b7d95b06c2310c18920e22bf39a311f526274a32df9cf58faecb81289a74261
+        checksum/configmap: '<masked>'
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -20,8 +20,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: c343d7f910609bd88249bd4fae8a1f920115e56593257f1ae50482e2de63f42b
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: producer

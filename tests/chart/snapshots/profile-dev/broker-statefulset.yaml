@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 3dc6f502826aed69dcdfa300fa15d9cd2565a2c917c80dd2c46d1c30dec1f072
+        checksum/configmap: '<masked>'
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -20,8 +20,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-        checksum/configmap: 823ef78c0be945c2d45f018bc24946e9a6f680f0b0ec89c0796a27383c6e0a60
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer
@@ -33,7 +33,7 @@ spec:
         - name: consumer
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

@@ -43,7 +43,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 7ecf2894285406e65ef264e1ff3a27e8d4d5b1de0dc99fdff8ecea8c61a9803a
+              value: '<masked>'
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

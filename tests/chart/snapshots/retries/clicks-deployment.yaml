@@ -20,8 +20,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 89ebcd873e8b4b8e9547373d45f4727dee13691496a04d14984ac2a0687e8800
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: clicks
@@ -33,7 +33,7 @@ spec:
         - name: clicks
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

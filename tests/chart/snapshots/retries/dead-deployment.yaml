@@ -20,8 +20,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/configmap: 53d674fd1c463cb940bf8f7e53d4be0cd76e4779d0d9b140316f35c078ec5252
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: dead
@@ -33,7 +33,7 @@ spec:
         - name: dead
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

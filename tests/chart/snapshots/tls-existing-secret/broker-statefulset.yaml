@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 01e7df376bbde1ddc28bf57e5161146d479a036563adc86189dacaeb3e34368d
+        checksum/configmap: '<masked>'
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: c6c6d019e57ef6f5f10eb6e331d14e36894c04246c71c98a55df0de92d041e9a
+              value: '<masked>'
             - name: MANAGEMENT_SERVER_NAME
               value: rabbitmq.example.com
             - name: MANAGEMENT_URL

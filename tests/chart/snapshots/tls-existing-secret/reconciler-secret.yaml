@@ -21,8 +21,7 @@ stringData:
       ],
       "queues": [
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.helm-test","vhost":"/"}
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"}
       ],
       "bindings": [
         {"arguments":{},"destination":"test.dead","destination_type":"queue","routing_key":"","source":"test.dead","vhost":"/"}
@@ -33,7 +32,7 @@ stringData:
       ],
       "users": [
         {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:test|test\\.dead|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:test|test\\.dead)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }

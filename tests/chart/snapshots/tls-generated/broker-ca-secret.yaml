@@ -11,6 +11,6 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
 stringData:
-  tls.crt: CA certificate
-  tls.key: CA key
+  tls.crt: '<masked>'
+  tls.key: '<masked>'
 type: kubernetes.io/tls

@@ -13,7 +13,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
 stringData:
-  ca.crt: CA certificate
-  tls.crt: certificate
-  tls.key: key
+  ca.crt: '<masked>'
+  tls.crt: '<masked>'
+  tls.key: '<masked>'
 type: kubernetes.io/tls

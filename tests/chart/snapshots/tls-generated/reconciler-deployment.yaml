@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 8324a970880ceea562ccf28c86d46f057ea69e072b93dacaa4bafa508912e4da
+              value: '<masked>'
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configmap: 176e9345f301ad6340b196dca648d77fa26259e0e0245495d6fd5ab89b2950aa
+        checksum/configmap: '<masked>'
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

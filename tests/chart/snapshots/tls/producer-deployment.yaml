@@ -20,8 +20,8 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: 4936f44d2ddbee377b5567d54bae90daf9ebaac342f78bfa779a74ec2c3d507c
-        checksum/configmap: c343d7f910609bd88249bd4fae8a1f920115e56593257f1ae50482e2de63f42b
+        checksum/address: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: producer

@@ -42,7 +42,7 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: CHECKSUM
-              value: 8cbdd3ebaf3b6a782933e6c31a89275d054deeb4db7e6af49982ad4beb0f2264
+              value: '<masked>'
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

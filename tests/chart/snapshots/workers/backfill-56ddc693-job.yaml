@@ -16,9 +16,9 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
-        checksum/configmap: 20fae5bb31e319bb2d2102c3570476d41786b49148bd6eff0bbe1a788fc2e572
+        checksum/address: '<masked>'
+        checksum/code-files: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/source-code: e703081911bc5b64fa4450e04da950d6473e4e9b74495a6fea5693d7fcefbc12
       labels:
         app.kubernetes.io/component: backfill

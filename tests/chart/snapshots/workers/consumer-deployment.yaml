@@ -20,9 +20,9 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
-        checksum/configmap: a78d3af5ca741d3442b64ee8ef9426566bc9b29c28f0b1262fe05f4c19455ffc
+        checksum/address: '<masked>'
+        checksum/code-files: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: consumer
@@ -34,7 +34,7 @@ spec:
         - name: consumer
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

@@ -22,9 +22,9 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
-        checksum/configmap: d33ef66ae278bd80252ab5f025475220c2a8ae31d776c48f39b83f69f0edf90f
+        checksum/address: '<masked>'
+        checksum/code-files: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: import

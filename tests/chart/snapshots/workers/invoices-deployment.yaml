@@ -19,9 +19,9 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
-        checksum/configmap: 6aa6800e68dd9f3b5e93ab1c3a39768cb24597b373af71e37293d5553f3b552e
+        checksum/address: '<masked>'
+        checksum/code-files: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/handler-code: 7c7f587533d814cef53973dd56e09d4b78a5dc1bab5b469716dfa58d2987c7be
         checksum/installer: '<masked>'
       labels:
@@ -34,7 +34,7 @@ spec:
         - name: invoices
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

@@ -19,9 +19,9 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: 8677fe791f1ec6795fb0be4915742d91dc3c6760bdd579a4f44bcf4cdbf18782
-        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
-        checksum/configmap: 66ec9e2a8a0048f63e657d72541fe56380465d95b25fad9a29889ed5c25d4f89
+        checksum/address: '<masked>'
+        checksum/code-files: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: mails
@@ -33,7 +33,7 @@ spec:
         - name: mails
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

@@ -19,9 +19,9 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-        checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
-        checksum/configmap: 57ee601a09dca4e5308fe7c3c5d98284d4e4bac504f6cf9d084fdd77e4ca6294
+        checksum/address: '<masked>'
+        checksum/code-files: '<masked>'
+        checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: shop
@@ -33,7 +33,7 @@ spec:
         - name: shop
           command:
             - workers
-            - consume
+            - run
           env:
             - name: MQ_NAME
               valueFrom:

@@ -1,0 +1,182 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: '<masked>'
+  annotations:
+    example.com/owner: orders
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+  labels:
+    app.kubernetes.io/component: upgrade-guard
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+    team: orders
+spec:
+  activeDeadlineSeconds: 3600
+  backoffLimit: 0
+  template:
+    metadata:
+      annotations:
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        example.com/owner: orders
+        sidecar.istio.io/nativeSidecar: 'true'
+      labels:
+        app.kubernetes.io/component: upgrade-guard
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: messaging
+        team: orders
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: upgrade-guard
+          command:
+            - python3
+            - -m
+            - admin
+            - prepare-rollback
+            - --replicas
+            - '5'
+            - --first-leaving-host
+            - orders-broker-5.orders-broker-nodes.default.svc.cluster.example.
+            - --version
+            - '4.3.6'
+          env:
+            - name: ADMINISTRATOR
+              value: root@orders
+            - name: MANAGEMENT_URL
+              value: http://orders-broker:15672
+            - name: PYTHONPATH
+              value: /code
+          image: registry.example.com/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+      dnsConfig:
+        options:
+          - name: ndots
+            value: '2'
+      enableServiceLinks: false
+      imagePullSecrets:
+        - name: shared-registry
+        - name: registry
+      initContainers:
+        - name: tools
+          command:
+            - bash
+            - /code/admin/tools.sh
+          env:
+            - name: ERL_MAX_PORTS
+              value: '1024'
+            - name: HOME
+              value: /run/tools
+            - name: POD_IPS
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIPs
+            - name: RABBITMQ_CONF_ENV_FILE
+              value: /etc/rabbitmq/conf.d/environment.sh
+            - name: RABBITMQ_NODENAME
+              value: rabbit@orders-broker-0.orders-broker-nodes.default.svc.cluster.example
+            - name: RABBITMQ_USE_LONGNAME
+              value: 'true'
+          image: registry.example.com/mirror/rabbitmq:4.3.6-management@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+          imagePullPolicy: Always
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          restartPolicy: Always
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+            - name: config
+              mountPath: /etc/rabbitmq/conf.d
+      nodeSelector:
+        disk: ssd
+      priorityClassName: messaging
+      restartPolicy: Never
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: default
+      terminationGracePeriodSeconds: 5
+      tolerations:
+        - effect: NoSchedule
+          key: dedicated
+          operator: Equal
+          value: messaging
+      volumes:
+        - name: code
+          configMap:
+            name: orders-upgrade-guard
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: orders-broker
+                  items:
+                    - key: erlang-cookie
+                      path: erlang-cookie
+                  optional: true
+              - secret:
+                  name: orders-broker
+                  items:
+                    - key: username
+                      path: users/administrator/username
+                    - key: password
+                      path: users/administrator/password
+                  optional: true
+              - configMap:
+                  name: orders-broker
+                  items:
+                    - key: replicas
+                      path: replicas
+                  optional: true
+        - name: tools
+          emptyDir:
+            medium: Memory
+            sizeLimit: 16Mi
+        - name: config
+          configMap:
+            name: orders-broker
+            optional: true
+  ttlSecondsAfterFinished: 3600

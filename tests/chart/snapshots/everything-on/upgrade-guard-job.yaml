@@ -1,0 +1,124 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: '<masked>'
+  annotations:
+    example.com/owner: orders
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+  labels:
+    app.kubernetes.io/component: upgrade-guard
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+    team: orders
+spec:
+  activeDeadlineSeconds: 300
+  backoffLimit: 0
+  template:
+    metadata:
+      annotations:
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        example.com/owner: orders
+        sidecar.istio.io/nativeSidecar: 'true'
+      labels:
+        app.kubernetes.io/component: upgrade-guard
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: messaging
+        team: orders
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: upgrade-guard
+          command:
+            - python3
+            - -m
+            - admin
+            - check-upgrade
+            - --version
+            - '4.3.6'
+          env:
+            - name: ADMINISTRATOR
+              value: root@orders
+            - name: MANAGEMENT_URL
+              value: http://orders-broker.default.svc.cluster.example.:15672
+            - name: PYTHONPATH
+              value: /code
+          image: registry.example.com/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+      dnsConfig:
+        options:
+          - name: ndots
+            value: '2'
+      enableServiceLinks: false
+      imagePullSecrets:
+        - name: shared-registry
+        - name: registry
+      nodeSelector:
+        disk: ssd
+      priorityClassName: messaging
+      restartPolicy: Never
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: default
+      terminationGracePeriodSeconds: 5
+      tolerations:
+        - effect: NoSchedule
+          key: dedicated
+          operator: Equal
+          value: messaging
+      volumes:
+        - name: code
+          configMap:
+            name: orders-upgrade-guard
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: orders-broker
+                  items:
+                    - key: erlang-cookie
+                      path: erlang-cookie
+                  optional: true
+              - secret:
+                  name: orders-broker
+                  items:
+                    - key: username
+                      path: users/administrator/username
+                    - key: password
+                      path: users/administrator/password
+                  optional: true
+              - configMap:
+                  name: orders-broker
+                  items:
+                    - key: replicas
+                      path: replicas
+                  optional: true
+  ttlSecondsAfterFinished: 3600

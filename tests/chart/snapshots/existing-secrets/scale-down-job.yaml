@@ -1,0 +1,162 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: '<masked>'
+  annotations:
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+    helm.sh/hook-weight: '1'
+  labels:
+    app.kubernetes.io/component: upgrade-guard
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+spec:
+  activeDeadlineSeconds: 3600
+  backoffLimit: 0
+  template:
+    metadata:
+      annotations:
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
+      labels:
+        app.kubernetes.io/component: upgrade-guard
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: upgrade-guard
+          command:
+            - python3
+            - -m
+            - admin
+            - shrink
+            - --replicas
+            - '1'
+            - --first-leaving-host
+            - release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
+          env:
+            - name: ADMINISTRATOR
+              value: admin
+            - name: MANAGEMENT_URL
+              value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
+            - name: PYTHONPATH
+              value: /code
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+      enableServiceLinks: false
+      initContainers:
+        - name: tools
+          command:
+            - bash
+            - /code/admin/tools.sh
+          env:
+            - name: ERL_MAX_PORTS
+              value: '1024'
+            - name: HOME
+              value: /run/tools
+            - name: POD_IPS
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIPs
+            - name: RABBITMQ_CONF_ENV_FILE
+              value: /etc/rabbitmq/conf.d/environment.sh
+            - name: RABBITMQ_NODENAME
+              value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
+            - name: RABBITMQ_USE_LONGNAME
+              value: 'true'
+          image: docker.io/library/rabbitmq:4.3.6-management
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 48Mi
+          restartPolicy: Always
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+            - name: config
+              mountPath: /etc/rabbitmq/conf.d
+      restartPolicy: Never
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: default
+      terminationGracePeriodSeconds: 5
+      volumes:
+        - name: code
+          configMap:
+            name: release-name-rabbitmq-workers-upgrade-guard
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: broker-credentials
+                  items:
+                    - key: cookie
+                      path: erlang-cookie
+                  optional: true
+              - secret:
+                  name: broker-credentials
+                  items:
+                    - key: admin-username
+                      path: users/administrator/username
+                    - key: admin-password
+                      path: users/administrator/password
+                  optional: true
+              - configMap:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: replicas
+                      path: replicas
+                  optional: true
+        - name: tools
+          emptyDir:
+            medium: Memory
+            sizeLimit: 16Mi
+        - name: config
+          configMap:
+            name: release-name-rabbitmq-workers-broker
+            optional: true
+  ttlSecondsAfterFinished: 3600

@@ -1,0 +1,298 @@
+apiVersion: v1
+kind: Pod
+metadata:
+  name: '<masked>'
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation
+  labels:
+    app.kubernetes.io/component: test
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+spec:
+  activeDeadlineSeconds: 270
+  automountServiceAccountToken: false
+  containers:
+    - name: consume
+      command:
+        - workers
+        - run
+      env:
+        - name: MQ_CH
+          value: ''
+        - name: MQ_CHECKPOINT_FILE
+          value: ''
+        - name: MQ_CONNECT_TIMEOUT
+          value: '10'
+        - name: MQ_COUNT
+          value: '1'
+        - name: MQ_DEDUP
+          value: ''
+        - name: MQ_HANDLER
+          value: ''
+        - name: MQ_HEARTBEAT
+          value: '10'
+        - name: MQ_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
+        - name: MQ_REFUSAL_GRACE
+          value: '120'
+        - name: MQ_SECRETS_DIR
+          value: /run/secrets/rabbitmq
+        - name: MQ_SOURCE
+          value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_WAIT_TIMEOUT
+          value: '120'
+        - name: PATH
+          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+        - name: PYTHONPATH
+          value: /app
+        - name: PYTHONPYCACHEPREFIX
+          value: /opt/packages/bytecode
+      image: docker.io/library/python:3.13-slim
+      imagePullPolicy: IfNotPresent
+      resources:
+        limits:
+          memory: 256Mi
+        requests:
+          cpu: 50m
+          memory: 64Mi
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop:
+            - ALL
+        readOnlyRootFilesystem: true
+      volumeMounts:
+        - name: login
+          mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
+        - name: packages
+          mountPath: /opt/packages
+        - name: temporary
+          mountPath: /tmp
+  enableServiceLinks: false
+  initContainers:
+    - name: install
+      command:
+        - python3
+        - '-I'
+        - /installer/install.py
+        - /opt/packages
+        - --workers
+      env:
+        - name: MQ_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: PATH
+          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+        - name: PYTHONPATH
+          value: /app
+        - name: PYTHONPYCACHEPREFIX
+          value: /opt/packages/bytecode
+      image: docker.io/library/python:3.13-slim
+      imagePullPolicy: IfNotPresent
+      resources:
+        limits:
+          memory: 256Mi
+        requests:
+          cpu: 50m
+          memory: 64Mi
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop:
+            - ALL
+        readOnlyRootFilesystem: true
+      terminationMessagePolicy: FallbackToLogsOnError
+      volumeMounts:
+        - name: login
+          mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
+        - name: packages
+          mountPath: /opt/packages
+        - name: installer
+          mountPath: /installer
+        - name: temporary
+          mountPath: /tmp
+    - name: wait-for-broker
+      command:
+        - workers
+        - wait
+      env:
+        - name: MQ_CH
+          value: ''
+        - name: MQ_CHECKPOINT_FILE
+          value: ''
+        - name: MQ_CONNECT_TIMEOUT
+          value: '10'
+        - name: MQ_COUNT
+          value: '1'
+        - name: MQ_DEDUP
+          value: ''
+        - name: MQ_HANDLER
+          value: ''
+        - name: MQ_HEARTBEAT
+          value: '10'
+        - name: MQ_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
+        - name: MQ_REFUSAL_GRACE
+          value: '120'
+        - name: MQ_SECRETS_DIR
+          value: /run/secrets/rabbitmq
+        - name: MQ_SOURCE
+          value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_WAIT_TIMEOUT
+          value: '120'
+        - name: PATH
+          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+        - name: PYTHONPATH
+          value: /app
+        - name: PYTHONPYCACHEPREFIX
+          value: /opt/packages/bytecode
+      image: docker.io/library/python:3.13-slim
+      imagePullPolicy: IfNotPresent
+      resources:
+        limits:
+          memory: 256Mi
+        requests:
+          cpu: 50m
+          memory: 64Mi
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop:
+            - ALL
+        readOnlyRootFilesystem: true
+      volumeMounts:
+        - name: login
+          mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
+        - name: packages
+          mountPath: /opt/packages
+        - name: temporary
+          mountPath: /tmp
+    - name: publish
+      command:
+        - workers
+        - produce
+      env:
+        - name: MQ_CH
+          value: ''
+        - name: MQ_CHECKPOINT_FILE
+          value: ''
+        - name: MQ_CONNECT_TIMEOUT
+          value: '10'
+        - name: MQ_COUNT
+          value: '1'
+        - name: MQ_DEDUP
+          value: ''
+        - name: MQ_HANDLER
+          value: ''
+        - name: MQ_HEARTBEAT
+          value: '10'
+        - name: MQ_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
+        - name: MQ_QUEUE
+          value: test.helm-test
+        - name: MQ_QUEUES
+          value: ''
+        - name: MQ_REFUSAL_GRACE
+          value: '120'
+        - name: MQ_SECRETS_DIR
+          value: /run/secrets/rabbitmq
+        - name: MQ_SOURCE
+          value: ''
+        - name: MQ_TLS_CA
+          value: /run/secrets/broker-tls/ca.crt
+        - name: MQ_WAIT_TIMEOUT
+          value: '120'
+        - name: PATH
+          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+        - name: PYTHONPATH
+          value: /app
+        - name: PYTHONPYCACHEPREFIX
+          value: /opt/packages/bytecode
+      image: docker.io/library/python:3.13-slim
+      imagePullPolicy: IfNotPresent
+      resources:
+        limits:
+          memory: 256Mi
+        requests:
+          cpu: 50m
+          memory: 64Mi
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop:
+            - ALL
+        readOnlyRootFilesystem: true
+      volumeMounts:
+        - name: login
+          mountPath: /run/secrets/rabbitmq
+        - name: broker-tls
+          mountPath: /run/secrets/broker-tls
+        - name: packages
+          mountPath: /opt/packages
+        - name: temporary
+          mountPath: /tmp
+  restartPolicy: Never
+  securityContext:
+    runAsGroup: 10001
+    runAsNonRoot: true
+    runAsUser: 10001
+    seccompProfile:
+      type: RuntimeDefault
+  serviceAccountName: release-name-rabbitmq-workers-producer
+  terminationGracePeriodSeconds: 10
+  volumes:
+    - name: login
+      projected:
+        sources:
+          - secret:
+              name: release-name-rabbitmq-workers-producer
+              items:
+                - key: MQ_URL
+                  path: MQ_URL
+    - name: broker-tls
+      projected:
+        sources:
+          - secret:
+              name: release-name-rabbitmq-workers-broker-tls
+              items:
+                - key: ca.crt
+                  path: ca.crt
+    - name: installer
+      configMap:
+        name: release-name-rabbitmq-workers-worker-installer
+    - name: packages
+      emptyDir: {}
+    - name: temporary
+      emptyDir: {}

@@ -1,0 +1,232 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: '<masked>'
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+  labels:
+    app.kubernetes.io/component: code-check
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+spec:
+  activeDeadlineSeconds: 1800
+  backoffLimit: 0
+  template:
+    metadata:
+      annotations:
+        linkerd.io/inject: disabled
+      labels:
+        app.kubernetes.io/component: code-check
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+        sidecar.istio.io/inject: 'false'
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: backfill
+          command:
+            - workers
+            - check
+            - backfill:invoices
+            - '<masked>'
+            - --skip-imports
+          env:
+            - name: PYTHONPATH
+              value: /code:/app
+          image: example/backfill:1.0.0
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: default
+      terminationGracePeriodSeconds: 5
+      volumes:
+        - name: code
+          configMap:
+            name: '<masked>'
+            items:
+              - key: f5b5b161-backfill.py
+                path: backfill.py
+  ttlSecondsAfterFinished: 3600
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: '<masked>'
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+  labels:
+    app.kubernetes.io/component: code-check
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+spec:
+  activeDeadlineSeconds: 1800
+  backoffLimit: 0
+  template:
+    metadata:
+      annotations:
+        linkerd.io/inject: disabled
+      labels:
+        app.kubernetes.io/component: code-check
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+        sidecar.istio.io/inject: 'false'
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: invoices
+          command:
+            - python3
+            - '-I'
+            - -c
+            - '<masked>'
+            - /code
+          env:
+            - name: PYTHONPATH
+              value: /code:/app
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: default
+      terminationGracePeriodSeconds: 5
+      volumes:
+        - name: code
+          configMap:
+            name: '<masked>'
+            items:
+              - key: 74a11579-invoices.py
+                path: invoices.py
+  ttlSecondsAfterFinished: 3600
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: '<masked>'
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+  labels:
+    app.kubernetes.io/component: code-check
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+spec:
+  activeDeadlineSeconds: 1800
+  backoffLimit: 0
+  template:
+    metadata:
+      annotations:
+        linkerd.io/inject: disabled
+      labels:
+        app.kubernetes.io/component: code-check
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+        sidecar.istio.io/inject: 'false'
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: producer
+          command:
+            - python3
+            - '-I'
+            - -c
+            - '<masked>'
+            - /code
+          env:
+            - name: PYTHONPATH
+              value: /code:/app
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: default
+      terminationGracePeriodSeconds: 5
+      volumes:
+        - name: code
+          configMap:
+            name: '<masked>'
+            items:
+              - key: ebdc0efe-models___init__.py
+                path: models/__init__.py
+              - key: 3e318cd8-models_orders.py
+                path: models/orders.py
+  ttlSecondsAfterFinished: 3600
