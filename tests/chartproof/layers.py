@@ -1,4 +1,4 @@
-"""The packages of chartproof in layers: `python -m tests.chartproof.layers` draws them, as Mermaid."""
+"""The layers of chartproof. `python -m tests.chartproof.layers` draws them."""
 
 import ast
 from collections.abc import Iterator, Mapping

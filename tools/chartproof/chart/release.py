@@ -89,7 +89,7 @@ class Release:
         return f"{installed.strip()}\n{hooks}"
 
 
-def cached_per_release(find: Callable[[Release], Iterable[Item]],) -> Callable[[Release], Sequence[Item]]:
+def cached_per_release(
     find: Callable[[Release], Iterable[Item]],
 ) -> Callable[[Release], Sequence[Item]]:
     """Cache a function's results on the release that it is called with."""
