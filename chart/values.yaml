@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=values.schema.json
 
-# The values that name an object (existingSecret, existingClientSecret, existingClaim, *ConfigMap)
+# The values that name an object (existingSecret, existingClientSecret, existingClaim)
 # support templates, such as "{{ .Release.Name }}-rabbitmq".
 
 # -- Settings that a parent chart shares with its subcharts
@@ -422,10 +422,44 @@ externalBroker:
     # -- Name to verify in the broker's certificate, if it differs from the URL's host
     serverName: ""
 
-# Settings shared by the producer, the consumer and every entry in `workers`.
-worker:
+# `producer`, `consumer` and each entry in `workers` take any key of `workerDefaults`, and override
+# it: maps merge, null removes a key from a map, and lists other than envFrom replace. For example:
+#   consumer: {replicas: 3, handler: "shop:app", envFrom: [{secretRef: {name: shop}}]}
+producer:
+  # -- Run the producer; null for workerDefaults.enabled
+  enabled: null
+  # -- Number of pods; null for workerDefaults.replicas
+  replicas: null
+  # -- Requests and limits, merged over workerDefaults.resources
+  resources: {}
+
+consumer:
+  # -- Run the consumer; null for workerDefaults.enabled
+  enabled: null
+  # -- Number of pods; null for workerDefaults.replicas
+  replicas: null
+  # -- Requests and limits, merged over workerDefaults.resources
+  resources: {}
+
+# -- More workers by name. Each sets its `role`, producer or consumer, and any key of workerDefaults
+workers: {}
+
+# What every worker gets unless it sets its own.
+workerDefaults:
+  # -- Run the worker
+  enabled: true
+  # -- Number of pods, unless autoscaling sets it
+  replicas: 1
+  # -- Requests and limits
+  resources:
+    requests:
+      cpu: 50m
+      memory: 64Mi
+    limits:
+      memory: 256Mi
   # With no registry, tag or digest, the workers start from reconciler.image and install `workers`
-  # from the chart. That is for trying things out; in production, use an image.
+  # from the chart. That is for trying things out; in production, use an image. A worker that
+  # sets its own repository inherits nothing from this image, and needs a tag or a digest.
   image:
     # -- Registry
     registry: ""
@@ -437,6 +471,23 @@ worker:
     digest: ""
     # -- When to pull: Always, IfNotPresent or Never
     pullPolicy: IfNotPresent
+  # -- Environment variables: a value, or a map that becomes `valueFrom`
+  env: {}
+  # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom. A worker's own
+  # are added to the shared ones
+  envFrom: []
+  # -- Queue to publish to or consume from; empty for queue.name
+  queue: ""
+  # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
+  vhost: ""
+  # -- Key in `users` of this worker's own login, which gains the permissions that the worker needs;
+  # empty for the workers' shared user
+  user: ""
+  # -- Secret with environment variables, including MQ_URL, to use instead of the chart's
+  existingSecret: ""
+
+  ## Code. All workers share these three values, so a single worker cannot set them.
+
   code:
     # -- Your code: a map of relative paths, such as shop/models.py, to texts. All workers can
     # import it, and install its requirements.txt at start-up. `workers values` prints this map
@@ -447,28 +498,45 @@ worker:
     url: ""
     # -- Secret with the index's `username` and `password`
     existingSecret: ""
-  # -- Fail if a worker's autoscaling.type is keda but the cluster lacks keda.sh/v1alpha1. Off by
-  # default because `helm template` would need --api-versions
-  requireKeda: false
-  # -- Before an install or upgrade, run a Job that checks code.files, handlerCode and sourceCode
-  # without running them. It uses the namespace's default ServiceAccount
+  # -- Before an install or upgrade, run a Job that checks the syntax of code.files. It uses the
+  # namespace's default ServiceAccount
   checkCode: true
-  # -- Log level: debug, info, warning or error
-  logLevel: info
-  # -- Log format: json or human
-  logFormat: json
-  # -- Add a W3C trace context to each message and include it in logs
-  trace: false
-  # -- Heartbeat timeout in seconds; heartbeats are sent at half this interval
-  heartbeatSeconds: 10
-  # -- Seconds to wait for a broker host before trying the next
-  connectTimeoutSeconds: 10
-  # -- Maximum backoff in seconds before retrying all hosts
-  reconnectWaitSeconds: 30
 
-producer:
-  # -- Run the producer
-  enabled: true
+  ## Consumers only.
+
+  # -- A rabbitmq_workers.App as module:app, or a function to call for each message as module:function
+  handler: rabbitmq_workers.handlers:log_message
+  # -- Queues to consume from in one process, instead of `queue`. `workers values` prints an app's
+  queues: []
+  # -- Concurrent handlers per pod; 0 for 1, or 100 with an async handler
+  concurrency: 0
+  # -- Maximum unacknowledged messages per pod; 0 for 4 x concurrency, or 2 x concurrency x batch.
+  # Raise it if your handler takes less than a millisecond
+  prefetch: 0
+  # -- Where handlers run: threads, or processes for CPU-bound work
+  pool: threads
+  # -- Seconds that a handler may run before its message counts as failed; 0 for no limit
+  handlerTimeoutSeconds: 0
+  # -- Maximum batch size for a batch handler; 0 for 50, or half of prefetch if that is less
+  batch: 0
+  # -- Seconds to wait for a batch to fill
+  batchWaitSeconds: 0.1
+  # -- Deduplication store, as module:class; rabbitmq_workers.dedup:Recent remembers the last 100,000 ids per
+  # pod
+  dedup: ""
+  # -- Your own retry queue, as for an external broker before RabbitMQ 4.3. Failed messages must
+  # expire there and be dead-lettered back
+  retryQueue: ""
+  # -- Record the traceback on dead letters; turn it off if it could reveal sensitive data
+  deadLetterTraceback: true
+
+  ## Producers only.
+
+  # -- What to publish: counter (Hello World messages), lines:/PATH (each line of a file) or
+  # module:function (your code). A finite source starts over unless you use resume or a Job
+  source: counter
+  # -- Messages per second per pod; 0 for as fast as the broker confirms
+  rate: 1
   # -- Deployment, or Job or CronJob for a finite source. A Job runs once, and again after an
   # upgrade that changes its pods
   kind: Deployment
@@ -476,18 +544,6 @@ producer:
   schedule: ""
   # -- Time zone of the schedule
   timeZone: Etc/UTC
-  # -- Number of pods, unless autoscaling sets it
-  replicas: 1
-  # -- Messages per second per pod; 0 for as fast as the broker confirms
-  rate: 1
-  # -- What to publish: counter (Hello World messages), lines:/PATH (each line of a file) or
-  # module:function (your code). A finite source starts over unless you use resume or a Job
-  source: counter
-  # -- Python code of the source's module, such as --set-file producer.sourceCode=orders.py for the
-  # source orders:read
-  sourceCode: ""
-  # -- ConfigMap of Python modules, with <module>.py keys, searched first for the source
-  sourceConfigMap: ""
   # Save a checkpoint of confirmed messages and continue from it after a restart. The source must be
   # counter, a file, or a function that takes `start`.
   resume:
@@ -506,166 +562,27 @@ producer:
   confirmTimeoutSeconds: 30
   # -- Maximum body size, in bytes or as a quantity; must not exceed RabbitMQ's max_message_size
   maxBody: 16Mi
-  # -- Queue to publish to; empty for queue.name
-  queue: ""
-  # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
-  vhost: ""
-  # -- Key in `users` of this worker's own login, which gains the permissions that the worker needs;
-  # empty for the workers' shared user
-  user: ""
-  # -- Secret with environment variables, including MQ_URL, to use instead of the chart's
-  existingSecret: ""
-  # A custom image for this worker. If repository is empty, worker.image is used.
-  image: &ownImage
-    # -- Custom image registry
-    registry: ""
-    # -- Custom image repository; empty for worker.image
-    repository: ""
-    # -- Custom image tag; a custom image needs a tag or a digest
-    tag: ""
-    # -- Digest (sha256:...) to pin the custom image to
-    digest: ""
-    # -- When to pull the custom image: Always, IfNotPresent or Never
-    pullPolicy: IfNotPresent
-  # -- Environment variables: a value, or a map that becomes `valueFrom`
-  env: {}
-  # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom
-  envFrom: []
-  # -- Requests and limits
-  resources: &workerResources
-    requests:
-      cpu: 50m
-      memory: 64Mi
-    limits:
-      memory: 256Mi
-  autoscaling:
-    # -- Autoscaler: none (use `replicas`) or hpa (CPU or custom metrics)
-    type: none
-    # -- Minimum number of pods
-    minReplicas: 1
-    # -- Maximum number of pods
-    maxReplicas: 10
-    # -- How fast to scale up and down, as in a HorizontalPodAutoscaler
-    behavior: {}
-    hpa: &hpa
-      # -- Target CPU use, as a percentage of resources.requests.cpu
-      targetCPUUtilizationPercentage: 80
-      # -- Metrics to use instead of CPU, as in a HorizontalPodAutoscaler
-      metrics: []
-  podDisruptionBudget: &workerBudget
-    # -- Limit how many pods a node drain can evict at a time
-    enabled: false
-    # -- Minimum available pods, as a number or a percentage such as 50%; empty to use
-    # maxUnavailable
-    minAvailable: ""
-    # -- Maximum unavailable pods, as a number or a percentage
-    maxUnavailable: 1
-  # -- Startup probe; null to disable. Calls /livez unless you set httpGet, exec, tcpSocket or grpc
-  startupProbe: &startupProbe
-    periodSeconds: 1
-    failureThreshold: 300
-  # -- Readiness probe; null to disable. Defaults to /readyz, which checks that messages can flow
-  readinessProbe: &readinessProbe
-    periodSeconds: 5
-    timeoutSeconds: 2
-  # -- Liveness probe; null to disable. Defaults to /livez, which checks that the I/O loop is
-  # running, with or without a broker
-  livenessProbe: &livenessProbe
-    periodSeconds: 10
-    timeoutSeconds: 5
-  # -- Seconds a pod has to drain before it is killed
-  terminationGracePeriodSeconds: 30
-  # -- Sidecar containers; supports templates
-  extraContainers: []
-  # -- Init containers, started before the worker waits for the broker. Set restartPolicy Always for
-  # a sidecar; supports templates
-  extraInitContainers: []
-  # -- Extra pod volumes; supports templates
-  extraVolumes: []
-  # -- Extra mounts for the worker container; supports templates
-  extraVolumeMounts: []
-  # -- Rollout strategy, as in a Deployment
-  strategy: {}
-  # -- Annotations of the Deployment
-  annotations: {}
-  serviceAccount: *serviceAccount
-  # -- Labels of the pods
-  podLabels: {}
-  # -- Annotations of the pods
-  podAnnotations: {}
-  # -- Security context of the pods
-  podSecurityContext: &workerPod
-    runAsNonRoot: true
-    runAsUser: 10001
-    runAsGroup: 10001
-    seccompProfile:
-      type: RuntimeDefault
-  # -- Security context of the container
-  securityContext: *restricted
-  # -- Labels that a node must have
-  nodeSelector: {}
-  # -- Taints that the pods tolerate
-  tolerations: []
-  # -- Affinity
-  affinity: {}
-  # -- Topology spread constraints; labelSelector defaults to this worker's pods
-  topologySpreadConstraints: []
-  # -- Priority class of the pods
-  priorityClassName: ""
 
-consumer:
-  # -- Run the consumer
-  enabled: true
-  # -- Number of pods, unless autoscaling sets it
-  replicas: 1
-  # -- Concurrent handlers per pod; 0 for 1, or 100 with an async handler
-  concurrency: 0
-  # -- Maximum unacknowledged messages per pod; 0 for 4 x concurrency, or 2 x concurrency x batch.
-  # Raise it if your handler takes less than a millisecond
-  prefetch: 0
-  # -- Where handlers run: threads, or processes for CPU-bound work
-  pool: threads
-  # -- A rabbitmq_workers.App as module:app, or a function to call for each message as module:function
-  handler: rabbitmq_workers.handlers:log_message
-  # -- Python code of the handler's module, such as --set-file consumer.handlerCode=orders.py for
-  # the handler orders:handle
-  handlerCode: ""
-  # -- ConfigMap of Python modules, with <module>.py keys, searched first for the handler
-  handlerConfigMap: ""
-  # -- Seconds that a handler may run before its message counts as failed; 0 for no limit
-  handlerTimeoutSeconds: 0
-  # -- Maximum batch size for a batch handler; 0 for 50, or half of prefetch if that is less
-  batch: 0
-  # -- Seconds to wait for a batch to fill
-  batchWaitSeconds: 0.1
-  # -- Deduplication store, as module:class; rabbitmq_workers.dedup:Recent remembers the last 100,000 ids per
-  # pod
-  dedup: ""
-  # -- Your own retry queue, as for an external broker before RabbitMQ 4.3. Failed messages must
-  # expire there and be dead-lettered back
-  retryQueue: ""
-  # -- Record the traceback on dead letters; turn it off if it could reveal sensitive data
-  deadLetterTraceback: true
-  # -- Queue to consume from; empty for queue.name
-  queue: ""
-  # -- Queues to consume from in one process, instead of `queue`. `workers values` prints an app's
-  queues: []
-  # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
-  vhost: ""
-  # -- Key in `users` of this worker's own login, which gains the permissions that the worker needs;
-  # empty for the workers' shared user
-  user: ""
-  # -- Secret with environment variables, including MQ_URL, to use instead of the chart's
-  existingSecret: ""
-  image: *ownImage
-  # -- Environment variables: a value, or a map that becomes `valueFrom`
-  env: {}
-  # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom
-  envFrom: []
-  # -- Requests and limits
-  resources: *workerResources
+  ## Logs and connections.
+
+  # -- Log level: debug, info, warning or error
+  logLevel: info
+  # -- Log format: json or human
+  logFormat: json
+  # -- Add a W3C trace context to each message and include it in logs
+  trace: false
+  # -- Heartbeat timeout in seconds; heartbeats are sent at half this interval
+  heartbeatSeconds: 10
+  # -- Seconds to wait for a broker host before trying the next
+  connectTimeoutSeconds: 10
+  # -- Maximum backoff in seconds before retrying all hosts
+  reconnectWaitSeconds: 30
+
+  ## Scaling and pods.
+
   autoscaling:
-    # -- Autoscaler: none (use `replicas`), hpa (CPU or custom metrics) or keda (queue length)
+    # -- Autoscaler: none (use `replicas`), hpa (CPU or custom metrics) or keda (queue length;
+    # consumers only)
     type: none
     # -- Minimum number of pods; 0 requires keda
     minReplicas: 1
@@ -673,7 +590,11 @@ consumer:
     maxReplicas: 10
     # -- How fast to scale up and down, as in a HorizontalPodAutoscaler
     behavior: {}
-    hpa: *hpa
+    hpa:
+      # -- Target CPU use, as a percentage of resources.requests.cpu
+      targetCPUUtilizationPercentage: 80
+      # -- Metrics to use instead of CPU, as in a HorizontalPodAutoscaler
+      metrics: []
     # KEDA polls the management API, where queue length includes unacknowledged messages, so the
     # last busy consumer isn't scaled down. It also includes messages that wait for a delayed retry.
     # With several queues, the one that needs the most pods decides.
@@ -698,14 +619,27 @@ consumer:
       # -- Management API URL with the virtual host, such as https://host:15671/orders. Defaults to
       # this release's broker; required for an external broker
       managementUrl: ""
-  podDisruptionBudget: *workerBudget
+  podDisruptionBudget:
+    # -- Limit how many pods a node drain can evict at a time
+    enabled: false
+    # -- Minimum available pods, as a number or a percentage such as 50%; empty to use
+    # maxUnavailable
+    minAvailable: ""
+    # -- Maximum unavailable pods, as a number or a percentage
+    maxUnavailable: 1
   # -- Startup probe; null to disable. Calls /livez unless you set httpGet, exec, tcpSocket or grpc
-  startupProbe: *startupProbe
+  startupProbe:
+    periodSeconds: 1
+    failureThreshold: 300
   # -- Readiness probe; null to disable. Defaults to /readyz, which checks that messages can flow
-  readinessProbe: *readinessProbe
+  readinessProbe:
+    periodSeconds: 5
+    timeoutSeconds: 2
   # -- Liveness probe; null to disable. Defaults to /livez, which checks that the I/O loop is
   # running, with or without a broker
-  livenessProbe: *livenessProbe
+  livenessProbe:
+    periodSeconds: 10
+    timeoutSeconds: 5
   # -- Seconds a pod has to drain before it is killed; allow more than your slowest message takes
   terminationGracePeriodSeconds: 30
   # -- Sidecar containers; supports templates
@@ -727,7 +661,12 @@ consumer:
   # -- Annotations of the pods
   podAnnotations: {}
   # -- Security context of the pods
-  podSecurityContext: *workerPod
+  podSecurityContext:
+    runAsNonRoot: true
+    runAsUser: 10001
+    runAsGroup: 10001
+    seccompProfile:
+      type: RuntimeDefault
   # -- Security context of the container
   securityContext: *restricted
   # -- Labels that a node must have
@@ -740,10 +679,6 @@ consumer:
   topologySpreadConstraints: []
   # -- Priority class of the pods
   priorityClassName: ""
-
-# -- Additional workers by name. Each sets its `role`, producer or consumer, and inherits most other
-# values from `producer` or `consumer`
-workers: {}
 
 # Monitors and rules need the Prometheus operator.
 monitoring:

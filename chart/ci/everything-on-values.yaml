@@ -173,12 +173,26 @@ broker:
           labelSelector:
             matchLabels:
               app.kubernetes.io/instance: release-name
-worker:
+workerDefaults:
   image:
     registry: ghcr.io
     repository: example/workers
     tag: 1.2.3
     pullPolicy: Always
+  code:
+    files:
+      orders.py: |
+        from rabbitmq_workers import Message
+
+
+        def read(start=1):
+            while True:
+                yield f"order {start}"
+                start += 1
+
+
+        def handle(messages: list[Message]) -> None:
+            print(len(messages))
   logLevel: debug
   logFormat: human
   heartbeatSeconds: 30
@@ -189,11 +203,6 @@ producer:
   replicas: 2
   rate: 2.5
   source: orders:read
-  sourceCode: |
-    def read(start=1):
-        while True:
-            yield f"order {start}"
-            start += 1
   resume:
     type: pod
   maxUnconfirmed: 1000
@@ -305,12 +314,6 @@ consumer:
   batchWaitSeconds: 0.5
   dedup: rabbitmq_workers.dedup:Recent
   handler: orders:handle
-  handlerCode: |
-    from rabbitmq_workers import Message
-
-
-    def handle(messages: list[Message]) -> None:
-        print(len(messages))
   queue: orders.urgent
   extraContainers: []
   extraVolumes: *scratch

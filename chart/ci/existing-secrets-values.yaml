@@ -1,4 +1,4 @@
-# No secrets in the values: uses existing Secrets, volumes, accounts and modules.
+# No secrets in the values: uses existing Secrets, volumes and accounts.
 broker:
   auth:
     existingSecret: broker-credentials
@@ -17,7 +17,6 @@ broker:
 producer:
   existingSecret: producer-environment
   source: orders:read
-  sourceConfigMap: sources
   resume:
     type: volume
     existingClaim: producer

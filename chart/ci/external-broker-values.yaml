@@ -12,13 +12,12 @@ externalBroker:
 queue:
   name: orders.new
   deliveryLimit: 5
-producer:
-  image: &image
+workerDefaults:
+  image:
     registry: ghcr.io
     repository: example/orders
     tag: 1.2.3
 consumer:
-  image: *image
   retryQueue: orders.new.retry
   autoscaling:
     type: hpa

@@ -9,11 +9,7 @@ broker:
     runAsGroup: null
     fsGroup: null
     fsGroupChangePolicy: null
-producer:
-  podSecurityContext:
-    runAsUser: null
-    runAsGroup: null
-consumer:
+workerDefaults:
   podSecurityContext:
     runAsUser: null
     runAsGroup: null

@@ -8,7 +8,7 @@ broker:
 users:
   mailer:
     password: mailer-password
-worker:
+workerDefaults:
   code:
     files:
       requirements.txt: |
@@ -16,6 +16,14 @@ worker:
       models/__init__.py: ""
       models/orders.py: |
         TABLE = "orders"
+      invoices.py: |
+        from rabbitmq_workers import Message, Reject
+
+
+        def handle(message: Message) -> None:
+            if not message.body:
+                raise Reject("an empty invoice")
+            print(message.id)
   packageIndex:
     url: https://packages.example.com/simple
     existingSecret: package-index
@@ -24,14 +32,6 @@ workers:
     role: consumer
     queue: invoices
     handler: invoices:handle
-    handlerCode: |
-      from rabbitmq_workers import Message, Reject
-
-
-      def handle(message: Message) -> None:
-          if not message.body:
-              raise Reject("an empty invoice")
-          print(message.id)
     autoscaling:
       type: keda
       minReplicas: 0
@@ -59,7 +59,6 @@ workers:
     queue: mails
     user: mailer
     handler: mails.outgoing:send
-    handlerConfigMap: mail-handlers
     concurrency: 8
     autoscaling:
       type: hpa
@@ -114,14 +113,10 @@ workers:
       tag: 1.0.0
     queue: invoices
     source: backfill:invoices
-    sourceCode: |
-      def invoices() -> list[str]:
-          return ["1", "2"]
     rate: 0
   shop:
     role: consumer
     handler: shop:app
-    handlerConfigMap: shop
     queues: [orders, receipts]
     autoscaling:
       type: keda
@@ -132,5 +127,4 @@ workers:
     timeZone: Europe/Berlin
     queue: mails
     source: reports:daily
-    sourceConfigMap: shop
     rate: 0

@@ -18,15 +18,14 @@ broker:
       memory: 2Gi
   persistence:
     size: 20Gi
-producer:
-  replicas: 2
-  podDisruptionBudget: &budget
+workerDefaults:
+  podDisruptionBudget:
     enabled: true
-  topologySpreadConstraints: &spread
+  topologySpreadConstraints:
     - topologyKey: kubernetes.io/hostname
       maxSkew: 1
       whenUnsatisfiable: ScheduleAnyway
+producer:
+  replicas: 2
 consumer:
   replicas: 3
-  podDisruptionBudget: *budget
-  topologySpreadConstraints: *spread

@@ -15,8 +15,7 @@ Computes what the templates share, once per render, and stores it in the root co
   rabbitmq                the plugins and settings that RabbitMQ has; loaded on demand
   memory                  {limit, watermark}: bytes as strings; empty if unknown
   workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
-  codeFiles, codeChecksum worker.code.files, and its SHA-256
-  codeChecks              the hooks that check the code
+  codeFiles, codeChecksum workerDefaults.code.files, and its SHA-256
   installer               {component, hasArchive, checksum}; empty if no worker installs packages at start-up
   packageIndex            {url, existingSecret}: where those come from
   hasApp                  whether a consumer lists its queues in `queues`
@@ -50,7 +49,6 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.code" . -}}
 {{- include "rabbitmq-workers.facts.workers" . -}}
 {{- include "rabbitmq-workers.facts.installer" . -}}
-{{- include "rabbitmq-workers.facts.codeChecks" . -}}
 {{- include "rabbitmq-workers.facts.consumers" . -}}
 {{- include "rabbitmq-workers.facts.missingImage" . -}}
 {{- include "rabbitmq-workers.facts.credentials" . -}}

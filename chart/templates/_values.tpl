@@ -1,17 +1,28 @@
 {{/* Helpers that prepare and format values. */}}
 
 {{/*
-Lets a later values file unset a key with null. Helm itself only does that for keys with a default. An entry of `workers`
-keeps its nulls until they have unset what it inherits. Usage: root
+Lets a later values file unset a key with null. Helm itself only does that for keys with a default. A worker keeps its nulls
+until they have unset what it inherits. Usage: root
 */}}
 {{- define "rabbitmq-workers.values.dropNulls" -}}
 {{- $_ := set .Values "global" (.Values.global | default dict) -}}
 {{- $_ := set .Values "bindings" (compact .Values.bindings) -}}
-{{- range append .Values.bindings (omit .Values "workers") -}}
+{{- range append .Values.bindings (omit .Values "producer" "consumer" "workers") -}}
 {{- include "rabbitmq-workers.dropNulls" . -}}
 {{- end -}}
 {{- range $name, $worker := .Values.workers -}}
 {{- if not $worker }}{{ $_ := unset $.Values.workers $name }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Removes the nulls from a map, at any depth. Usage: MAP */}}
+{{- define "rabbitmq-workers.dropNulls" -}}
+{{- range $key, $value := . -}}
+{{- if kindIs "map" $value -}}
+{{- include "rabbitmq-workers.dropNulls" $value -}}
+{{- else if kindIs "invalid" $value -}}
+{{- $_ := unset $ $key -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 
@@ -25,7 +36,9 @@ keeps its nulls until they have unset what it inherits. Usage: root
       "broker.tls" .Values.broker.tls
       "externalBroker" .Values.externalBroker
       "externalBroker.tls" .Values.externalBroker.tls
-      "worker.packageIndex" .Values.worker.packageIndex
+      "workerDefaults" .Values.workerDefaults
+      "workerDefaults.packageIndex" .Values.workerDefaults.packageIndex
+      "workerDefaults.resume" .Values.workerDefaults.resume
       "producer" .Values.producer
       "producer.resume" .Values.producer.resume
       "consumer" .Values.consumer -}}
@@ -38,7 +51,7 @@ keeps its nulls until they have unset what it inherits. Usage: root
 {{- end -}}
 {{- range $path, $section := $sections -}}
 {{- range $key, $value := $section -}}
-{{- if and (kindIs "string" $value) (contains "{{" $value) (regexMatch "^existing|ConfigMap$|^alias$" $key) -}}
+{{- if and (kindIs "string" $value) (contains "{{" $value) (regexMatch "^existing|^alias$" $key) -}}
 {{- $name := include "rabbitmq-workers.values.evaluateName" (dict "root" $ "path" (printf "%s.%s" $path $key) "template" $value) -}}
 {{- $_ := set $section $key $name -}}
 {{- end -}}

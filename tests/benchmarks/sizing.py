@@ -48,7 +48,8 @@ BASE = {
     "audit": True,
     "broker": {"resources": {"limits": {"memory": "2Gi"}}},
     "queues": {f"queue{number}": {} for number in range(4)},
-    "consumer": {"handler": "shop:waits", "handlerCode": HANDLERS},
+    "workerDefaults": {"code": {"files": {"shop.py": HANDLERS}}},
+    "consumer": {"handler": "shop:waits"},
 }
 KEDA = {
     "type": "keda",
@@ -56,7 +57,7 @@ KEDA = {
     # Kubernetes' default waits five minutes before it removes a pod.
     "behavior": {"scaleDown": {"stabilizationWindowSeconds": 15}},
 }
-PROGRAMS = {"broker": b"beam.smp", "producer": b"\0produce", "consumer": b"\0consume"}
+PROGRAMS = {"broker": b"beam.smp", "producer": b"\0produce", "consumer": b"workers\0run"}
 
 
 class Bench:

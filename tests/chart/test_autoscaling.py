@@ -150,7 +150,7 @@ def test_an_external_broker_is_asked_with_a_login_of_its_own(render: Render) -> 
 
 
 def test_a_cluster_without_keda_is_refused_only_where_that_is_asked(render: Render) -> None:
-    asked = {**KEDA, "worker": {"requireKeda": True}}
+    asked = {**KEDA, "workerDefaults": {"requireKeda": True}}
     assert render(KEDA).of_kind("ScaledObject")
     with pytest.raises(ValuesError, match=r"does not serve keda\.sh/v1alpha1: install KEDA first"):
         render(asked)

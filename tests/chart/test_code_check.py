@@ -20,7 +20,7 @@ from tests.rabbitmq_workers import program
 Render = Callable[..., Release]
 
 CONSUMER = {"handler": "orders:handle", "handlerCode": "def handle(message): ...\n"}
-IMAGE = {"worker": {"image": {"registry": "registry.example.com"}}}
+IMAGE = {"workerDefaults": {"image": {"registry": "registry.example.com"}}}
 NEEDS_A_MODULE = "import absent\ndef handle(message): ...\n"
 
 
@@ -55,14 +55,14 @@ def test_code_files_get_one_syntax_check_for_all_workers(
     render: Render, tmp_path: Path, text: str, code: int
 ) -> None:
     files = {"shop/models.py": text, "notes.txt": "not Python"}
-    done = run_hook(render({"worker": {"code": {"files": files}}}), tmp_path)
+    done = run_hook(render({"workerDefaults": {"code": {"files": files}}}), tmp_path)
     assert done.returncode == code
     assert done.stderr.startswith("shop/models.py:2: SyntaxError") == bool(code)
 
 
 def test_inline_code_may_import_from_code_files(render: Render) -> None:
-    worker = IMAGE["worker"] | {"code": {"files": {"requirements.txt": "absent"}}}
-    (job,) = hooks(render({"worker": worker, "consumer": CONSUMER}), "Job")
+    worker = IMAGE["workerDefaults"] | {"code": {"files": {"requirements.txt": "absent"}}}
+    (job,) = hooks(render({"workerDefaults": worker, "consumer": CONSUMER}), "Job")
     assert "--skip-imports" in job.body["spec"]["template"]["spec"]["containers"][0]["command"]
 
 
@@ -110,7 +110,7 @@ def test_missing_module_fails_the_hook_unless_the_pod_may_provide_it(
         {},
         {"consumer": {"handler": "orders:handle", "handlerConfigMap": "mine"}},
         {"consumer": CONSUMER | {"env": {"MQ_HANDLER": "orders:other"}}},
-        {"consumer": CONSUMER, "worker": {"checkCode": False}},
+        {"consumer": CONSUMER, "workerDefaults": {"checkCode": False}},
     ],
     ids=["no code", "a ConfigMap", "another handler", "turned off"],
 )

@@ -338,7 +338,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["consumer.image.repository=mine"],
             ["consumer.image.repository is mine", "consumer.image.tag"],
         ),
-        (["consumer.image.tag=latest"], ["consumer.image.tag is set", "worker.image"]),
+        (["consumer.image.tag=latest"], ["consumer.image.tag is set", "workerDefaults.image"]),
         (
             [
                 "consumer.podDisruptionBudget.enabled=true",

@@ -54,7 +54,9 @@ def test_pod_has_what_an_injector_needs_but_no_worker_selects_it(render: Render)
         "podAnnotations": {"vault/inject": "true"},
         "env": {"MQ_SECRETS_DIR": "/vault/secrets"},
     }
-    pod = helm_test_pod(render({"producer": producer, "worker": {"connectTimeoutSeconds": 40}}))
+    pod = helm_test_pod(
+        render({"producer": producer, "workerDefaults": {"connectTimeoutSeconds": 40}})
+    )
     labels = pod.body["metadata"]["labels"]
     assert (labels["mesh"], labels["app.kubernetes.io/component"]) == ("on", "test")
     assert pod.annotations["vault/inject"] == "true"

@@ -193,7 +193,7 @@ def test_bad_requirement_fails_with_one_line(
     [
         ("PIP_INDEX_URL", "http://127.0.0.1:1/simple", "cannot reach the package index http://127"),
         ("INDEX_USERNAME", "you", "refused the login (HTTP 401)"),
-        ("PIP_INDEX_URL", "{}/wrong", "correct worker.packageIndex.url"),
+        ("PIP_INDEX_URL", "{}/wrong", "correct workerDefaults.packageIndex.url"),
     ],
 )
 def test_unusable_index_fails_with_one_line(

@@ -1,4 +1,4 @@
-"""Workers without an image, and worker.code.files."""
+"""Workers without an image, and workerDefaults.code.files."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ NOTE = "That is for trying things out"
 
 
 def with_files(files: dict[str, Any], **more: Any) -> dict[str, Any]:
-    return {"worker": {"code": {"files": files}, **more}}
+    return {"workerDefaults": {"code": {"files": files}, **more}}
 
 
 def variables(body: dict[str, Any]) -> dict[str, Any]:
@@ -65,11 +65,11 @@ def test_release_holds_the_archive_once(render: Render) -> None:
 @pytest.mark.parametrize(
     "setting",
     [
-        "worker.image.registry=registry.example.com",
-        "worker.image.repository=shop/workers",
-        "worker.image.tag=v1",
-        f"worker.image.digest=sha256:{'0' * 64}",
-        "worker.image.pullPolicy=Never",
+        "workerDefaults.image.registry=registry.example.com",
+        "workerDefaults.image.repository=shop/workers",
+        "workerDefaults.image.tag=v1",
+        f"workerDefaults.image.digest=sha256:{'0' * 64}",
+        "workerDefaults.image.pullPolicy=Never",
         "global.imageRegistry=registry.example.com",
         "producer.enabled=false,consumer.image.repository=shop,consumer.image.tag=v1",
     ],
@@ -121,7 +121,7 @@ def test_code_files_reach_the_pod_unchanged(render: Render, more: dict[str, Any]
 @pytest.mark.parametrize("path", ["/a", "../a", "a/../b", "./a", "a//b", "a/", ".", "..a", "a\\b"])
 def test_unsafe_path_is_refused(render: Render, path: str) -> None:
     (fault,) = faults(render, with_files({path: ""}))
-    assert fault.startswith("worker.code.files has the path")
+    assert fault.startswith("workerDefaults.code.files has the path")
 
 
 def test_requirements_with_an_image_are_installed_beside_its_packages(render: Render) -> None:
@@ -140,7 +140,7 @@ def test_only_the_install_container_gets_the_index_and_its_login(render: Render)
         "url": "https://packages.example.com/simple",
         "existingSecret": "{{ .Release.Name }}-pypi",
     }
-    spec = pod(render({"worker": {"packageIndex": index}}), "consumer")
+    spec = pod(render({"workerDefaults": {"packageIndex": index}}), "consumer")
     install, *others = spec["initContainers"] + spec["containers"]
     assert variables(install)["PIP_INDEX_URL"] == index["url"]
     secret = {"name": "release-name-pypi", "key": "password"}
@@ -153,8 +153,11 @@ def test_only_the_install_container_gets_the_index_and_its_login(render: Render)
     [
         (with_files({"a": "", "a/b/c.py": ""}), '"a" as a file and as a folder of "a/b/c.py"'),
         (with_files({"a.txt": "x" * 1025 * 1024}), "has 1025 KiB, but a ConfigMap holds 1024"),
-        ({"worker": {"packageIndex": {"url": "https://me:hunter2@a/"}}}, "without a login"),
-        ({"worker": {"packageIndex": {"existingSecret": "login"}}}, "PyPI would get the login"),
+        ({"workerDefaults": {"packageIndex": {"url": "https://me:hunter2@a/"}}}, "without a login"),
+        (
+            {"workerDefaults": {"packageIndex": {"existingSecret": "login"}}},
+            "PyPI would get the login",
+        ),
         ({"networkPolicy": {"enabled": True}}, "networkPolicy.egress.workers"),
         (
             with_files({"requirements.txt": "a"}, **IMAGE) | {"networkPolicy": {"enabled": True}},
@@ -185,9 +188,11 @@ def test_refusal_for_missing_egress_names_the_port_of_the_index(
     render: Render, url: str, port: int
 ) -> None:
     with pytest.raises(ValuesError, match=rf"such as \[{{ports: \[{{port: {port}}}\]}}\]"):
-        render({"networkPolicy": {"enabled": True}, "worker": {"packageIndex": {"url": url}}})
+        render(
+            {"networkPolicy": {"enabled": True}, "workerDefaults": {"packageIndex": {"url": url}}}
+        )
 
 
 def test_null_removes_the_code(render: Render) -> None:
-    release = render({"worker": {"code": {"files": None}}})
+    release = render({"workerDefaults": {"code": {"files": None}}})
     assert "/src" not in release.get("Deployment", "consumer").text

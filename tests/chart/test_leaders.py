@@ -60,7 +60,7 @@ def test_three_brokers_on_ipv6_alone_lead_as_many_queues_each_and_copy_streams_o
     values = {
         "audit": True,
         "fullnameOverride": "mq",
-        "worker": {"image": {"pullPolicy": "Never"}},  # as `make up` sets it
+        "workerDefaults": {"image": {"pullPolicy": "Never"}},  # as `make up` sets it
         "broker": {"replicas": 3, "tls": {"enabled": True}, "auth": {"password": "pw"}},
         "producer": {"queue": "stream", "extraContainers": [sidecar]},
         "consumer": {"enabled": False},

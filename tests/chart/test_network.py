@@ -22,7 +22,7 @@ BETWEEN_BROKERS = {4369, 25672, *range(6000, 6501), *range(35672, 35683)}
 @pytest.fixture
 def render(render: Render) -> Render:
     """Render with a worker image, so that the workers need no package index."""
-    image = {"worker": {"image": {"registry": "example.com"}}}
+    image = {"workerDefaults": {"image": {"registry": "example.com"}}}
     return lambda values=None, **options: render(image | (values or {}), **options)
 
 

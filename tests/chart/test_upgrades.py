@@ -71,7 +71,7 @@ def test_a_new_version_restarts_only_what_gets_another_image(
 ) -> None:
     pinned = {
         **PINNED,
-        "worker": {"image": {"tag": "1"}},
+        "workerDefaults": {"image": {"tag": "1"}},
         "broker": {**PINNED["broker"], "image": {"tag": "2"}},
     }
     assert pod_templates(render_chart(next_version, pinned)) == pod_templates(render(pinned))
@@ -94,7 +94,7 @@ def test_a_new_version_restarts_only_what_gets_another_image(
         ({"queue": {"retry": {"type": "disabled"}}}, {"consumer", "reconciler"}),
         ({"producer": {"rate": 5}}, {"producer"}),
         ({"producer": {"source": "a:b", "sourceCode": "def b(): ..."}}, {"producer"}),
-        ({"worker": {"logLevel": "debug"}}, {"producer", "consumer"}),
+        ({"workerDefaults": {"logLevel": "debug"}}, {"producer", "consumer"}),
         ({"consumer": {"concurrency": 2}}, {"consumer"}),
         ({"consumer": {"handler": "a:b", "handlerCode": "def b(message): ..."}}, {"consumer"}),
         ({"consumer": {"podDisruptionBudget": {"enabled": True}}}, set()),

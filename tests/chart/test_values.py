@@ -167,7 +167,9 @@ EXTERNAL = ("broker.enabled=false", "externalBroker.url=amqps://a@host")
 # Every value that names an object, and the values that it needs.
 NAMES = {
     "broker.auth.existingSecret": (),
-    "worker.packageIndex.existingSecret": ("worker.packageIndex.url=https://a/simple",),
+    "workerDefaults.packageIndex.existingSecret": (
+        "workerDefaults.packageIndex.url=https://a/simple",
+    ),
     "broker.tls.existingSecret": EXISTING_TLS,
     "broker.tls.existingClientSecret": (
         *EXISTING_TLS,

@@ -9,7 +9,7 @@ import pytest
 
 from chartproof import Chart, Release, load_values
 
-IMAGE = "worker.image.registry=registry.example.com"
+IMAGE = "workerDefaults.image.registry=registry.example.com"
 SAFE = ("broker.replicas=3", "broker.auth.existingSecret=mine", IMAGE)
 """Values that take no risk."""
 EXTERNAL = "broker.enabled=false"
@@ -141,8 +141,8 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             "httpRoute.parentRefs has public without a sectionName",
         ),
         (
-            ["worker.image.registry=", "worker.image.tag=v1"],
-            "worker.image.registry is empty, so nodes cannot pull rabbitmq-workers:",
+            ["workerDefaults.image.registry=", "workerDefaults.image.tag=v1"],
+            "workerDefaults.image.registry is empty, so nodes cannot pull rabbitmq-workers:",
         ),
         (["broker.tls.existingSecret=mine"], "broker.tls.enabled is false"),
         (["broker.tls.source=certManager"], "broker.tls.enabled is false"),

@@ -13,8 +13,8 @@ from tests.chart.pods import containers, pod_specs
 from tests.chart.refusals import faults
 
 Render = Callable[..., Release]
-ADVICE = "worker.image.registry is empty"
-TAG = "worker.image.tag=v1"
+ADVICE = "workerDefaults.image.registry is empty"
+TAG = "workerDefaults.image.tag=v1"
 CUSTOM = "producer.enabled=false,consumer.image.repository=shop/orders,consumer.image.tag=v1"
 
 
@@ -33,7 +33,7 @@ def test_an_install_fails_with_one_line_instead_of_waiting_for_the_image(
 ) -> None:
     (fault,) = faults(render, load_values(sets=[TAG]), options=install)
     assert fault.startswith(ADVICE)
-    assert "worker.image.pullPolicy to Never" in fault
+    assert "workerDefaults.image.pullPolicy to Never" in fault
 
 
 def test_a_render_without_a_cluster_says_it_in_a_comment(render_with: Render) -> None:
@@ -48,10 +48,10 @@ def test_defaults_install_on_a_cluster(render: Render, install: RenderOptions) -
 @pytest.mark.parametrize(
     "setting",
     [
-        "worker.image.registry=registry.example.com",
+        "workerDefaults.image.registry=registry.example.com",
         "global.imageRegistry=registry.example.com",
-        "worker.image.repository=shop/workers",
-        "worker.image.pullPolicy=Never",
+        "workerDefaults.image.repository=shop/workers",
+        "workerDefaults.image.pullPolicy=Never",
         "producer.enabled=false,consumer.enabled=false",
         CUSTOM,
     ],

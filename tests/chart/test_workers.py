@@ -127,7 +127,7 @@ def test_how_all_workers_log_and_connect_is_said_once(render: Render) -> None:
         "connectTimeoutSeconds": 2.5,
         "reconnectWaitSeconds": 60,
     }
-    release = render({"worker": shared})
+    release = render({"workerDefaults": shared})
     for worker in ("producer", "consumer"):
         found = settings(release, worker)
         assert (found["MQ_LOG_LEVEL"], found["MQ_LOG_FORMAT"]) == ("warning", "human")
@@ -215,7 +215,7 @@ def test_own_variables_are_values_or_references(render: Render) -> None:
 def test_an_image_is_named_by_its_parts(
     render: Render, image: dict[str, str], expected: str
 ) -> None:
-    release = render({"worker": {"image": image}})
+    release = render({"workerDefaults": {"image": image}})
     assert container(pod(release, "producer"), "producer")["image"] == expected
 
 
@@ -224,7 +224,7 @@ def test_a_version_with_a_plus_sign_makes_a_tag_without_one(chart: Chart, tmp_pa
     about = copy / "Chart.yaml"
     own = f"version: {chart.version}"
     about.write_text(about.read_text().replace(own, "version: 99.0.0+build.7"))
-    release = render_chart(Chart.load(copy), {"worker": {"image": {"pullPolicy": "Never"}}})
+    release = render_chart(Chart.load(copy), {"workerDefaults": {"image": {"pullPolicy": "Never"}}})
     image = container(pod(release, "producer"), "producer")["image"]
     assert image == "rabbitmq-workers:99.0.0_build.7"
 

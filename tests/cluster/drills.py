@@ -48,7 +48,7 @@ BROKER = f"{FULLNAME}-broker"
 FLOWING = "audit=true,producer.rate=5"
 BACKLOG = (
     "consumer.enabled=false,producer.rate=20,queues.events.type=stream,"
-    "workers.streamer.role=producer,workers.streamer.queue=events"
+    "workers.streamer.role=producer,workers.streamer.queue=events,workers.streamer.rate=20"
 )
 SCALE_DOWN = (CHART, "--reuse-values", "--set=broker.replicas=1", *PATIENT)
 OLD_RABBITMQ = Program("rabbitmq-server", "rabbitmq-server", "4.2.5")

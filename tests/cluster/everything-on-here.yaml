@@ -26,7 +26,7 @@ broker:
     type: NodePort
     loadBalancerClass: ""
     loadBalancerSourceRanges: []
-worker:
+workerDefaults:
   image:
     pullPolicy: Never
 producer:

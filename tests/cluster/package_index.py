@@ -25,7 +25,7 @@ UNPACK = "import sys, tarfile; tarfile.open(fileobj=sys.stdin.buffer, mode='r|')
 
 
 def package_index(cluster: NodeCluster, *requirements: str) -> str:
-    """Return the URL for worker.packageIndex.url, and start the index unless it runs.
+    """Return the URL for workerDefaults.packageIndex.url, and start the index unless it runs.
 
     It serves what `workers` needs, and from now on `requirements` with their dependencies.
     """

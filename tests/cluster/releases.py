@@ -58,7 +58,7 @@ def worker_image(cluster: Cluster) -> Path:
 
 def image_of_workers(cluster: Cluster) -> str:
     """Return the name under which the nodes have the worker image."""
-    image = yaml.safe_load(worker_image(cluster).read_text())["worker"]["image"]
+    image = yaml.safe_load(worker_image(cluster).read_text())["workerDefaults"]["image"]
     return f"{image['registry']}/{image['repository']}:{image['tag']}"
 
 

@@ -58,10 +58,10 @@ VALUES = {
     "audit": True,
     "tests": {"enabled": False},
     "broker": {"auth": {"scalerPassword": "first"}},
+    "workerDefaults": {"code": {"files": {"slow.py": HANDLER, "busy.py": BUSY_HANDLER}}},
     "producer": {"enabled": False, "rate": 5},
     "consumer": {
         "handler": "slow:handle",
-        "handlerCode": HANDLER,
         "autoscaling": {
             "type": "keda",
             "minReplicas": 0,
@@ -75,7 +75,6 @@ VALUES = {
             "role": "consumer",
             "queue": "work",
             "handler": "busy:handle",
-            "handlerCode": BUSY_HANDLER,
             "autoscaling": {
                 "type": "hpa",
                 "minReplicas": 1,
@@ -101,8 +100,8 @@ def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> It
 
 
 def install(target: Target, values: Path) -> None:
-    """Install the chart on the cluster that must serve KEDA's API."""
-    words = ("-f", worker_image(target.cluster), "-f", values, "--set", "worker.requireKeda=true")
+    """Install the chart and wait for it."""
+    words = ("-f", worker_image(target.cluster), "-f", values)
     helm(HELM4, target.cluster, "scaled", "install", "scaled", CHART, *words, "--wait")
 
 

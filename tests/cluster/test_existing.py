@@ -33,12 +33,12 @@ def test_volumes_of_more_brokers_than_asked_for_are_refused_before_anything_is_i
     PersistentVolumeClaim(claim, api=Watch(target).api).create()
     command: Words = [HELM4.path(), "install", "twice", CHART, "--namespace", "twice"]
     refused = subprocess.run(
-        [*command, "--kubeconfig", cluster.kubeconfig, "--set", "worker.image.tag=v1"],
+        [*command, "--kubeconfig", cluster.kubeconfig, "--set", "workerDefaults.image.tag=v1"],
         capture_output=True,
         text=True,
         check=False,
     )
     assert refused.returncode != 0
     assert "and left the claim data-twice-rabbitmq-workers-broker-1" in refused.stderr
-    assert "- worker.image.registry is empty" in refused.stderr
+    assert "- workerDefaults.image.registry is empty" in refused.stderr
     assert Watch(target).pods() == []

@@ -79,7 +79,7 @@ def assert_readme_service_runs_without_an_image(cluster: NodeCluster, folder: Pa
     text = text.replace("$ workers dev shop:app\n", "")  # tests/docs/test_readme.py runs it.
     text = text.replace("$ workers values", "$ cd shop && workers values")
     text = text.replace(
-        " --wait", f" --wait --set worker.packageIndex.url={package_index(cluster)}"
+        " --wait", f" --wait --set workerDefaults.packageIndex.url={package_index(cluster)}"
     )
     user = reader(cluster, "readme-service", folder)
     try:
@@ -159,7 +159,7 @@ def test_dead_letters_are_moved_back_once_the_handler_is_mended(demo: Reader) ->
     upgrade = f"helm upgrade {RELEASE} chart --reset-then-reuse-values --wait"
     demo.runs(f"{upgrade} {given}")
     wait_for(lambda: depth(demo, "test.dead") > 0)
-    mended = f"--set consumer.handlerCode= --set consumer.handler={MENDED}"
+    mended = f"--set consumer.handler={MENDED}"
     demo.runs(f"{upgrade} {mended} --set producer.enabled=false")
     wait_for(lambda: depth(demo, "test") == 0)
     waiting = depth(demo, "test.dead")
@@ -202,7 +202,7 @@ def test_the_charts_own_page_leads_from_a_registry_to_nothing_left(
         packed = f"```console\n$ chartproof package chart -d dist --allow-dirty\n$ {publish}\n```\n"
         one.types(packed, SSL_CERT_FILE=str(authority.ca))
         text = page("chart/README.md").replace("REGISTRY", host)
-        index = f"--set worker.packageIndex.url={package_index(cluster)}"
+        index = f"--set workerDefaults.packageIndex.url={package_index(cluster)}"
         text = text.replace("$ helm install", f"$ helm install {index}")
         outcomes = one.types(text, SSL_CERT_FILE=str(authority.ca))
     assert [outcome.command.words.split()[1] for outcome in outcomes] == [

@@ -81,7 +81,7 @@ def test_the_pages_install_and_upgrade_work(
         monkeypatch.setenv(name, text)
     monkeypatch.setenv("KUBECONFIG", str(cluster.kubeconfig))
     monkeypatch.setenv("HELM_NAMESPACE", namespace)
-    values = {"worker": {"packageIndex": {"url": package_index(cluster)}}}
+    values = {"workerDefaults": {"packageIndex": {"url": package_index(cluster)}}}
     (tmp_path / "values.yaml").write_text(json.dumps(values))
     (tmp_path / "keys.gpg").write_bytes(key.public.read_bytes())
     site = tmp_path / "site"

@@ -83,7 +83,7 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     write_files(page, context)  # Without this run's port, so that the image is built only once.
     requirements = (context / "requirements.txt").read_text().split()
     local = {
-        "worker": {"packageIndex": {"url": package_index(cluster, *requirements)}},
+        "workerDefaults": {"packageIndex": {"url": package_index(cluster, *requirements)}},
         "broker": {"resources": {"requests": {"cpu": "100m"}}},
     }
     (tmp_path / "local.yaml").write_text(yaml.safe_dump(local))

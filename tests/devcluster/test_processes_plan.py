@@ -75,7 +75,7 @@ def planned(pod: Pod, folder: Path, *volumes: dict[str, Any], **body: Any) -> Co
 def own_plans(folder: Path, case: str = "default", *sets: str) -> dict[str, PodPlan]:
     """Plan every pod of the project's own chart, with a worker image as `make up` has."""
     file = CHART / "ci" / f"{case}-values.yaml"
-    values = load_values([file], ["worker.image.pullPolicy=Never", *sets])
+    values = load_values([file], ["workerDefaults.image.pullPolicy=Never", *sets])
     found = pods(render(Chart.load(CHART), values, RenderOptions("demo", "market")))
     return {pod.name.removeprefix("demo-rabbitmq-workers-"): plan(pod, folder) for pod in found}
 

@@ -45,11 +45,14 @@ def test_the_chart_runs_the_image_that_up_builds_and_never_pulls_it() -> None:
     release = render(Chart.load(CHART), values)
     assert "localhost/workers:1a2b3c" in image_references(release)
     assert "imagePullPolicy: Never" in str(release)
-    assert values["worker"]["image"].keys() == release.chart.values["worker"]["image"].keys()
+    assert (
+        values["workerDefaults"]["image"].keys()
+        == release.chart.values["workerDefaults"]["image"].keys()
+    )
 
 
 def test_the_images_of_a_release_are_those_of_all_its_pods_each_once() -> None:
-    values = {"broker": {"image": {"tag": "4"}}, "worker": {"image": {"tag": "1"}}}
+    values = {"broker": {"image": {"tag": "4"}}, "workerDefaults": {"image": {"tag": "1"}}}
     assert image_references(render(Chart.load(CHART), values)) == [
         "docker.io/library/python:3.13-slim",
         "rabbitmq-workers:1",

@@ -81,7 +81,7 @@ def image_values(image: Image) -> dict[str, Any]:
         "digest": "",
         "pullPolicy": "Never",
     }
-    return {"worker": {"image": values}}
+    return {"workerDefaults": {"image": values}}
 
 
 def image_references(release: Release) -> list[str]:

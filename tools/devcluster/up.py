@@ -77,7 +77,7 @@ def up(request: Request, progress: Progress) -> Outcome:
     given = load_values(request.files, request.sets)
     values = merge(merge(DEFAULT_VALUES, given), FIXED_VALUES)
     if not request.context:  # Local engines bring `workers` along, and may reach no package index.
-        values = merge(values, {"worker": {"image": {"pullPolicy": "Never"}}})
+        values = merge(values, {"workerDefaults": {"image": {"pullPolicy": "Never"}}})
 
     options = RenderOptions(release=request.release, namespace=request.namespace)
     release = render(Chart.load(CHART), values, options)

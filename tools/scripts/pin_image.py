@@ -21,8 +21,8 @@ def pin_image(chart: Path, registry: str, digest: str) -> None:
         raise InputError(f"the digest is {digest!r}, expected sha256:HEX: check the image's build")
     metadata = yamlio.load(yamlio.read_text(chart / "Chart.yaml"))
     image = f"{registry}/{metadata['name']}:{metadata['version']}@{digest}"
-    set_value(chart / "values.yaml", "worker.image.registry", registry)
-    set_value(chart / "values.yaml", "worker.image.digest", digest)
+    set_value(chart / "values.yaml", "workerDefaults.image.registry", registry)
+    set_value(chart / "values.yaml", "workerDefaults.image.digest", digest)
     list_image(chart / "Chart.yaml", metadata["name"], image)
     fill_in_registry(chart / "README.md", registry)
     check_images(chart, image)
@@ -64,7 +64,7 @@ def fill_in_registry(file: Path, registry: str) -> None:
     text = yamlio.read_text(file)
     if "oci://REGISTRY/" not in text:
         raise InputError(f"{file}: no command has oci://REGISTRY/: update pin_image.py")
-    text = text.replace(" --set worker.image.registry=REGISTRY", "")
+    text = text.replace(" --set workerDefaults.image.registry=REGISTRY", "")
     file.write_text(re.sub(r"\bREGISTRY\b", registry, text), "utf-8")
 
 
@@ -73,7 +73,7 @@ def check_images(chart: Path, image: str) -> None:
     manifests = str(render(Chart.load(chart)))
     rendered = set(re.findall(r'^ +(?:- )?image: "?([^"\s]+)', manifests, re.M))
     if image not in rendered:
-        raise InputError(f"{chart}: no pod runs {image}: check worker.image in values.yaml")
+        raise InputError(f"{chart}: no pod runs {image}: check workerDefaults.image in values.yaml")
     # The annotation replaces Artifact Hub's detection, so it wouldn't scan a missing image.
     listed = {entry["image"] for entry in listed_images(chart / "Chart.yaml")}
     if missing := ", ".join(sorted(rendered - listed)):

@@ -115,10 +115,10 @@ Usage: dict "path" PATH "labels" MAP
 {{/* Sets `.facts.missingImage`. In a clone, a tag, digest or repository may come without a registry. */}}
 {{- define "rabbitmq-workers.facts.missingImage" -}}
 {{- range .facts.workers -}}
-{{- if not (or (not .hasImage) .values.image.repository (contains "/" .image) (eq .pullPolicy "Never")) -}}
+{{- if not (or (not .hasImage) (dig "image" "repository" "" .own) (contains "/" .image) (eq .pullPolicy "Never")) -}}
 {{- $_ := set $.facts "missingImage" (print
-      "worker.image.registry is empty, so nodes cannot pull " .image ": set that value, "
-      "or load the image onto every node and set worker.image.pullPolicy to Never, or remove worker.image to run without one") -}}
+      "workerDefaults.image.registry is empty, so nodes cannot pull " .image ": set that value, "
+      "or load the image onto every node and set workerDefaults.image.pullPolicy to Never, or remove workerDefaults.image to run without one") -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -1,11 +1,11 @@
 {{- define "rabbitmq-workers.checks.workers" -}}
-{{- range list "producer" "consumer" }}
+{{- range list "producer" "consumer" "workerDefaults" }}
 {{- if hasKey (get $.Values .) "role" }}
 - {{ . }}.role is set, but only entries of workers have a role: remove it, or add an entry to workers
 {{- end }}
 {{- end }}
 {{- range $worker := .facts.workers }}
-{{- range $about := list "worker" "user" .role "autoscaling" }}
+{{- range $about := list "ownKeys" "worker" "user" .role "autoscaling" }}
 {{- include (printf "rabbitmq-workers.checks.%s" $about) $worker | replace "$worker" $worker.path }}
 {{- end }}
 {{- end }}
@@ -15,6 +15,33 @@
 {{- end -}}
 
 {{/* The checks below take one worker. The caller replaces $worker with its values path. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.checks.ownKeys" -}}
+{{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" }}
+{{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " }}
+{{- if hasKey $.own . }}
+- $worker.{{ . }} is set, but only a {{ $otherRole }} has that value: remove it
+{{- end }}
+{{- end }}
+{{- range $key, $_ := pick .own "code" "packageIndex" "checkCode" }}
+- $worker.{{ $key }} is set, but all workers share that value: move it to workerDefaults.{{ $key }}
+{{- end }}
+{{- /* The built-in handler would acknowledge real messages, and the built-in source would publish Hello World. */}}
+{{- $key := eq .role "consumer" | ternary "handler" "source" }}
+{{- $isBuiltIn := has (get .values $key) (list "rabbitmq_workers.handlers:log_message" "counter") }}
+{{- with get (get .root.Values .role) $key }}
+{{- if and $isBuiltIn (not (hasKey $.own $key)) (ne . (get $.values $key)) }}
+- $worker.{{ $key }} is not set, and workers don't inherit {{ $.role }}.{{ $key }}, {{ . }}: set $worker.{{ $key }} or workerDefaults.{{ $key }}
+{{- end }}
+{{- end }}
+{{- with .own.image }}
+{{- if not .repository }}
+- $worker.image is set without $worker.image.repository: set it, or use workerDefaults.image to change the image of all workers
+{{- else if not (or .tag .digest) }}
+- $worker.image.repository is {{ .repository }}, without $worker.image.tag or $worker.image.digest: set one of them
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{- define "rabbitmq-workers.checks.worker" -}}
 {{- $name := include "rabbitmq-workers.componentName" . }}
 {{- if eq .kind "Job" }}{{ $name = printf "%s-12345678" $name }}{{ end }}
@@ -23,7 +50,7 @@
 {{- if ne .path .component }}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" .component) }}
 - $worker: use a name of lower-case letters, digits and dashes that begins with a letter and does not end with a dash
-{{- else if regexMatch "^(producer|consumer|test|code-check|worker-code|worker-installer|scaler|reconciler|await|doctor|upgrade-guard|workers-dashboard|broker.*|.*-(handler-code|source-code|resume))$" .component }}
+{{- else if regexMatch "^(producer|consumer|test|code-check|worker-code|worker-installer|scaler|reconciler|await|doctor|upgrade-guard|workers-dashboard|broker.*|.*-resume)$" .component }}
 - $worker: {{ quote $name }} is reserved for the chart's own objects: choose another name
 {{- end }}
 {{- end }}
@@ -42,13 +69,6 @@
 {{- include "rabbitmq-workers.checks.mounts" (dict "pod" . "claims" list) }}
 {{- end }}
 {{- end }}
-{{- with .image }}
-{{- if and .repository (not .tag) (not .digest) }}
-- $worker.image.repository is {{ .repository }}, without $worker.image.tag or $worker.image.digest: set one of them
-{{- else if and (not .repository) (or .tag .digest) }}
-- $worker.image.{{ empty .tag | ternary "digest" "tag" }} is set, but $worker.image.repository is not: set it, or use worker.image to change the image of all workers
-{{- end }}
-{{- end }}
 {{- /* Reports a budget that is invalid or blocks every drain. */}}
 {{- $replicas := eq .autoscaling.type "none" | ternary (int .replicas) 0 }}
 {{- with .podDisruptionBudget }}
@@ -61,21 +81,6 @@
 {{- else if and $replicas (regexMatch "^[0-9]+$" $fewest) (ge (int $fewest) $replicas) }}
 - $worker.podDisruptionBudget.minAvailable is {{ $fewest }}, with $worker.replicas {{ $replicas }}: this blocks node drains; lower it or add replicas
 {{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- with .code }}
-{{- if .text }}
-{{- $value := printf "$worker.%s" .key }}
-{{- $named := get $.values .key }}
-{{- if get $.values (printf "%sConfigMap" .key) }}
-- {{ $value }}Code and {{ $value }}ConfigMap are both set: remove one of them
-{{- end }}
-{{- if regexMatch "^(counter$|workers[.:]|lines:)" $named }}
-{{- $function := eq .key "source" | ternary "read" "handle" }}
-- {{ $value }}Code is set, but {{ $value }} is {{ $named }}, which does not use that code: set it to module:function, such as orders:{{ $function }} for a function `{{ $function }}`
-{{- else if contains "." $named }}
-- {{ $value }} is {{ $named }}, a module in a package, but {{ $value }}Code is a single file: use a name without a dot
 {{- end }}
 {{- end }}
 {{- end }}
@@ -111,6 +116,9 @@
 {{- with .values }}
 {{- if and (hasPrefix "lines:" .source) (not $.resume) (not $.isJob) }}
 - $worker.source is {{ .source }}, and $worker.resume.type is none: the container would restart after the last line and publish the file again; set $worker.kind to Job, or $worker.resume.type to pod or volume
+{{- end }}
+{{- if eq .autoscaling.type "keda" }}
+- $worker.autoscaling.type is keda, which scales only consumers: set $worker.autoscaling.type to hpa or none
 {{- end }}
 {{- $isScaled := ne .autoscaling.type "none" }}
 {{- if $.isJob }}
@@ -195,9 +203,6 @@
 {{- if contains " " . }}
 - $worker.autoscaling.type is keda, but the queue {{ . }} has a space in its name, which KEDA cannot query: rename the queue
 {{- end }}
-{{- end }}
-{{- if and $root.Values.worker.requireKeda (not ($root.Capabilities.APIVersions.Has "keda.sh/v1alpha1")) }}
-- $worker.autoscaling.type is keda, but the cluster does not serve keda.sh/v1alpha1: install KEDA first, or set worker.requireKeda to false
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,22 +1,22 @@
 {{/*
 A worker without an image starts from the Python image, and an init container installs `workers` from charts/runtime/installer. The
-same container installs the requirements.txt of worker.code.files, with or without an image.
+same container installs the requirements.txt of workerDefaults.code.files, with or without an image.
 */}}
 
-{{/* Prints "true" if the values leave worker.image as a clone of the chart has it. Usage: root */}}
-{{- define "rabbitmq-workers.installer.isImageUnset" -}}
-{{- with .Values.worker.image -}}
+{{/* Prints "true" unless the worker's image is the placeholder that a clone of the chart has. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.hasImage" -}}
+{{- with .values.image -}}
 {{- $isChanged := or .registry .tag .digest (ne .repository "rabbitmq-workers") (eq .pullPolicy "Never") -}}
-{{- if not (or $isChanged $.Values.global.imageRegistry) }}true{{ end -}}
+{{- if or $isChanged $.root.Values.global.imageRegistry }}true{{ end -}}
 {{- end -}}
 {{- end -}}
 
-{{/* Sets `.facts.codeFiles`, `codeChecksum` and `packageIndex`. With --reuse-values, older values lack these keys. */}}
+{{/* Sets `.facts.codeFiles`, `codeChecksum` and `packageIndex`. */}}
 {{- define "rabbitmq-workers.facts.code" -}}
-{{- $files := dig "code" "files" dict .Values.worker -}}
+{{- $files := .Values.workerDefaults.code.files | default dict -}}
 {{- $_ := set .facts "codeFiles" $files -}}
 {{- $_ := set .facts "codeChecksum" (toJson $files | sha256sum) -}}
-{{- $_ := set .facts "packageIndex" (.Values.worker.packageIndex | default dict) -}}
+{{- $_ := set .facts "packageIndex" .Values.workerDefaults.packageIndex -}}
 {{- end -}}
 
 {{/* Sets `.facts.installer` if a worker needs it: {component, hasArchive, checksum}, where `component` is one such worker. */}}
@@ -40,7 +40,6 @@ same container installs the requirements.txt of worker.code.files, with or witho
 {{- define "rabbitmq-workers.installer.paths" -}}
 {{- $env := dict -}}
 {{- $paths := list -}}
-{{- if .code.configMap }}{{ $paths = append $paths "/code" }}{{ end -}}
 {{- if .root.facts.codeFiles }}{{ $paths = append $paths "/src" }}{{ end -}}
 {{- if and .hasImage .installs }}{{ $paths = append $paths "/opt/packages/site-packages" }}{{ end -}}
 {{- if or $paths (not .hasImage) }}{{ $_ := set $env "PYTHONPATH" (append $paths "/app" | join ":") }}{{ end -}}

@@ -87,11 +87,6 @@ updates environment variables.
     sources:
       {{- toYaml . | nindent 6 }}
 {{- end }}
-{{- with .code.configMap }}
-- name: code
-  configMap:
-    name: {{ quote . }}
-{{- end }}
 {{- with .root.facts.codeFiles }}
 - name: code-files
   configMap:

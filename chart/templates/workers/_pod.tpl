@@ -5,7 +5,6 @@ set no group, and the namespace provides one. Usage: SCOPE
 {{- define "rabbitmq-workers.worker.template" -}}
 {{- $name := include "rabbitmq-workers.componentName" . -}}
 {{- $fingerprints := dict "configmap" .settings "address" (include "rabbitmq-workers.worker.address" .) -}}
-{{- if .code.text }}{{ $_ := set $fingerprints .code.suffix .code.text }}{{ end -}}
 {{- if .root.facts.codeFiles }}{{ $_ := set $fingerprints "code-files" .root.facts.codeChecksum }}{{ end -}}
 {{- if not .hasImage }}{{ $_ := set $fingerprints "installer" .root.facts.installer.checksum }}{{ end -}}
 {{- $context := merge (dict) .values.podSecurityContext -}}
@@ -114,10 +113,6 @@ volumeMounts:
   {{- if .root.facts.clientTls.sources }}
   - name: broker-tls
     mountPath: /run/secrets/broker-tls
-  {{- end }}
-  {{- if .code.configMap }}
-  - name: code
-    mountPath: /code
   {{- end }}
   {{- if .root.facts.codeFiles }}
   - name: code-files

@@ -1,25 +1,5 @@
-{{/*
-Sets a worker's `code`, which locates its handler or source:
-  key         handler or source; also the prefix of the related values
-  text        the module's source code, if it is in the values
-  file        the file name for that code
-  suffix      the name suffix of the ConfigMap for that code
-  configMap   the name of the ConfigMap to mount, if any
-Usage: SCOPE
-*/}}
-{{- define "rabbitmq-workers.worker.code" -}}
-{{- $key := eq .role "producer" | ternary "source" "handler" -}}
-{{- $suffix := printf "%s-code" $key -}}
-{{- $text := get .values (printf "%sCode" $key) -}}
-{{- $configMap := get .values (printf "%sConfigMap" $key) -}}
-{{- if $text }}{{ $configMap = printf "%s-%s-%s" .root.facts.fullname .component $suffix }}{{ end -}}
-{{- $file := printf "%s.py" (get .values $key | regexFind "^\\w+") -}}
-{{- $_ := set . "code" (dict "key" $key "text" $text "file" $file "suffix" $suffix "configMap" $configMap) -}}
-{{- end -}}
-
 {{/* Sets a worker's `settings`, its environment variables. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.settings" -}}
-{{- $shared := .root.Values.worker -}}
 {{- with .values -}}
 {{- /* MQ_SHUTDOWN_TIMEOUT leaves 5 seconds for a clean exit. MQ_REFUSAL_GRACE outlasts a password rotation, which reaches
        brokers and workers at different times. */ -}}
@@ -30,12 +10,12 @@ Usage: SCOPE
       "MQ_REFUSAL_GRACE" 180
       "MQ_SECRETS_DIR" "/run/secrets/rabbitmq"
       "MQ_HEALTH_PORT" 8080
-      "MQ_LOG_LEVEL" $shared.logLevel
-      "MQ_LOG_FORMAT" $shared.logFormat
-      "MQ_TRACE" $shared.trace
-      "MQ_HEARTBEAT" $shared.heartbeatSeconds
-      "MQ_CONNECT_TIMEOUT" $shared.connectTimeoutSeconds
-      "MQ_RECONNECT_WAIT" $shared.reconnectWaitSeconds -}}
+      "MQ_LOG_LEVEL" .logLevel
+      "MQ_LOG_FORMAT" .logFormat
+      "MQ_TRACE" .trace
+      "MQ_HEARTBEAT" .heartbeatSeconds
+      "MQ_CONNECT_TIMEOUT" .connectTimeoutSeconds
+      "MQ_RECONNECT_WAIT" .reconnectWaitSeconds -}}
 {{- $own := dict -}}
 {{- $unlessEmpty := dict -}}
 {{- if eq $.role "consumer" -}}

@@ -4,7 +4,7 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   component           its name and component label
   path                its values path, for error messages
   role                producer or consumer
-  values              its values, merged over `producer` or `consumer`
+  own, values         the values that it sets itself; those merged over workerDefaults
   queues, vhost       its queues; vhost is empty if the external broker's URL sets it
   queuePath           `queue` or `queues`, whichever names them, for error messages
   user                its key in `.facts.users`
@@ -14,21 +14,17 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   kind                Deployment, Job or CronJob
   isJob               whether it stops when its source ends
   resume              where a producer stores its checkpoint: pod, volume or empty
-  code                {key, text, file, suffix, configMap}: the module with its handler or source
   settings            its environment variables, as strings; added once the queues are described
 */}}
 {{- define "rabbitmq-workers.facts.workers" -}}
 {{- $workers := list
-      (dict "component" "producer" "path" "producer" "role" "producer" "values" .Values.producer)
-      (dict "component" "consumer" "path" "consumer" "role" "consumer" "values" .Values.consumer) -}}
+      (dict "root" . "component" "producer" "path" "producer" "role" "producer" "own" .Values.producer)
+      (dict "root" . "component" "consumer" "path" "consumer" "role" "consumer" "own" .Values.consumer) -}}
 {{- range $name, $own := .Values.workers -}}
-{{- $values := deepCopy (get $.Values $own.role) -}}
-{{- include "rabbitmq-workers.resetUninherited" (dict "values" $values "own" $own) -}}
-{{- $values = mergeOverwrite $values (omit (deepCopy $own) "role") -}}
-{{- include "rabbitmq-workers.dropNulls" $values -}}
-{{- $workers = append $workers (dict "component" $name "path" (printf "workers.%s" $name) "role" $own.role "values" $values) -}}
+{{- $workers = append $workers (dict "root" $ "component" $name "path" (printf "workers.%s" $name) "role" $own.role "own" $own) -}}
 {{- end -}}
 {{- range $workers -}}
+{{- include "rabbitmq-workers.worker.mergeValues" . -}}
 {{- $_ := set . "queues" (.values.queues | default (list (.values.queue | default $.Values.queue.name))) -}}
 {{- end -}}
 {{- $running := list -}}
@@ -47,9 +43,8 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- range $worker := $workers -}}
 {{- with .values -}}
 {{- if .enabled -}}
-{{- $image := dict "root" $ "image" $.Values.worker.image "tag" $.Chart.Version -}}
-{{- if .image.repository }}{{ $_ := set $image "image" .image }}{{ end -}}
-{{- $hasImage := or (not (empty .image.repository)) (not (include "rabbitmq-workers.installer.isImageUnset" $)) -}}
+{{- $image := dict "root" $ "image" .image "tag" $.Chart.Version -}}
+{{- $hasImage := not (empty (include "rabbitmq-workers.worker.hasImage" $worker)) -}}
 {{- if not $hasImage }}{{ $image = dict "root" $ "image" $.Values.reconciler.image "tag" (include "rabbitmq-workers.pythonTag" $) }}{{ end -}}
 {{- /* A worker's own existingSecret may hold the shared login. */ -}}
 {{- $user := .user | default "worker" -}}
@@ -58,7 +53,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- range $worker.queues }}{{ $_ := set $queues . (get $queues . | default $vhost) }}{{ end -}}
 {{- $kind := .kind | default "Deployment" -}}
 {{- $worker = merge (dict
-      "root" $
       "queuePath" (empty .queues | ternary "queue" "queues")
       "vhost" $vhost
       "user" $user
@@ -69,7 +63,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
       "kind" $kind
       "isJob" (ne $kind "Deployment")
       "resume" (dig "resume" "type" "" . | replace "none" "")) $worker -}}
-{{- include "rabbitmq-workers.worker.code" $worker -}}
 {{- $running = append $running $worker -}}
 {{- if and (eq .autoscaling.type "keda") (not .autoscaling.keda.authentication) }}{{ $scaled = $.Values.broker.enabled }}{{ end -}}
 {{- end -}}
@@ -83,59 +76,4 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- $_ := set .facts "workers" $running -}}
 {{- $_ := set .facts "queueVhosts" $queues -}}
 {{- $_ := set .facts "scaler" $scaled -}}
-{{- end -}}
-
-{{/*
-Resets the values that an entry of `workers` must not inherit.
-Usage: dict "values" (a copy of `producer` or `consumer`, changed in place) "own" (the entry)
-*/}}
-{{- define "rabbitmq-workers.resetUninherited" -}}
-{{- $values := .values -}}
-{{- $_ := set $values "enabled" true -}}
-{{- $_ := set $values.serviceAccount "name" "" -}}
-{{- $_ := set $values "user" "" -}}
-{{- if .own.user }}{{ $_ := set $values "existingSecret" "" }}{{ end -}}
-{{- if or .own.queue .own.queues -}}
-{{- $_ := set $values "queue" "" -}}
-{{- $_ := unset $values "queues" -}}
-{{- $_ := set $values "vhost" "" -}}
-{{- if hasKey $values "retryQueue" }}{{ $_ := set $values "retryQueue" "" }}{{ end -}}
-{{- end -}}
-{{- /* Inline code is a single module, while a ConfigMap can hold several. */ -}}
-{{- $key := eq .own.role "producer" | ternary "source" "handler" -}}
-{{- $code := printf "%sCode" $key -}}
-{{- $configMap := printf "%sConfigMap" $key -}}
-{{- $module := splitList ":" (get .own $key | default (get $values $key)) | first -}}
-{{- if or (get .own $configMap) (ne $module (splitList ":" (get $values $key) | first)) }}{{ $_ := set $values $code "" }}{{ end -}}
-{{- if get .own $code }}{{ $_ := set $values $configMap "" }}{{ end -}}
-{{- if dig "image" "repository" "" .own -}}
-{{- $_ := set $values "image" (dict "registry" "" "tag" "" "digest" "" "pullPolicy" $values.image.pullPolicy) -}}
-{{- end -}}
-{{- /* Kubernetes accepts one strategy, one handler per probe and one source per variable. */ -}}
-{{- if eq (dig "strategy" "type" "" .own | toString) "Recreate" }}{{ $_ := set $values "strategy" dict }}{{ end -}}
-{{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" -}}
-{{- $handlers := list "httpGet" "exec" "tcpSocket" "grpc" -}}
-{{- range $key, $handler := $probe -}}
-{{- if and $handler (has $key $handlers) -}}
-{{- range without $handlers $key }}{{ $_ := unset (get $values $name | default dict) . }}{{ end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- range $name, $_ := .own.env }}{{ $_ := unset $values.env $name }}{{ end -}}
-{{- if has .own.kind (list "Deployment" "Job") }}{{ $_ := set $values "schedule" "" }}{{ end -}}
-{{- if has .own.kind (list "Job" "CronJob") -}}
-{{- $_ := set $values.autoscaling "type" "none" -}}
-{{- $_ := set $values.podDisruptionBudget "enabled" false -}}
-{{- end -}}
-{{- end -}}
-
-{{/* Removes nulls from a map, as Helm does for values that have defaults. Usage: MAP */}}
-{{- define "rabbitmq-workers.dropNulls" -}}
-{{- range $key, $value := . -}}
-{{- if kindIs "map" $value -}}
-{{- include "rabbitmq-workers.dropNulls" $value -}}
-{{- else if kindIs "invalid" $value -}}
-{{- $_ := unset $ $key -}}
-{{- end -}}
-{{- end -}}
 {{- end -}}

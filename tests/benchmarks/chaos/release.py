@@ -69,14 +69,14 @@ class Release:
         values = {
             "audit": True,
             "users": {"plain": {"password": "plain", "permissions": {"/": {"write": ".*"}}}},
+            "workerDefaults": {"code": {"files": {"orders.py": SOURCE, "shop.py": HANDLERS}}},
             "producer": {
                 "source": "orders:bursts",
-                "sourceCode": SOURCE,
                 "rate": 0,
                 "env": {"BURST": str(rate // PRODUCERS // BURSTS_A_SECOND)},
                 "extraContainers": [plain_client],
             },
-            "consumer": {"handler": "shop:good", "handlerCode": HANDLERS, "prefetch": 100},
+            "consumer": {"handler": "shop:good", "prefetch": 100},
         }
         files = [CHART / "profiles/ha.yaml", worker_image(self.cluster)]
         options = [f"--values={file}" for file in files]

@@ -36,8 +36,8 @@ def published(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def worker_images(chart: Path, image: dict[str, str]) -> set[str]:
-    """Render with `worker.image`, and return the images that aren't official ones."""
-    manifests = str(render(Chart.load(chart), {"worker": {"image": image}}))
+    """Render with `workerDefaults.image`, and return the images that aren't official ones."""
+    manifests = str(render(Chart.load(chart), {"workerDefaults": {"image": image}}))
     images = re.findall(r' image: "(.*)"', manifests)
     return {image for image in images if not image.startswith("docker.io/library/")}
 
@@ -59,7 +59,7 @@ def test_published_chart_pulls_the_published_image_by_digest(published: Path) ->
 
 def test_published_chart_mounts_a_users_code_into_the_published_image(published: Path) -> None:
     files = {"shop/models.py": "PRICE = 450\n", "requirements.txt": "sqlalchemy\n"}
-    release = render(Chart.load(published), {"worker": {"code": {"files": files}}})
+    release = render(Chart.load(published), {"workerDefaults": {"code": {"files": files}}})
     config_maps = [it for it in release.of_kind("ConfigMap") if not it.is_hook]
     (code,) = [it for it in config_maps if "PRICE = 450" in it.text]
     (consumer,) = [it for it in release.of_kind("Deployment") if it.name.endswith("-consumer")]
@@ -107,7 +107,12 @@ def test_published_digest_does_not_override_the_tag_of_another_image(
 @pytest.mark.parametrize(
     ("file", "old", "new", "error"),
     [
-        ("values.yaml", "\nworker:\n", "\nrenamed:\n", "worker.image.registry is missing"),
+        (
+            "values.yaml",
+            "\nworkerDefaults:\n",
+            "\nrenamed:\n",
+            "workerDefaults.image.registry is missing",
+        ),
         ("values.yaml", ' registry: ""', " registry: mine", 'registry is mine, expected ""'),
         ("values.yaml", "repository: rabbitmq-workers", "repository: other", "no pod runs"),
         ("Chart.yaml", "library/python:", "library/ruby:", "lacks docker.io/library/python:"),

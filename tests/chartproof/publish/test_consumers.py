@@ -19,7 +19,10 @@ pytestmark = pytest.mark.needs("helm3", "helm4", "gnupg", "web", "registry")
 CHART = Path(__file__).parents[3] / "chart"
 NAME = "rabbitmq-workers"
 VERSIONS = ("0.1.0", "0.2.0")
-IMAGE = ["--set", "worker.image.repository=registry.example.com/workers,worker.image.tag=v1"]
+IMAGE = [
+    "--set",
+    "workerDefaults.image.repository=registry.example.com/workers,workerDefaults.image.tag=v1",
+]
 
 
 @pytest.fixture(scope="module")

@@ -39,7 +39,7 @@ AMQP, MANAGEMENT, METRICS = 5671, 15671, 15691
 BROKER_PORTS = (AMQP, MANAGEMENT, METRICS, 4369, 25672)
 FLOWING = {
     "audit": True,
-    "worker": {"reconnectWaitSeconds": 3},
+    "workerDefaults": {"reconnectWaitSeconds": 3},
     "producer": {"rate": GENTLE_RATE},
     "broker": {"auth": {"workerPassword": "first"}},
 }

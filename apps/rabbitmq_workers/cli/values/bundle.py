@@ -1,4 +1,4 @@
-"""The files of an app's folder, for the chart's `worker.code.files`."""
+"""The files of an app's folder, for the chart's `workerDefaults.code.files`."""
 
 from __future__ import annotations
 

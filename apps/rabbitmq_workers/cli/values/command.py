@@ -71,7 +71,8 @@ def _print_or_check(arguments: argparse.Namespace) -> Exit:
     if arguments.check is not None:
         return _check(app, expected, arguments)
     # Null removes the code that an upgrade would reuse from the last revision.
-    expected["worker"] = {"code": {"files": None if arguments.no_code else _code(arguments)}}
+    files = None if arguments.no_code else _code(arguments)
+    expected["workerDefaults"] = {"code": {"files": files}}
     header = bundle.HEADER + _options(arguments, has_code=not arguments.no_code)
     # Helm reads UTF-8, whatever the terminal's encoding is.
     sys.stdout.buffer.write(f"{header}\n{values_file.dump(expected)}".encode())
@@ -81,7 +82,7 @@ def _print_or_check(arguments: argparse.Namespace) -> Exit:
 def _check(app: App, expected: Values, arguments: argparse.Namespace) -> Exit:
     found = values_file.read(arguments.check)
     differences = list(drift(app, expected, found))
-    files = _get(found, ("worker", "code", "files"))
+    files = _get(found, ("workerDefaults", "code", "files"))
     saved_code = files if isinstance(files, dict) and not arguments.no_code else {}
     if saved_code:
         differences += _code_drift(_code(arguments), saved_code)
@@ -140,13 +141,13 @@ def _code(arguments: argparse.Namespace) -> dict[str, str]:
 def _code_drift(expected: Mapping[str, str], found: Values) -> Iterator[str]:
     for path in sorted(expected.keys() | map(str, found)):
         if path not in expected and os.path.lexists(path):
-            yield f"worker.code.files has {path}, {NOT_INCLUDED}"
+            yield f"workerDefaults.code.files has {path}, {NOT_INCLUDED}"
         elif path not in expected:
-            yield f"worker.code.files has {path}; the folder doesn't"
+            yield f"workerDefaults.code.files has {path}; the folder doesn't"
         elif path not in found:
-            yield f"worker.code.files lacks {path}"
+            yield f"workerDefaults.code.files lacks {path}"
         elif found[path] != expected[path]:
-            yield f"worker.code.files has another version of {path}"
+            yield f"workerDefaults.code.files has another version of {path}"
 
 
 def load(name: str) -> App:
@@ -162,14 +163,13 @@ def load(name: str) -> App:
 def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
     """Return the values for the app at `module:app`, as one Deployment or one for each queue."""
     user = _slug(f"{name.partition(':')[0].partition('.')[0]}-app")
-    consumer: Values = {"handler": name}
+    consumer: Values = {"enabled": False}
     workers: Values = {}
     if per_queue:
-        consumer["enabled"] = False
         for queue, worker in _worker_names(app).items():
-            workers[worker] = {"role": "consumer", "queues": [queue], "user": user}
+            workers[worker] = {"role": "consumer", "handler": name, "queues": [queue], "user": user}
     else:
-        consumer |= {"queues": list(app.consumers), "user": user}
+        consumer = {"handler": name, "queues": list(app.consumers), "user": user}
     dead_letter_queues = [f"{queue}.dead" for queue in app.queues]  # The chart declares these.
     own_queues = [queue for queue in app.queues if queue not in dead_letter_queues]
     sections = {
@@ -274,28 +274,29 @@ def _binding_drift(app: App, expected: list[Values], found: object) -> Iterator[
         yield f"bindings has {binding}; the app doesn't"
 
 
+def _app_workers(expected: Values) -> list[Key]:
+    """Return the keys of the workers that run the app."""
+    return [("workers", name) for name in expected.get("workers", {})] or [("consumer",)]
+
+
 def _leftover_workers(expected: Values, found: Values) -> Iterator[str]:
     """Find workers that run this app on a queue of which it no longer knows."""
-    handler, workers = expected["consumer"]["handler"], found.get("workers")
+    (handler,) = {_get(expected, (*key, "handler")) for key in _app_workers(expected)}
+    shared_handler = _get(found, ("workerDefaults", "handler"))
+    workers = found.get("workers")
     for name, worker in workers.items() if isinstance(workers, dict) else ():
-        is_ours = isinstance(worker, dict) and worker.get("handler", handler) == handler
+        is_ours = isinstance(worker, dict) and worker.get("handler", shared_handler) == handler
         if is_ours and worker.get("queues") and name not in expected.get("workers", {}):
             yield f"workers.{name} runs {handler} on {_show(worker['queues'])}; the app has none"
 
 
 def _switches(app: App, expected: Values, found: Values) -> Iterator[str]:
     """Find what would stop the app, drop its dead letters, or start the chart's own producer."""
-    workers: list[Key] = [("workers", name) for name in expected.get("workers", {})]
-    running = workers or [("consumer",)]
     dead_letters = [
         ("queue", "deadLetter"),
         *(("queues", it, "deadLetter") for it in app.consumers),
     ]
-    for key in workers:
-        handler = _get(found, (*key, "handler"))
-        if handler not in (MISSING, expected["consumer"]["handler"]):
-            yield f"{'.'.join(key)}.handler is {_show(handler)}; the app's workers inherit theirs"
-    for key in (*running, *dead_letters):
+    for key in (*_app_workers(expected), *dead_letters):
         if _get(found, (*key, "enabled")) is False:
             yield f"{'.'.join(key)}.enabled is false; the app needs it"
     if (

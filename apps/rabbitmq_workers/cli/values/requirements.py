@@ -67,8 +67,8 @@ def refuse_credentials(path: str, text: str) -> None:
         if CREDENTIALS.search(HARMLESS.sub("", line)):
             raise ConfigError(
                 f"{path}:{number}: a URL has credentials, which a ConfigMap would expose. Remove"
-                " them. For an index, set worker.packageIndex.url and its existingSecret; otherwise"
-                " write ${NAME}, and set that variable from a Secret in the worker's env"
+                " them. For an index, set workerDefaults.packageIndex.url and its existingSecret;"
+                " otherwise write ${NAME}, and set that variable from a Secret in the worker's env"
             )
 
 

@@ -17,4 +17,4 @@ for file in sorted(folder.rglob("*.py")):
     except ValueError as error:
         errors.append(f"{path}: {error}")
 if errors:
-    sys.exit("\n".join([*errors, "correct the code, or set worker.checkCode to false"]))
+    sys.exit("\n".join([*errors, "correct the code, or set workerDefaults.checkCode to false"]))

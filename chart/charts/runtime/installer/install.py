@@ -30,7 +30,7 @@ HERE = Path(__file__).parent
 TIMEOUT_SECONDS = 15
 REQUIREMENTS = "requirements.txt"
 REFUSED_LINES = {
-    r"-i|--index-url": "remove this index, and set worker.packageIndex.url",
+    r"-i|--index-url": "remove this index, and set workerDefaults.packageIndex.url",
     r"--no-binary": "pods install only wheels: remove this option, or build a worker image",
     r"rabbitmq[-_]workers\s*@": f"remove this line, because the pod already has {NAME}",
 }
@@ -50,7 +50,7 @@ def default_index_url() -> str:
     ).stdout
     found = re.search(r"--index-url .*?\(default\s+(\S+)\)", help_text, re.DOTALL)
     if found is None:
-        raise InstallError("pip names no package index: set worker.packageIndex.url")
+        raise InstallError("pip names no package index: set workerDefaults.packageIndex.url")
     return found[1]
 
 
@@ -102,8 +102,8 @@ class Index:
             if error.code in (401, 403):
                 raise InstallError(
                     f"the package index {self.url} refused the login (HTTP {error.code}): set "
-                    "worker.packageIndex.existingSecret to a Secret with a valid username and "
-                    "password"
+                    "workerDefaults.packageIndex.existingSecret to a Secret with a valid "
+                    "username and password"
                 ) from None
             raise self._unreachable(f"HTTP {error.code}") from None
         except (OSError, HTTPException) as error:
@@ -113,7 +113,7 @@ class Index:
     def _unreachable(self, reason: object) -> InstallError:
         return InstallError(
             f"cannot reach the package index {self.url} ({reason}): allow egress to it, set "
-            "worker.packageIndex.url to an index that pods can reach, or use a worker image"
+            "workerDefaults.packageIndex.url to an index that pods can reach, or use a worker image"
         )
 
     def redact(self, text: str) -> str:
@@ -220,7 +220,7 @@ def explain(output: str, subject: str, index: Index) -> str:
         )
     errors = re.findall(r"^(?:ERROR|error): (.*)", output, re.M) or output.splitlines()[-1:]
     reason = "".join(errors[:1])[:400]
-    advice = "correct that file" if subject == REQUIREMENTS else "check worker.packageIndex"
+    advice = "correct that file" if subject == REQUIREMENTS else "check workerDefaults.packageIndex"
     return f"pip cannot install {subject} ({reason}): {advice}, or use a worker image"
 
 
@@ -229,12 +229,13 @@ def _explain_missing(requirement: str, project: str, subject: str, index: Index)
     if subject != REQUIREMENTS:
         return (
             f"the package index {index.url} has no wheel of {requirement}, which workers needs: "
-            "add it there, or correct worker.packageIndex.url, which usually ends in /simple"
+            "add it there, or correct workerDefaults.packageIndex.url, "
+            "which usually ends in /simple"
         )
     if not is_listed:
         return (
             f"the package index {index.url} has no package {project}: correct {REQUIREMENTS}, "
-            "or set worker.packageIndex.url"
+            "or set workerDefaults.packageIndex.url"
         )
     python = f"Python {sysconfig.get_python_version()} on {sysconfig.get_platform()}"
     return (
@@ -274,7 +275,9 @@ def main() -> int:
     try:
         index = Index()
     except ValueError:
-        sys.stderr.write("the package index's URL is invalid: correct worker.packageIndex.url\n")
+        sys.stderr.write(
+            "the package index's URL is invalid: correct workerDefaults.packageIndex.url\n"
+        )
         return 1
     environment = Environment(options.folder, index)
     try:

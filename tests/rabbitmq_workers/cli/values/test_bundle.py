@@ -155,7 +155,7 @@ def test_output_saved_in_the_folder_is_not_bundled(folder: Path) -> None:
         subprocess.run(command, stdout=output, check=True)
     printed = program.run("values", "shop:app", "--include=.").stdout
     assert printed == (folder / "release").read_text()
-    assert yaml.safe_load(printed)["worker"] == {"code": {"files": PACKAGE}}
+    assert yaml.safe_load(printed)["workerDefaults"] == {"code": {"files": PACKAGE}}
 
 
 def test_check_finds_changed_added_and_removed_files_only_if_the_values_have_code(
@@ -170,9 +170,9 @@ def test_check_finds_changed_added_and_removed_files_only_if_the_values_have_cod
     checked = program.run("values", "shop:app", "--check", "code.yaml")
     assert checked.returncode == 1
     assert checked.stdout.splitlines()[:-1] == [
-        "code.yaml: worker.code.files has another version of requirements.txt",
-        "code.yaml: worker.code.files has shop/db/__init__.py; the folder doesn't",
-        "code.yaml: worker.code.files lacks shop/models.py",
+        "code.yaml: workerDefaults.code.files has another version of requirements.txt",
+        "code.yaml: workerDefaults.code.files has shop/db/__init__.py; the folder doesn't",
+        "code.yaml: workerDefaults.code.files lacks shop/models.py",
     ]
     assert program.run("values", "shop:app", "--check", "image.yaml").returncode == 0
 
@@ -217,7 +217,7 @@ def test_untracked_secrets_do_not_ship_and_both_lists_are_printed(folder: Path) 
 
     done = program.run("values", "shop:app")
 
-    assert yaml.safe_load(done.stdout)["worker"]["code"]["files"] == PACKAGE
+    assert yaml.safe_load(done.stdout)["workerDefaults"]["code"]["files"] == PACKAGE
     assert [line for line in done.stderr.splitlines() if "__pycache__" not in line] == [
         "Shipping:",
         *(f"  {path}" for path in PACKAGE),

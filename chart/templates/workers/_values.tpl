@@ -1,0 +1,59 @@
+{{/* The keys of a worker that only one role has, separated by spaces. Usage: ROLE */}}
+{{- define "rabbitmq-workers.worker.roleKeys" -}}
+{{- if eq . "consumer" -}}
+handler queues concurrency prefetch pool handlerTimeoutSeconds batch batchWaitSeconds dedup retryQueue deadLetterTraceback
+{{- else -}}
+source rate kind schedule timeZone resume maxUnconfirmed confirmTimeoutSeconds maxBody
+{{- end -}}
+{{- end -}}
+
+{{/*
+Sets a worker's `values`: what it sets itself, merged over workerDefaults. A plain merge would mix alternatives, such as two
+handlers of one probe, so the worker's choice first removes the shared one. Usage: {root, role, own}
+*/}}
+{{- define "rabbitmq-workers.worker.mergeValues" -}}
+{{- $own := deepCopy .own -}}
+{{- $defaults := deepCopy (omit .root.Values.workerDefaults "code") -}}
+
+{{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" -}}
+{{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " -}}
+{{- $_ := unset $defaults . -}}
+{{- $_ := unset $own . -}}
+{{- end -}}
+
+{{- /* values.yaml shows these two as null, which means "inherit". */ -}}
+{{- range $key := list "enabled" "replicas" -}}
+{{- if kindIs "invalid" (index $own $key) }}{{ $_ := unset $own $key }}{{ end -}}
+{{- end -}}
+
+{{- /* The shared digest would select the shared image, whatever the repository is. */ -}}
+{{- if dig "image" "repository" "" $own -}}
+{{- $_ := set $defaults "image" (dict "registry" "" "tag" "" "digest" "" "pullPolicy" "IfNotPresent") -}}
+{{- end -}}
+
+{{- /* A worker has one login. */ -}}
+{{- if $own.user }}{{ $_ := set $defaults "existingSecret" "" }}{{ end -}}
+{{- if $own.existingSecret }}{{ $_ := set $defaults "user" "" }}{{ end -}}
+
+{{- /* Only a CronJob has a schedule, and only a Deployment scales. */ -}}
+{{- if has $own.kind (list "Deployment" "Job") }}{{ $_ := set $defaults "schedule" "" }}{{ end -}}
+{{- if has ($own.kind | default $defaults.kind) (list "Job" "CronJob") -}}
+{{- $_ := set $defaults.autoscaling "type" "none" -}}
+{{- $_ := set $defaults.podDisruptionBudget "enabled" false -}}
+{{- end -}}
+
+{{- /* Kubernetes accepts one strategy, one source per variable and one handler per probe. */ -}}
+{{- if eq (dig "strategy" "type" "" $own | toString) "Recreate" }}{{ $_ := set $defaults "strategy" dict }}{{ end -}}
+{{- range $name, $_ := $own.env }}{{ $_ := unset $defaults.env $name }}{{ end -}}
+{{- range $name, $probe := pick $own "startupProbe" "readinessProbe" "livenessProbe" -}}
+{{- if and $probe (or $probe.httpGet $probe.exec $probe.tcpSocket $probe.grpc) -}}
+{{- $timing := omit (get $defaults $name | default dict) "httpGet" "exec" "tcpSocket" "grpc" -}}
+{{- $_ := set $defaults $name $timing -}}
+{{- end -}}
+{{- end -}}
+
+{{- $_ := set $own "envFrom" (concat $defaults.envFrom ($own.envFrom | default list)) -}}
+{{- $values := mergeOverwrite $defaults $own -}}
+{{- include "rabbitmq-workers.dropNulls" $values -}}
+{{- $_ := set . "values" $values -}}
+{{- end -}}
