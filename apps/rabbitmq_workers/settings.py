@@ -255,15 +255,6 @@ GROUPS = {
 }
 """Headings in the help, by the first field of each group."""
 QUEUE_ALIAS = "MQ_CH"
-RENAMED = {
-    "MQ_GRACE": "MQ_SHUTDOWN_TIMEOUT",
-    "MQ_MAX_HELD": "MQ_MAX_BUFFER_BYTES",
-    "MQ_RESUME": "MQ_CHECKPOINT_FILE",
-    "MQ_RETRY_LIMIT": "MQ_RETRIES",
-    "MQ_THREADS": "MQ_CONCURRENCY",
-    "MQ_WINDOW": "MQ_MAX_UNCONFIRMED",
-}
-"""Variables of version 0.2, for the error that names their successors."""
 FOR_EACH_QUEUE = (
     "concurrency",
     "prefetch",
@@ -465,9 +456,6 @@ def _unknown_names(environ: Mapping[str, str]) -> Iterator[str]:
     )
     for name in sorted(environ.keys() - known.keys() - {QUEUE_ALIAS}):
         if not name.startswith(PREFIX) or name.startswith(services) or not environ[name]:
-            continue
-        if name in RENAMED:
-            yield f"{name}: it was renamed; set {RENAMED[name]}"
             continue
         nearest = difflib.get_close_matches(name, known, n=1)
         hint = f"did you mean {nearest[0]}?" if nearest else f"choose from {', '.join(known)}"

@@ -55,7 +55,7 @@ class Deployment:
 
     def add_operator(self) -> None:
         """Create the operator's login."""
-        own = self.pod.settings.own_login()
+        own = self.pod.settings.reconciler_login()
         assert own
         user = {"password": OPERATOR, "tags": ["administrator"]}
         for name, body in {

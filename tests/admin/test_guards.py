@@ -29,7 +29,7 @@ Guard = Callable[..., tuple[int, str]]
 def guard(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> Guard:
-    """Run a command with the Secrets of chart 0.2.0, whose broker lacks the reconciler's login."""
+    """Run a command against a broker that knows only the administrator's login."""
     (tmp_path / "users/administrator").mkdir(parents=True)
     (tmp_path / "users/administrator/password").write_text("guest")
     (tmp_path / "erlang-cookie").write_text("cookie")

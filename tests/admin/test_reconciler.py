@@ -467,7 +467,9 @@ def test_refusal_is_not_final_while_a_broker_lacks_a_new_plugin(deployment: Depl
     assert "does not run rabbitmq_random_exchange" in finding.next_step
 
 
-def test_broker_of_chart_0_2_is_adopted_through_the_administrator(deployment: Deployment) -> None:
+def test_deleted_login_and_record_are_restored_through_the_administrator(
+    deployment: Deployment,
+) -> None:
     deployment.upgrade(app() | {"queues": {"audit": {"messageTtl": 600_000}}})
     deployment.publish("audit")
     deployment.send("DELETE", "global-parameters", OWNED)
@@ -476,13 +478,6 @@ def test_broker_of_chart_0_2_is_adopted_through_the_administrator(deployment: De
     assert deployment.policy("audit") == {"max-length": 9}
     assert deployment.depth("audit") == 1
     assert deployment.broker.accepts("app", "one"), "the values never named it, so it isn't ours"
-
-
-def test_idle_workers_user_loses_the_wide_permissions_of_chart_0_2(deployment: Deployment) -> None:
-    deployment.send("PUT", "permissions", "/", "worker", **EVERYTHING)
-    deployment.send("DELETE", "global-parameters", OWNED)
-    deployment.upgrade({"producer": {"enabled": False}, "consumer": {"enabled": False}})
-    assert deployment.get("permissions", "/", "worker")["read"] == "^$"
 
 
 def test_new_cookie_works_before_the_broker_restarts(deployment: Deployment) -> None:
@@ -554,10 +549,9 @@ def test_invalid_import_is_refused_and_blocks_no_user(
     assert deployment.broker.accepts("app", "one")
 
 
-def test_workers_user_in_release_without_workers_reads_nothing(deployment: Deployment) -> None:
+def test_workers_user_in_release_without_workers_has_no_permissions(deployment: Deployment) -> None:
     deployment.upgrade({"producer": {"enabled": False}, "consumer": {"enabled": False}})
-    nothing = {"user": "worker", "vhost": "/", "configure": "^$", "write": "^$", "read": "^$"}
-    assert deployment.get("users", "worker", "permissions") == [nothing]
+    assert deployment.get("users", "worker", "permissions") == []
 
 
 def test_keda_user_sees_queue_lengths_and_can_change_nothing(deployment: Deployment) -> None:

@@ -53,7 +53,7 @@ def test_new_replicas_go_to_the_least_loaded_nodes() -> None:
     ("down", "placement", "reason"),
     [
         ("b", queue("abc"), "not running: b"),
-        ("", replace(queue("abc"), is_whole=False), "the queue q lacks a replica or its leader"),
+        ("", replace(queue("abc"), is_healthy=False), "the queue q lacks a replica or its leader"),
         ("", queue("c", "classic"), "the classic queue q lives only on c"),
         ("", queue("a", "classic"), ""),
         ("", queue("c", "stream"), ""),

@@ -198,14 +198,6 @@ def test_scale_down_hook_is_rendered_to_stop_one_that_still_runs(
     assert scale_down(render({"broker": {"replicas": 3}}, options=options))
 
 
-def test_upgrade_from_chart_0_2_cannot_also_scale(
-    render: Render, running: Running, release: Release
-) -> None:
-    options = with_object(running(1), "ConfigMap", release.get("ConfigMap", "broker").name, data={})
-    with pytest.raises(ValuesError, match=r"upgrade with broker\.replicas 1 first"):
-        render({"broker": {"replicas": 3}}, options=options)
-
-
 def test_scale_down_hook_is_always_rendered_without_a_cluster(release: Release) -> None:
     (pod,) = scale_down(release)
     assert command(pod, "upgrade-guard")[3:6] == ["shrink", "--replicas", "1"]

@@ -23,7 +23,6 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.node.machine import ctr
 from devcluster.programs import Program
 from devcluster.watch import Watch, connect, container_statuses
-from rabbitmq_workers.settings import RENAMED
 from tests.cluster.node_logs import following
 
 # Far more than anything takes, also where other tests share the processors.
@@ -34,9 +33,6 @@ GENTLE_RATE = 2
 SHORTEST_GRACE_S = 1
 BROKERS = "app.kubernetes.io/component=broker"
 (PREVIOUS,) = (Path(__file__).parent / "previous").glob("*.tgz")
-# The previous chart runs the current image, which refuses these variables unless they are empty.
-OLD_VARIABLES = dict.fromkeys([*RENAMED, "MQ_FAILURE_PAUSE"], "")
-NO_OLD_NAMES = {"producer": {"env": OLD_VARIABLES}, "consumer": {"env": OLD_VARIABLES}}
 # What RabbitMQ's tools exit with when their node is out of reach, or slower than they wait.
 UNREACHED = {69, 75}
 

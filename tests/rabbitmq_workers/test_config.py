@@ -86,7 +86,6 @@ URL_FAULTS = [
     ("amqp://anna@broker", f"it has no password; {SHAPE}, or MQ_PASSWORD"),
 ]
 NAME_FAULTS = [
-    ("MQ_THREADS", "4", "MQ_THREADS: it was renamed; set MQ_CONCURRENCY"),
     ("MQ_QUEUE", "", "MQ_QUEUE is not set; expected the queue's name"),
     ("MQ_URL", "", f"MQ_URL is not set; {URL_WORDS}"),
     ("MQ_PREFECH", "5", "MQ_PREFECH: there is no such variable; did you mean MQ_PREFETCH?"),

@@ -23,11 +23,10 @@ Sets `.facts.users`, every broker user by its key in the values:
 {{- $secret = $auth.existingSecret -}}
 {{- $keys = $auth.secretKeys -}}
 {{- end -}}
-{{- /* Chart 0.2.0 let the workers' user do anything in /. Naming it here takes that back, also if no worker uses it. */ -}}
 {{- $users := dict
       "administrator" (dict "tags" (list "administrator") "permissions" $everywhere "username" $auth.username "login" (dict
         "secret" $secret "usernameKey" $keys.username "passwordKey" $keys.password))
-      "worker" (dict "permissions" (dict "/" dict) "username" $auth.workerUsername "login" (dict
+      "worker" (dict "username" $auth.workerUsername "login" (dict
         "secret" $secret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword)) -}}
 {{- if .facts.scaler -}}
 {{- $_ := set $users "scaler" (dict "tags" (list "monitoring") "permissions" $scaler "username" $auth.scalerUsername "login" (dict

@@ -175,15 +175,3 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- end }}
 {{- end }}
 {{- end -}}
-
-{{/* Chart 0.2.0 has no hook that shrinks the cluster, and a failed upgrade may be rolled back to it. */}}
-{{- define "rabbitmq-workers.checks.scaleFromOldChart" -}}
-{{- $present := int (dig "spec" "replicas" 0 .facts.liveStatefulSet) -}}
-{{- $replicas := int .Values.broker.replicas -}}
-{{- if and $present (ne $present $replicas) }}
-{{- $settings := include "rabbitmq-workers.lookup.configMap" (dict "root" . "name" .facts.broker) | fromJson }}
-{{- if and $settings (not (dig "data" "replicas" "" $settings)) }}
-- broker.replicas is {{ $replicas }}, but the release has {{ $present }} and an older chart, which can't undo that change: upgrade with broker.replicas {{ $present }} first, and scale afterwards
-{{- end }}
-{{- end }}
-{{- end -}}

@@ -6,7 +6,7 @@ starting with a dash.
 {{- $about := list "names" "externalTls" "noBroker" "connection" "workers" "image" "codeFiles" "packageIndex" "monitoring" "network" -}}
 {{- if .Values.broker.enabled -}}
 {{- $about = list "names" "broker" "settings" "guest" "managementUsers" "existingSecret" "memory"
-      "keptVolumes" "restore" "tls" "externalTls" "placement" "ports" "exposedPorts" "volumes" "nodeNames" "otherBroker" "scaleFromOldChart"
+      "keptVolumes" "restore" "tls" "externalTls" "placement" "ports" "exposedPorts" "volumes" "nodeNames" "otherBroker"
       "topology" "connection" "workers" "image" "codeFiles" "packageIndex" "monitoring" "network" -}}
 {{- end -}}
 {{- $errors := "" -}}

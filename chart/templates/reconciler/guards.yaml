@@ -20,7 +20,7 @@
 {{- $liveManagement := include "rabbitmq-workers.guard.liveManagement" . | fromYaml -}}
 {{- $liveEnv := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" $liveManagement "host" $service) | fromYaml -}}
 # Refuses a rollback to an older RabbitMQ, and shrinks the cluster for one to fewer brokers. Helm runs the hook of the
-# revision that it goes back to, so every revision after chart 0.2.0 has one.
+# revision that it goes back to, so every revision has one.
 {{ include "rabbitmq-workers.admin.job" (merge (dict
       "name" "rollback-guard"
       "hook" "pre-rollback"

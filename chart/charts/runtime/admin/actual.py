@@ -30,10 +30,12 @@ def read_actual(api: Management) -> Actual:
     """Fetch everything in one request, which doesn't depend on the broker's statistics."""
     document = api.get("definitions")
     objects: dict[Key, Body] = index(document)
-    parameters = {each["name"]: each["value"] for each in document["global_parameters"]}
+
+    parameters = {entry["name"]: entry["value"] for entry in document["global_parameters"]}
     for name, checksum in parameters.items():
         if name.startswith(IMPORTED):
             objects[Key("import", "", name.removeprefix(IMPORTED))] = {"checksum": checksum}
+
     return Actual(objects, _parse_owned(parameters.get(OWNED)))
 
 
@@ -45,8 +47,11 @@ def write_owned(api: Management, owned: Owned) -> None:
 
 def _parse_owned(rows: object) -> Owned:
     """Read the record. What can't be read is not ours, and so is left alone."""
+    if not isinstance(rows, list):
+        return {}
+
     owned = {}
-    for row in rows if isinstance(rows, list) else []:
+    for row in rows:
         match row:
             case [str(kind), str(vhost), str(name), str(role)]:
                 owned[Key(kind, vhost, name)] = role

@@ -14,14 +14,19 @@ from admin.findings import FULL_DISK, LOST_MAJORITY, LOST_VOLUME, Finding
 from admin.management import log_in
 from admin.settings import Release, Settings
 
-DAY = 86_400
+DAY_SECONDS = 86_400
 EXPIRY_WARNING_DAYS = 14
 PORT_TIMEOUT = 0.3
+ALARM_REMEDIES = {
+    "memory": ("broker.resources.limits.memory", ""),
+    "disk": ("broker.persistence.size", FULL_DISK),
+}
+"""The value to raise for each alarm, and its runbook."""
 
 
 @dataclass(frozen=True)
 class Broker:
-    """What one broker says about itself. If it doesn't answer, only `error` is set."""
+    """What one broker reports about itself. If it doesn't answer, only `error` is set."""
 
     pod: str
     host: str
@@ -54,19 +59,26 @@ def _read_broker(settings: Settings, release: Release, pod: str, host: str) -> B
     with closing(log_in(settings, settings.logins(), host)) as api:
         overview = api.get("overview")
         nodes = read_nodes(api)
-    (own,) = (node for node in nodes if node.name == overview["node"])
-    expiry = api.certificate_expiry
-    has_statistics = bool(own.applications)
-    missing_plugins = [name for name in release.plugins if name not in own.applications]
+
+    (this_node,) = (node for node in nodes if node.name == overview["node"])
+    alarms, missing_plugins = None, []
+    if this_node.applications:  # Empty without statistics.
+        alarms = list(this_node.alarms)
+        missing_plugins = [name for name in release.plugins if name not in this_node.applications]
+
+    certificate_days = None
+    if api.certificate_expiry is not None:
+        certificate_days = int((api.certificate_expiry - time()) // DAY_SECONDS)
+
     return Broker(
         pod,
         host,
         version=overview["rabbitmq_version"],
         members=sorted(node.name for node in nodes),
         members_down=[node.name for node in nodes if not node.running],
-        alarms=list(own.alarms) if has_statistics else None,
-        certificate_days=None if expiry is None else int((expiry - time()) // DAY),
-        missing_plugins=missing_plugins if has_statistics else [],
+        alarms=alarms,
+        certificate_days=certificate_days,
+        missing_plugins=missing_plugins,
         open_ports=[port for port in release.closed_ports if _is_open(host, port)],
     )
 
@@ -89,29 +101,35 @@ def broker_findings(broker: Broker, release: Release) -> Iterator[Finding]:
     if broker.error:
         yield error("unreachable", broker.error, read_log, LOST_VOLUME)
         return
+
     if len(broker.members) != len(release.hosts):
         counts = f"{len(broker.members)}, but broker.replicas is {len(release.hosts)}"
         yield error("members", f"the number of members in its cluster is {counts}", read_log)
+
     if broker.members_down:
         step = f"Check their pods and the network: {release.kubectl('get', 'pods')}"
         has_majority = len(broker.members_down) < len(broker.members) / 2
         runbook = LOST_VOLUME if has_majority else LOST_MAJORITY
         yield error("members", f"it can't reach {', '.join(broker.members_down)}", step, runbook)
+
     if broker.alarms is None:
         message = "it has no statistics, so alarms, plugins and message counts are unknown"
         step = "Try again in a moment, or turn on the metrics collector in broker.extraConfig."
         yield Finding("warning", "statistics", broker.pod, message, step)
+
     for alarm in broker.alarms or []:
-        value = "broker.resources.limits.memory" if alarm == "memory" else "broker.persistence.size"
+        value, runbook = ALARM_REMEDIES[alarm]
         step = f"Consume or purge the longest queues, or raise {value}."
-        runbook = FULL_DISK if alarm == "disk" else ""
         yield error("alarm", f"a {alarm} alarm blocks all publishers", step, runbook)
+
     if broker.missing_plugins:
         message = f"it does not run {', '.join(broker.missing_plugins)} from broker.plugins"
         yield error("plugin", message, "Set broker.image to an image that includes them.")
+
     for port in broker.open_ports:
         step = "Remove the listener from broker.extraConfig, or set broker.tls.plainListeners."
         yield error("plaintext", f"port {port} is open without TLS", step)
+
     if broker.certificate_days is not None and broker.certificate_days < EXPIRY_WARNING_DAYS:
         message = f"its certificate expires in {broker.certificate_days} days"
         step = "Renew it. If the chart generated it, delete its Secret and upgrade."

@@ -20,7 +20,7 @@ COLLECTIONS = {
     "user": "users",
     "permission": "permissions",
 }
-NOT_SENT = ("name", "vhost", "role")
+OMITTED_FIELDS = ("name", "vhost", "role")
 
 
 def apply(api: Management, change: Change, first_node: str) -> None:
@@ -36,18 +36,20 @@ def apply(api: Management, change: Change, first_node: str) -> None:
     elif change.key.kind == "import":
         _import(api, change.key, change.new)
     else:
-        fields = {name: value for name, value in change.new.items() if name not in NOT_SENT}
+        fields = {name: value for name, value in change.new.items() if name not in OMITTED_FIELDS}
         if change.key.kind == "queue" and fields["arguments"].get("x-queue-type") == "classic":
             fields["node"] = first_node
         api.request("PUT", _path(change.key), fields)
 
 
 def describe(change: Change) -> str:
-    """Say what was done, without a password."""
+    """Describe an applied change for the log, without a password."""
     if change.key.kind == "import":
-        return f"{'forgot' if change.action == 'delete' else 'imported'} the {change.key}"
+        verb = "forgot" if change.action == "delete" else "imported"
+        return f"{verb} the {change.key}"
     if change.action != "update":
         return f"{change.action}d {change.key}"
+
     fields = changed_fields(change.key.kind, change.new, change.old)
     details = (_describe_field(change, name) for name in fields)
     return f"updated {change.key}: {'; '.join(details)}"
@@ -64,6 +66,7 @@ def _import(api: Management, key: Key, body: Body) -> None:
         api.request("POST", "definitions", body["definitions"])
     except ApiError as error:
         raise ApiError(error.status, without_passwords(str(error), body)) from None
+
     api.request("PUT", _path(key), {"value": body["checksum"]})
 
 
@@ -82,10 +85,10 @@ def _delete(api: Management, key: Key, body: Body) -> None:
 
 def _unbind(api: Management, key: Key, binding: Body) -> None:
     """Delete a binding by its `properties_key`, which only the broker can compute."""
-    siblings = _bindings_path(binding)
-    for found in api.get(siblings):
-        if key_of("binding", found) == key:
-            api.request("DELETE", f"{siblings}/{path(found['properties_key'])}")
+    bindings_path = _bindings_path(binding)
+    for candidate in api.get(bindings_path):
+        if key_of("binding", candidate) == key:
+            api.request("DELETE", f"{bindings_path}/{path(candidate['properties_key'])}")
 
 
 def _path(key: Key) -> str:

@@ -25,22 +25,23 @@ from admin.wait import wait_for_match
 INTERRUPTED = 130
 
 
-def main(words: Sequence[str] | None = None) -> int:
-    """Run a command. Returns 0 if all is well, 1 if not, and 2 for bad input."""
-    arguments = _parser().parse_args(words)
+def main(argv: Sequence[str] | None = None) -> int:
+    """Run a command. Returns 0 on success, 1 on failure, and 2 for bad input."""
+    arguments = _build_parser().parse_args(argv)
     try:
-        is_well = arguments.run(Settings.from_environment(os.environ), arguments)
+        succeeded = arguments.run(Settings.from_environment(os.environ), arguments)
     except InputError as error:
         print(f"error: {error}", file=sys.stderr)
         return 2
     except (KeyboardInterrupt, BrokenPipeError):
         return INTERRUPTED
-    return 0 if is_well else 1
+    return 0 if succeeded else 1
 
 
 def _reconcile(settings: Settings, arguments: argparse.Namespace) -> None:
     # As process 1 we would ignore SIGTERM, and the next reconciler waits for our end.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+
     loop = Loop(Reconciler(settings))
     Server(loop, arguments.port)
     loop.run()
@@ -78,14 +79,14 @@ def _shrink(settings: Settings, arguments: argparse.Namespace) -> bool:
     return shrink(settings, arguments.replicas, arguments.first_leaving_host)
 
 
-def _version(text: str) -> Version:
+def _parse_version(text: str) -> Version:
     try:
         return Version.parse(text)
     except ValueError as error:
         raise argparse.ArgumentTypeError(str(error)) from None
 
 
-def _parser() -> argparse.ArgumentParser:
+def _build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python3 -m admin")
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
 
@@ -94,7 +95,7 @@ def _parser() -> argparse.ArgumentParser:
     _add_timeout(doctor, 0)
     doctor.set_defaults(run=_doctor)
 
-    reconcile = commands.add_parser("reconcile", help="keep the broker as the values say")
+    reconcile = commands.add_parser("reconcile", help="make the broker match the values")
     reconcile.add_argument("--port", type=int, default=8080, help="port of /status and /metrics")
     reconcile.set_defaults(run=_reconcile)
 
@@ -103,18 +104,19 @@ def _parser() -> argparse.ArgumentParser:
     wait.set_defaults(run=_wait)
 
     upgrade = commands.add_parser("check-upgrade", help="check that RabbitMQ can be upgraded")
-    upgrade.add_argument("--version", type=_version, required=True, help="the target version")
+    upgrade.add_argument("--version", type=_parse_version, required=True, help="the target version")
     _add_timeout(upgrade, 60)
     upgrade.set_defaults(run=_check_upgrade)
 
     rollback = commands.add_parser("prepare-rollback", help="check the version, then shrink")
-    rollback.add_argument("--version", type=_version, help="the target version")
+    rollback.add_argument("--version", type=_parse_version, help="the target version")
     _add_size(rollback)
     rollback.set_defaults(run=_prepare_rollback)
 
-    smaller = commands.add_parser("shrink", help="move replicas off brokers, and remove those")
-    _add_size(smaller)
-    smaller.set_defaults(run=_shrink)
+    scale_down = commands.add_parser("shrink", help="move replicas off brokers, and remove those")
+    _add_size(scale_down)
+    scale_down.set_defaults(run=_shrink)
+
     return parser
 
 

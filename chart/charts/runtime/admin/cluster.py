@@ -24,10 +24,11 @@ class Version:
     @classmethod
     def parse(cls, text: str) -> Version:
         """Parse the start of a version or image tag, like 4.3.6-management. Raises ValueError."""
-        found = re.match(r"v?(\d+)\.(\d+)(?:\.(\d+))?(?![\d.])", text)
-        if not found:
+        match = re.match(r"v?(\d+)\.(\d+)(?:\.(\d+))?(?![\d.])", text)
+        if not match:
             raise ValueError(f"{text!r} does not begin with a version; expected one such as 4.3.6")
-        major, minor, patch = found.groups()
+
+        major, minor, patch = match.groups()
         return cls((int(major), int(minor)), int(patch) if patch else None)
 
     def __str__(self) -> str:
@@ -52,16 +53,18 @@ class Node:
 
 def read_nodes(api: Management) -> list[Node]:
     """Fetch the members, running or not."""
-    return [_node(fields) for fields in api.get(f"nodes?columns={COLUMNS}")]
+    return [_parse_node(fields) for fields in api.get(f"nodes?columns={COLUMNS}")]
 
 
-def _node(fields: Mapping[str, Any]) -> Node:
+def _parse_node(fields: Mapping[str, Any]) -> Node:
     if not fields.get("running"):
         return Node(fields["name"], running=False)
-    versions = {each["name"]: each["version"] for each in fields.get("applications", [])}
+
+    versions = {app["name"]: app["version"] for app in fields.get("applications", [])}
+    version = Version.parse(versions["rabbit"]) if "rabbit" in versions else None
     return Node(
         fields["name"],
-        version=Version.parse(versions["rabbit"]) if "rabbit" in versions else None,
+        version=version,
         uptime=fields.get("uptime", 0) / 1000,
         alarms=tuple(alarm for key, alarm in ALARMS.items() if fields.get(key)),
         applications=frozenset(versions),

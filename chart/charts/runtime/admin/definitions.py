@@ -31,8 +31,9 @@ class Key(NamedTuple):
     name: str
 
     def __str__(self) -> str:
-        """Name the object for a person."""
+        """Return a readable name, such as "queue orders in vhost shop"."""
         where = "" if self.vhost in ("", "/") else f" in vhost {self.vhost}"
+
         if self.kind == "binding":
             source, _, destination, routing_key, _ = json.loads(self.name)
             return f"binding from {source} to {destination} with key {routing_key!r}{where}"

@@ -9,18 +9,24 @@ from admin.definitions import Body, Definitions, Key, matches
 from admin.plan import Change
 from admin.settings import RECONCILER_USER
 
-ACCESS = ("user", "permission")
+ACCESS_KINDS = ("user", "permission")
 
 
-def blocker(change: Change, unapplied: Mapping[Key, Change], actual: Definitions) -> Change | None:
+def find_blocker(
+    change: Change, unapplied: Mapping[Key, Change], actual: Definitions
+) -> Change | None:
     """Return a change that this one needs, or that was to replace what this one removes."""
     for key in _references(change):
         if key in unapplied and unapplied[key].action == "create":
             return unapplied[key]
+
     if change.action == "create":
         return None
-    others = (other for other in unapplied.values() if other.action != "delete")
-    return next((other for other in others if _replaces(other, change, actual)), None)
+
+    for other in unapplied.values():
+        if other.action != "delete" and _replaces(other, change, actual):
+            return other
+    return None
 
 
 def admits_clients(change: Change) -> bool:
@@ -28,7 +34,7 @@ def admits_clients(change: Change) -> bool:
     kind, _, name = change.key
     if kind == "import":
         return change.key == imports.USERS
-    return change.action == "create" and kind in ACCESS and name != RECONCILER_USER
+    return change.action == "create" and kind in ACCESS_KINDS and name != RECONCILER_USER
 
 
 def _references(change: Change) -> Iterator[Key]:
@@ -37,6 +43,7 @@ def _references(change: Change) -> Iterator[Key]:
     body = change.new
     if not body:
         return
+
     yield Key("vhost", "", vhost)
     if kind == "permission":
         yield Key("user", "", name)
@@ -46,8 +53,8 @@ def _references(change: Change) -> Iterator[Key]:
     elif kind == "policy":
         definition = body["definition"]
         yield Key("exchange", vhost, str(definition.get("alternate-exchange")))
-        if exchange := definition.get("dead-letter-exchange"):
-            yield Key("exchange", vhost, str(exchange))
+        if definition.get("dead-letter-exchange"):
+            yield Key("exchange", vhost, str(definition["dead-letter-exchange"]))
         else:
             yield Key("queue", vhost, str(definition.get("dead-letter-routing-key")))
     elif change.key == imports.USERS:
@@ -58,8 +65,10 @@ def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
     """Return whether `other` may be the successor of something that `change` takes away."""
     kinds = (other.key.kind, change.key.kind)
     is_same_vhost = other.key.vhost == change.key.vhost
+
     if change.action == "update":
         return is_same_vhost and _switches_to(change, other)
+
     if kinds == ("binding", "binding"):
         ends = ("source", "destination")
         return is_same_vhost and any(other.new[end] == change.old[end] for end in ends)
@@ -67,8 +76,9 @@ def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
         return is_same_vhost and _policies_overlap(other.new, change.old, actual)
     if kinds == ("permission", "permission"):
         return other.key.name == change.key.name
+
     # Any new login could be the successor: the key in `users` may have changed with the name.
-    return other.key.kind in ACCESS and change.key.kind == "user" and other.action == "create"
+    return other.key.kind in ACCESS_KINDS and change.key.kind == "user" and other.action == "create"
 
 
 def _switches_to(update: Change, other: Change) -> bool:
@@ -78,7 +88,8 @@ def _switches_to(update: Change, other: Change) -> bool:
         queue = other.key.name
         return matches(update.new["read"], queue) and not matches(update.old["read"], queue)
     if kinds == ("policy", "binding"):
-        old, new = (it["definition"].get("dead-letter-exchange") for it in (update.old, update.new))
+        old = update.old["definition"].get("dead-letter-exchange")
+        new = update.new["definition"].get("dead-letter-exchange")
         return bool(new != old and new == other.new["source"])
     return False
 
@@ -88,6 +99,7 @@ def _policies_overlap(new: Body, old: Body, actual: Definitions) -> bool:
         return True
     if not new["definition"].keys() & old["definition"].keys():
         return False
+
     return any(
         matches(old["pattern"], key.name) and matches(new["pattern"], key.name)
         for key in actual

@@ -13,7 +13,7 @@ from admin.errors import InputError
 from admin.findings import REFUSED, WAITING, Finding
 from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Settings
 
-SHORTEST_COOKIE = 16
+MIN_COOKIE_LENGTH = 16
 
 
 @dataclass
@@ -32,13 +32,18 @@ def read_desired(settings: Settings) -> Desired:
     text = settings.read("desired.json")
     if hashlib.sha256(text + settings.read("release.json")).hexdigest() != settings.checksum:
         raise InputError("the mounted values are not those of this pod's revision")
+
     document = json.loads(text)
     users = document.pop("users")
     desired = Desired(index(document))
+
+    # The administrator comes first, so it keeps its name if another user has the same.
     for user in sorted(users, key=lambda user: user["role"] != ADMINISTRATOR):
         _add_user(desired, user, settings)
-    if secret := document.get("importSecret"):
-        _add_import(desired, secret, settings.read("import.json"))
+
+    if document.get("importSecret"):
+        _add_import(desired, document["importSecret"], settings.read("import.json"))
+
     desired.findings += _cookie_warnings(settings)
     return desired
 
@@ -49,14 +54,18 @@ def _add_user(desired: Desired, user: Body, settings: Settings) -> None:
     if isinstance(login, Finding):
         _set_unknown(desired, role, login)
         return
+
     key = Key("user", "", login.username)
-    namesake = desired.objects.get(key, {})
-    if namesake.get("password") == login.password and namesake["role"] == ADMINISTRATOR:
+    existing = desired.objects.get(key, {})
+    if existing.get("password") == login.password and existing["role"] == ADMINISTRATOR:
         return  # A Secret with one login for everything.
-    if problem := _name_problem(user, login, namesake):
+
+    problem = _check_username(user, login, existing)
+    if problem:
         step = "Choose another username."
         _set_unknown(desired, role, Finding("error", REFUSED, user["path"], problem, step))
         return
+
     desired.findings += _whitespace_warnings(user, login)
     desired.objects[key] = {"role": role, "password": login.password, "tags": user["tags"]}
     for vhost, patterns in user["permissions"].items():
@@ -71,6 +80,7 @@ def _set_unknown(desired: Desired, role: str, finding: Finding) -> None:
 def _read_login(user: Body, settings: Settings) -> Login | Finding:
     if "password" in user:
         return Login(user["username"], user["password"])
+
     secret = f"the Secret {user['secret']}"
     try:
         username = settings.read(f"users/{user['role']}/username").decode()
@@ -78,16 +88,19 @@ def _read_login(user: Body, settings: Settings) -> Login | Finding:
     except UnicodeDecodeError:
         message = f"the login in {secret} is not UTF-8 text"
         return Finding("error", REFUSED, user["path"], message, "Store it as text.")
+
     if not password:
         message = f"{secret} is missing, or its key {user['passwordKey']} is missing or empty"
         step = "Create it. The user follows within two minutes."
         return Finding("error", WAITING, user["path"], message, step)
+
     return Login(username or user["username"], password)
 
 
-def _name_problem(user: Body, login: Login, namesake: Body) -> str:
-    if namesake:
-        return f"the username {login.username} is also that of the user {namesake['role']}"
+def _check_username(user: Body, login: Login, existing: Body) -> str:
+    """Return why the name can't be used, if so. `existing` is an earlier user of that name."""
+    if existing:
+        return f"the username {login.username} is also that of the user {existing['role']}"
     if login.username == RECONCILER_USER:
         return f"the username {RECONCILER_USER} is the reconciler's"
     if ":" in login.username and user["role"] == ADMINISTRATOR:
@@ -104,9 +117,9 @@ def _whitespace_warnings(user: Body, login: Login) -> Iterator[Finding]:
 
 
 def _cookie_warnings(settings: Settings) -> Iterator[Finding]:
-    if len(settings.read("erlang-cookie")) < SHORTEST_COOKIE:
+    if len(settings.read("erlang-cookie")) < MIN_COOKIE_LENGTH:
         message = "it is short enough to guess, and the reconciler's password is derived from it"
-        step = f"Use at least {SHORTEST_COOKIE} random characters."
+        step = f"Use at least {MIN_COOKIE_LENGTH} random characters."
         yield Finding("warning", "cookie", "the Erlang cookie", message, step)
 
 
@@ -117,6 +130,7 @@ def _add_import(desired: Desired, secret: str, text: bytes) -> None:
         step = "Create it. The import follows within two minutes."
         _set_unknown(desired, role, Finding("error", WAITING, role, message, step))
         return
+
     try:
         desired.objects |= imports.parse_import(text)
     except ValueError as error:

@@ -32,7 +32,7 @@ class Report:
 
 
 def examine_until_healthy(settings: Settings, timeout: float) -> Report:
-    """Examine the release, again and again for `timeout` seconds while something is wrong."""
+    """Examine the release until it is healthy, for at most `timeout` seconds."""
     deadline = monotonic() + timeout
     while True:
         report = examine(settings)
@@ -46,28 +46,34 @@ def examine(settings: Settings) -> Report:
     release = settings.release()
     findings = [Finding("warning", "values", "values", text) for text in release.warnings]
     findings += revision_status(settings).findings
+
     brokers = read_brokers(settings, release)
     for broker in brokers:
         findings += broker_findings(broker, release)
+
     queues: list[Queue] = []
-    if answering := [broker for broker in brokers if not broker.error]:
-        best_informed = max(answering, key=lambda broker: len(broker.members))
+    reachable = [broker for broker in brokers if not broker.error]
+    if reachable:
+        # In a split cluster, the largest part knows the most queues.
+        broker = max(reachable, key=lambda broker: len(broker.members))
         try:
-            with closing(log_in(settings, settings.logins(), best_informed.host)) as api:
+            with closing(log_in(settings, settings.logins(), broker.host)) as api:
                 queues = read_queues(api)
         except (UnreachableError, ApiError, LoginError) as error:
-            step = f"Read the log: {release.kubectl('logs', best_informed.pod)}"
+            step = f"Read the log: {release.kubectl('logs', broker.pod)}"
             findings.append(Finding("error", "unreachable", "queues", str(error), step))
     for queue in queues:
         findings += queue_findings(queue, release)
+
     healthy = all(finding.severity != "error" for finding in findings)
     return Report(healthy, brokers, queues, findings)
 
 
 def show_report(report: Report) -> None:
     """Print two tables, the findings and a verdict."""
-    show(*_table([BROKER_COLUMNS, *map(_broker_row, report.brokers)]), "")
-    show(*_table([QUEUE_COLUMNS.split(), *map(_queue_row, report.queues)]), "")
+    show(*_format_table([BROKER_COLUMNS, *map(_broker_row, report.brokers)]), "")
+    show(*_format_table([QUEUE_COLUMNS.split(), *map(_queue_row, report.queues)]), "")
+
     show_findings(report.findings)
     if report.healthy:
         show("The release is healthy, and the broker matches the values.")
@@ -78,14 +84,19 @@ def show_report(report: Report) -> None:
 def _broker_row(broker: Broker) -> Sequence[object]:
     if broker.error:
         return broker.pod, "no answer", "-", "-", "-"
+
     members = len(broker.members)
-    return (
-        broker.pod,
-        broker.version,
-        f"{members - len(broker.members_down)}/{members}",
-        None if broker.alarms is None else ", ".join(broker.alarms) or "none",
-        "no TLS" if broker.certificate_days is None else f"{broker.certificate_days} days left",
-    )
+    running = members - len(broker.members_down)
+
+    alarms = None
+    if broker.alarms is not None:
+        alarms = ", ".join(broker.alarms) or "none"
+
+    certificate = "no TLS"
+    if broker.certificate_days is not None:
+        certificate = f"{broker.certificate_days} days left"
+
+    return broker.pod, broker.version, f"{running}/{members}", alarms, certificate
 
 
 def _queue_row(queue: Queue) -> Sequence[object]:
@@ -104,7 +115,7 @@ def _queue_row(queue: Queue) -> Sequence[object]:
     )
 
 
-def _table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
+def _format_table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
     cells = [["?" if cell is None else str(cell) for cell in row] for row in rows]
     widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
     for row in cells:

@@ -2,7 +2,7 @@
 
 
 class AdminError(Exception):
-    """The root of them all."""
+    """The base class of these errors."""
 
 
 class InputError(AdminError):

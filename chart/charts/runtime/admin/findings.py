@@ -1,4 +1,4 @@
-"""What the commands tell a person, and how it is printed."""
+"""The problems that the commands report, and how they are printed."""
 
 from __future__ import annotations
 
@@ -35,9 +35,12 @@ class Finding:
 
     def lines(self) -> list[str]:
         """Format it for a terminal."""
-        first = f"{self.severity}: {self.subject}: {self.message}"
-        steps = [self.next_step, self.runbook and f"Runbook: {self.runbook}"]
-        return [first, *(f"  {step}" for step in steps if step)]
+        lines = [f"{self.severity}: {self.subject}: {self.message}"]
+        if self.next_step:
+            lines.append(f"  {self.next_step}")
+        if self.runbook:
+            lines.append(f"  Runbook: {self.runbook}")
+        return lines
 
 
 def show(*lines: str) -> None:
@@ -49,5 +52,5 @@ def show(*lines: str) -> None:
 
 def show_findings(findings: Iterable[Finding]) -> None:
     """Print findings, with the errors last: that is where a reader of a log looks."""
-    for finding in sorted(findings, key=lambda each: each.severity == "error"):
+    for finding in sorted(findings, key=lambda finding: finding.severity == "error"):
         show(*finding.lines())

@@ -20,7 +20,7 @@ from admin.replicas import Placement, Replicas, missing_replicas, read_placement
 from admin.tools import run_tool
 
 COORDINATOR_PAUSE = 5.0
-"""Seconds between two looks at the streams' coordinator. Each takes a second of CPU."""
+"""Seconds between two checks of the streams' coordinator. Each takes a second of CPU."""
 # A broker serves streams only with a member of their coordinator. RabbitMQ adds one to a new broker
 # within a minute, but never to one that lost its volume: that counts as a member until forgotten.
 REPAIR_COORDINATOR = """
@@ -39,47 +39,58 @@ class Growth:
         self._catching_up: set[Key] = set()
         self._uptimes: dict[str, float] = {}
         self._coordinator_problem = ""
-        self._next_look = 0.0
+        self._next_check = 0.0
 
     def advance(self, api: Management, nodes: Sequence[Node]) -> list[Finding]:
         """Add the missing replicas, and return what is still under way. Raises AdminError."""
         if len(nodes) == 1:
             return []
+
         placements = read_placements(api)
         # In this order: a shrink announces itself before it removes a replica.
         if lease.current_holder(api):
             return []
+
         running = [node.name for node in nodes if node.running]
         replicas = Replicas(api, self._tools_folder, running[0])
-        findings = list(self._add(replicas, placements, nodes))
+        findings = list(self._add_replicas(replicas, placements, nodes))
+
         self._catching_up &= {queue.key for queue in placements}
-        findings += self._follow(replicas, placements)
+        findings += self._check_progress(replicas, placements)
+
         if any(queue.type == "stream" for queue in placements):
             findings += self._complete_coordinator(nodes)
         return findings
 
     def _complete_coordinator(self, nodes: Sequence[Node]) -> Iterator[Finding]:
-        """After a broker has started, see to it that every broker can serve streams."""
+        """After a broker has started, make sure that every broker can serve streams."""
         uptimes = {node.name: node.uptime for node in nodes if node.running}
-        has_new_broker = any(up < self._uptimes.get(name, inf) for name, up in uptimes.items())
+        has_new_broker = any(
+            uptime < self._uptimes.get(name, inf) for name, uptime in uptimes.items()
+        )
         self._uptimes = uptimes
-        if has_new_broker or (self._coordinator_problem and monotonic() >= self._next_look):
+
+        is_retry_due = self._coordinator_problem and monotonic() >= self._next_check
+        if has_new_broker or is_retry_due:
             self._coordinator_problem = self._repair_coordinator(min(uptimes))
-            self._next_look = monotonic() + COORDINATOR_PAUSE
+            self._next_check = monotonic() + COORDINATOR_PAUSE
+
         if self._coordinator_problem:
             yield Finding("error", WAITING, "streams", self._coordinator_problem)
 
     def _repair_coordinator(self, node: str) -> str:
         """Return what is still wrong with it, if anything."""
         try:
-            without = run_tool(self._tools_folder, node, "rabbitmqctl", "eval", REPAIR_COORDINATOR)
+            output = run_tool(self._tools_folder, node, "rabbitmqctl", "eval", REPAIR_COORDINATOR)
         except ToolError as error:
             return f"their coordinator can't be checked: {error}"
-        if without.split()[-1:] == ["0"]:
+
+        # The script prints the number of brokers without a member.
+        if output.split()[-1:] == ["0"]:
             return ""
         return "a broker has not joined their coordinator yet, which takes up to a minute"
 
-    def _add(
+    def _add_replicas(
         self, replicas: Replicas, placements: Sequence[Placement], nodes: Sequence[Node]
     ) -> Iterator[Finding]:
         is_running = {node.name: node.running for node in nodes}
@@ -87,23 +98,29 @@ class Growth:
             if not is_running[node]:
                 yield _waiting(queue, f"it has no replica on {node} yet, which is not running")
                 continue
+
             try:
                 replicas.add(queue, node)
             except (ApiError, ToolError) as error:
                 yield _waiting(queue, f"it has no replica on {node} yet: {error}")
                 continue
+
             show(f"added a replica of {queue.key} on {node}")
             self._catching_up.add(queue.key)
 
-    def _follow(self, replicas: Replicas, placements: Sequence[Placement]) -> Iterator[Finding]:
+    def _check_progress(
+        self, replicas: Replicas, placements: Sequence[Placement]
+    ) -> Iterator[Finding]:
         for queue in placements:
             if queue.key not in self._catching_up:
                 continue
+
             try:
                 has_caught_up = replicas.have_caught_up(queue)
             except (ApiError, ToolError) as error:
                 yield _waiting(queue, f"its replicas can't be read: {error}")
                 continue
+
             if has_caught_up:
                 self._catching_up.remove(queue.key)
             else:

@@ -17,11 +17,11 @@ IMPORTED_LAST = ("users", "permissions", "topic_permissions", "parameters")
 
 
 def parse_import(text: bytes) -> dict[Key, Body]:
-    """Split a definitions file in two imports. Raises ValueError with a reason for a person."""
+    """Split a definitions file in two imports. Raises ValueError with a readable reason."""
     try:
         document = json.loads(text)
-        index(document)
-        # An export of a release has that release's record.
+        index(document)  # Raises if an object lacks a field.
+        # An export of another release includes its ownership record.
         document["global_parameters"] = [
             parameter
             for parameter in document.get("global_parameters", [])
@@ -31,16 +31,17 @@ def parse_import(text: bytes) -> dict[Key, Body]:
         raise ValueError(f"is not JSON: line {error.lineno}: {error.msg}") from None
     except (ValueError, KeyError, TypeError, AttributeError):
         raise ValueError("holds no valid definitions") from None
+
     access = {section: document.pop(section, []) for section in IMPORTED_LAST}
     access["users"] = [user for user in access["users"] if user["name"] != RECONCILER_USER]
-    # The broker lets us define a shovel only where we have permissions.
     access["permissions"] = [
-        *(each for each in access["permissions"] if each["user"] != RECONCILER_USER),
-        *(
-            {"user": RECONCILER_USER, "vhost": it["name"], **EVERYTHING}
-            for it in document.get("vhosts", [])
-        ),
+        permission for permission in access["permissions"] if permission["user"] != RECONCILER_USER
     ]
+    # The broker lets us define a shovel only where we have permissions.
+    for vhost in document.get("vhosts", []):
+        own_permission = {"user": RECONCILER_USER, "vhost": vhost["name"], **EVERYTHING}
+        access["permissions"].append(own_permission)
+
     common = {"role": ROLE, "checksum": hashlib.sha256(text).hexdigest()}
     return {TOPOLOGY: {**common, "definitions": document}, USERS: {**common, "definitions": access}}
 
@@ -50,7 +51,9 @@ def without_owned(body: Body, owned: Container[Key]) -> Body:
     document = dict(body["definitions"])
     for section, kind in SECTIONS.items():
         if section in document and kind != "vhost":
-            document[section] = [it for it in document[section] if key_of(kind, it) not in owned]
+            document[section] = [
+                entry for entry in document[section] if key_of(kind, entry) not in owned
+            ]
     return {**body, "definitions": document}
 
 

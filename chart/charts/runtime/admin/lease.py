@@ -21,13 +21,13 @@ LEASE = path("global-parameters", f"{PARAMETER_PREFIX}scale-down")
 """The holder's id, and the Unix time at which the lease expires, in case the holder is killed."""
 STOP = path("global-parameters", f"{PARAMETER_PREFIX}stop-scale-down")
 """The id of a holder that is asked to stop. A request that arrives late can't hit the next one."""
-SECONDS = 180
+LEASE_SECONDS = 180
 PAUSE = 1.0
 
 
 def current_holder(api: Management) -> str | None:
     """Return the id of the scale-down that is under way, if any."""
-    match _value(api, LEASE):
+    match _read_parameter(api, LEASE):
         case {"holder": str(holder), "until": int(until)} if until > time():
             return holder
     return None
@@ -36,9 +36,10 @@ def current_holder(api: Management) -> str | None:
 def stop_holder(api: Management) -> None:
     """Ask an earlier scale-down to stop, and wait until it has. Raises AdminError."""
     if current_holder(api):
-        show(f"waiting for an earlier scale-down to stop, up to {SECONDS} s if it was killed")
+        show(f"waiting for an earlier scale-down to stop, up to {LEASE_SECONDS} s if it was killed")
+
     while holder := current_holder(api):
-        if _value(api, STOP) != holder:
+        if _read_parameter(api, STOP) != holder:
             with suppress(ApiError):  # It may have left the cluster without a majority.
                 api.request("PUT", STOP, {"value": holder})
         sleep(PAUSE)
@@ -56,25 +57,26 @@ class Lease:
         """Take or extend the lease, if that is due."""
         if monotonic() < self._renew_at:
             return
+
         # With one of two brokers stopped, nothing can be written until that one is forgotten.
         if all(node.running for node in read_nodes(self._api)):
-            lease = {"holder": self._id, "until": int(time()) + SECONDS}
+            lease = {"holder": self._id, "until": int(time()) + LEASE_SECONDS}
             self._api.request("PUT", LEASE, {"value": lease})
-            self._renew_at = monotonic() + SECONDS / 3
+            self._renew_at = monotonic() + LEASE_SECONDS / 3
 
     def stop_if_asked(self) -> None:
         """Raise if another hook has taken over. Call it only where it is safe to stop."""
-        if _value(self._api, STOP) == self._id:
+        if _read_parameter(self._api, STOP) == self._id:
             raise AdminError("a later upgrade or rollback has taken over")
 
     def release(self) -> None:
         """Give the lease up."""
         self._api.request("DELETE", LEASE)
-        if _value(self._api, STOP):
+        if _read_parameter(self._api, STOP):
             self._api.request("DELETE", STOP)
 
 
-def _value(api: Management, parameter: str) -> object:
+def _read_parameter(api: Management, parameter: str) -> object:
     try:
         return api.get(parameter)["value"]
     except ApiError as error:

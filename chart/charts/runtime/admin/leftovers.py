@@ -17,7 +17,7 @@ STREAM_PLACEHOLDER: dict[str, object] = {"queue-leader-locator": "client-local"}
 EXCHANGE_REFERENCES = ("dead-letter-exchange", "x-dead-letter-exchange", "alternate-exchange")
 
 
-def retained(desired: Definitions, actual: Actual) -> dict[Key, Body]:
+def find_retained(desired: Definitions, actual: Actual) -> dict[Key, Body]:
     """Return the policies and bindings that keep such queues from dropping messages.
 
     Without its policy, a quorum queue has a delivery limit of 20 and nowhere to dead-letter to.
@@ -38,9 +38,10 @@ def exchanges_in_use(objects: Definitions) -> set[Key]:
             names.add((key.vhost, key.name))  # This type stores messages.
         else:
             settings = body.get("definition") or body.get("arguments") or {}
-            names |= {
-                (key.vhost, settings[each]) for each in EXCHANGE_REFERENCES if each in settings
-            }
+            for setting in EXCHANGE_REFERENCES:
+                if setting in settings:
+                    names.add((key.vhost, settings[setting]))
+
     return {Key("exchange", vhost, name) for vhost, name in names}
 
 
@@ -56,20 +57,25 @@ def _retained_policies(desired: Definitions, actual: Actual) -> Iterator[tuple[K
         for key, policy in of_kind(actual.objects, "policy")
         if key._replace(kind="queue") not in actual.owned
     }
+
     for queue, body in of_kind(actual.objects, "queue"):
-        key, type_ = queue._replace(kind="policy"), queue_type(body)
+        key = queue._replace(kind="policy")
+        type_ = queue_type(body)
         is_name_taken = key in actual.objects and key not in actual.owned
         if queue not in actual.owned or is_name_taken or type_ not in APPLY_TO:
             continue
+
         if queue in desired:
             if key in actual.objects and queue_type(desired[queue]) != type_:
                 yield from _policy_for_other_type(key, actual.objects[key], desired)
         elif key not in desired:
-            own = {key: actual.objects[key]} if key in actual.objects else {}
+            candidates = dict(shared)
+            if key in actual.objects:
+                candidates[key] = actual.objects[key]
             matching = {
-                it: policy for it, policy in (shared | own).items() if _applies(policy, key, type_)
+                name: policy for name, policy in candidates.items() if _applies(policy, key, type_)
             }
-            leaving = {it for it in matching if it in actual.owned and it not in desired}
+            leaving = {name for name in matching if name in actual.owned and name not in desired}
             yield from _policy_for_leftover(key, type_, matching, leaving)
 
 
@@ -77,21 +83,26 @@ def _policy_for_leftover(
     key: Key, type_: str, matching: Definitions, leaving: set[Key]
 ) -> Iterator[tuple[Key, Body]]:
     """Give a leftover a policy of its own, with what protects it in the one that is leaving."""
-    effective = max(matching, key=lambda each: matching[each]["priority"], default=key)
+    effective = max(matching, key=lambda name: matching[name]["priority"], default=key)
     source = effective if effective in leaving else key
     if source not in leaving:
         return
+
     definition = _without_limits(key, matching[source])
     if not definition and matching.keys() - leaving:
         # A queue obeys one policy. Without ours, it would get the limits of a broader one.
         definition = STREAM_PLACEHOLDER if type_ == "stream" else PLACEHOLDER
-    if definition:
-        scope = {
-            "vhost": key.vhost,
-            "pattern": f"^{re.escape(key.name)}$",
-            "apply-to": APPLY_TO[type_],
-        }
-        yield key, {**scope, "priority": matching[source]["priority"], "definition": definition}
+    if not definition:
+        return
+
+    policy = {
+        "vhost": key.vhost,
+        "pattern": f"^{re.escape(key.name)}$",
+        "apply-to": APPLY_TO[type_],
+        "priority": matching[source]["priority"],
+        "definition": definition,
+    }
+    yield key, policy
 
 
 def _policy_for_other_type(
@@ -100,7 +111,8 @@ def _policy_for_other_type(
     """Take only the limits from a policy for another type of queue, which would not apply."""
     wanted = desired.get(key, {}).get("definition", {})
     limits = {name: value for name, value in wanted.items() if name in LIMITS}
-    if definition := _without_limits(key, policy) | limits:
+    definition = _without_limits(key, policy) | limits
+    if definition:
         yield key, {**policy, "definition": definition}
 
 
@@ -134,6 +146,7 @@ def _retained_bindings(
         for key, exchange in of_kind(desired, "exchange")
         if actual.objects.get(key, exchange)["type"] != exchange["type"]
     }
+
     for key, binding in of_kind(actual.objects, "binding"):
         source = Key("exchange", key.vhost, binding["source"])
         is_needed = source in retyped or (source in needed and _route(binding) not in rebound)

@@ -1,4 +1,4 @@
-"""Runs the reconciler again and again, and logs what is new."""
+"""Runs the reconciler in a loop, and logs new findings."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from admin.findings import LEFTOVER, WAITING, Finding, show, show_findings
 from admin.reconciler import Reconciler
 from admin.status import PASS_TIMEOUT, Status
 
-SHORTEST_PAUSE = 0.5
+MIN_PAUSE = 0.5
 """Seconds between two passes, however often someone asks for one."""
 RETRY_PAUSE = 1.0
-USUAL_PAUSE = 5.0
-LONGEST_PAUSE = 30.0
+DEFAULT_PAUSE = 5.0
+MAX_PAUSE = 30.0
 IDLE_FACTOR = 10
 """A pass over many objects is followed by a pause this many times as long, to spare the broker."""
 
@@ -24,7 +24,7 @@ class Loop:
 
     def __init__(self, reconciler: Reconciler) -> None:
         self.reconciler = reconciler
-        self.status = self._waiting("the first pass has not ended")
+        self.status = self._waiting_status("the first pass has not ended")
         self.is_ready = False
         """True after the first pass that reached the broker, even if it refused something."""
         self.failed_passes = 0
@@ -39,29 +39,34 @@ class Loop:
         """Reconcile until the process ends."""
         while True:
             pause = self.run_once()
-            sleep(SHORTEST_PAUSE)
-            self._wake.wait(pause - SHORTEST_PAUSE)
+            sleep(MIN_PAUSE)
+            self._wake.wait(pause - MIN_PAUSE)
 
     def run_once(self) -> float:
         """Run one pass, and return the seconds until the next."""
         with self._pass_finished:
             self._wake.clear()
             self._started += 1
-        began, applied = monotonic(), self.reconciler.applied
+
+        start = monotonic()
+        applied_before = self.reconciler.applied
         status = self._reconcile()
         self._log(status)
+
         with self._pass_finished:
             self.status = status
             self._finished = self._started
             self._pass_finished.notify_all()
         if not status.drift:
             self.matched_at = time()
+
         # Workers wait for an empty broker to be filled, so look for it often.
         if any(finding.subject == "brokers" for finding in status.drift):
             return RETRY_PAUSE
-        if self.reconciler.applied > applied:
-            return USUAL_PAUSE
-        return min(max(USUAL_PAUSE, IDLE_FACTOR * (monotonic() - began)), LONGEST_PAUSE)
+        if self.reconciler.applied > applied_before:
+            return DEFAULT_PAUSE
+        pause = IDLE_FACTOR * (monotonic() - start)
+        return min(max(DEFAULT_PAUSE, pause), MAX_PAUSE)
 
     def fresh_status(self) -> Status:
         """Return the result of a pass that begins after this call: a broker may have restarted."""
@@ -70,7 +75,10 @@ class Loop:
             self._wake.set()
             if self._pass_finished.wait_for(lambda: self._finished >= wanted, PASS_TIMEOUT):
                 return self.status
-        return self._waiting(f"a pass has been running for more than {PASS_TIMEOUT:g} seconds")
+
+        return self._waiting_status(
+            f"a pass has been running for more than {PASS_TIMEOUT:g} seconds"
+        )
 
     def _reconcile(self) -> Status:
         try:
@@ -87,16 +95,17 @@ class Loop:
         else:
             self.is_ready = True
             return Status(self.reconciler.settings.checksum, findings)
+
         self.failed_passes += 1
         return Status(self.reconciler.settings.checksum, [failure])
 
     def _log(self, status: Status) -> None:
         known = set(map(_identity, self.status.findings))
-        show_findings(each for each in status.findings if _identity(each) not in known)
+        show_findings(finding for finding in status.findings if _identity(finding) not in known)
         if self.status.drift and not status.drift:
             show("the broker matches the values")
 
-    def _waiting(self, message: str) -> Status:
+    def _waiting_status(self, message: str) -> Status:
         finding = Finding("error", WAITING, "reconciler", message)
         return Status(self.reconciler.settings.checksum, [finding])
 

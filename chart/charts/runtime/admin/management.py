@@ -20,9 +20,9 @@ from admin.settings import Login, Settings
 CONNECT_TIMEOUT = 3.0
 READ_TIMEOUT = 60.0
 """Seconds. An import of many definitions is slow."""
-LONGEST_IDLE = 2.0
+MAX_IDLE_SECONDS = 2.0
 """Seconds after which we don't trust a connection. The broker closes an idle one after 5."""
-LONGEST_REASON = 500
+MAX_REASON_LENGTH = 500
 
 
 def path(*names: str) -> str:
@@ -39,8 +39,10 @@ class Management:
     def __init__(self, settings: Settings, login: Login, host: str = "") -> None:
         self._url = urlsplit(settings.management_url)
         if self._url.scheme not in ("http", "https") or not self._url.hostname:
-            found = settings.management_url
-            raise InputError(f"MANAGEMENT_URL is {found!r}; expected an HTTP or HTTPS URL")
+            raise InputError(
+                f"MANAGEMENT_URL is {settings.management_url!r}; expected an HTTP or HTTPS URL"
+            )
+
         self._settings = settings
         self._connection = HTTPConnection(host or self._url.hostname, self._url.port)
         self._last_used = monotonic()
@@ -50,36 +52,36 @@ class Management:
 
     def get(self, path: str) -> Any:
         """Return the JSON at a path below /api."""
-        answer = self.request("GET", path)
+        payload = self.request("GET", path)
         try:
-            return json.loads(answer)
+            return json.loads(payload)
         except ValueError:
             raise UnreachableError(f"{self}: /api/{path} is not RabbitMQ's JSON") from None
 
     def request(self, method: str, path: str, body: object = None) -> bytes:
         """Send a request, and return the body of the response."""
-        headers = {
-            "Authorization": f"Basic {b64encode(':'.join(self.login).encode()).decode()}",
-            "Content-Type": "application/json",
-        }
+        credentials = b64encode(":".join(self.login).encode()).decode()
+        headers = {"Authorization": f"Basic {credentials}", "Content-Type": "application/json"}
         content = None if body is None else json.dumps(body)
-        if monotonic() - self._last_used > LONGEST_IDLE:
+
+        if monotonic() - self._last_used > MAX_IDLE_SECONDS:
             self.close()
         try:
             if self._connection.sock is None:
                 self._connection.sock = self._connect()
             self._connection.request(method, f"{self._url.path}/api/{path}", content, headers)
             response = self._connection.getresponse()
-            answer = response.read()
+            payload = response.read()
             self._last_used = monotonic()
         except (OSError, HTTPException) as error:
             self.close()
             if isinstance(error, socket.gaierror) and error.errno == socket.EAI_NONAME:
                 raise NoHostError(f"{self}: {error.strerror}") from None
             raise UnreachableError(f"{self}: {error or type(error).__name__}") from None
+
         if response.status >= HTTPStatus.MULTIPLE_CHOICES:
-            raise ApiError(response.status, _reason(response.status, answer))
-        return answer
+            raise ApiError(response.status, _parse_reason(response.status, payload))
+        return payload
 
     def accepts_login(self) -> bool:
         """Return whether the login is that of an administrator."""
@@ -107,6 +109,7 @@ class Management:
         connection.settimeout(READ_TIMEOUT)
         if context is None:
             return connection
+
         name = self._settings.server_name or self._url.hostname
         secured = context.wrap_socket(connection, server_hostname=name)
         certificate = secured.getpeercert() or {}
@@ -116,6 +119,7 @@ class Management:
     def _tls_context(self) -> ssl.SSLContext | None:
         if self._url.scheme != "https":
             return None
+
         ca = self._settings.folder / "ca.crt"
         context = ssl.create_default_context(cafile=ca if ca.exists() else None)
         # Python 3.13 turns this on, and then refuses a CA from a plain `openssl req -x509`.
@@ -131,24 +135,26 @@ def log_in(settings: Settings, logins: Sequence[Login], host: str = "") -> Manag
         if api.accepts_login():
             return api
         api.close()
+
     names = " and ".join(dict.fromkeys(login.username for login in logins))
     raise LoginError(f"{api} refuses the login of {names or 'a user without a password'} (401)")
 
 
-def _reason(status: int, answer: bytes) -> str:
+def _parse_reason(status: int, payload: bytes) -> str:
     """Return the broker's reason for an error on one line, without the passwords of URLs."""
     try:
-        reason = _text(json.loads(answer)["reason"])
+        reason = _format_term(json.loads(payload)["reason"])
     except (ValueError, KeyError, TypeError):
         return f"HTTP status {status}; the broker's log may say why"
+
     reason = re.sub(r"(://[^:/@\s]*):[^@\s]*@", r"\1:***@", reason)
-    return " ".join(reason.split())[:LONGEST_REASON]
+    return " ".join(reason.split())[:MAX_REASON_LENGTH]
 
 
-def _text(term: object) -> str:
+def _format_term(term: object) -> str:
     """Format an Erlang term from JSON, where a string may be a list of code points."""
     if not isinstance(term, list):
         return str(term)
     if all(isinstance(item, int) and 0 < item < 0xD800 for item in term):
         return "".join(map(chr, term))
-    return " ".join(map(_text, term))
+    return " ".join(map(_format_term, term))

@@ -1,4 +1,4 @@
-"""Words for what a plan can only report: leftovers, and settings that can't be changed."""
+"""Findings for what a plan can only report: leftovers, and settings that can't be changed."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from admin.settings import Release
 QUEUE_TOTALS = "queues?disable_stats=true&enable_queue_totals=true&columns=vhost,name,messages"
 
 
-def notices(api: Management, plan: Plan, release: Release) -> Iterator[Finding]:
+def read_notices(api: Management, plan: Plan, release: Release) -> Iterator[Finding]:
     """Yield a finding for each leftover and each difference."""
     messages = _count_messages(api) if plan.leftovers else {}
     for key in plan.leftovers:
-        yield _leftover(key, messages.get(key, 0), release)
+        yield _leftover_finding(key, messages.get(key, 0), release)
     for difference in plan.differences:
-        yield _differs(difference, release)
+        yield _difference_finding(difference, release)
 
 
 def _count_messages(api: Management) -> dict[Key, int | None]:
@@ -28,41 +28,53 @@ def _count_messages(api: Management) -> dict[Key, int | None]:
     messages: dict[Key, int | None] = {}
     for queue in api.get(QUEUE_TOTALS):
         count = queue.get("messages")
+        messages[Key("queue", queue["vhost"], queue["name"])] = count
+
         vhost = Key("vhost", "", queue["vhost"])
         total = messages.get(vhost, 0)
-        messages[Key("queue", queue["vhost"], queue["name"])] = count
-        messages[vhost] = None if count is None or total is None else total + count
+        if count is None or total is None:
+            messages[vhost] = None
+        else:
+            messages[vhost] = total + count
     return messages
 
 
-def _leftover(key: Key, messages: int | None, release: Release) -> Finding:
+def _leftover_finding(key: Key, messages: int | None, release: Release) -> Finding:
     if key.kind == "exchange":
         message = "no longer in the values, but still in use"
         step = "Remove what refers to it. A delayed-message exchange has to be deleted by hand."
         return Finding("warning", LEFTOVER, str(key), message, step)
+
     if messages is None:
         holds = "may hold messages"
+    elif messages == 1:
+        holds = "holds 1 message"
     else:
-        holds = "holds 1 message" if messages == 1 else f"holds {messages} messages"
+        holds = f"holds {messages} messages"
+
     step = f"To drain it, add it again. To delete it as it is: {_delete_command(key, release)}"
     return Finding("warning", LEFTOVER, str(key), f"no longer in the values, and {holds}", step)
 
 
-def _differs(difference: Difference, release: Release) -> Finding:
+def _difference_finding(difference: Difference, release: Release) -> Finding:
     key, setting, actual, desired = difference
     message = (
         f"its {setting} is {_format(actual)} and can't change; the values say {_format(desired)}"
     )
+
     if key.kind == "exchange":
         step = "Use a new name, or delete it in the management UI to have it declared again."
     else:
         command = _delete_command(key, release)
         step = f"Use a new name, or empty it and have it declared again: {command}"
+
     if setting != "type":
         return Finding("warning", DIFFERS, str(key), message, step)
+
     # Such an exchange doesn't route as the bindings say. Such a queue works, but lacks what the
     # values promise, such as replicas or a delivery limit.
-    return Finding("error", REFUSED if key.kind == "exchange" else DIFFERS, str(key), message, step)
+    code = REFUSED if key.kind == "exchange" else DIFFERS
+    return Finding("error", code, str(key), message, step)
 
 
 def _format(value: object) -> str:

@@ -12,7 +12,7 @@ from admin.actual import Actual, Owned
 from admin.definitions import EVERYTHING, Body, Definitions, Key, of_kind, queue_type
 from admin.desired import Desired
 from admin.imports import without_owned
-from admin.leftovers import exchanges_in_use, retained
+from admin.leftovers import exchanges_in_use, find_retained
 from admin.settings import RECONCILER_USER
 
 MUTABLE_FIELDS = {
@@ -22,7 +22,7 @@ MUTABLE_FIELDS = {
 }
 ADD_ORDER = (
     "vhost",
-    "own permission",
+    "reconciler permission",
     "exchange",
     "queue",
     "binding",
@@ -72,7 +72,7 @@ class Plan:
 
 def make_plan(desired: Desired, actual: Actual) -> Plan:
     """Compare the states. An object is the chart's from the moment that the values name it."""
-    wanted = {**desired.objects, **retained(desired.objects, actual)}
+    wanted = {**desired.objects, **find_retained(desired.objects, actual)}
     still_owned = {key: role for key, role in actual.owned.items() if key in actual.objects}
     owned = still_owned | {key: body.get("role", "") for key, body in wanted.items()}
     obsolete = [
@@ -80,10 +80,12 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
         for key, role in owned.items()
         if key not in wanted and role not in desired.unknown_roles
     ]
+
     imports = {key: without_owned(body, owned) for key, body in of_kind(wanted, "import")}
-    additions = _additions(wanted | imports | _own_permissions(owned), actual.objects)
+    additions = _additions(wanted | imports | _reconciler_permissions(owned), actual.objects)
     deletions = list(_deletions(obsolete, actual))
     deletions.sort(key=lambda change: DELETE_ORDER.index(change.key.kind))
+
     return Plan(
         changes=[*sorted(additions, key=_add_rank), *deletions],
         owned=owned,
@@ -96,25 +98,27 @@ def changed_fields(kind: str, new: Body, old: Body) -> list[str]:
     """Name the fields that an update would change. Rewriting a policy is slow, so it matters."""
     if kind != "user":
         return [name for name in MUTABLE_FIELDS.get(kind, ()) if new[name] != old[name]]
-    is_same = {
-        "password": _has_password(old, new["password"]),
-        "tags": set(old["tags"]) == set(new["tags"]),
-    }
-    return [name for name, same in is_same.items() if not same]
+
+    changed = []
+    if not _has_password(old, new["password"]):
+        changed.append("password")
+    if set(old["tags"]) != set(new["tags"]):
+        changed.append("tags")
+    return changed
 
 
 def _has_password(user: Body, password: str) -> bool:
     """Check a salted hash: https://www.rabbitmq.com/docs/passwords#computing-password-hash."""
     algorithm = HASHES.get(user.get("hashing_algorithm", ""))
+    if algorithm is None:
+        return False
+
     stored = b64decode(user.get("password_hash") or "")
     salt, digest = stored[:SALT_BYTES], stored[SALT_BYTES:]
-    return (
-        algorithm is not None
-        and hashlib.new(algorithm, salt + password.encode()).digest() == digest
-    )
+    return hashlib.new(algorithm, salt + password.encode()).digest() == digest
 
 
-def _own_permissions(owned: Owned) -> dict[Key, Body]:
+def _reconciler_permissions(owned: Owned) -> dict[Key, Body]:
     """Let the reconciler declare and unbind, also in a virtual host that left the values."""
     vhosts = (key.name for key in owned if key.kind == "vhost")
     return {Key("permission", vhost, RECONCILER_USER): EVERYTHING for vhost in vhosts}
@@ -131,17 +135,20 @@ def _additions(wanted: Definitions, actual: Definitions) -> Iterator[Change]:
 def _add_rank(change: Change) -> int:
     kind, _, name = change.key
     if kind == "permission" and name == RECONCILER_USER:
-        return ADD_ORDER.index("own permission")
-    return ADD_ORDER.index(f"import {name}" if kind == "import" else kind)
+        return ADD_ORDER.index("reconciler permission")
+    if kind == "import":
+        return ADD_ORDER.index(f"import {name}")
+    return ADD_ORDER.index(kind)
 
 
 def _deletions(obsolete: list[Key], actual: Actual) -> Iterator[Change]:
     leaving_users = {key.name for key in obsolete if key.kind == "user"}
     in_use = exchanges_in_use(actual.objects)
+
     for key in obsolete:
         goes_with_user = key.kind == "permission" and key.name in leaving_users
-        is_own_login = key.kind in ("user", "permission") and key.name == RECONCILER_USER
-        if key.kind in DELETE_ORDER and not (goes_with_user or is_own_login or key in in_use):
+        is_reconciler = key.kind in ("user", "permission") and key.name == RECONCILER_USER
+        if key.kind in DELETE_ORDER and not (goes_with_user or is_reconciler or key in in_use):
             yield Change("delete", key, old={**actual.objects[key], "role": actual.owned[key]})
 
 
@@ -157,8 +164,10 @@ def _differences(desired: Definitions, actual: Definitions) -> Iterator[Differen
     for key, body in desired.items():
         if key.kind not in ("queue", "exchange") or key not in actual:
             continue
+
         policy = desired.get(key._replace(kind="policy"), {}).get("definition", {})
-        wanted, found = _fixed_settings(key, body), _fixed_settings(key, actual[key])
+        wanted = _fixed_settings(key, body)
+        found = _fixed_settings(key, actual[key])
         for name in sorted(wanted.keys() | found.keys()):
             # Dead-letter queues from before RabbitMQ 4 get their argument from the policy.
             is_in_policy = name not in found and policy.get(name.removeprefix("x-")) == wanted[name]

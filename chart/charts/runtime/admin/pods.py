@@ -1,11 +1,11 @@
-"""What DNS and epmd tell about a broker's pod, even if RabbitMQ doesn't answer."""
+"""What DNS and epmd know about a broker's pod, even if RabbitMQ doesn't answer."""
 
 from __future__ import annotations
 
 import re
 import socket
 
-from admin.replicas import MOST_BROKERS
+from admin.replicas import MAX_BROKERS
 
 EPMD_PORT = 4369
 TIMEOUT = 3.0
@@ -20,13 +20,13 @@ def host_of(node: str) -> str:
 
 def ordinal(node: str) -> int:
     """Return the number of a node's pod, or 0 for a name without one."""
-    found = ORDINAL.search(host_of(node))
-    return int(found[0]) if found else 0
+    match = ORDINAL.search(host_of(node))
+    return int(match[0]) if match else 0
 
 
 def existing_hosts(first: str) -> list[str]:
     """Return the hosts from `first` upward whose pod has an address, ready or not."""
-    numbers = range(ordinal(f"@{first}"), MOST_BROKERS)
+    numbers = range(ordinal(f"@{first}"), MAX_BROKERS)
     hosts = (ORDINAL.sub(str(number), first, 1) for number in numbers)
     return [host for host in hosts if _resolves(host)]
 
@@ -40,7 +40,9 @@ def is_joining(host: str) -> bool:
                 names = re.findall(rb"name (\S+) at port", answer.read())
     except OSError:
         return False
-    return b"empty" in names and any(not re.match(b"empty$|rabbitmqcli", name) for name in names)
+
+    runs_rabbitmq = any(not re.match(b"empty$|rabbitmqcli", name) for name in names)
+    return runs_rabbitmq and b"empty" in names
 
 
 def _resolves(host: str) -> bool:

@@ -11,7 +11,7 @@ from admin.definitions import Body, Key
 from admin.findings import Finding
 from admin.leftovers import is_retry_queue
 from admin.management import Management
-from admin.replicas import USUAL_REPLICAS
+from admin.replicas import DEFAULT_REPLICAS
 from admin.settings import Release
 
 COLUMNS = (
@@ -51,22 +51,25 @@ class Queue:
 def read_queues(api: Management) -> list[Queue]:
     """Fetch every queue of the broker, also those that the chart doesn't own."""
     rows = {(row["vhost"], row["name"]): row for row in api.get(f"queues?columns={COLUMNS}")}
+
     bound: dict[Name, set[str]] = defaultdict(set)
     for binding in api.get("bindings?columns=vhost,source,destination,destination_type"):
         if binding["destination_type"] == "queue":
             bound[binding["vhost"], binding["source"]].add(binding["destination"])
-    return [_queue(row, rows, bound) for _, row in sorted(rows.items())]
+
+    return [_parse_queue(row, rows, bound) for _, row in sorted(rows.items())]
 
 
-def _queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]]) -> Queue:
+def _parse_queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]]) -> Queue:
     vhost, name = row["vhost"], row["name"]
     retry_queue = rows.get((vhost, f"{name}.retry"), {})
     dead_letters = {
-        each: rows.get((vhost, each), {}).get("messages", 0)
-        for each in sorted(_dead_letter_queues(row, bound))
+        target: rows.get((vhost, target), {}).get("messages", 0)
+        for target in sorted(_dead_letter_queues(row, bound))
     }
     rates = row.get("message_stats") or {}
     replicas = len(row.get("members") or [name])
+
     return Queue(
         vhost,
         name,
@@ -81,7 +84,7 @@ def _queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]])
         deliver_rate=rates.get("deliver_get_details", {}).get("rate", 0.0),
         replicas=replicas,
         replicas_online=len(row["online"]) if "online" in row else replicas,
-        dead_letter_queues=tuple(each for each, count in dead_letters.items() if count),
+        dead_letter_queues=tuple(target for target, count in dead_letters.items() if count),
     )
 
 
@@ -90,7 +93,9 @@ def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
     settings = (row.get("effective_policy_definition") or {}) | arguments
     if "dead-letter-exchange" not in settings or is_retry_queue(row["name"], settings):
         return set()
-    if exchange := settings["dead-letter-exchange"]:
+
+    exchange = settings["dead-letter-exchange"]
+    if exchange:
         return bound.get((row["vhost"], exchange), set())
     return {settings.get("dead-letter-routing-key", "")}
 
@@ -98,26 +103,30 @@ def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
 def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
     """Yield what is wrong with one queue."""
     subject = str(Key("queue", queue.vhost, queue.name))
+    start_brokers = f"Start all brokers, then read their logs: {release.kubectl('get', 'pods')}"
+
     if queue.state not in HEALTHY_STATES:
-        step = f"Start all brokers, then read their logs: {release.kubectl('get', 'pods')}"
-        yield Finding("error", "queue", subject, f"its state is {queue.state}", step)
+        yield Finding("error", "queue", subject, f"its state is {queue.state}", start_brokers)
+
     if queue.replicas_online < queue.replicas:
         message = f"only {queue.replicas_online} of its {queue.replicas} replicas are online"
-        step = f"Start all brokers, then read their logs: {release.kubectl('get', 'pods')}"
-        yield Finding("error", "replicas", subject, message, step)
-    wanted = min(len(release.hosts), USUAL_REPLICAS)
+        yield Finding("error", "replicas", subject, message, start_brokers)
+
+    wanted = min(len(release.hosts), DEFAULT_REPLICAS)
     if queue.type != "classic" and queue.replicas < wanted:
         message = f"it has {queue.replicas} of {wanted} replicas, so one failure can lose it"
         step = "The reconciler adds more, unless the queue's arguments ask for fewer."
         yield Finding("warning", "replicas", subject, message, step)
+
     is_consumed = [queue.vhost, queue.name] in release.consumed_queues
     if is_consumed and queue.ready and not queue.consumers:
         message = f"it has no consumer, and its backlog is {queue.ready}"
         step = f"Look at the consumers' pods and logs: {release.kubectl('get', 'pods')}"
         yield Finding("error", "consumers", subject, message, step)
+
     if queue.dead:
         where = "in its consumer's pod" if is_consumed else "with the administrator's MQ_URL"
-        commands = [_list_command(queue.name, each) for each in queue.dead_letter_queues]
+        commands = [_list_command(queue.name, target) for target in queue.dead_letter_queues]
         step = f"List them by cause, {where}: {'; '.join(commands)}"
         yield Finding("warning", "dead-letters", subject, f"dead letters: {queue.dead}", step)
 

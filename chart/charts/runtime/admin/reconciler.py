@@ -11,13 +11,13 @@ from admin import changes, imports
 from admin.actual import Actual, read_actual, write_owned
 from admin.cluster import Node, Version, read_nodes
 from admin.definitions import Key, of_kind
-from admin.dependencies import admits_clients, blocker
+from admin.dependencies import admits_clients, find_blocker
 from admin.desired import Desired, read_desired
 from admin.errors import ApiError, InputError
 from admin.findings import REFUSED, WAITING, Finding, show
 from admin.growth import Growth
 from admin.management import Management, log_in, path
-from admin.notices import notices
+from admin.notices import read_notices
 from admin.plan import Change, Plan, make_plan
 from admin.pods import ordinal
 from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
@@ -48,25 +48,31 @@ class Reconciler:
         """
         desired = read_desired(self.settings)
         release = self.settings.release()
+
         with closing(self._log_in()) as api:
             nodes = read_nodes(api)
             running = sum(node.running for node in nodes)
             if running <= len(nodes) / 2:
                 message = f"{running} of {len(nodes)} are running, and changes need a majority"
                 return [_waiting_for_brokers(message, release)]
+
             this_pass = Pass(self, api, desired, release, nodes)
             plan = this_pass.converge()
             for key in self.obsolete_since.keys() - {change.key for change in plan.changes}:
                 del self.obsolete_since[key]
+
             scaling = self._scale(api, release, nodes)
-            self._spread_leaders(api, release, nodes, this_pass.declared_queues or bool(scaling))
+            has_new_replicas = this_pass.declared_queues or bool(scaling)
+            self._spread_leaders(api, release, nodes, has_new_replicas)
+
             findings = [*desired.findings, *this_pass.findings(plan), *scaling]
-            return [*dict.fromkeys(findings), *notices(api, plan, release)]
+            return [*dict.fromkeys(findings), *read_notices(api, plan, release)]
 
     def _scale(self, api: Management, release: Release, nodes: list[Node]) -> list[Finding]:
         """Give new brokers their replicas, and return what keeps the cluster from its size."""
         if len(release.hosts) == 1:
             return []
+
         findings = self._growth.advance(api, nodes)
         if len(nodes) < len(release.hosts):
             findings.append(_waiting_to_join(nodes, release))
@@ -74,18 +80,20 @@ class Reconciler:
 
     def _log_in(self) -> Management:
         """Connect with our own login. Restore it first if it was deleted, or the cookie changed."""
-        own = self.settings.own_login()
-        if own is None:
+        login = self.settings.reconciler_login()
+        if login is None:
             raise InputError("the Erlang cookie is empty; set it in the broker's Secret")
-        logins = dict.fromkeys([own, self._last_login or own, *self.settings.logins()])
-        api = log_in(self.settings, list(logins))
-        if api.login != own:
+
+        candidates = dict.fromkeys([login, self._last_login or login, *self.settings.logins()])
+        api = log_in(self.settings, list(candidates))
+        if api.login != login:
             with closing(api):
-                user = {"password": own.password, "tags": ["administrator"]}
+                user = {"password": login.password, "tags": ["administrator"]}
                 api.request("PUT", path("users", RECONCILER_USER), user)
             show(f"restored the user {RECONCILER_USER}, logged in as {api.login.username}")
-            api.login = own
-        self._last_login = own
+            api.login = login
+
+        self._last_login = login
         return api
 
     def _spread_leaders(
@@ -94,9 +102,9 @@ class Reconciler:
         """Rebalance: we declare all queues on one broker, and one that restarts leads none."""
         if not release.spread_leaders or len(release.hosts) == 1:
             return
-        is_settled = len(nodes) >= len(release.hosts) and all(
-            node.uptime >= SETTLED_SECONDS for node in nodes
-        )
+
+        is_complete = len(nodes) >= len(release.hosts)
+        is_settled = is_complete and all(node.uptime >= SETTLED_SECONDS for node in nodes)
         if has_new_replicas or not is_settled:
             self._leaders_need_spreading = True
         elif self._leaders_need_spreading:
@@ -125,7 +133,7 @@ class Pass:
         self._tried: set[Key] = set()
         self._unapplied: dict[Key, Change] = {}
         self._reasons: dict[Key, Finding] = {}
-        self._topology_waits: Finding | None = None
+        self._topology_delay: Finding | None = None
         self.declared_queues = False
 
     def converge(self) -> Plan:
@@ -138,82 +146,95 @@ class Pass:
             plan = make_plan(self._desired, actual)
             if plan.owned != actual.owned:
                 write_owned(self._api, plan.owned)
+
             untried = [change for change in plan.changes if change.key not in self._tried]
             if not untried:
                 return plan
             for change in untried:
-                self._try(change, actual)
+                self._try_change(change, actual)
 
     def findings(self, plan: Plan) -> Iterator[Finding]:
         """Explain each change that the last plan still has. Changes may share a reason."""
-        # An exchange that others still use is no drift: the plan lists it as a leftover.
-        remaining = (
-            it for it in plan.changes if (it.action, it.key.kind) != ("delete", "exchange")
-        )
-        reasons = (self._reasons.get(change.key) or _not_kept(change) for change in remaining)
-        yield from dict.fromkeys(reasons)
+        for change in plan.changes:
+            # An exchange that others still use is no drift: the plan lists it as a leftover.
+            if change.action == "delete" and change.key.kind == "exchange":
+                continue
+            yield self._reasons.get(change.key) or _not_kept(change)
 
-    def _try(self, change: Change, actual: Actual) -> None:
+    def _try_change(self, change: Change, actual: Actual) -> None:
         self._tried.add(change.key)
         reason = self._reason_to_wait(change, actual) or self._apply(change)
         if reason is None:
             return
+
         self._unapplied[change.key] = change
         self._reasons[change.key] = reason
         if reason.code == WAITING and _declares_queues(change):
-            self._topology_waits = reason
+            self._topology_delay = reason
 
     def _apply(self, change: Change) -> Finding | None:
         try:
             changes.apply(self._api, change, self._first_node)
         except ApiError as error:
-            return self._refusal(change, error)
+            return self._explain_refusal(change, error)
+
         show(changes.describe(change))
         self._reconciler.applied += 1
         self.declared_queues |= _declares_queues(change)
         return None
 
-    def _refusal(self, change: Change, error: ApiError) -> Finding:
-        """Tell a refusal from a bad moment. Some invalid values get a bare 500."""
+    def _explain_refusal(self, change: Change, error: ApiError) -> Finding:
+        """Distinguish a refusal from a transient failure. Some invalid values get a bare 500."""
         message = f"the broker refuses to {change.action} it: {error}"
         if error.status > HTTPStatus.INTERNAL_SERVER_ERROR:
             return Finding("error", WAITING, str(change.key), message)
-        if rollout := self._pending_rollout(error):
+
+        rollout = self._pending_rollout(error)
+        if rollout:
             step = f"It may accept it later: {rollout}."
             return Finding("error", WAITING, str(change.key), message, step)
+
         step = "Correct the values and upgrade again, or roll back."
         return Finding("error", REFUSED, str(change.key), message, step)
 
     def _pending_rollout(self, error: ApiError) -> str:
-        """Say why the brokers are not yet the ones that the values were written for."""
+        """Return why the brokers are not yet the ones that the values were written for."""
         target = Version.parse(self._release.version).series if self._release.version else (0, 0)
         for node in self._nodes:
             if not node.running:
                 if error.status == HTTPStatus.INTERNAL_SERVER_ERROR:
                     return f"{node.name} is not running"
-            elif missing := sorted(set(self._release.plugins) - node.applications):
-                return f"{node.name} does not run {', '.join(missing)}"
-            elif node.version and node.version.series < target:
+                continue
+
+            missing_plugins = sorted(set(self._release.plugins) - node.applications)
+            if missing_plugins:
+                return f"{node.name} does not run {', '.join(missing_plugins)}"
+            if node.version and node.version.series < target:
                 return f"{node.name} still runs RabbitMQ {node.version}"
         return ""
 
     def _reason_to_wait(self, change: Change, actual: Actual) -> Finding | None:
         if _declares_queues(change) and len(self._nodes) < len(self._release.hosts):
             return _waiting_to_join(self._nodes, self._release)
-        if self._topology_waits and admits_clients(change):
-            return self._topology_waits
-        if other := blocker(change, self._unapplied, actual.objects):
-            if self._reasons[other.key] is self._topology_waits:
-                return self._topology_waits
-            return _held(change, f"it waits for the {other.key}")
+        if self._topology_delay and admits_clients(change):
+            return self._topology_delay
+
+        blocker = find_blocker(change, self._unapplied, actual.objects)
+        if blocker:
+            if self._reasons[blocker.key] is self._topology_delay:
+                return self._topology_delay
+            return _postponed(change, f"it waits for the {blocker.key}")
+
         if change.action == "delete" and change.key.kind == "user":
-            return self._handover(change, actual)
+            return self._wait_for_handover(change, actual)
         return None
 
-    def _handover(self, change: Change, actual: Actual) -> Finding | None:
+    def _wait_for_handover(self, change: Change, actual: Actual) -> Finding | None:
         """Delay the deletion of a renamed user, which would close its connections."""
-        if unknown := self._desired.unknown_roles - {imports.ROLE, *actual.owned.values()}:
-            return _held(change, f"the new user {min(unknown)} may be its successor")
+        new_roles = self._desired.unknown_roles - {imports.ROLE, *actual.owned.values()}
+        if new_roles:
+            return _postponed(change, f"the new user {min(new_roles)} may be its successor")
+
         role = change.old["role"]
         users = of_kind(self._desired.objects, "user")
         successors = [
@@ -222,11 +243,16 @@ class Pass:
         if not successors:
             return None
         if role == ADMINISTRATOR and not self._can_log_in(successors[0]):
-            return _held(change, f"the new administrator {successors[0].username} can't log in")
+            return _postponed(
+                change, f"the new administrator {successors[0].username} can't log in"
+            )
+
         since = self._reconciler.obsolete_since.setdefault(change.key, monotonic())
         is_early = monotonic() - since < HANDOVER_SECONDS
         if is_early and self._api.get(path("connections", "username", change.key.name)):
-            return _held(change, f"its clients have {HANDOVER_SECONDS:g} seconds to switch over")
+            return _postponed(
+                change, f"its clients have {HANDOVER_SECONDS:g} seconds to switch over"
+            )
         return None
 
     def _can_log_in(self, login: Login) -> bool:
@@ -235,9 +261,9 @@ class Pass:
 
 
 def _declares_queues(change: Change) -> bool:
-    return change.action != "delete" and (
-        change.key.kind == "queue" or change.key == imports.TOPOLOGY
-    )
+    if change.action == "delete":
+        return False
+    return change.key.kind == "queue" or change.key == imports.TOPOLOGY
 
 
 def _waiting_for_brokers(message: str, release: Release) -> Finding:
@@ -253,8 +279,8 @@ def _waiting_to_join(nodes: list[Node], release: Release) -> Finding:
     return Finding("error", WAITING, "brokers", message, step)
 
 
-def _held(change: Change, why: str) -> Finding:
-    return Finding("error", WAITING, str(change.key), f"not {change.action}d yet: {why}")
+def _postponed(change: Change, reason: str) -> Finding:
+    return Finding("error", WAITING, str(change.key), f"not {change.action}d yet: {reason}")
 
 
 def _not_kept(change: Change) -> Finding:

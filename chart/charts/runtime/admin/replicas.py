@@ -12,8 +12,8 @@ from admin.definitions import Body, Key
 from admin.management import Management, path
 from admin.tools import run_tool
 
-USUAL_REPLICAS = 3
-MOST_BROKERS = 9
+DEFAULT_REPLICAS = 3
+MAX_BROKERS = 9
 
 
 @dataclass(frozen=True)
@@ -23,9 +23,9 @@ class Placement:
     key: Key
     type: str
     nodes: tuple[str, ...]
-    is_whole: bool = True
+    is_healthy: bool = True
     """True if it runs, and so does each of its nodes."""
-    wanted: int = USUAL_REPLICAS
+    wanted: int = DEFAULT_REPLICAS
     """How many replicas it should have, given enough brokers."""
 
     @property
@@ -37,17 +37,18 @@ class Placement:
 def read_placements(api: Management) -> list[Placement]:
     """Fetch every queue that outlives its connection. Statistics would be seconds old."""
     rows = api.get("queues?disable_stats=true")
-    return [_placement(row) for row in rows if not row.get("exclusive")]
+    return [_parse_placement(row) for row in rows if not row.get("exclusive")]
 
 
-def _placement(row: Body) -> Placement:
+def _parse_placement(row: Body) -> Placement:
     nodes = tuple(row.get("members") or filter(None, [row.get("node")]))
+    is_running = row.get("state") not in ("down", "minority")
+    all_online = len(row.get("online", nodes)) == len(nodes)
     return Placement(
         Key("queue", row["vhost"], row["name"]),
         row["type"],
         nodes,
-        is_whole=row.get("state") not in ("down", "minority")
-        and len(row.get("online", nodes)) == len(nodes),
+        is_healthy=is_running and all_online,
         wanted=_wanted_replicas(row),
     )
 
@@ -59,10 +60,11 @@ def _wanted_replicas(row: Body) -> int:
     """
     arguments = row["arguments"]
     if row["type"] != "stream":
-        return int(arguments.get("x-quorum-initial-group-size", USUAL_REPLICAS))
+        return int(arguments.get("x-quorum-initial-group-size", DEFAULT_REPLICAS))
+
     policy = row.get("effective_policy_definition") or {}
     size = policy.get("initial-cluster-size") or arguments.get("x-initial-cluster-size")
-    return int(size or MOST_BROKERS)
+    return int(size or MAX_BROKERS)
 
 
 def missing_replicas(
@@ -76,9 +78,11 @@ def missing_replicas(
     for placement in placements:
         if not placement.is_replicated:
             continue
+
         present = [node for node in placement.nodes if node not in ignored]
         free = sorted(set(nodes) - set(present), key=lambda node: (load[node], node))
-        for node in free[: max(placement.wanted - len(present), 0)]:
+        missing = max(placement.wanted - len(present), 0)
+        for node in free[:missing]:
             load[node] += 1
             yield placement, node
 
@@ -97,14 +101,14 @@ class Replicas:
     def add(self, queue: Placement, node: str) -> None:
         """Add a replica. It catches up in the background."""
         if queue.type == "stream":
-            self._stream_tool("add_replica", queue, node)
+            self._run_stream_tool("add_replica", queue, node)
         else:
             self._api.request("POST", f"{_quorum_path(queue)}/replicas/add", {"node": node})
 
     def remove(self, queue: Placement, node: str) -> None:
         """Remove a replica, and its data."""
         if queue.type == "stream":
-            self._stream_tool("delete_replica", queue, node)
+            self._run_stream_tool("delete_replica", queue, node)
         else:
             self._api.request("DELETE", f"{_quorum_path(queue)}/replicas/delete", {"node": node})
 
@@ -116,33 +120,31 @@ class Replicas:
                 row["Membership"] == "voter" and row["Raft State"] in ("leader", "follower")
                 for row in rows
             )
+
         before = self._stream_offsets(queue)
         if not before:
             return False
         if min(before) == max(before):
             return True
+
         # Under traffic they never agree. It is enough that all reach the writer's earlier offset.
         after = self._stream_offsets(queue)
         return bool(after) and min(after) >= max(before)
 
     def _stream_offsets(self, stream: Placement) -> list[int]:
         """Return each replica's last offset, or [] if one doesn't run."""
-        rows = json.loads(self._stream_tool("stream_status", stream, options=["--formatter=json"]))
+        rows = json.loads(
+            self._run_stream_tool("stream_status", stream, options=["--formatter=json"])
+        )
         offsets = [row.get("offset") for row in rows]
         return offsets if all(isinstance(offset, int) for offset in offsets) else []
 
-    def _stream_tool(
+    def _run_stream_tool(
         self, command: str, stream: Placement, *arguments: str, options: Sequence[str] = ()
     ) -> str:
-        words = [
-            command,
-            *options,
-            f"--vhost={stream.key.vhost}",
-            "--",
-            stream.key.name,
-            *arguments,
-        ]
-        return run_tool(self._tools_folder, self._node, "rabbitmq-streams", *words)
+        _, vhost, name = stream.key
+        argv = [command, *options, f"--vhost={vhost}", "--", name, *arguments]
+        return run_tool(self._tools_folder, self._node, "rabbitmq-streams", *argv)
 
 
 def _quorum_path(queue: Placement) -> str:

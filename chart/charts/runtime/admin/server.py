@@ -24,6 +24,7 @@ class Server(ThreadingTCPServer):
 
     def __init__(self, loop: Loop, port: int) -> None:
         super().__init__(("", port), Handler, bind_and_activate=False)
+        # The base class can't listen on IPv4 and IPv6 at once, so replace its socket.
         self.socket.close()
         if socket.has_dualstack_ipv6():
             self.socket = socket.create_server(
@@ -31,6 +32,7 @@ class Server(ThreadingTCPServer):
             )
         else:
             self.socket = socket.create_server(("", port))
+
         self.loop = loop
         Thread(target=self.serve_forever, args=[5.0], daemon=True).start()
 
@@ -70,8 +72,8 @@ class Handler(BaseHTTPRequestHandler):
 
 def metrics(loop: Loop) -> Iterator[str]:
     """Yield lines in Prometheus's text format."""
-    status = loop.status
-    codes = [finding.code for finding in status.findings]
+    codes = [finding.code for finding in loop.status.findings]
+
     yield from _metric(
         "drift",
         "Reasons why the broker doesn't match the values.",
@@ -92,7 +94,8 @@ def metrics(loop: Loop) -> Iterator[str]:
 
 
 def _metric(name: str, description: str, samples: dict[str, float]) -> Iterator[str]:
+    kind = "counter" if name.endswith("_total") else "gauge"
     yield f"# HELP {PREFIX}_{name} {description}\n"
-    yield f"# TYPE {PREFIX}_{name} {'counter' if name.endswith('_total') else 'gauge'}\n"
+    yield f"# TYPE {PREFIX}_{name} {kind}\n"
     for labels, value in samples.items():
         yield f"{PREFIX}_{name}{labels} {value}\n"

@@ -1,4 +1,4 @@
-"""What a pod is told: its variables, and the files that templates/reconciler mounts."""
+"""A pod's configuration: its variables, and the files that templates/reconciler mounts."""
 
 from __future__ import annotations
 
@@ -42,13 +42,13 @@ class Release:
     """The virtual host and name of each queue that should always have a consumer."""
     warnings: list[str] = field(default_factory=list)
 
-    def kubectl(self, verb: str, *words: str) -> str:
+    def kubectl(self, verb: str, *arguments: str) -> str:
         """Format a kubectl command in the release's namespace."""
-        return shlex.join(["kubectl", verb, "--namespace", self.namespace, *words])
+        return shlex.join(["kubectl", verb, "--namespace", self.namespace, *arguments])
 
-    def on_broker(self, *words: str) -> str:
+    def on_broker(self, *arguments: str) -> str:
         """Format a command that runs in the first broker's pod."""
-        return self.kubectl("exec", f"{self.broker}-0", "--", *words)
+        return self.kubectl("exec", f"{self.broker}-0", "--", *arguments)
 
 
 @dataclass(frozen=True)
@@ -93,14 +93,14 @@ class Settings:
         try:
             return Release(**json.loads(self.read("release.json")))
         except (ValueError, TypeError):
-            why = "missing or invalid; run this in the reconciler's pod"
-            raise InputError(f"{self.folder / 'release.json'}: {why}") from None
+            problem = "missing or invalid; run this in the reconciler's pod"
+            raise InputError(f"{self.folder / 'release.json'}: {problem}") from None
 
     def live_size(self) -> int:
         """Return broker.replicas before this upgrade or rollback, or 0 if it is unknown."""
         return int(self.read("replicas") or 0)
 
-    def own_login(self) -> Login | None:
+    def reconciler_login(self) -> Login | None:
         """Derive the reconciler's login from the Erlang cookie, as start.sh does.
 
         The cookie gives full control of the brokers anyway, and it outlives every other password.
@@ -108,12 +108,13 @@ class Settings:
         cookie = self.read("erlang-cookie")
         if not cookie:
             return None
+
         password = hashlib.sha256(f"{RECONCILER_USER}:".encode() + cookie).hexdigest()
         return Login(RECONCILER_USER, password)
 
     def logins(self) -> list[Login]:
-        """Return the logins to try. Brokers started by chart 0.2.0 know only the second."""
+        """Return the logins to try. The administrator's helps after the cookie has changed."""
         username = self.read(f"users/{ADMINISTRATOR}/username").decode(errors="replace")
         password = self.read(f"users/{ADMINISTRATOR}/password").decode(errors="replace")
-        candidates = [self.own_login(), Login(username or self.administrator, password)]
+        candidates = [self.reconciler_login(), Login(username or self.administrator, password)]
         return [login for login in candidates if login and login.password]

@@ -34,7 +34,7 @@ MARK_AND_EXIT = """
     [ok = file:write_file(filename:join(Folder, "removed"), "", [sync]) || Folder <- Folders],
     timer:apply_after(500, erlang, halt, []).
 """
-SEPARATELY = "If this command also changes TLS or a Secret, do that in a step of its own"
+RETRY_ADVICE = "If this command also changes TLS or a Secret, do that in a step of its own"
 
 
 def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
@@ -44,19 +44,22 @@ def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
     """
     leaving_hosts = existing_hosts(first_leaving_host)
     try:
-        members = _settled_members(settings, leaving_hosts)
+        members = _await_stable_members(settings, leaving_hosts)
     except (UnreachableError, ApiError, LoginError) as error:
         if leaving_hosts or settings.live_size() > size:
-            return _refuse(_why_unchecked(error))
+            return _refuse(_explain_unchecked(error))
         show(f"scale-down: no broker leaves, so nothing was checked ({error})")
         return True
+
     staying = [node for node in members if len(members) == 1 or ordinal(node) < size]
     if not staying:
         return _refuse(f"none of the first {size} brokers is a member. Let them join first")
+
     _retire_former_members(settings, members, leaving_hosts)
     if staying == members:
         show("scale-down: no member leaves")
         return True
+
     try:
         with closing(log_in(settings, settings.logins(), host_of(staying[0]))) as api:
             return Shrink(settings, api, staying).run()
@@ -66,7 +69,7 @@ def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
         return False
 
 
-def _settled_members(settings: Settings, leaving_hosts: Sequence[str]) -> list[str]:
+def _await_stable_members(settings: Settings, leaving_hosts: Sequence[str]) -> list[str]:
     """Return the members, once no leaving broker is joining and no other Job removes one."""
     deadline = monotonic() + STEP_TIMEOUT
     for host in leaving_hosts:
@@ -74,17 +77,18 @@ def _settled_members(settings: Settings, leaving_hosts: Sequence[str]) -> list[s
             if monotonic() > deadline:
                 raise UnreachableError(f"{host} is still joining")
             sleep(PAUSE)
+
     with closing(log_in(settings, settings.logins())) as api:
         stop_holder(api)
         return [node.name for node in read_nodes(api)]
 
 
-def _why_unchecked(error: AdminError) -> str:
+def _explain_unchecked(error: AdminError) -> str:
     if not isinstance(error, UnreachableError):
-        return f"the brokers can't be checked ({error}). {SEPARATELY}"
+        return f"the brokers can't be checked ({error}). {RETRY_ADVICE}"
     return (
-        f"the brokers don't answer ({error}). Start them first. {SEPARATELY}. Only if they have "
-        "never formed a cluster, for example because one is Pending, add --no-hooks"
+        f"the brokers don't answer ({error}). Start them first. {RETRY_ADVICE}. Only if they "
+        "have never formed a cluster, for example because one is Pending, add --no-hooks"
     )
 
 
@@ -104,11 +108,13 @@ def refusals(
     nodes: Sequence[Node], placements: Sequence[Placement], leaving: Sequence[str]
 ) -> Iterator[str]:
     """Yield each reason why removing the `leaving` nodes could lose messages, with its fix."""
-    if down := [node.name for node in nodes if not node.running]:
+    down = [node.name for node in nodes if not node.running]
+    if down:
         yield f"not running: {', '.join(down)}. Start all brokers first"
         return
+
     for queue in placements:
-        if queue.is_replicated and not queue.is_whole:
+        if queue.is_replicated and not queue.is_healthy:
             yield f"the {queue.key} lacks a replica or its leader. Wait until `doctor` passes"
         if not queue.is_replicated and set(queue.nodes) & set(leaving):
             yield (
@@ -133,11 +139,14 @@ class Shrink:
         try:
             self._rabbitmqctl(self._staying[0], "ping")
         except ToolError as error:
-            return _refuse(f"RabbitMQ's tools can't reach the brokers ({error}). {SEPARATELY}")
+            return _refuse(f"RabbitMQ's tools can't reach the brokers ({error}). {RETRY_ADVICE}")
+
         self._restart_stopped(leaving)
         names = sorted((node.name for node in leaving), key=ordinal, reverse=True)
-        if reasons := list(refusals(read_nodes(self._api), read_placements(self._api), names)):
+        reasons = list(refusals(read_nodes(self._api), read_placements(self._api), names))
+        if reasons:
             return _refuse(*reasons)
+
         try:
             self._retry(partial(self._copy_replicas, names))
             for node in names:
@@ -145,6 +154,7 @@ class Shrink:
         finally:
             with suppress(AdminError):
                 self._lease.release()
+
         show(f"scale-down: done; the number of members is {len(self._staying)}")
         return True
 
@@ -157,7 +167,9 @@ class Shrink:
 
     def _copy_replicas(self, leaving: Sequence[str]) -> None:
         """Give each queue its full number of replicas on the brokers that stay."""
-        placements = [each for each in read_placements(self._api) if set(each.nodes) & set(leaving)]
+        placements = [
+            queue for queue in read_placements(self._api) if set(queue.nodes) & set(leaving)
+        ]
         for queue, node in missing_replicas(placements, self._staying, ignored=leaving):
             self._retry(partial(self._replicas.add, queue, node))
             show(f"added a replica of {queue.key} on {node}")
@@ -177,12 +189,15 @@ class Shrink:
             self._await_catch_up(queue)
             self._replicas.remove(queue, node)
             show(f"removed the replica of {queue.key} on {node}")
+
         self._rabbitmqctl(node, "eval", LEAVE_AND_STOP)
+
         # Until now clients could declare queues there, which would be forgotten with the node.
-        if late := self._queues_on(node):
+        new_queues = self._queues_on(node)
+        if new_queues:
             self._rabbitmqctl(node, "start_app")
             self._copy_replicas([node])
-            raise ToolError(f"the {late[0].key} is still on {node}")
+            raise ToolError(f"the {new_queues[0].key} is still on {node}")
 
     def _forget(self, node: str) -> None:
         if any(member.name == node for member in read_nodes(self._api)):

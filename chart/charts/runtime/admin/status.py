@@ -37,7 +37,7 @@ def fetch_status(url: str) -> Status:
             connection.connect()
             connection.sock.settimeout(PASS_TIMEOUT + CONNECT_TIMEOUT)
             connection.request("GET", "/status")
-            answer = json.load(connection.getresponse())
-            return Status(answer["checksum"], [Finding(**each) for each in answer["findings"]])
+            body = json.load(connection.getresponse())
+            return Status(body["checksum"], [Finding(**fields) for fields in body["findings"]])
         except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
             raise UnreachableError(f"{url} does not answer: {error}") from None

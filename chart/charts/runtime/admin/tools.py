@@ -14,7 +14,7 @@ TIMEOUT = 90
 START_TIMEOUT = 10.0
 """Seconds for the sidecar to open its pipe."""
 PAUSE = 0.05
-LONGEST_REASON = 500
+MAX_REASON_LENGTH = 500
 
 
 def run_tool(folder: Path, node: str, tool: str, *arguments: str) -> str:
@@ -22,21 +22,24 @@ def run_tool(folder: Path, node: str, tool: str, *arguments: str) -> str:
 
     `folder` is the sidecar's home.
     """
-    words = ["timeout", str(TIMEOUT), tool, "--quiet", "--node", node, *arguments]
+    command = ["timeout", str(TIMEOUT), tool, "--quiet", "--node", node, *arguments]
     with TemporaryDirectory(dir=folder, ignore_cleanup_errors=True) as name:
         request = Path(name)
-        (request / "command").write_bytes("".join(f"{word}\0" for word in words).encode())
+        (request / "command").write_bytes("".join(f"{word}\0" for word in command).encode())
         _send(folder / "requests", request.name)
+
         # An earlier command may still run, if this container has restarted.
         deadline = monotonic() + 2 * TIMEOUT
         while not (request / "status").exists():
             if monotonic() > deadline:
                 raise ToolError(f"{tool} {arguments[0]}: no answer from the container `tools`")
             sleep(PAUSE)
+
         status = int((request / "status").read_text())
         output = (request / "output").read_text(errors="replace")
+
     if status != 0:
-        reason = " ".join(output.split())[:LONGEST_REASON] or f"exit code {status}"
+        reason = " ".join(output.split())[:MAX_REASON_LENGTH] or f"exit code {status}"
         raise ToolError(f"{tool} {arguments[0]}: {reason}")
     return output
 
@@ -52,6 +55,7 @@ def _send(pipe: Path, line: str) -> None:
                 raise ToolError("the container `tools` is not running") from None
             sleep(PAUSE)
             continue
+
         with os.fdopen(descriptor, "w") as stream:
             stream.write(f"{line}\n")
         return

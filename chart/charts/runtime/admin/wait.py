@@ -28,6 +28,7 @@ def wait_for_match(settings: Settings, timeout: float) -> bool:
         if not status.drift or refusals >= CONFIRMATIONS or monotonic() > deadline:
             break
         sleep(PAUSE)
+
     show_findings(status.findings)
     show(_verdict(status, timeout))
     return not status.drift
@@ -47,7 +48,7 @@ def _verdict(status: Status, timeout: float) -> str:
 
 
 def revision_status(settings: Settings) -> Status:
-    """Fetch the reconciler's status, or say why it has none for this revision."""
+    """Fetch the reconciler's status, or a finding that explains why this revision has none."""
     try:
         status = fetch_status(settings.reconciler_url)
     except UnreachableError as error:
@@ -56,5 +57,6 @@ def revision_status(settings: Settings) -> Status:
         if not settings.checksum or status.checksum == settings.checksum:
             return status
         message = "it still runs with other values"
+
     step = "Look at its pod: kubectl describe pod --selector app.kubernetes.io/component=reconciler"
     return Status(settings.checksum, [Finding("error", WAITING, "reconciler", message, step)])
