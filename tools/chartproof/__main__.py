@@ -10,6 +10,7 @@ from chartproof.terminal import echo
 def main() -> None:
     """Run the command line. Restart first if needed, before the slow imports."""
     go_runtime.restart("lint", "coverage", "test")
+
     from chartproof.cli.main import main
 
     try:

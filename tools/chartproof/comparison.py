@@ -35,22 +35,24 @@ class FieldChange:
 
 
 def changes(
-    old: Any, new: Any, inside: Callable[[Any, Any], Sides | None], path: FieldPath = ()
+    old: Any, new: Any, descend: Callable[[Any, Any], Sides | None], path: FieldPath = ()
 ) -> Iterator[FieldChange]:
-    """Compare two trees. If `inside` returns None for two nodes, compare them as a whole."""
-    sides = inside(old, new)
+    """Compare two trees. If `descend` returns None for two nodes, compare them as a whole."""
+    sides = descend(old, new)
     if sides is None:
         # Python considers 1 and True equal, but YAML doesn't.
         if old != new or isinstance(old, bool) is not isinstance(new, bool):
             yield FieldChange(path, old, new)
         return
+
     before, after = sides
     for step in dict.fromkeys((*before, *after)):
-        at = (*path, step)
+        child_path = (*path, step)
         if step in before and step in after:
-            yield from changes(before[step], after[step], inside, at)
+            yield from changes(before[step], after[step], descend, child_path)
         else:
-            yield FieldChange(at, before.get(step, MISSING), after.get(step, MISSING))
+            yield FieldChange(child_path, before.get(step, MISSING), after.get(step, MISSING))
+
     if isinstance(old, list) and before.keys() == after.keys() and [*before] != [*after]:
         yield FieldChange((*path, "order"), ", ".join(before), ", ".join(after))
 
@@ -58,7 +60,7 @@ def changes(
 def maps(old: Any, new: Any) -> Sides | None:
     """Descend into maps only, as Helm does when it merges values."""
     if isinstance(old, Mapping) and isinstance(new, Mapping):
-        return _by_text(old), _by_text(new)
+        return _by_string_key(old), _by_string_key(new)
     return None
 
 
@@ -69,21 +71,24 @@ def field_changes(old: Any, new: Any, path: FieldPath = ()) -> Iterator[FieldCha
     are paired by index, unless the length changed: then the whole list is one change.
     """
     for change in changes(old, new, _maps_and_items, path):
-        given = [side for side in (change.old, change.new) if side is not MISSING]
-        if given != [None]:
+        present = [side for side in (change.old, change.new) if side is not MISSING]
+        if present != [None]:
             yield change
 
 
 def _maps_and_items(old: Any, new: Any) -> Sides | None:
     if not (isinstance(old, list) and isinstance(new, list)):
         return maps(old, new)
+
     before, after = _by_name(old), _by_name(new)
     if before and after:
         return before, after
-    return (_by_place(old), _by_place(new)) if len(old) == len(new) else None
+    if len(old) == len(new):
+        return _by_index(old), _by_index(new)
+    return None
 
 
-def _by_text(body: Mapping[Any, Any]) -> Mapping[str, Any]:
+def _by_string_key(body: Mapping[Any, Any]) -> Mapping[str, Any]:
     return {str(key): value for key, value in body.items()}
 
 
@@ -93,5 +98,5 @@ def _by_name(items: list[Any]) -> Mapping[Item, Any]:
     return named if len(named) == len(items) else {}
 
 
-def _by_place(items: list[Any]) -> Mapping[Item, Any]:
+def _by_index(items: list[Any]) -> Mapping[Item, Any]:
     return {Item(index): item for index, item in enumerate(items)}

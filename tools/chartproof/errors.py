@@ -8,13 +8,17 @@ from difflib import get_close_matches
 from chartproof.terminal import sanitize
 
 _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
-_TYPO_LENGTH = 2
+_MAX_TYPO_LENGTH_DIFFERENCE = 2
 
 
 class ChartproofError(Exception):
     """A failure with a complete message for the user, possibly on several lines.
 
     Credentials in URLs are masked, and control characters are escaped.
+
+    Example:
+        >>> print(ChartproofError("cannot fetch https://me:secret@example.com"))
+        cannot fetch https://***@example.com
     """
 
     exit_code = 1
@@ -24,7 +28,16 @@ class ChartproofError(Exception):
 
 
 class InputError(ChartproofError):
-    """Invalid usage or input, such as a missing file or a malformed option."""
+    """Invalid usage or input, such as a missing file or a malformed option.
+
+    Example:
+        >>> from chartproof import load_values
+        >>> try:
+        ...     load_values(sets=["replicas"])
+        ... except InputError as error:
+        ...     print(error.exit_code)
+        2
+    """
 
     exit_code = 2
 
@@ -49,7 +62,9 @@ def nearest(name: str, known: Iterable[str]) -> str | None:
 
 def is_typo(name: str, known: Iterable[str]) -> bool:
     """Return whether `name` is within about two keystrokes of a known name."""
-    candidates = [other for other in known if abs(len(other) - len(name)) <= _TYPO_LENGTH]
+    candidates = [
+        other for other in known if abs(len(other) - len(name)) <= _MAX_TYPO_LENGTH_DIFFERENCE
+    ]
     return bool(get_close_matches(name, candidates, n=1, cutoff=0.85))
 
 

@@ -13,4 +13,5 @@ def write(file: Path, content: bytes) -> None:
         opened.write(content)
         opened.flush()
         os.fsync(opened.fileno())  # or a power failure could leave an empty file
+
     part.replace(file)

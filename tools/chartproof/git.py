@@ -11,8 +11,7 @@ from chartproof.errors import ChartproofError, InputError
 from chartproof.shell import failure
 
 _FILTERS = r"^filter\..*\.(clean|smudge|process|required)$"
-_OF_FOLDER = {"local", "worktree"}
-_WITH_HOOKS = {"commit", "merge", "push"}
+_REPOSITORY_SCOPES = {"local", "worktree"}
 
 
 def find_clone(folder: Path) -> Path | None:
@@ -21,7 +20,10 @@ def find_clone(folder: Path) -> Path | None:
     Git isn't asked: it may be missing, and a clone's `core.worktree` can name any folder.
     """
     real = Path(os.path.realpath(folder))
-    return next((it for it in (real, *real.parents) if (it / ".git").exists()), None)
+    for parent in (real, *real.parents):
+        if (parent / ".git").exists():
+            return parent
+    return None
 
 
 def path_in(clone: Path, path: Path) -> str:
@@ -42,44 +44,49 @@ class Git:
     """Runs git in a folder. Paths are relative to it.
 
     The repository may be untrusted, so its filters, fsmonitor and hooks are disabled. Hooks still
-    run for commit, merge and push, which only a release uses. A partial clone fetches nothing on
+    run for push, which only `publish` uses. A partial clone fetches nothing on
     demand, because its settings can name any program for that.
     """
 
     folder: Path
 
     def run(
-        self, *words: str, env: Mapping[str, str] | None = None
+        self, *args: str, env: Mapping[str, str] | None = None
     ) -> subprocess.CompletedProcess[bytes]:
         """Run git without checking its exit code. `env` extends the current environment.
 
         Raises ChartproofError if git isn't installed.
         """
-        settings = {"core.fsmonitor": "false", **dict.fromkeys(self._own_filters, "")}
+        settings = {"core.fsmonitor": "false", **dict.fromkeys(self._repository_filters, "")}
         if find_clone(self.folder):
             # Git would prefer a bare repository that is committed on the way to the clone's root.
             settings["safe.bareRepository"] = "explicit"
-        if words[0] not in _WITH_HOOKS:
+        if args[0] != "push":
             settings["core.hooksPath"] = os.devnull
-        return self._run(words, {**_configuration(settings), **(env or {})})
+
+        return self._run(args, {**_config_variables(settings), **(env or {})})
 
     @cached_property
-    def _own_filters(self) -> list[str]:
+    def _repository_filters(self) -> list[str]:
         """The names of the filter settings in the repository's own configuration."""
-        asked = ("--includes", "--show-scope", "--name-only", "-z", "--get-regexp", _FILTERS)
-        listed = self._run(("config", *asked), {}).stdout.decode("utf-8", "surrogateescape")
+        options = ("--includes", "--show-scope", "--name-only", "-z", "--get-regexp", _FILTERS)
+        listed = self._run(("config", *options), {}).stdout.decode("utf-8", "surrogateescape")
+
         scopes, names = listed.split("\0")[::2], listed.split("\0")[1::2]
-        return [name for scope, name in zip(scopes, names, strict=False) if scope in _OF_FOLDER]
+        return [
+            name for scope, name in zip(scopes, names, strict=False) if scope in _REPOSITORY_SCOPES
+        ]
 
     def _run(
-        self, words: Sequence[str], env: Mapping[str, str]
+        self, args: Sequence[str], env: Mapping[str, str]
     ) -> subprocess.CompletedProcess[bytes]:
         # A prompt would hang in CI.
         environment = {**os.environ, "GIT_TERMINAL_PROMPT": "0", "LC_ALL": "C", **env}
         environment.setdefault("GIT_NO_LAZY_FETCH", "1")
+
         try:
             return subprocess.run(
-                ["git", *words],
+                ["git", *args],
                 cwd=self.folder,
                 env=environment,
                 stdin=subprocess.DEVNULL,
@@ -89,27 +96,30 @@ class Git:
         except FileNotFoundError as error:
             raise ChartproofError("git: no such program on PATH") from error
 
-    def read(self, *words: str, env: Mapping[str, str] | None = None) -> bytes:
+    def read(self, *args: str, env: Mapping[str, str] | None = None) -> bytes:
         """Run git and return its output as bytes. Raises ChartproofError if it fails."""
-        done = self.run(*words, env=env)
-        if done.returncode:
-            said = (done.stderr or done.stdout).decode("utf-8", "replace")
-            if "lazy fetching disabled" in said:
-                raise InputError(
-                    f"{self.folder}: this partial clone lacks files that `git {words[0]}` needs;"
-                    " if you cloned it yourself, set GIT_NO_LAZY_FETCH=0 to let git fetch them"
-                )
-            raise ChartproofError(failure(["git", *words], done.returncode, said))
-        return done.stdout
+        result = self.run(*args, env=env)
+        if result.returncode == 0:
+            return result.stdout
 
-    def output(self, *words: str, env: Mapping[str, str] | None = None) -> str:
+        message = (result.stderr or result.stdout).decode("utf-8", "replace")
+        if "lazy fetching disabled" in message:
+            raise InputError(
+                f"{self.folder}: this partial clone lacks files that `git {args[0]}` needs;"
+                " if you cloned it yourself, set GIT_NO_LAZY_FETCH=0 to let git fetch them"
+            )
+        raise ChartproofError(failure(["git", *args], result.returncode, message))
+
+    def output(self, *args: str, env: Mapping[str, str] | None = None) -> str:
         """Run git and return its output as text. Raises ChartproofError if it fails."""
-        return self.read(*words, env=env).decode("utf-8", "replace")
+        return self.read(*args, env=env).decode("utf-8", "replace")
 
-    def try_output(self, *words: str) -> str | None:
+    def try_output(self, *args: str) -> str | None:
         """Run git and return its stripped output, or None if it fails."""
-        done = self.run(*words)
-        return None if done.returncode else done.stdout.decode("utf-8", "replace").strip()
+        result = self.run(*args)
+        if result.returncode:
+            return None
+        return result.stdout.decode("utf-8", "replace").strip()
 
     def find_commit(self, name: str) -> str | None:
         """Return the commit that a tag, a branch or another reference names, or None."""
@@ -119,15 +129,19 @@ class Git:
     def top(self) -> Path | None:
         """The root of the work tree, or None outside a repository."""
         clone = self.folder if "GIT_DIR" in os.environ else find_clone(self.folder)
-        top = clone and Git(clone).try_output("rev-parse", "--show-toplevel")
+        if clone is None:
+            return None
+
+        top = Git(clone).try_output("rev-parse", "--show-toplevel")
         return Path(top) if top else None
 
 
-def _configuration(settings: Mapping[str, str]) -> dict[str, str]:
+def _config_variables(settings: Mapping[str, str]) -> dict[str, str]:
     """Return environment variables that override git's settings. See git-config(1)."""
     count = os.environ.get("GIT_CONFIG_COUNT") or "0"
     if not count.isdecimal():
         raise InputError(f"GIT_CONFIG_COUNT: expected a number, found {count!r}; fix or unset it")
+
     first = int(count)
     variables = {"GIT_CONFIG_COUNT": str(first + len(settings))}
     for number, (name, value) in enumerate(settings.items(), first):

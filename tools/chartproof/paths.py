@@ -29,15 +29,15 @@ def dig(body: Any, *path: str | int) -> Any:
 
 def indexed(path: FieldPath, body: Any) -> FieldPath:
     """Replace item names with indices. Truncate the path at the first missing item."""
-    found: FieldPath = ()
+    result: FieldPath = ()
     for step in path:
         if isinstance(step, Item):
-            index = _index(dig(body, *found), step)
+            index = _find_item(dig(body, *result), step)
             if index is None:
                 break
             step = index
-        found = (*found, step)
-    return found
+        result = (*result, step)
+    return result
 
 
 def pattern(path: FieldPath) -> str:
@@ -51,34 +51,45 @@ def name_of(item: Any) -> str | None:
     return None if name is None else str(name)
 
 
-def _index(items: Any, name: str) -> int | None:
+def _find_item(items: Any, name: str) -> int | None:
     """Find an item by name, falling back to its index."""
-    names = list(map(name_of, items)) if isinstance(items, list) else []
-    numbers = list(map(str, range(len(names))))
-    return next((keys.index(name) for keys in (names, numbers) if name in keys), None)
+    if not isinstance(items, list):
+        return None
+
+    names = [name_of(item) for item in items]
+    indices = [str(index) for index in range(len(items))]
+    for keys in (names, indices):
+        if name in keys:
+            return keys.index(name)
+    return None
 
 
 def fields(body: Any, *path: str | int) -> dict[str, Any]:
     """Return the mapping at `path`, or an empty one."""
-    found = dig(body, *path)
-    return found if isinstance(found, dict) else {}
+    value = dig(body, *path)
+    return value if isinstance(value, dict) else {}
 
 
 def each(body: Any, *path: str | int) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
     """Yield (path, item) for each mapping in the list at `path`."""
     items = dig(body, *path)
-    for index, item in enumerate(items if isinstance(items, list) else []):
+    if not isinstance(items, list):
+        return
+
+    for index, item in enumerate(items):
         if isinstance(item, dict):
             yield (*path, index), item
 
 
 def leaves(body: Any, path: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
     """Yield (path, value) for every scalar, empty map and empty list."""
-    if body and isinstance(body, Mapping | list):
-        for step, inner in body.items() if isinstance(body, Mapping) else enumerate(body):
-            yield from leaves(inner, (*path, step))
-    else:
+    if not (body and isinstance(body, Mapping | list)):
         yield path, body
+        return
+
+    children = body.items() if isinstance(body, Mapping) else enumerate(body)
+    for step, child in children:
+        yield from leaves(child, (*path, step))
 
 
 def parse_pointer(pointer: str) -> tuple[str, ...]:
@@ -96,9 +107,9 @@ def format_pointer(path: Sequence[str | int]) -> str:
 
 def format_path(path: FieldPath) -> str:
     """Format a path for messages and reports: `spec.containers[web].image`, `data[app.conf]`."""
-    return "".join(map(_step, path)).removeprefix(".")
+    return "".join(map(_format_step, path)).removeprefix(".")
 
 
-def _step(step: str | int) -> str:
+def _format_step(step: str | int) -> str:
     is_plain = type(step) is str and "." not in step and "/" not in step
     return f".{step}" if is_plain else f"[{step}]"

@@ -29,12 +29,14 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     """Add the charts' cases to `testpaths`."""
-    if config.args_source is config.ArgsSource.TESTPATHS:
-        testpaths = [Path(path).absolute() for path in config.args]
-        for chart in settings.charts(config):
-            for path in settings.case_paths(chart):
-                if not any(path.is_relative_to(searched) for searched in testpaths):
-                    config.args.append(str(path))
+    if config.args_source is not config.ArgsSource.TESTPATHS:
+        return
+
+    testpaths = [Path(path).absolute() for path in config.args]
+    for chart in settings.charts(config):
+        for path in settings.case_paths(chart):
+            if not any(path.is_relative_to(searched) for searched in testpaths):
+                config.args.append(str(path))
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -71,12 +73,15 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     """Report matching and unused snapshots, which syrupy doesn't see."""
     if not settings.charts(terminalreporter.config):
         return
-    from chartproof.testing.snapshots.items import results_of
+    from chartproof.testing.snapshots.items import recorded_results
     from chartproof.testing.snapshots.summary import summary
 
     reports = terminalreporter.getreports("passed") + terminalreporter.getreports("failed")
-    results = results_of(reports)
-    for line in summary(results) if results else ():
+    results = recorded_results(reports)
+    if not results:
+        return
+
+    for line in summary(results):
         terminalreporter.line(sanitize(line))
 
 

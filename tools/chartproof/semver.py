@@ -6,26 +6,18 @@ import re
 
 import semver
 
-from chartproof.errors import InputError
-
 
 class Version(semver.Version):
     """A Semantic Versioning 2.0.0 version."""
 
     @classmethod
-    def strict(cls, text: str) -> Version:
-        """Parse a version exactly as specified. Raises InputError."""
-        if not cls.is_valid(text):
-            raise InputError(f"version {text!r}: expected MAJOR.MINOR.PATCH, such as 1.2.3")
-        return cls.parse(text)
-
-    @classmethod
     def read(cls, text: str) -> Version | None:
         """Parse a version like Helm, which also accepts `v1` and `1.02`. Return None if invalid."""
-        found = re.fullmatch(r"v?(\d+)(?:\.(\d+))?(?:\.(\d+))?((?:[-+].*)?)", text)
-        if not found:
+        match = re.fullmatch(r"v?(\d+)(?:\.(\d+))?(?:\.(\d+))?((?:[-+].*)?)", text)
+        if not match:
             return None
-        *numbers, suffix = found.groups("0")
+
+        *numbers, suffix = match.groups("0")
         normalized = ".".join(str(int(number)) for number in numbers) + suffix
         return cls.parse(normalized) if cls.is_valid(normalized) else None
 

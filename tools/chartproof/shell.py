@@ -28,39 +28,33 @@ def run(
     `env` extends the current environment, and `timeout` is in seconds. Raises ChartproofError if
     the program is missing, times out, or (with `check`) exits with a nonzero code.
     """
-    words = _words(command)
+    words = [str(word) for word in command]
+    if shutil.which(words[0]) is None:
+        raise ChartproofError(f"{words[0]}: no such program on PATH")
+
+    has_input = stdin is not None or input is not None
     try:
-        done = subprocess.run(
+        result = subprocess.run(
             words,
             input=input,
-            stdin=stdin if stdin is not None or input is not None else subprocess.DEVNULL,
+            stdin=stdin if has_input else subprocess.DEVNULL,
             capture_output=True,
             text=True,
             errors="replace",
-            env=_environment(env),
+            env={**os.environ, **env} if env else None,
             cwd=cwd,
             check=False,
             timeout=timeout,
         )
     except subprocess.TimeoutExpired as error:
         raise ChartproofError(f"{shlex.join(words)}: timed out after {timeout:g} s") from error
-    if check and done.returncode != 0:
-        raise ChartproofError(failure(words, done.returncode, done.stderr or done.stdout))
-    return done
+
+    if check and result.returncode != 0:
+        raise ChartproofError(failure(words, result.returncode, result.stderr or result.stdout))
+    return result
 
 
 def failure(command: Sequence[str], code: int, output: str) -> str:
     """Format a failed command with its exit code and last lines of output."""
     lines = [line for line in output.splitlines() if line.strip()][-LAST_LINES:]
     return "\n".join([f"{shlex.join(command)}: exit code {code}", *(f"  {line}" for line in lines)])
-
-
-def _words(command: Sequence[str | Path]) -> list[str]:
-    words = [str(word) for word in command]
-    if shutil.which(words[0]) is None:
-        raise ChartproofError(f"{words[0]}: no such program on PATH")
-    return words
-
-
-def _environment(added: Mapping[str, str] | None) -> dict[str, str] | None:
-    return {**os.environ, **added} if added else None

@@ -14,21 +14,21 @@ NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 
 def sanitize(text: str) -> str:
     r"""Escape control characters and workflow commands: `\x1b` for ESC, `:\u003a` for `::`."""
-    text = _CONTROL.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
+    text = _CONTROL.sub(lambda match: match[0].encode("unicode_escape").decode(), text)
     return _COMMAND_START.sub(_escape_last_character, text)
 
 
-def _escape_last_character(found: re.Match[str]) -> str:
+def _escape_last_character(match: re.Match[str]) -> str:
     # JSON reads this escape as the same text.
-    return f"{found[0][:-1]}\\u{ord(found[0][-1]):04x}"
+    return f"{match[0][:-1]}\\u{ord(match[0][-1]):04x}"
 
 
 def find_workflow_command(text: str) -> str | None:
     """Return the start of the first workflow command in whole lines of text, or None."""
     for line in re.split("[\r\n]", text):
-        for found in _COMMAND_START.finditer(line):
-            if found[0].endswith("[") or "::" in line[found.end() :]:
-                return line[found.start() :].split()[0][:20]
+        for match in _COMMAND_START.finditer(line):
+            if match[0].endswith("[") or "::" in line[match.end() :]:
+                return line[match.start() :].split()[0][:20]
     return None
 
 

@@ -29,6 +29,7 @@ def difference(old: str, new: str) -> Iterator[Line]:
     old_lines, new_lines = old.splitlines(), new.splitlines()
     old_paths, new_paths = paths_of_lines(old), paths_of_lines(new)
     matcher = SequenceMatcher(None, old_lines, new_lines, autojunk=False)
+
     for hunk in matcher.get_grouped_opcodes(CONTEXT_LINES):
         changes = [change for change in hunk if change[0] != "equal"]
         paths = [
@@ -36,6 +37,7 @@ def difference(old: str, new: str) -> Iterator[Line]:
             for _, old_start, old_end, new_start, new_end in changes
         ]
         yield Line(PATH, ", ".join(filter(None, map(format_path, paths))))
+
         for tag, old_start, old_end, new_start, new_end in hunk:
             if tag == "equal":
                 yield from (Line(CONTEXT, text) for text in old_lines[old_start:old_end])
@@ -71,30 +73,33 @@ def paths_of_lines(text: str) -> list[FieldPath]:
         documents = list(yaml.compose_all(text, Loader=yaml.CSafeLoader))
     except yaml.YAMLError:
         return paths
+
     for document in documents:
         if isinstance(document, yaml.MappingNode):
-            for line, path in _lines(document, ()):
+            for line, path in _walk_lines(document, ()):
                 paths[line] = path
     return paths
 
 
-def _lines(node: yaml.Node, path: FieldPath) -> Iterator[tuple[int, FieldPath]]:
+def _walk_lines(node: yaml.Node, path: FieldPath) -> Iterator[tuple[int, FieldPath]]:
     """Yield (line, path) pairs. If nodes share a line, the innermost comes last."""
     if isinstance(node, yaml.MappingNode):
         for key, value in node.value:
-            inner = (*path, str(key.value))
-            yield key.start_mark.line, inner
-            yield from _lines(value, inner)
+            child_path = (*path, str(key.value))
+            yield key.start_mark.line, child_path
+            yield from _walk_lines(value, child_path)
     elif isinstance(node, yaml.SequenceNode):
         for index, item in enumerate(node.value):
-            yield from _lines(item, (*path, Item(_name_of(item) or index)))
+            yield from _walk_lines(item, (*path, Item(_item_name(item) or index)))
     else:
         first, end = node.start_mark.line, node.end_mark.line
         yield from ((line, path) for line in range(first, max(end, first + 1)))
 
 
-def _name_of(item: yaml.Node) -> str | None:
+def _item_name(item: yaml.Node) -> str | None:
     """Return a list item's `name`, or None."""
-    entries = item.value if isinstance(item, yaml.MappingNode) else []
-    names = (value for key, value in entries if key.value == "name")
-    return next((name.value for name in names if isinstance(name, yaml.ScalarNode)), None)
+    if isinstance(item, yaml.MappingNode):
+        for key, value in item.value:
+            if key.value == "name" and isinstance(value, yaml.ScalarNode):
+                return str(value.value)
+    return None

@@ -41,6 +41,7 @@ class Workspace:
         """
         if root := self.settings_folder or self.clone:
             return root
+
         start = start.resolve()
         return start if self.folder.is_relative_to(start) else self.folder.parent
 
@@ -48,6 +49,7 @@ class Workspace:
         """Return an optional file with a name of our choice, or None. Raises InputError."""
         if not os.path.lexists(file):
             return None
+
         real = self._real_path(file)
         # A plain file of that name is no secret, so spare the call to git.
         is_plain = real.name == file.name and not file.is_symlink()
@@ -58,11 +60,12 @@ class Workspace:
     def resolve(self, path: Path) -> Path:
         """Return the file or folder that a path leads to. Raises InputError unless it belongs."""
         real = self._real_path(path)
+
         if not real.is_relative_to(self.root):
-            wider = "" if self.clone else ", or keep both in one git repository"
+            hint = "" if self.clone else ", or keep both in one git repository"
             raise InputError(
                 f"{path}: leads to {real}; expected a file of the project in {self.root}."
-                f" Copy it there{wider}"
+                f" Copy it there{hint}"
             )
         if _is_in_git_folder(real.relative_to(self.root)):
             raise InputError(f"{path}: leads to {real}; expected a file outside .git")
@@ -70,6 +73,7 @@ class Workspace:
             raise InputError(f"{path}: leads to {real}; expected a file that git doesn't ignore")
         if not (real.is_file() or real.is_dir()):
             raise InputError(f"{path}: leads to {real}; expected a file or a folder")
+
         return real
 
     def find_chart(self, path: Path) -> Path | None:
@@ -77,11 +81,12 @@ class Workspace:
 
         Without a clone, any chart may. If git ignores our own folder, so may other ignored ones.
         """
-        is_bounded = self.clone is not None and not self._is_listed(self.folder)
+        is_bounded = self.clone is not None and not self._git_ignores(self.folder)
         try:
             real = self.resolve(path) if is_bounded else self._real_path(path)
         except InputError:
             return None
+
         is_inside = self.clone is None or real.is_relative_to(self.clone)
         return real if is_inside and is_chart(real) else None
 
@@ -93,23 +98,25 @@ class Workspace:
 
     def is_ignored(self, real: Path) -> bool:
         """Return whether git ignores a path. Ignoring our whole folder hides nothing."""
-        if self._is_listed(self.folder):
-            return not real.is_relative_to(self.folder) and self._is_listed(real)
-        return self._is_listed(real)
+        if self._git_ignores(self.folder):
+            return not real.is_relative_to(self.folder) and self._git_ignores(real)
+        return self._git_ignores(real)
 
-    def _is_listed(self, real: Path) -> bool:
+    def _git_ignores(self, real: Path) -> bool:
         clone = self.clone
         if clone is None or not real.is_relative_to(clone):
             return False
-        place = clone
+
+        folder = clone
         for name in real.relative_to(clone).parts:
-            if place not in self._ignored:
-                is_clone = os.path.lexists(place / ".git")  # or a submodule
-                inherited = self._ignored.get(place.parent, set())
-                self._ignored[place] = _ignored_by_git(place) if is_clone else inherited
-            if place / name in self._ignored[place]:
+            if folder not in self._ignored:
+                is_clone = os.path.lexists(folder / ".git")  # or a submodule
+                inherited = self._ignored.get(folder.parent, set())
+                self._ignored[folder] = _list_ignored(folder) if is_clone else inherited
+
+            if folder / name in self._ignored[folder]:
                 return True
-            place /= name
+            folder /= name
         return False
 
     def _real_path(self, path: Path) -> Path:
@@ -136,7 +143,7 @@ def _is_in_git_folder(relative: Path) -> bool:
     return any(part.lower() == ".git" for part in relative.parts)
 
 
-def _ignored_by_git(clone: Path) -> set[Path]:
+def _list_ignored(clone: Path) -> set[Path]:
     """Return a clone's ignored files and folders, or none if git can't be asked."""
     options = ("-z", "--others", "--ignored", "--exclude-standard", "--directory")
     with suppress(ChartproofError):

@@ -22,8 +22,8 @@ _PLAIN = {
     "tag:yaml.org,2002:float": r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?"
     r"|[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN)",
 }
-_Read = TypeVar("_Read")
-_ENDLESS = 10**9
+_Result = TypeVar("_Result")
+_CYCLE_SIZE = 10**9
 _UNLIMITED = -1
 """The line width with which libyaml wraps nothing."""
 TOO_DEEP = "is nested too deeply"
@@ -87,7 +87,7 @@ for _tag in (*_PLAIN, "tag:yaml.org,2002:timestamp"):
     _PythonLoader.add_constructor(_tag, _construct_scalar)
 
 
-def _with_loader(read: Callable[[Any], _Read]) -> _Read:
+def _with_loader(read: Callable[[Any], _Result]) -> _Result:
     """Use the C loader, and fall back to Python if an anchor is redefined."""
     try:
         return read(_Loader)
@@ -99,7 +99,7 @@ def _with_loader(read: Callable[[Any], _Read]) -> _Read:
 
 def load(text: str) -> Any:
     """Parse one document. Raises yaml.YAMLError."""
-    return _with_loader(lambda it: yaml.load(text, Loader=it))  # noqa: S506 - safe ones
+    return _with_loader(lambda loader: yaml.load(text, Loader=loader))  # noqa: S506 - ours are safe
 
 
 def load_all(text: str) -> list[Any]:
@@ -113,23 +113,24 @@ def is_inflated(body: Any) -> bool:
     Aliases may produce 99% of up to 400,000 nodes, falling to 10% of 4 million. See decode.go in
     gopkg.in/yaml.v3. Cycles always exceed the limit.
     """
-    whole: dict[int, int] = {}
-    own = 0
+    sizes: dict[int, int] = {}
+    written_nodes = 0
 
-    def size(part: Any) -> int:
-        nonlocal own
-        if not isinstance(part, dict | list):
+    def size(node: Any) -> int:
+        nonlocal written_nodes
+        if not isinstance(node, dict | list):
             return 1
-        if id(part) not in whole:
-            inner = part.values() if isinstance(part, dict) else part
-            own += 1 + sum(not isinstance(it, dict | list) for it in inner)
-            whole[id(part)] = _ENDLESS  # until its own size is known
-            whole[id(part)] = 1 + sum(map(size, inner))
-        return whole[id(part)]
+
+        if id(node) not in sizes:
+            children = node.values() if isinstance(node, dict) else node
+            written_nodes += 1 + sum(not isinstance(child, dict | list) for child in children)
+            sizes[id(node)] = _CYCLE_SIZE  # until its own size is known
+            sizes[id(node)] = 1 + sum(map(size, children))
+        return sizes[id(node)]
 
     total = size(body)
     allowed = 0.99 - 0.89 * min(max(total - 400_000, 0) / 3_600_000, 1)
-    return total > 1000 and (total - own) / total > allowed
+    return total > 1000 and (total - written_nodes) / total > allowed
 
 
 def compose(text: str) -> tuple[Node | None, Any]:
@@ -139,14 +140,18 @@ def compose(text: str) -> tuple[Node | None, Any]:
     """
 
     def read(loader: type[_Loader]) -> tuple[Node | None, Any]:
-        reading = loader(text)
+        parser = loader(text)
         try:
-            node = reading.get_single_node()
-            return node, reading.construct_document(node) if node else None
+            node = parser.get_single_node()
+            return node, parser.construct_document(node) if node else None
         finally:
-            reading.dispose()
+            parser.dispose()
 
     return _with_loader(read)
+
+
+def _compose_all(text: str) -> list[Node]:
+    return _with_loader(lambda loader: list(yaml.compose_all(text, Loader=loader)))
 
 
 def dump(body: Any, *, wraps: bool = True) -> str:
@@ -167,8 +172,9 @@ def line_of(text: str, path: Sequence[str | int]) -> int:
 
     If the path doesn't exist, return the line of its deepest ancestor that does.
     """
-    nodes = _with_loader(lambda it: list(yaml.compose_all(text, Loader=it)))
+    nodes = _compose_all(text)
     line = 1
+
     for step in path:
         children = [child for node in nodes if (child := _child(node, step))]
         if not children:
@@ -202,11 +208,11 @@ def duplicate_keys(text: str) -> list[DuplicateKey]:
 
     The merge key `<<` may be repeated. Raises yaml.YAMLError.
     """
-    nodes = _with_loader(lambda it: list(yaml.compose_all(text, Loader=it)))
-    return [found for node in nodes for found in _repeated(node)]
+    nodes = _compose_all(text)
+    return [duplicate for node in nodes for duplicate in _find_duplicates(node)]
 
 
-def _repeated(node: Node, path: FieldPath = ()) -> Iterator[DuplicateKey]:
+def _find_duplicates(node: Node, path: FieldPath = ()) -> Iterator[DuplicateKey]:
     if isinstance(node, MappingNode):
         lines: dict[str, int] = {}
         for key, value in node.value:
@@ -215,10 +221,10 @@ def _repeated(node: Node, path: FieldPath = ()) -> Iterator[DuplicateKey]:
             if name in lines and name != "<<":
                 yield DuplicateKey((*path, name), line, lines[name])
             lines.setdefault(name, line)
-            yield from _repeated(value, (*path, name))
+            yield from _find_duplicates(value, (*path, name))
     if isinstance(node, SequenceNode):
         for index, item in enumerate(node.value):
-            yield from _repeated(item, (*path, index))
+            yield from _find_duplicates(item, (*path, index))
 
 
 class Problem(NamedTuple):
@@ -239,18 +245,18 @@ def read_text(file: Path) -> str:
 
     Raises InputError.
     """
-    return _normalized(read_verbatim(file))
+    return _normalize(read_verbatim(file))
 
 
 def decode(content: bytes, file: Path) -> str:
     """Decode what was read from `file`, like `text_of`. Raises InputError."""
     try:
-        return _normalized(content.decode())
+        return _normalize(content.decode())
     except UnicodeDecodeError as error:
         raise InputError(f"{file}: not UTF-8 text") from error
 
 
-def _normalized(text: str) -> str:
+def _normalize(text: str) -> str:
     return re.sub("\r\n?", "\n", text.removeprefix("\ufeff"))
 
 
@@ -276,16 +282,27 @@ def find_problem(text: str) -> Problem | None:
     except RecursionError:
         return Problem(0, 0, TOO_DEEP)
     except yaml.YAMLError as error:
-        mark = getattr(error, "problem_mark", None)
-        problem = getattr(error, "problem", None) or str(error)
-        if mark is None:
-            return Problem(0, 0, problem)
-        # At an unexpected end of input, libyaml points past the last line.
-        lines = text.splitlines()
-        if mark.line >= len(lines):
-            return Problem(len(lines), len(lines[-1]) + 1, problem)
-        return Problem(mark.line + 1, mark.column + 1, problem)
+        return _locate_error(error, text)
     return None
+
+
+def _locate_error(error: yaml.YAMLError, text: str) -> Problem:
+    mark = getattr(error, "problem_mark", None)
+    problem = getattr(error, "problem", None) or str(error)
+    if mark is None:
+        return Problem(0, 0, problem)
+
+    # At an unexpected end of input, libyaml points past the last line.
+    lines = text.splitlines()
+    if mark.line >= len(lines):
+        return Problem(len(lines), len(lines[-1]) + 1, problem)
+    return Problem(mark.line + 1, mark.column + 1, problem)
+
+
+def validate(text: str, file: object) -> None:
+    """Raise InputError, with `file` and the line, unless all documents of `text` are mappings."""
+    if problem := find_problem(text):
+        raise InputError(problem.format(file, text))
 
 
 def quote(text: str, line: int) -> str:

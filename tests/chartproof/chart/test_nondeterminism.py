@@ -6,9 +6,9 @@ import pytest
 
 from chartproof import Chart
 from chartproof.chart.cases import Mask
-from chartproof.chart.nondeterminism import differing, proposal, random_fields
+from chartproof.chart.nondeterminism import differing_paths, random_fields, suggest_masks
 from chartproof.chart.render import render
-from chartproof.testing.snapshots.texts import texts
+from chartproof.testing.snapshots.texts import render_snapshots
 from tests.support.inline import write_chart
 
 TEMPLATES = """\
@@ -70,7 +70,7 @@ def test_an_object_with_a_random_name_cannot_be_masked(random_chart: Chart) -> N
     template.write_text("kind: Job\nmetadata: {name: 'a{{ randNumeric 18 }}'}\n")
     found = missing(Chart.load(random_chart.path))
     assert [mask.paths for mask in found] == [()]
-    assert "its name is random" in "\n".join(proposal(found, "chartproof.yaml"))
+    assert "its name is random" in "\n".join(suggest_masks(found, "chartproof.yaml"))
 
 
 def test_name_with_random_suffix_is_masked_in_object_and_file_name(random_chart: Chart) -> None:
@@ -81,7 +81,7 @@ def test_name_with_random_suffix_is_masked_in_object_and_file_name(random_chart:
     mask = Mask("Job/a-*", ("/metadata/name", "/spec"))
     assert missing(chart) == [mask]
     assert missing(chart, mask) == []
-    ((name, text),) = texts(chart, masks=(mask,)).items()
+    ((name, text),) = render_snapshots(chart, masks=(mask,)).items()
     assert (name, text.text.count("<masked>")) == ("a-job.yaml", 2)
 
 
@@ -100,11 +100,11 @@ def test_name_with_random_suffix_is_masked_in_object_and_file_name(random_chart:
 def test_difference_is_reported_at_the_deepest_common_path(
     one: object, other: object, paths: list[tuple[str | int, ...]]
 ) -> None:
-    assert list(differing(one, other)) == paths
+    assert list(differing_paths(one, other)) == paths
 
 
 def test_proposed_masks_are_valid_configuration() -> None:
-    assert list(proposal([LOGIN], "chart/chartproof.yaml"))[2:] == [
+    assert list(suggest_masks([LOGIN], "chart/chartproof.yaml"))[2:] == [
         "masks:",
         "- object: Secret/login",
         "  paths: [/stringData/pass~1word]",

@@ -46,4 +46,4 @@ def test_step_between_two_versions_is_the_highest_changed_part(
     ],
 )
 def test_needed_version_follows_the_level(old: str, level: Level, needed: str) -> None:
-    assert str(needed_version(Version.strict(old), level)) == needed
+    assert str(needed_version(Version.parse(old), level)) == needed

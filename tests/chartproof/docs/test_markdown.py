@@ -7,7 +7,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 from markdown_it import MarkdownIt
 
-from chartproof.docs.markdown import LONGEST, code, shown_default, tables, text
+from chartproof.docs.markdown import MAX_DEFAULT_LENGTH, code, shown_default, tables, text
 from chartproof.docs.value import Value, as_json
 
 HEAD = "| Key | Type | Default | Description |\n|---|---|---|---|\n"
@@ -64,8 +64,14 @@ def test_code_span_keeps_its_content(words: str, written: str) -> None:
 
 
 def test_long_default_is_truncated() -> None:
-    assert shown_default(value("a", "x" * (LONGEST - 2))) == f'`"{"x" * (LONGEST - 2)}"`'
-    assert shown_default(value("a", "x" * (LONGEST - 1))) == f'`"{"x" * (LONGEST - 2)}`…'
+    assert (
+        shown_default(value("a", "x" * (MAX_DEFAULT_LENGTH - 2)))
+        == f'`"{"x" * (MAX_DEFAULT_LENGTH - 2)}"`'
+    )
+    assert (
+        shown_default(value("a", "x" * (MAX_DEFAULT_LENGTH - 1)))
+        == f'`"{"x" * (MAX_DEFAULT_LENGTH - 2)}`…'
+    )
 
 
 def test_multiline_text_becomes_one_line() -> None:
@@ -82,4 +88,6 @@ def test_any_value_parses_as_one_row_of_four_cells(default: str, description: st
     assert len(cells) == 3
     (found,) = [child for child in shown.children or () if child.type == "code_inline"]
     json = as_json(default)
-    assert found.content == (json if len(json) <= LONGEST else json[: LONGEST - 1])
+    assert found.content == (
+        json if len(json) <= MAX_DEFAULT_LENGTH else json[: MAX_DEFAULT_LENGTH - 1]
+    )

@@ -8,9 +8,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from chartproof.docs.json_text import changed, parse, with_fields
+from chartproof.docs.json_text import apply_changes, parse, set_fields
 from chartproof.docs.read import read
-from chartproof.docs.schema import filled
+from chartproof.docs.schema import update
 from chartproof.errors import InputError
 
 FILE = Path("values.schema.json")
@@ -18,7 +18,7 @@ FILE = Path("values.schema.json")
 
 def fill(schema: str, values: str) -> tuple[str, list[str]]:
     """Fill a schema with what a values.yaml says."""
-    return filled(schema, FILE, read(values).values)
+    return update(schema, FILE, read(values).values)
 
 
 def test_property_gets_description_and_default_in_existing_layout() -> None:
@@ -146,6 +146,8 @@ def test_setting_a_field_preserves_the_rest_of_any_json(
     text = json.dumps({"in": body, "x": {"y": body}}, indent=indent, ensure_ascii=is_ascii)
     node = parse(text)
     places = [node.fields["x"], node]
-    made = changed(text, [it for place in places for it in with_fields(text, place, {"new": word})])
+    made = apply_changes(
+        text, [it for place in places for it in set_fields(text, place, {"new": word})]
+    )
     assert json.loads(made) == {"new": word, "in": body, "x": {"new": word, "y": body}}
     assert next(iter(json.loads(made))) == "new"

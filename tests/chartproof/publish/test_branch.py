@@ -1,6 +1,7 @@
 """`chartproof publish --to git:BRANCH` commits and pushes; no checkout is touched."""
 
 from collections.abc import Mapping
+from contextlib import chdir
 from pathlib import Path
 
 import pytest
@@ -38,8 +39,9 @@ def clone(origin: Path) -> Path:
     return cloned(origin, "clone")
 
 
-def put(clone: Path, *archives: Path, settings: Settings | None = None) -> Plan:
-    return publish(archives, "git:pages", settings or Settings(), apply=True, around=clone)
+def put(clone: Path, *archives: Path, settings: Settings | None = None, apply: bool = True) -> Plan:
+    with chdir(clone):
+        return publish(archives, "git:pages", settings or Settings(), apply=apply)
 
 
 def pages(repository: Path) -> Path:
@@ -57,7 +59,7 @@ def test_missing_branch_is_created_with_only_the_charts(clone: Path, tmp_path: P
         git(clone, "config", name, "true")
     archive = packed(tmp_path)
     files = ["shop-1.0.0.tgz", "index.html", "index.yaml"]
-    plan = publish([archive], "git:pages", Settings(), around=clone)
+    plan = put(clone, archive, apply=False)
     assert [step.name for step in plan.steps] == files
     assert "pages" not in git(clone, "branch")
     assert put(clone, archive).done == [f"pages is at {git(clone, 'rev-parse', 'pages').strip()}"]
@@ -74,15 +76,15 @@ def test_next_version_adds_one_commit_and_a_rerun_adds_none(
     put(clone, packed(tmp_path))
     second = packed(tmp_path, version="1.1.0")
     put(clone, second)
-    assert put(clone, second).changes is False
+    assert not put(clone, second).steps
     messages = "Publish shop 1.1.0\nPublish shop 1.0.0\n"
     assert git(clone, "log", "--format=%s", "pages") == messages
     assert "pages" not in git(origin, "branch"), "nothing is pushed unless told"
-    plan = publish([second], "git:pages", PUSH, around=clone)
-    assert [(step.what, step.name) for step in plan.steps] == [("push", "pages to origin")]
+    plan = put(clone, second, settings=PUSH, apply=False)
+    assert [(step.action, step.name) for step in plan.steps] == [("push", "pages to origin")]
     assert "origin lacks commits of pages" in "\n".join(plan.format_lines())
     put(clone, second, settings=PUSH)
-    assert put(clone, second, settings=PUSH).changes is False
+    assert not put(clone, second, settings=PUSH).steps
     put(clone, packed(tmp_path, version="1.2.0"), settings=PUSH)
     assert git(origin, "rev-parse", "pages") == git(clone, "rev-parse", "pages")
     assert versions(pages(origin)) == ["1.2.0", "1.1.0", "1.0.0"]
@@ -137,8 +139,8 @@ def test_git_failure_or_unusable_state_is_reported(
         put(clone, archive, settings=PUSH)
     with pytest.raises(ChartproofError, match="'nowhere' does not appear"):
         put(clone, archive, settings=Settings(push=True, remote="nowhere"))
-    with pytest.raises(InputError, match=r"git:a\.\.b: invalid branch name"):
-        publish([archive], "git:a..b", Settings(), around=clone)
+    with chdir(clone), pytest.raises(InputError, match=r"git:a\.\.b: invalid branch name"):
+        publish([archive], "git:a..b", Settings())
     git(clone, "worktree", "add", "--quiet", "-b", "pages", str(tmp_path / "tree"))
     with pytest.raises(InputError, match=f"checked out in {tmp_path}/tree"):
         put(clone, archive)

@@ -1,6 +1,7 @@
 """A publisher that is killed at any step leaves a valid repository."""
 
 import shutil
+from contextlib import chdir
 from itertools import count
 from pathlib import Path
 
@@ -67,7 +68,8 @@ def test_killed_publish_leaves_the_branch_valid_and_a_rerun_completes(
     begin = git(origin, "rev-parse", "pages")
 
     def put() -> None:
-        publish(archives, "git:pages", Settings(push=True), apply=True, around=clone)
+        with chdir(clone):
+            publish(archives, "git:pages", Settings(push=True), apply=True)
 
     for kills in count():
         if not is_killed(kills, clone, put):

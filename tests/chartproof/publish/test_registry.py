@@ -111,7 +111,7 @@ def test_pushed_manifest_equals_that_of_helm_push(
     assert pushed == theirs.manifest("1.0.0_7")
     assert len(pushed["layers"]) == 2
     os.utime(archive, (1_700_000_000, 1_700_000_000))
-    assert charts.put(archive).changes is False
+    assert not charts.put(archive).steps
     assert charts.manifest("1.0.0_7") == pushed
     (tmp_path / "pulled").mkdir()
     helm("pull", reference, "--plain-http", "-d", tmp_path / "pulled")
@@ -130,7 +130,7 @@ def test_published_version_is_kept_but_can_be_signed(charts: Charts, tmp_path: P
     before = charts.manifest("1.0.0")["layers"]
     sign(first, OWNER)
     (step,) = charts.put(first, settings=Settings(plain_http=True)).steps
-    assert step.what == "sign"
+    assert step.action == "sign"
     assert before[0] in charts.manifest("1.0.0")["layers"]
     assert len(charts.manifest("1.0.0")["layers"]) == 2
 
@@ -139,7 +139,7 @@ def test_repacked_archive_counts_as_published_in_a_registry(charts: Charts, tmp_
     archive = packed(tmp_path)
     charts.put(archive)
     archive.write_bytes(gzip.compress(gzip.decompress(archive.read_bytes()), mtime=7))
-    assert charts.put(archive).changes is False
+    assert not charts.put(archive).steps
 
 
 def test_artifact_hub_metadata_is_pushed_under_its_tag(charts: Charts, tmp_path: Path) -> None:
@@ -156,11 +156,11 @@ def test_artifact_hub_metadata_is_pushed_under_its_tag(charts: Charts, tmp_path:
         "repositoryID": ID,
         "owners": [{"name": "Mia", "email": "mia@example.com"}],
     }
-    assert charts.put(archive, settings=settings).changes is False
-    assert charts.put(archive, settings=Settings(plain_http=True)).changes is False
+    assert not charts.put(archive, settings=settings).steps
+    assert not charts.put(archive, settings=Settings(plain_http=True)).steps
     other = Settings(plain_http=True, owners=[Owner("Noa", "noa@example.com")])
     (step,) = charts.put(archive, settings=other).steps
-    assert step.what == "change"
+    assert step.action == "change"
     assert "+- email: noa@example.com" in step.lines or "+- name: Noa" in step.lines
     # A tag that holds no chart is not written over.
     headers = {"Content-Type": MANIFEST}
@@ -183,7 +183,7 @@ def test_login_from_helm_registry_login_is_used(tmp_path: Path, helm: Helm, by: 
         words: Words = ["-u", NAME, "-p", PASSWORD, "--plain-http", "--registry-config", logins]
         helm("registry", "login", charts.host, *words)
         charts.put(archive)
-        assert charts.put(archive).changes is False
+        assert not charts.put(archive).steps
 
 
 def test_registry_with_a_private_ca_is_trusted_by_ssl_cert_file(

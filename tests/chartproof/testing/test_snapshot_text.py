@@ -9,7 +9,7 @@ import pytest
 from chartproof import Chart
 from chartproof.chart.options import RenderOptions
 from chartproof.testing.snapshots.files import Texts
-from chartproof.testing.snapshots.texts import texts
+from chartproof.testing.snapshots.texts import render_snapshots
 from tests.support.inline import write_chart
 
 
@@ -24,7 +24,7 @@ def snapshots(folder: Path, *manifests: str) -> Texts:
     """Render a chart with one template a manifest."""
     for number, manifest in enumerate(manifests):
         (folder / "templates" / f"{number}.yaml").write_text(manifest)
-    return texts(Chart.load(folder))
+    return render_snapshots(Chart.load(folder))
 
 
 def manifest(kind: str, name: str, namespace: str = "", api: str = "v1") -> str:
@@ -157,7 +157,7 @@ def shop(tmp_path: Path) -> Chart:
 
 
 def test_values_and_options_are_those_of_the_release(shop: Chart) -> None:
-    found = texts(shop, GIVEN, RenderOptions(namespace="data", release="ours"))
+    found = render_snapshots(shop, GIVEN, RenderOptions(namespace="data", release="ours"))
     assert list(found) == ["login-secret.yaml"]
     text = found["login-secret.yaml"].text
     assert "  name: ours-login\n" in text
@@ -171,7 +171,7 @@ def test_only_what_helm_installs_and_is_an_object_has_a_snapshot(tmp_path: Path)
         "templates/other.yaml": job.replace("NAME", "other").replace("HOOK", "helm.sh/hook: never"),
         "templates/list.yaml": "{apiVersion: v1, kind: List, items: [{}, {kind: Job}]}\n",
     }
-    assert sorted(texts(write_chart(tmp_path, files))) == [
+    assert sorted(render_snapshots(write_chart(tmp_path, files))) == [
         "job.yaml",
         "known-job.yaml",
     ]
@@ -179,4 +179,4 @@ def test_only_what_helm_installs_and_is_an_object_has_a_snapshot(tmp_path: Path)
 
 def test_a_definition_that_is_a_comment_alone_has_no_snapshot(tmp_path: Path) -> None:
     files = {"templates/all.yaml": "# none\n", "crds/all.yaml": "# none yet\n"}
-    assert texts(write_chart(tmp_path, files)) == {}
+    assert render_snapshots(write_chart(tmp_path, files)) == {}

@@ -37,12 +37,12 @@ def entries(archive: bytes) -> list[tuple[str, bytes]]:
 
 def pack_files(files: Iterable[tuple[str, bytes]]) -> bytes:
     """Pack files without compression, because renders unpack them again."""
-    made = io.BytesIO()
+    buffer = io.BytesIO()
     # GNU entries are four times as fast to write as the default PAX ones.
-    how: dict[str, Any] = {"compresslevel": 0, "format": tarfile.GNU_FORMAT}
-    with tarfile.open(fileobj=made, mode="w:gz", **how) as tar:
+    options: dict[str, Any] = {"compresslevel": 0, "format": tarfile.GNU_FORMAT}
+    with tarfile.open(fileobj=buffer, mode="w:gz", **options) as tar:
         for name, content in files:
             entry = tarfile.TarInfo(name)
             entry.size = len(content)
             tar.addfile(entry, io.BytesIO(content))
-    return made.getvalue()
+    return buffer.getvalue()

@@ -36,6 +36,10 @@ class Case:
 
     A case from a helm-unittest suite `is_partial`: its values only have to suit the `templates`
     that the suite selects (all, if empty) less the `excluded_templates`, and may be placeholders.
+
+    Example:
+        >>> Case("large", inline={"replicas": 2}, sets=("replicas=3",)).values
+        {'replicas': 3}
     """
 
     name: str
@@ -58,19 +62,22 @@ class Case:
 
     def with_values(self, files: Sequence[Path], sets: Sequence[Override]) -> Case:
         """Return a copy with extra values files and `--set` expressions. Raises InputError."""
-        inline = merge(self.inline, load_values(files)) if self.inline else self.inline
+        inline = self.inline
+        if inline:  # They would override the new files otherwise.
+            inline = merge(inline, load_values(files))
         return replace(self, files=(*self.files, *files), inline=inline, sets=(*self.sets, *sets))
 
-    def failure_mismatch(self, said: str | None) -> str | None:
+    def failure_mismatch(self, message: str | None) -> str | None:
         """Explain how the outcome differs from the expected failure, or return None.
 
-        `said` is the error message, or None if the render succeeded.
+        `message` is the error message, or None if the render succeeded.
         """
+
         expected = self.expected_failure or ""
-        if said is None:
+        if message is None:
             return f"case {self.name} renders, but should fail with: {expected}"
-        if expected not in said:
-            return f"case {self.name} should fail with: {expected}\nbut fails with: {said}"
+        if expected not in message:
+            return f"case {self.name} should fail with: {expected}\nbut fails with: {message}"
         return None
 
 

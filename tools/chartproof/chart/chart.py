@@ -19,7 +19,7 @@ from chartproof.chart.includes import Includes
 from chartproof.chart.kube_version import fits
 from chartproof.chart.template import with_actions
 from chartproof.chart.values import parse
-from chartproof.chart.values_schema import ExternalRef, closed
+from chartproof.chart.values_schema import ExternalRef, strip_external_refs
 from chartproof.errors import InputError
 from chartproof.paths import fields
 from chartproof.workspace import is_chart
@@ -27,7 +27,15 @@ from chartproof.workspace import is_chart
 
 @dataclass(frozen=True)
 class Chart:
-    """A chart: where it is, and the archive that every render starts from."""
+    """A loaded chart: its path, and the archive that every render starts from.
+
+    Example:
+        >>> chart = Chart.load(Path("shop/chart"))
+        >>> chart.name, chart.values["containerPort"]
+        ('shop', 8080)
+        >>> chart.case("everything-on").name
+        'everything-on'
+    """
 
     path: Path
     archive: bytes = field(repr=False)
@@ -48,13 +56,13 @@ class Chart:
     def load(cls, path: Path) -> Chart:
         """Load a chart folder or .tgz. Raises InputError if it is missing or invalid.
 
-        External schema references are never fetched: see `values_schema.closed`.
+        External schema references are never fetched: see `values_schema.strip_external_refs`.
         """
-        check(path)
+        check_chart_path(path)
         try:
             source = loader.load(path) if path.is_dir() else None
             archive = source.archive if source else helm_sdk.pack(path)
-            return _closed(cls(path, archive, helm_sdk.metadata(archive), source))
+            return _remove_external_refs(cls(path, archive, helm_sdk.metadata(archive), source))
         except helm_sdk.SdkError as error:
             raise InputError(f"{path}: {error}") from error
 
@@ -92,11 +100,12 @@ class Chart:
 
         A boolean schema is returned as {}.
         """
-        own = f"{chart}/values.schema.json"
+        file = f"{chart}/values.schema.json"
         if chart == self.name:  # a subchart may have the same name
-            return fields(json.loads(self.files[own])) if own in self.files else None
+            return fields(json.loads(self.files[file])) if file in self.files else None
+
         for path, text in self.files.items():
-            if path.endswith(f"/charts/{own}"):
+            if path.endswith(f"/charts/{file}"):
                 return fields(json.loads(text))
         return None
 
@@ -110,7 +119,9 @@ class Chart:
         """The same files as text, unmodified."""
         if self.originals is not None:
             return self.originals
-        return {name: it.decode("utf-8-sig", "replace") for name, it in self.contents.items()}
+        return {
+            name: content.decode("utf-8-sig", "replace") for name, content in self.contents.items()
+        }
 
     @cached_property
     def templates(self) -> Mapping[str, str]:
@@ -125,8 +136,10 @@ class Chart:
     @cached_property
     def without_schema(self) -> Chart:
         """The chart without its schemas, which renders faster."""
-        kept = [(name, it) for name, it in self.contents.items() if not is_schema(name)]
-        return self if len(kept) == len(self.contents) else replace(self, archive=pack_files(kept))
+        kept = [(name, content) for name, content in self.contents.items() if not is_schema(name)]
+        if len(kept) == len(self.contents):
+            return self
+        return replace(self, archive=pack_files(kept))
 
     def with_actions(self, change: Callable[[str], str]) -> Chart:
         """Return the chart with `change` applied to every action of its templates."""
@@ -134,6 +147,7 @@ class Chart:
         for name in self.templates:
             text = with_actions(files[name].decode(errors="surrogateescape"), change)
             files[name] = text.encode(errors="surrogateescape")
+
         if files == self.contents:
             return self
         return replace(self, archive=pack_files(files.items()), originals=self.files)
@@ -142,6 +156,7 @@ class Chart:
         """Convert Helm's name for a file, `<chart name>/templates/...`, to its path on disk."""
         folder, source = self.path, self.source
         parts = self.stored(name).split("/")[1:]
+
         while source and len(parts) > 2 and parts[0] == "charts":
             source = source.dependencies.get(parts[1])
             if source:
@@ -151,7 +166,7 @@ class Chart:
     @cached_property
     def local_charts(self) -> list[str]:
         """Helm's names for the folders of this chart, and its `file://` and unpacked subcharts."""
-        return [*dict.fromkeys(_folders(self.name, self.source))]
+        return [*dict.fromkeys(_local_folders(self.name, self.source))]
 
     @contextmanager
     def on_disk(self) -> Iterator[Path]:
@@ -166,8 +181,9 @@ class Chart:
         """Convert Helm's name for a file to its key in `files`, resolving subchart aliases."""
         if name in self.files:
             return name
-        folder, *below = name.split("/charts/")
-        for part in below:
+
+        folder, *subcharts = name.split("/charts/")
+        for part in subcharts:
             alias, _, rest = part.partition("/")
             real = self._aliases(folder).get(alias, alias)
             folder = f"{folder}/charts/{real}" + (f"/{rest}" if rest else "")
@@ -177,13 +193,17 @@ class Chart:
         """Map aliases to subchart names for the chart in `folder`."""
         metadata = yamlio.load(self.files.get(f"{folder}/Chart.yaml", ""))
         declared = (metadata or {}).get("dependencies") or []
-        return {one["alias"]: one["name"] for one in declared if one.get("alias")}
+        return {
+            dependency["alias"]: dependency["name"]
+            for dependency in declared
+            if dependency.get("alias")
+        }
 
     @property
     def subcharts(self) -> dict[str, str]:
         """The names of the subcharts in Chart.yaml, by their keys in the values."""
         dependencies = self.metadata.get("dependencies") or []
-        return {it.get("alias") or it["name"]: it["name"] for it in dependencies}
+        return {entry.get("alias") or entry["name"]: entry["name"] for entry in dependencies}
 
     @cached_property
     def missing_dependencies(self) -> list[str]:
@@ -198,10 +218,10 @@ class Chart:
         dependencies = self.metadata.get("dependencies") or []
         present = helm_sdk.dependencies(self.archive) if dependencies else {}
         return [
-            it["name"]
-            for it in dependencies
-            if it["name"] in present
-            and not any(fits(it.get("version"), version) for version in present[it["name"]])
+            entry["name"]
+            for entry in dependencies
+            if entry["name"] in present
+            and not any(fits(entry.get("version"), version) for version in present[entry["name"]])
         ]
 
     def cases(self) -> list[Case]:
@@ -213,36 +233,44 @@ class Chart:
         return load_case(self.path, name)
 
 
-def _folders(name: str, source: loader.Source | None) -> Iterator[str]:
+def _local_folders(name: str, source: loader.Source | None) -> Iterator[str]:
     yield name
     if source is None:
         return
-    for inner, dependency in source.dependencies.items():
-        yield from _folders(f"{name}/charts/{inner}", dependency)
+
+    for dependency_name, dependency in source.dependencies.items():
+        yield from _local_folders(f"{name}/charts/{dependency_name}", dependency)
+
     for file in source.files:
         if file.startswith("charts/") and file.endswith("/Chart.yaml"):
             yield f"{name}/{file.removesuffix('/Chart.yaml')}"
 
 
-def _closed(chart: Chart) -> Chart:
+def _remove_external_refs(chart: Chart) -> Chart:
     """Remove external references from a chart's schemas. Raises InputError."""
-    files, refs = dict(chart.contents), dict[str, list[ExternalRef]]()
+    files = dict(chart.contents)
+    refs: dict[str, list[ExternalRef]] = {}
     for name in filter(is_schema, chart.contents):
         removed: list[ExternalRef] = []
         try:
             schema = json.loads(files[name].decode("utf-8-sig", "surrogateescape"))
-            inner = closed(schema, removed)
+            local_schema = strip_external_refs(schema, removed)
         except ValueError as error:  # Helm might still parse it, and follow its references
             problem = str(error).partition(";")[0]  # the rest is advice for programmers
             raise InputError(f"{chart.locate(name)}: {problem}; correct the schema") from error
         except RecursionError as error:
             raise InputError(f"{name}: {yamlio.TOO_DEEP}") from error
-        if inner != schema:
-            files[name], refs[name] = json.dumps(inner, indent=2).encode(), removed
-    return replace(chart, archive=pack_files(files.items()), external_refs=refs) if refs else chart
+
+        if local_schema != schema:
+            files[name] = json.dumps(local_schema, indent=2).encode()
+            refs[name] = removed
+
+    if not refs:
+        return chart
+    return replace(chart, archive=pack_files(files.items()), external_refs=refs)
 
 
-def check(path: Path) -> None:
+def check_chart_path(path: Path) -> None:
     """Raise InputError if `path` doesn't exist or is a folder without Chart.yaml."""
     if not path.exists():
         raise InputError(f"{path}: no such chart folder")

@@ -23,26 +23,31 @@ def download_missing(folder: Path) -> Iterator[Path]:
     Raises InputError.
     """
     chart = Chart.load(folder)
-    for dependency in chart.source.dependencies.values() if chart.source else ():
-        yield from download_missing(dependency.folder)
+    if chart.source:
+        for dependency in chart.source.dependencies.values():
+            yield from download_missing(dependency.folder)
+
     entries = [*_entries_to_download(chart)]
     if not entries:
         return
     if (folder / "charts").is_symlink():
         raise InputError(f"{folder / 'charts'}: expected a folder, found a link")
+
     # In the real folder, Helm would also pack `file://` paths, wherever they lead.
     stand_in = {"apiVersion": "v2", "name": "chart", "version": "0.0.0", "dependencies": entries}
     with loader.staged({"Chart.yaml": json.dumps(stand_in).encode()}) as copy:
         try:
             download(partial(helm_sdk.update_dependencies, copy), INDEX_MIB)
         except helm_sdk.SdkError as error:
-            names = ", ".join(it["name"] for it in entries)
+            names = ", ".join(entry["name"] for entry in entries)
             raise InputError(f"{folder}: cannot fetch the subcharts {names}: {error}") from error
+
         (folder / "charts").mkdir(exist_ok=True)
         for archive in (folder / "charts").glob("*.tgz"):
             file = f"charts/{archive.name}"
-            if any(loader.is_copy_of(it["name"], file) for it in entries):
+            if any(loader.is_copy_of(entry["name"], file) for entry in entries):
                 archive.unlink()
+
         for archive in sorted((copy / "charts").glob("*.tgz")):
             write(folder / "charts" / archive.name, archive.read_bytes())
             yield folder / "charts" / archive.name
@@ -52,6 +57,7 @@ def _entries_to_download(chart: Chart) -> Iterator[dict[str, Any]]:
     """Yield the missing and outdated dependencies as entries for Chart.yaml. Raises InputError."""
     lock = yamlio.load(chart.files.get(f"{chart.name}/Chart.lock", ""))
     locked = [entry for _, entry in each(lock, "dependencies")]
+
     for _, dependency in each(chart.metadata, "dependencies"):
         name, repository = dependency["name"], dependency.get("repository", "")
         if name not in (*chart.missing_dependencies, *chart.outdated_dependencies):
@@ -62,6 +68,10 @@ def _entries_to_download(chart: Chart) -> Iterator[dict[str, Any]]:
                 f" at {repository or f'charts/{name}'}, version {dependency.get('version')};"
                 " correct the path or the version"
             )
-        versions = {str(it.get("version")) for it in locked if it.get("name") == name}
+
+        versions = {str(entry.get("version")) for entry in locked if entry.get("name") == name}
         versions = {version for version in versions if fits(dependency.get("version"), version)}
-        yield {**dependency, "version": versions.pop()} if len(versions) == 1 else dependency
+        if len(versions) == 1:
+            yield {**dependency, "version": versions.pop()}
+        else:
+            yield dependency

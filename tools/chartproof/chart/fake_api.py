@@ -22,7 +22,14 @@ _PATH = re.compile(
     r"(?:/namespaces/(?P<namespace>[^/?]+)(?=/))?"
     r"(?:/(?P<plural>[^/?]+)(?:/(?P<name>[^/?]+))?)?(?:\?.*)?"
 )
-_POLL_S = 0.005
+_POLL_SECONDS = 0.005
+_NOT_FOUND = {
+    "kind": "Status",
+    "apiVersion": "v1",
+    "status": "Failure",
+    "code": HTTPStatus.NOT_FOUND,
+    "reason": "NotFound",
+}
 
 Object = Mapping[str, Any]
 
@@ -39,10 +46,10 @@ class Kind(NamedTuple):
         return f"{self.name.lower()}s"
 
 
-def kinds_asked_for(templates: Iterable[str]) -> set[Kind]:
+def looked_up_kinds(templates: Iterable[str]) -> set[Kind]:
     """Find the kinds that templates look up. They must be served even if there are no objects."""
     return {
-        Kind(found["api"], found["kind"]) for text in templates for found in _LOOKUP.finditer(text)
+        Kind(match["api"], match["kind"]) for text in templates for match in _LOOKUP.finditer(text)
     }
 
 
@@ -52,7 +59,8 @@ def serving(objects: Sequence[Object], kinds: Iterable[Kind], namespace: str) ->
     known = {*kinds, *(Kind(body["apiVersion"], body["kind"]) for body in objects)}
     server = _Server(("127.0.0.1", 0), _Handler)
     server.cluster = _Cluster(tuple(objects), frozenset(known), namespace)
-    thread = threading.Thread(target=server.serve_forever, args=(_POLL_S,), daemon=True)
+
+    thread = threading.Thread(target=server.serve_forever, args=(_POLL_SECONDS,), daemon=True)
     thread.start()
     try:
         yield _kubeconfig(server.server_port)
@@ -69,19 +77,23 @@ class _Cluster(NamedTuple):
     kinds: frozenset[Kind]
     namespace: str
 
-    def answer(self, path: str) -> Mapping[str, Any] | None:
+    def respond(self, path: str) -> Mapping[str, Any] | None:
         """Return the response to a GET, or None if the path isn't found."""
-        asked = _PATH.fullmatch(path)
-        if asked is None:
+        request = _PATH.fullmatch(path)
+        if request is None:
             return None
-        api = f"{asked['group']}/{asked['version']}" if asked["group"] else asked["version"]
+
+        api = f"{request['group']}/{request['version']}" if request["group"] else request["version"]
         kinds = [kind for kind in self.kinds if kind.api == api]
-        if asked["plural"] is None:
+        if request["plural"] is None:
             return self._resources(api, kinds)
+
         for kind in kinds:
-            if kind.plural == asked["plural"]:
-                found = list(self._found(kind, asked["namespace"]))
-                return _named(found, asked["name"]) if asked["name"] else _listed(kind, found)
+            if kind.plural == request["plural"]:
+                found = list(self._objects_of_kind(kind, request["namespace"]))
+                if request["name"]:
+                    return _find_by_name(found, request["name"])
+                return _as_list(kind, found)
         return None
 
     def _resources(self, api: str, kinds: Sequence[Kind]) -> Mapping[str, Any] | None:
@@ -98,19 +110,22 @@ class _Cluster(NamedTuple):
         listed = {"kind": "APIResourceList", "groupVersion": api, "resources": resources}
         return listed if resources else None
 
-    def _found(self, kind: Kind, namespace: str | None) -> Iterator[Object]:
+    def _objects_of_kind(self, kind: Kind, namespace: str | None) -> Iterator[Object]:
         """Yield the objects of a kind, in one namespace or in all."""
         for body in self.objects:
-            own = body["metadata"].get("namespace") or self.namespace
-            if Kind(body["apiVersion"], body["kind"]) == kind and namespace in (None, own):
+            object_namespace = body["metadata"].get("namespace") or self.namespace
+            if Kind(body["apiVersion"], body["kind"]) == kind and namespace in (
+                None,
+                object_namespace,
+            ):
                 yield body
 
 
-def _named(objects: Sequence[Object], name: str) -> Object | None:
+def _find_by_name(objects: Sequence[Object], name: str) -> Object | None:
     return next((body for body in objects if body["metadata"]["name"] == name), None)
 
 
-def _listed(kind: Kind, objects: Sequence[Object]) -> Object:
+def _as_list(kind: Kind, objects: Sequence[Object]) -> Object:
     return {"apiVersion": kind.api, "kind": f"{kind.name}List", "metadata": {}, "items": objects}
 
 
@@ -133,11 +148,12 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         """Respond with an object, a list or a NotFound status."""
-        body = self.server.cluster.answer(self.path)
-        status = HTTPStatus.OK if body is not None else HTTPStatus.NOT_FOUND
-        missing = {"kind": "Status", "apiVersion": "v1", "status": "Failure", "code": status}
-        missing["reason"] = "NotFound"
-        text = json.dumps(missing if body is None else body).encode()
+        body = self.server.cluster.respond(self.path)
+        status = HTTPStatus.OK
+        if body is None:
+            status, body = HTTPStatus.NOT_FOUND, _NOT_FOUND
+        text = json.dumps(body).encode()
+
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(text)))

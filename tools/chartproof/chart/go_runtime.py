@@ -16,6 +16,10 @@ def restart(*commands: str) -> None:
     This costs 0.1 s, so use it only for commands that render a lot. It does nothing if chartproof
     was called from another program, or if either variable is already set.
     """
-    is_command = sys.orig_argv[1:] == sys.argv and {*sys.argv[1:2]} & {*commands}
-    if is_command and os.name == "posix" and TUNING.keys().isdisjoint(os.environ):
-        os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], os.environ | TUNING)  # noqa: S606 - our own command line, without a shell
+    is_command = sys.orig_argv[1:] == sys.argv and len(sys.argv) > 1 and sys.argv[1] in commands
+    is_tuned = any(name in os.environ for name in TUNING)
+    if is_tuned or not is_command or os.name != "posix":
+        return
+
+    command = [sys.executable, *sys.orig_argv[1:]]
+    os.execve(sys.executable, command, os.environ | TUNING)  # noqa: S606 - our own command line

@@ -67,6 +67,7 @@ def pack(path: Path) -> bytes:
         tempfile.TemporaryDirectory() as folder,
     ):
         archive = Path(chart.save(folder)).read_bytes()
+
     try:
         return pack_files(saved.restore(archive, path, _read_chart_yaml).items())
     except InputError as error:
@@ -95,8 +96,8 @@ def sign(archive: Path, key: str, keyring: Path, passphrase_file: Path | None) -
 def verify(archive: Path, keyring: Path) -> dict[str, Any]:
     """Check an archive's provenance file; the key's names are under `signed_by`."""
     with _quiet_sdk() as helm:
-        found: dict[str, Any] = helm.verify(archive, keyring)
-        return found
+        result: dict[str, Any] = helm.verify(archive, keyring)
+        return result
 
 
 def push(archive: Path, remote: str, registry_config: Path, *, plain_http: bool) -> None:
@@ -113,37 +114,37 @@ def push(archive: Path, remote: str, registry_config: Path, *, plain_http: bool)
 
 def render(archive: bytes, values: Mapping[str, Any], options: RenderOptions) -> Rendered:
     """Render every template of a chart archive, NOTES.txt among them."""
-    archive = whole_numbers.keeping(archive, values)
-    with _quiet_sdk() as helm, _renderable(helm, archive) as chart:
+    archive = whole_numbers.add_conversion(archive, values)
+    with _quiet_sdk() as helm, _chart_handle(helm, archive) as chart:
         text = _render_with_capabilities(archive, chart, values, options)
         _check_utf8(text)
         # Read the CRDs after the render, which drops disabled subcharts.
-        return Rendered(_output(text), {crd["filename"]: crd["data"] for crd in chart.crds})
+        return Rendered(_parse_output(text), {crd["filename"]: crd["data"] for crd in chart.crds})
 
 
 def render_templates(
     archive: bytes, values: Mapping[str, Any], options: RenderOptions
 ) -> dict[str, str]:
     """Render every template of a chart archive, skipping the CRDs."""
-    archive = whole_numbers.keeping(archive, values)
-    with _quiet_sdk() as helm, _renderable(helm, archive) as chart:
-        return _output(_render_with_capabilities(archive, chart, values, options))
+    archive = whole_numbers.add_conversion(archive, values)
+    with _quiet_sdk() as helm, _chart_handle(helm, archive) as chart:
+        return _parse_output(_render_with_capabilities(archive, chart, values, options))
 
 
 @contextmanager
-def _renderable(helm: ModuleType, archive: bytes) -> Iterator[Chart]:
+def _chart_handle(helm: ModuleType, archive: bytes) -> Iterator[Chart]:
     """Yield a chart handle that no earlier render has modified."""
-    if unchanging := _unchanging(archive):
-        yield unchanging
+    if handle := _reusable_handle(archive):
+        yield handle
     else:
         with helm.Chart.load_archive(archive) as chart:
             yield chart
 
 
 @lru_cache(maxsize=64)
-def _unchanging(archive: bytes) -> Chart | None:
+def _reusable_handle(archive: bytes) -> Chart | None:
     """Load a reusable chart handle. Return None if the chart has subcharts."""
-    chart = _loaded_sdk().Chart.load_archive(archive)
+    chart = _load_sdk().Chart.load_archive(archive)
     has_subcharts = chart.dependencies or chart.metadata.get("dependencies")
     return None if has_subcharts else chart
 
@@ -154,7 +155,7 @@ def _render_with_capabilities(
     """Render to JSON with the SDK's private C calls, which take more than `Chart.render`."""
     from helm_python import _native
 
-    given: dict[str, Any] = {
+    settings: dict[str, Any] = {
         "name": options.release,
         "namespace": options.namespace,
         "is_install": not options.is_upgrade,
@@ -163,21 +164,21 @@ def _render_with_capabilities(
         "revision": options.revision,
     }
     if options.kube_version:
-        given["kube_version"] = options.kube_version
-    words = json.dumps(values), json.dumps(given)
-    if options.objects:
-        with _cluster(archive, words[0], options) as config:
-            text = _native.call_string(
-                "helm_render_with_config", config._raw(), chart._raw(), *words
-            )
-    else:
-        text = _native.call_string("helm_render", chart._raw(), *words)
-    return text
+        settings["kube_version"] = options.kube_version
+
+    values_json, settings_json = json.dumps(values), json.dumps(settings)
+    if not options.objects:
+        return _native.call_string("helm_render", chart._raw(), values_json, settings_json)
+
+    with _fake_cluster(archive, values_json, options) as config:
+        return _native.call_string(
+            "helm_render_with_config", config._raw(), chart._raw(), values_json, settings_json
+        )
 
 
-def _output(text: str) -> dict[str, str]:
+def _parse_output(text: str) -> dict[str, str]:
     rendered: dict[str, str] = json.loads(text)
-    return {name: file for name, file in rendered.items() if not whole_numbers.own(name)}
+    return {name: file for name, file in rendered.items() if not whole_numbers.is_conversion(name)}
 
 
 def _check_utf8(text: str) -> None:
@@ -187,6 +188,7 @@ def _check_utf8(text: str) -> None:
     """
     if r"\ufffd" not in text:
         return
+
     marked = re.sub(r"\\\\|\\ufffd", lambda escape: escape[0].replace("fffd", "dcff"), text)
     for name, output in sorted(json.loads(marked).items()):
         if "\udcff" in output and not name.endswith("NOTES.txt"):  # Helm parses all but the notes
@@ -194,15 +196,15 @@ def _check_utf8(text: str) -> None:
 
 
 @contextmanager
-def _cluster(archive: bytes, values: str, options: RenderOptions) -> Iterator[Config]:
+def _fake_cluster(archive: bytes, values: str, options: RenderOptions) -> Iterator[Config]:
     """Yield the configuration for a fake cluster that contains `options.objects`."""
-    from chartproof.chart.fake_api import kinds_asked_for, serving
+    from chartproof.chart.fake_api import looked_up_kinds, serving
 
     objects = [json.loads(text) for text in options.objects]
-    kinds = kinds_asked_for([gzip.decompress(archive).decode(errors="replace"), values])
+    kinds = looked_up_kinds([gzip.decompress(archive).decode(errors="replace"), values])
     with (
         serving(objects, kinds, options.namespace) as kubeconfig,
-        _loaded_sdk().Config(kubeconfig_content=kubeconfig) as config,
+        _load_sdk().Config(kubeconfig_content=kubeconfig) as config,
     ):
         yield config
 
@@ -262,7 +264,7 @@ def parse_values(text: str) -> dict[str, Any]:
 def parse_set(expression: str) -> dict[str, Any]:
     """Read one `--set` expression."""
     with _sdk() as helm:
-        values: dict[str, Any] = whole_numbers.typed(helm.parse_set_string(expression))
+        values: dict[str, Any] = whole_numbers.mark_integers(helm.parse_set_string(expression))
         return values
 
 
@@ -285,7 +287,7 @@ def check_release_name(name: str) -> None:
 @contextmanager
 def _sdk() -> Iterator[ModuleType]:
     """Yield the SDK, and convert its exceptions to SdkError."""
-    helm_python = _loaded_sdk()
+    helm_python = _load_sdk()
     try:
         yield helm_python
     except helm_python.HelmValuesError as error:
@@ -297,14 +299,14 @@ def _sdk() -> Iterator[ModuleType]:
     except RecursionError as error:
         raise SdkError(yamlio.TOO_DEEP) from error
     except UnicodeEncodeError as error:
-        found = os.fsencode(error.object[error.start : error.end]).hex()
+        invalid = os.fsencode(error.object[error.start : error.end]).hex()
         raise InputError(
-            f"expected UTF-8 in options and paths, found 0x{found}; convert it"
+            f"expected UTF-8 in options and paths, found 0x{invalid}; convert it"
         ) from error
 
 
 @cache
-def _loaded_sdk() -> ModuleType:
+def _load_sdk() -> ModuleType:
     """Load the SDK: it takes a tenth of a second and 60 MB."""
     import helm_python
 
@@ -327,9 +329,9 @@ class _QuietStderr:
             self._threads += 1
             if self._threads == 1:
                 self._stderr = os.dup(2)
-                nothing = os.open(os.devnull, os.O_WRONLY)
-                os.dup2(nothing, 2)
-                os.close(nothing)
+                devnull = os.open(os.devnull, os.O_WRONLY)
+                os.dup2(devnull, 2)
+                os.close(devnull)
 
     def __exit__(self, *_: object) -> None:
         with self._lock:
@@ -365,8 +367,8 @@ def pull(
     Registries use `username` and `password` if given, and otherwise `registry_config`, a file
     written by `helm registry login`.
     """
-    of_registry = chart.startswith("oci://")
-    if username is not None and not of_registry:
+    is_registry = chart.startswith("oci://")
+    if username is not None and not is_registry:
         from chartproof.chart import private_repository
 
         try:
@@ -374,18 +376,14 @@ def pull(
         except ChartproofError as error:
             raise SdkError(str(error)) from error
         return
+
     with _quiet_sdk() as helm, tempfile.TemporaryDirectory() as folder:
-        logs_in = of_registry and username is not None
+        logs_in = is_registry and username is not None
         logins = Path(folder, "config.json") if logs_in else registry_config
         with helm.RegistryClient(plain_http=plain_http, credentials_file=logins) as client:
             if logs_in:
                 host = chart.removeprefix("oci://").partition("/")[0]
-                client.login(
-                    host,
-                    username,
-                    password or "",
-                    plain_http=plain_http,
-                )
+                client.login(host, username, password or "", plain_http=plain_http)
             helm.pull(
                 chart,
                 client=client,

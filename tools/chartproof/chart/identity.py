@@ -25,18 +25,16 @@ class Identity(NamedTuple):
     """`core` for the unnamed core group."""
 
     @classmethod
-    def of(cls, manifest: Manifest, masks: Sequence[Mask] = ()) -> Identity:
+    def from_manifest(cls, manifest: Manifest, masks: Sequence[Mask] = ()) -> Identity:
         """Identify a manifest. If its name is masked, use the mask's pattern instead."""
+        short_name, name = manifest.short_name, manifest.name
+        for mask in masks:
+            if NAME in mask.paths and covers(mask, manifest):
+                short_name = name = mask.object.partition("/")[2].replace("*", "").strip("-")
+                break
+
         group, slash, _version = manifest.api_version.partition("/")
-        called = next((it for it in masks if NAME in it.paths and covers(it, manifest)), None)
-        masked = called.object.partition("/")[2].replace("*", "") if called else None
-        return cls(
-            manifest.short_name if masked is None else masked.strip("-"),
-            manifest.kind,
-            manifest.name if masked is None else masked.strip("-"),
-            manifest.namespace,
-            group if slash else "core",
-        )
+        return cls(short_name, manifest.kind, name, manifest.namespace, group if slash else "core")
 
 
 def file_names(identities: tuple[Identity, ...]) -> tuple[str, ...]:
@@ -48,6 +46,7 @@ def file_names(identities: tuple[Identity, ...]) -> tuple[str, ...]:
     by_short_name = defaultdict(set)
     for identity in identities:
         by_short_name[identity.short_name.lower(), identity.kind].add(identity)
+
     return tuple(
         _file_name(identity, among=by_short_name[identity.short_name.lower(), identity.kind])
         for identity in identities
@@ -59,7 +58,7 @@ def by_file_name(
 ) -> Mapping[str, Sequence[Manifest]]:
     """Group objects by file name, without the suffix."""
     files = defaultdict(list)
-    names = file_names(tuple(Identity.of(manifest, masks) for manifest in manifests))
+    names = file_names(tuple(Identity.from_manifest(manifest, masks) for manifest in manifests))
     for name, manifest in zip(names, manifests, strict=True):
         files[name].append(manifest)
     return files

@@ -25,20 +25,31 @@ class Includes:
     def partials(self, template: str) -> set[str]:
         """Return the files such as `_helpers.tpl` that a template may include, at any depth."""
         if template not in self._partials:
-            reached, pending = set[str](), [self._templates.get(template, "")]
-            while pending:
-                for name in set(self._included(pending.pop())) - reached:
-                    reached.add(name)
-                    pending += [body for _, body in self._definitions[name]]
-            files = {file for name in reached for file, _ in self._definitions[name]}
-            self._partials[template] = {it for it in files if it.rpartition("/")[2][0] == "_"}
+            names = self._reachable_definitions(template)
+            files = {file for name in names for file, _ in self._definitions[name]}
+            self._partials[template] = {file for file in files if file.rpartition("/")[2][0] == "_"}
         return self._partials[template]
 
-    def _included(self, text: str) -> Iterator[str]:
-        for name in {it[1:-1] for one in actions(text) for it in re.findall(STRING, one.rest)}:
-            fixed = re.split("%[a-z]", f"{name}%s" if name.endswith(tuple(".-_/")) else name)
+    def _reachable_definitions(self, template: str) -> set[str]:
+        reached: set[str] = set()
+        pending = [self._templates.get(template, "")]
+        while pending:
+            for name in set(self._included_names(pending.pop())) - reached:
+                reached.add(name)
+                pending += [body for _, body in self._definitions[name]]
+        return reached
+
+    def _included_names(self, text: str) -> Iterator[str]:
+        literals = (
+            literal for action in actions(text) for literal in re.findall(STRING, action.rest)
+        )
+        for name in {literal[1:-1] for literal in literals}:
             if name in self._definitions:
                 yield name
-            elif len(fixed) > 1 and any(map(str.isalpha, "".join(fixed))):
-                pattern = re.compile(".*".join(map(re.escape, fixed)))
+                continue
+
+            is_prefix = name.endswith((".", "-", "_", "/"))
+            fixed_parts = re.split("%[a-z]", f"{name}%s" if is_prefix else name)
+            if len(fixed_parts) > 1 and any(map(str.isalpha, "".join(fixed_parts))):
+                pattern = re.compile(".*".join(map(re.escape, fixed_parts)))
                 yield from filter(pattern.fullmatch, self._definitions)

@@ -4,19 +4,20 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
-from chartproof.chart.loader import LOCAL, repositories_of
+from chartproof.chart.loader import LOCAL, read_repositories
 from chartproof.workspace import Workspace, is_chart
 
 _MAX_LINKS = 40
 """How many links Linux follows in one path."""
 
 
-def inputs_of(chart: Path) -> set[Path]:
+def find_inputs(chart: Path) -> set[Path]:
     """Return the folders, files and links that a chart reads or misses. Raises InputError."""
     workspace = Workspace(chart)
     inputs, pending = {workspace.folder}, [workspace.folder]
+
     while pending:
-        steps = {step for path in _ways_out(pending.pop()) for step in steps_to(path)}
+        steps = {step for path in _outward_paths(pending.pop()) for step in follow_links(path)}
         for step in steps - inputs:
             is_folder = os.path.isdir(step) and not step.is_symlink()  # noqa: PTH112 - never raises
             if is_folder and (step.is_relative_to(workspace.root) or is_chart(step)):
@@ -25,22 +26,28 @@ def inputs_of(chart: Path) -> set[Path]:
     return inputs
 
 
-def _ways_out(folder: Path) -> Iterator[Path]:
+def _outward_paths(folder: Path) -> Iterator[Path]:
     """Yield the links in a folder, and the paths of its `file://` dependencies."""
     for parent, folders, files in os.walk(folder):
         folders[:] = [name for name in folders if name != ".git"]
         yield from filter(Path.is_symlink, (Path(parent, name) for name in (*folders, *files)))
-    for repositories in repositories_of(folder).values():
-        yield from (folder / it.removeprefix(LOCAL) for it in repositories if it.startswith(LOCAL))
+
+    for repositories in read_repositories(folder).values():
+        yield from (
+            folder / url.removeprefix(LOCAL) for url in repositories if url.startswith(LOCAL)
+        )
 
 
-def steps_to(path: Path, depth: int = 0) -> set[Path]:
+def follow_links(path: Path, depth: int = 0) -> set[Path]:
     """Return where a path leads, and every link on the way."""
     steps = {Path(os.path.realpath(path))}
-    for place in (path, *path.parents) if depth < _MAX_LINKS else ():
-        if os.path.islink(place):  # noqa: PTH114 - never raises, however long the name
-            parent = Path(os.path.realpath(place.parent))
-            steps.add(parent / place.name)
-            if place == path:
-                steps |= steps_to(parent / place.readlink(), depth + 1)
+    if depth >= _MAX_LINKS:
+        return steps
+
+    for link in (path, *path.parents):
+        if os.path.islink(link):  # noqa: PTH114 - never raises, however long the name
+            parent = Path(os.path.realpath(link.parent))
+            steps.add(parent / link.name)
+            if link == path:
+                steps |= follow_links(parent / link.readlink(), depth + 1)
     return steps

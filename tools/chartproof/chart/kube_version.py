@@ -42,5 +42,5 @@ def fits(constraint: str | None, version: str) -> bool:
 def _evaluate(expression: str, options: RenderOptions, **values: str) -> str:
     files = {"Chart.yaml": "{name: ask, version: 0.0.0}", "templates/it": f"{{{{ {expression} }}}}"}
     archive = pack_files((f"ask/{name}", text.encode()) for name, text in files.items())
-    (answer,) = helm_sdk.render_templates(archive, values, options).values()
-    return answer
+    (output,) = helm_sdk.render_templates(archive, values, options).values()
+    return output

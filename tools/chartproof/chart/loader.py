@@ -25,7 +25,7 @@ MAX_FILES = 100_000
 """Stops links that multiply a folder without forming a circle."""
 MAX_FILE_BYTES = 100 << 20
 """Helm's limit for a whole chart: MaxDecompressedChartSize."""
-_SAMPLED = 100
+_IGNORED_SAMPLE_SIZE = 100
 """How many files of an ignored folder to look at."""
 
 _ALWAYS_READ = {
@@ -66,6 +66,7 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     """
     listing = Listing(folder)
     files = listing.read()
+
     parents = (*parents, listing.workspace.folder)
     dependencies = {}
     for name, source in listing.local_sources.items():
@@ -75,6 +76,7 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
         files = _with_dependency(files, listing, name, dependencies[name])
     # Only Helm knows what .helmignore excludes. It gets a marker for each file that we don't read.
     markable = [name for name in listing.ignored if _is_opaque(_in_own_chart(name, files))]
+
     left_out = [*listing.refused, *markable]
     left_out = [name for name in left_out if name not in files]
     markers = {name: f"# {os.urandom(16).hex()}".encode() for name in left_out}
@@ -82,11 +84,13 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
         archive, loaded = _pack(folder, files, markers)
     except InputError as error:
         # Helm parses some files, and fails on their markers.
-        parsed = (it for name, it in listing.refused.items() if not _is_opaque(name))
+        parsed = (refusal for name, refusal in listing.refused.items() if not _is_opaque(name))
         raise next(parsed, error) from None
+
     for name, refusal in listing.refused.items():
         if name in _ALWAYS_READ or markers.get(name) in loaded.values():
             raise refusal
+
     ignored = {
         name: size
         for name, size in listing.ignored.items()
@@ -94,13 +98,16 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     }
     if ignored:
         archive, loaded = _pack(folder, files, {})
+
     kept = {
         name: content
         for name, content in files.items()
         if name in loaded or name in _ALWAYS_READ or name.startswith("charts/")
     }
     stale = tuple(name for name in listing.local_repositories if name not in dependencies)
-    differing = tuple(name for name, it in dependencies.items() if _copy_differs(listing, name, it))
+    differing = tuple(
+        name for name, source in dependencies.items() if _copy_differs(listing, name, source)
+    )
     return Source(folder, archive, kept, dependencies, ignored, stale, differing)
 
 
@@ -108,16 +115,18 @@ def _with_dependency(
     files: Mapping[str, bytes], listing: Listing, dependency: str, source: Source
 ) -> dict[str, bytes]:
     """Return a chart's files, with a `file://` dependency's source instead of its copies."""
-    result = {name: it for name, it in files.items() if not is_copy_of(dependency, name)}
+    result = {name: content for name, content in files.items() if not is_copy_of(dependency, name)}
     if not listing.has_in_place(dependency):
         return result | {f"charts/{dependency}-0.0.0.tgz": source.archive}
 
     # Helm reads it in place, where its own .helmignore has no effect.
     folder = f"charts/{dependency}/"
-    own = {name: it for name, it in files.items() if name.startswith(folder)}
-    result |= {folder + name: it for name, it in source.files.items()}
+    in_place = {name: content for name, content in files.items() if name.startswith(folder)}
+    result |= {folder + name: content for name, content in source.files.items()}
     return result | {
-        name: it for name, it in own.items() if not name.startswith(f"{folder}charts/")
+        name: content
+        for name, content in in_place.items()
+        if not name.startswith(f"{folder}charts/")
     }
 
 
@@ -166,14 +175,14 @@ def read_metadata(folder: Path) -> dict[str, Any]:
     return metadata
 
 
-def repositories_of(folder: Path) -> dict[str, set[str]]:
+def read_repositories(folder: Path) -> dict[str, set[str]]:
     """Return the repositories of each of a chart's dependencies, by name. Raises InputError."""
-    found: dict[str, set[str]] = {}
+    repositories: dict[str, set[str]] = {}
     for _, dependency in each(read_metadata(folder), "dependencies"):
         name, repository = str(dependency.get("name")), str(dependency.get("repository"))
         if re.fullmatch(r"\w[\w.-]*", name) and "\0" not in repository:
-            found.setdefault(name, set()).add(repository)
-    return found
+            repositories.setdefault(name, set()).add(repository)
+    return repositories
 
 
 @contextmanager
@@ -194,7 +203,7 @@ class Listing:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.workspace = Workspace(folder)
-        self.repositories = repositories_of(folder)
+        self.repositories = read_repositories(folder)
         self.readable: dict[str, Path] = {}
         self.refused: dict[str, InputError] = {}
         self.ignored: dict[str, int] = {}
@@ -249,11 +258,13 @@ class Listing:
         if self.workspace.is_ignored(entry) and not self._is_downloaded(name):
             self._add_ignored(name, entry)
             return
+
         real = entry
         if entry.is_symlink() or not (entry.is_file() or entry.is_dir()):
             real = self.workspace.resolve(self.folder / name)
         if real in ancestors:
             raise InputError(f"{self.folder / name}: leads to {real}: links in a circle")
+
         if real.is_dir():
             self._add_folder(f"{name}/", (*ancestors, real))
         elif real.stat().st_size > MAX_FILE_BYTES:
@@ -264,7 +275,8 @@ class Listing:
     def _add_ignored(self, name: str, entry: Path) -> None:
         if entry.is_symlink() or name.endswith(".lock"):
             return
-        files = [entry] if entry.is_file() else islice(entry.rglob("*"), _SAMPLED)
+
+        files = [entry] if entry.is_file() else islice(entry.rglob("*"), _IGNORED_SAMPLE_SIZE)
         for file in files:
             if not file.is_symlink() and file.is_file():
                 self.ignored[Path(name, file.relative_to(entry)).as_posix()] = file.stat().st_size
@@ -309,18 +321,22 @@ def _pack(
         except helm_sdk.SdkError as error:
             reason = str(error).replace(str(copy), str(folder))
             raise InputError(explain_unreadable(folder, files, reason)) from error
-    return archive, {name.partition("/")[2]: it for name, it in unpack_files(archive).items()}
+    return archive, {
+        name.partition("/")[2]: content for name, content in unpack_files(archive).items()
+    }
 
 
 def explain_unreadable(path: Path, files: Mapping[str, bytes], reason: str) -> str:
     """Explain why Helm can't load a chart, with file and line if possible. Raises InputError."""
     for name in ("Chart.yaml", "values.yaml"):
         text = yamlio.decode(files.get(name, b""), path / name)
-        if fault := yamlio.find_problem(text):
-            return fault.format(path / name, text)
+        if problem := yamlio.find_problem(text):
+            return problem.format(path / name, text)
+
     if ".helmignore" in files and ("pattern" in reason or "double-star" in reason):
         ignore = path / ".helmignore"
         lines = files[".helmignore"].splitlines()
-        line = next((number for number, it in enumerate(lines, 1) if b"**" in it), None)
+        line = next((number for number, line in enumerate(lines, 1) if b"**" in line), None)
         return f"{ignore}:{line}: {reason}" if line else f"{ignore}: {reason}"
+
     return f"{path}: {reason}"

@@ -22,7 +22,15 @@ _PLAIN_KIND = re.compile(r"^kind:[ \t]*([A-Za-z]+)[ \t]*$", re.MULTILINE)
 
 
 class ManifestError(ChartproofError):
-    """A template's output isn't a valid YAML mapping."""
+    """A template's output isn't a valid YAML mapping.
+
+    Documents are parsed on first use. To find invalid ones at once, call `Release.parse`.
+
+    Example:
+        >>> Manifest("shop/templates/service.yaml", "- a list", chart).body
+        Traceback (most recent call last):
+        chartproof.chart.manifest.ManifestError: ...service.yaml: its output is not a YAML object...
+    """
 
 
 @dataclass(frozen=True)
@@ -31,6 +39,13 @@ class Manifest:
 
     `source` is Helm's name for the template, `<chart name>/templates/...`. `prefixes` are removed
     from the object's name to form its `short_name`.
+
+    Example:
+        >>> service = release.get("Service", "shop")
+        >>> service.name, service.template
+        ('release-name-shop', 'templates/service.yaml')
+        >>> service.body["spec"]["type"]
+        'ClusterIP'
     """
 
     source: str
@@ -45,35 +60,37 @@ class Manifest:
         try:
             body = yamlio.load(self.text)
         except yaml.YAMLError as error:
-            raise ManifestError(self._unreadable()) from error
+            raise ManifestError(self._describe_invalid()) from error
+
         if "*" in self.text and yamlio.is_inflated(body):
             file = self.chart.locate(self.source)
             raise ManifestError(f"{file}: Helm rejects its output: excessive aliasing")
         if not isinstance(body, dict | None):
-            raise ManifestError(self._unreadable())
+            raise ManifestError(self._describe_invalid())
         return body or {}
 
-    def _unreadable(self) -> str:
+    def _describe_invalid(self) -> str:
         """Describe invalid output, quoting the template line that produced it.
 
         Never quote the output itself, because any object may contain passwords.
         """
-        fault = yamlio.find_problem(self.text)
-        if fault is None or not fault.line:
-            problem = fault.problem if fault else "more than one document"
+        found = yamlio.find_problem(self.text)
+        if found is None or not found.line:
+            problem = found.problem if found else "more than one document"
             return f"{self.chart.locate(self.source)}: its output is not a YAML object: {problem}"
-        template, line = self._writer(fault.line)
+
+        template, line = self._source_line(found.line)
         # PyYAML quotes tags and aliases, which may be the start of a password.
-        problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", fault.problem)
-        problem = f"its output is invalid YAML at line {fault.line}: {problem}"
-        told = yamlio.Problem(line or 0, 0, problem)
-        return told.format(self.chart.locate(template), self.chart.files.get(template, ""))
+        problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", found.problem)
+        problem = f"its output is invalid YAML at line {found.line}: {problem}"
+        located = yamlio.Problem(line or 0, 0, problem)
+        return located.format(self.chart.locate(template), self.chart.files.get(template, ""))
 
     @cached_property
     def kind(self) -> str:
         """The kind. A regex usually finds it, so a release can be sorted without parsing."""
-        plain = _PLAIN_KIND.findall(self.text)
-        return plain[0] if len(plain) == 1 else str(self.body.get("kind") or "")
+        kinds = _PLAIN_KIND.findall(self.text)
+        return kinds[0] if len(kinds) == 1 else str(self.body.get("kind") or "")
 
     @property
     def api_version(self) -> str:
@@ -140,12 +157,12 @@ class Manifest:
         Fall back to the closest enclosing field. The line is None if nothing matches.
         """
         for depth in range(len(path), 0, -1):
-            template, line = self._writer(yamlio.line_of(self.text, path[:depth]))
+            template, line = self._source_line(yamlio.line_of(self.text, path[:depth]))
             if line:
                 return self.chart.locate(template), line
         return self.chart.locate(self.source), None
 
-    def _writer(self, line: int) -> tuple[str, int | None]:
+    def _source_line(self, line: int) -> tuple[str, int | None]:
         """Return the template (a key of `Chart.files`) and line behind a line of output."""
         template = self.chart.stored(self.source)
         partials = self.chart.includes.partials(template)

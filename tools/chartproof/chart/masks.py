@@ -26,26 +26,28 @@ def masked(manifest: Manifest, masks: Sequence[Mask]) -> Mapping[str, Any]:
     for mask in masks:
         if covers(mask, manifest):
             for pointer in mask.paths:
-                body = _replaced(body, parse_pointer(pointer))
+                body = _mask_at(body, parse_pointer(pointer))
     assert isinstance(body, Mapping)  # noqa: S101 - a pointer has at least one token
     return body
 
 
-def _replaced(body: Any, tokens: tuple[str, ...]) -> Any:
+def _mask_at(body: Any, tokens: tuple[str, ...]) -> Any:
     """Copy `body`, masking the values at a parsed JSON pointer."""
     if not tokens:
         return MASKED
+
     token, *rest = tokens
-    steps = list(_steps(body, token))
+    steps = list(_matching_steps(body, token))
     if not steps:
         return body
+
     changed = body.copy()
     for step in steps:
-        changed[step] = _replaced(body[step], tuple(rest))
+        changed[step] = _mask_at(body[step], tuple(rest))
     return changed
 
 
-def _steps(body: Any, token: str) -> Iterator[Any]:
+def _matching_steps(body: Any, token: str) -> Iterator[Any]:
     """Yield the keys or indices of `body` that match a token."""
     if isinstance(body, dict):
         yield from (key for key in body if token in ("*", str(key)))

@@ -28,17 +28,20 @@ def random_fields(release: Release, masks: Sequence[Mask], draw: Draw | None = N
     return _missing_masks(early, late, masks)
 
 
-def _missing_masks(once: Release, again: Release, masks: Sequence[Mask]) -> list[Mask]:
+def _missing_masks(early: Release, late: Release, masks: Sequence[Mask]) -> list[Mask]:
     """Compare two renders. An object that appears in only one has a random name."""
-    if once.documents == again.documents:
+    if early.documents == late.documents:
         return []  # avoid parsing large CRDs
-    first = by_file_name(once.manifests, masks)
-    second = by_file_name(again.manifests, masks)
+
+    first = by_file_name(early.manifests, masks)
+    second = by_file_name(late.manifests, masks)
+
     renamed = zip(_only_in(first, second), _only_in(second, first), strict=False)
-    missing = [_named_at_random(one, other, masks) for one, other in renamed]
+    missing = [_mask_random_name(one, other, masks) for one, other in renamed]
+
     for name in sorted(first.keys() & second.keys()):
         for one, other in zip(first[name], second[name], strict=False):
-            paths = differing(masked(one, masks), masked(other, masks))
+            paths = differing_paths(masked(one, masks), masked(other, masks))
             if pointers := tuple(map(format_pointer, paths)):
                 missing.append(Mask(_label(one), pointers))
     return missing
@@ -50,12 +53,12 @@ def _only_in(
     return [manifest for name in sorted(side.keys() - other.keys()) for manifest in side[name]]
 
 
-def differing(one: Any, other: Any) -> Iterator[FieldPath]:
+def differing_paths(one: Any, other: Any) -> Iterator[FieldPath]:
     """Yield the paths that differ, descending while both sides have the same shape."""
-    return (change.path for change in changes(one, other, _alike))
+    return (change.path for change in changes(one, other, _same_shape))
 
 
-def _alike(one: Any, other: Any) -> Sides | None:
+def _same_shape(one: Any, other: Any) -> Sides | None:
     """Descend only if keys or lengths are equal, because a mask needs a stable path."""
     if isinstance(one, dict) and isinstance(other, dict) and one.keys() == other.keys():
         return one, other
@@ -64,7 +67,7 @@ def _alike(one: Any, other: Any) -> Sides | None:
     return None
 
 
-def proposal(masks: Sequence[Mask], file: str) -> Iterator[str]:
+def suggest_masks(masks: Sequence[Mask], file: str) -> Iterator[str]:
     """Yield the lines of a message that suggests masks to add to `file`."""
     yield "random output: two renders of this case differ. Set fixed values in the"
     yield f"case, or add these masks to {file}:"
@@ -77,15 +80,16 @@ def proposal(masks: Sequence[Mask], file: str) -> Iterator[str]:
             yield f"# {mask.object}: its name is random; to mask it, add a prefix such as job-"
 
 
-def _named_at_random(one: Manifest, other: Manifest, masks: Sequence[Mask]) -> Mask:
+def _mask_random_name(one: Manifest, other: Manifest, masks: Sequence[Mask]) -> Mask:
     """Return a mask for an object whose name differs between renders."""
-    kept, dash, _ = commonprefix([one.short_name, other.short_name]).rpartition("-")
+    prefix, dash, _ = commonprefix([one.short_name, other.short_name]).rpartition("-")
     if not dash or one.kind != other.kind:
         return Mask(_label(one), ())
-    named = Mask(f"{one.kind}/{kept}-*", (NAME,))
-    masks = [*masks, named]
-    found = differing(masked(one, masks), masked(other, masks))
-    return replace(named, paths=(NAME, *map(format_pointer, found)))
+
+    name_mask = Mask(f"{one.kind}/{prefix}-*", (NAME,))
+    masks = [*masks, name_mask]
+    paths = differing_paths(masked(one, masks), masked(other, masks))
+    return replace(name_mask, paths=(NAME, *map(format_pointer, paths)))
 
 
 def _label(manifest: Manifest) -> str:

@@ -10,6 +10,11 @@ class RenderOptions:
     `kube_version` is the cluster's version, and `api_versions` extend the built-in APIs.
     `is_upgrade` sets `.Release.IsUpgrade` instead of `.Release.IsInstall`. `objects` are JSON
     documents for `lookup` to find.
+
+    Example:
+        >>> options = RenderOptions(release="demo", namespace="staging")
+        >>> render(chart, options=options).get("Service", "shop").name
+        'demo-shop'
     """
 
     release: str = "release-name"

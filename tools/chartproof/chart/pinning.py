@@ -94,9 +94,10 @@ def render_pinned(
 
     If the rewritten chart fails, render the original, so that an error is always the chart's own.
     """
-    pinned = _pinned(chart, draw, frozenset(_random_actions(values)))
+    pinned = _pin(chart, draw, frozenset(_random_actions(values)))
     if pinned is chart:
         return render(chart, values, options)
+
     try:
         return replace(render(pinned, values, options), chart=chart)
     except ChartproofError as error:
@@ -106,13 +107,14 @@ def render_pinned(
 
 
 @lru_cache(maxsize=12)
-def _pinned(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
+def _pin(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
     """Return the rewritten chart, or the same chart if nothing in it is random."""
     for_tpl = sorted(in_values | _actions_for_tpl(chart))
     rewriter = _Rewriter(draw, _RANDOM | {"tpl"} if for_tpl else _RANDOM)
     rewritten = chart.with_actions(rewriter.rewrite)
     if rewritten is chart:
         return chart
+
     replacements = {action: rewriter.rewrite(action) for action in for_tpl}
     contents = {**rewritten.contents, f"{chart.name}/{_HELPERS}": _helpers(draw, replacements)}
     return replace(rewritten, archive=pack_files(contents.items()))
@@ -131,7 +133,7 @@ def _random_actions(tree: Any) -> Iterator[str]:
     """Yield the actions that may call a random function, from every string in a tree."""
     for _, text in leaves(tree):
         if isinstance(text, str) and "{{" in text:
-            yield from (it.text for it in actions(text) if _RANDOM_NAME.search(it.text))
+            yield from (action.text for action in actions(text) if _RANDOM_NAME.search(action.text))
 
 
 class _Rewriter:
@@ -147,22 +149,27 @@ class _Rewriter:
         """Rewrite one `{{ ... }}`, keeping its lines."""
         if not self._name.search(action):
             return action
+
         output: list[str] = []
         suffixes = [""]  # what to append to the current command, for each open parenthesis
         for lexeme in _LEXEME.findall(action):
             if _COMMAND_END.fullmatch(lexeme):
                 output.append(suffixes[-1])
                 suffixes[-1] = ""
+
             if lexeme == "(":
                 suffixes.append("")
             elif lexeme == ")" and len(suffixes) > 1:
                 suffixes.pop()
-            replacement, suffix = self._call(lexeme) if lexeme in self._functions else (lexeme, "")
+
+            replacement, suffix = lexeme, ""
+            if lexeme in self._functions:
+                replacement, suffix = self._rewrite_call(lexeme)
             suffixes[-1] += suffix
             output.append(replacement)
         return "".join(output)
 
-    def _call(self, name: str) -> tuple[str, str]:
+    def _rewrite_call(self, name: str) -> tuple[str, str]:
         """Return what replaces a function's name, and what follows its arguments."""
         seed = "(list 0 0)" if self._draw.is_late else f"(list {next(self._calls)} .)"
         if name in _WITHOUT_ARGUMENTS:

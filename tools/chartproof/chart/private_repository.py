@@ -14,7 +14,7 @@ from chartproof.errors import ChartproofError
 from chartproof.paths import dig, each
 from chartproof.semver import Version
 
-TIMEOUT_S = 120
+TIMEOUT_SECONDS = 120
 
 
 def pull(
@@ -25,15 +25,17 @@ def pull(
     `version` is exact, or None for the latest stable one.
     """
     try:
-        with httpx.Client(follow_redirects=True, timeout=TIMEOUT_S) as client:
+        with httpx.Client(follow_redirects=True, timeout=TIMEOUT_SECONDS) as client:
             url = home = httpx.URL(f"{repo.rstrip('/')}/index.yaml" if repo else chart)
             if repo:
                 index = _get(client, home, login).decode(errors="replace")
                 url = home.join(_archive_url(index, chart, version))
+
             is_home = (url.scheme, url.netloc) == (home.scheme, home.netloc)
             content = _get(client, url, login if is_home else None)
     except (httpx.HTTPError, httpx.InvalidURL) as error:
         raise ChartproofError(f"the download failed: {error}") from error
+
     (destination / "chart.tgz").write_bytes(content)
 
 
@@ -51,6 +53,7 @@ def _archive_url(index: str, chart: str, version: str | None) -> str:
         entries = [entry for _, entry in each(yamlio.load(index), "entries", chart)]
     except yaml.YAMLError as error:
         raise ChartproofError("index.yaml is not valid YAML; check --repo") from error
+
     urls = {str(entry.get("version")): dig(entry, "urls", 0) for entry in entries}
     url = urls.get(version or _latest(list(urls)))
     if not isinstance(url, str):

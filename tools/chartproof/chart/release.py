@@ -22,6 +22,13 @@ class Release:
 
     `documents` include those with only comments, and end with the hooks. `files` is the raw output
     by template name.
+
+    Example:
+        >>> release = render(chart, {"containerPort": 3000})
+        >>> [manifest.kind for manifest in release.manifests]
+        ['ServiceAccount', 'Service', 'Deployment']
+        >>> release.get("Deployment", "shop").name
+        'release-name-shop'
     """
 
     chart: Chart = field(repr=False)
@@ -31,7 +38,7 @@ class Release:
     values: Mapping[str, Any] = field(default_factory=dict)
     options: RenderOptions = field(default_factory=RenderOptions)
     files: Mapping[str, str] = field(default_factory=dict, repr=False)
-    _found: dict[object, Any] = field(default_factory=dict, init=False, repr=False, compare=False)
+    _cache: dict[object, Any] = field(default_factory=dict, init=False, repr=False, compare=False)
 
     @cached_property
     def manifests(self) -> tuple[Manifest, ...]:
@@ -48,11 +55,12 @@ class Release:
 
         New documents are added to `known`. Don't modify shared documents.
         """
-        own: dict[Manifest, Manifest] = {}
+        shared_by_document: dict[Manifest, Manifest] = {}
         for document in self.documents:
-            own.setdefault(document, known.setdefault(document, document))
+            shared_by_document.setdefault(document, known.setdefault(document, document))
+
         # Duplicates within one release must remain distinct objects.
-        shared = tuple(own.pop(document, document) for document in self.documents)
+        shared = tuple(shared_by_document.pop(document, document) for document in self.documents)
         return replace(self, documents=shared)
 
     @property
@@ -74,10 +82,11 @@ class Release:
 
         Raises LookupError, listing the objects that exist.
         """
-        there = self.of_kind(kind)
-        for manifest in there:
+        candidates = self.of_kind(kind)
+        for manifest in candidates:
             if name in (manifest.name, manifest.short_name):
                 return manifest
+
         known = [f"{manifest.kind}/{manifest.short_name}" for manifest in self.manifests]
         hint = did_you_mean(f"{kind}/{name}", known)
         raise LookupError(f"no {kind}/{name}{hint} among {', '.join(known) or 'nothing at all'}")
@@ -95,11 +104,10 @@ def cached_per_release(
     """Cache a function's results on the release that it is called with."""
 
     @wraps(find)
-    def found(release: Release) -> Sequence[Item]:
-        known = release._found
-        if find not in known:
-            known[find] = tuple(find(release))
-        there: Sequence[Item] = known[find]
-        return there
+    def cached(release: Release) -> Sequence[Item]:
+        if find not in release._cache:
+            release._cache[find] = tuple(find(release))
+        items: Sequence[Item] = release._cache[find]
+        return items
 
-    return found
+    return cached

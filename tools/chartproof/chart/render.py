@@ -67,11 +67,24 @@ _NOTES = "/templates/NOTES.txt"
 
 
 class ValuesError(InputError):
-    """The schema, `fail` or `required` rejected the values."""
+    """The schema, `fail` or `required` rejected the values.
+
+    Example:
+        >>> render(chart, {"containerPort": "http"})
+        Traceback (most recent call last):
+        chartproof.chart.render.ValuesError: values at containerPort: got string, want integer
+    """
 
 
 class TemplateError(ChartproofError):
-    """A template that fails."""
+    """A template can't be parsed or executed. The message has its file and line.
+
+    Example:
+        >>> broken = chart.with_actions(lambda action: "{{ nonsense }}")
+        >>> render(broken)
+        Traceback (most recent call last):
+        chartproof.chart.render.TemplateError: ...: function "nonsense" not defined...
+    """
 
 
 def render(
@@ -84,6 +97,12 @@ def render(
     Raises ValuesError, TemplateError, or InputError for invalid options. Documents are parsed
     lazily, so invalid YAML usually raises ManifestError on first access. It is raised here if
     sorting needs to parse the document.
+
+    Example:
+        >>> chart = Chart.load(Path("shop/chart"))
+        >>> release = render(chart, {"service": {"type": "NodePort"}})
+        >>> release.get("Service", "shop").body["spec"]["type"]
+        'NodePort'
     """
     values = values or {}
     options = options or RenderOptions()
@@ -96,7 +115,7 @@ def render(
                 if text.strip():
                     yield Manifest(source, text.lstrip(), chart, options.namespace, prefixes)
 
-    templates = {it: text for it, text in rendered.files.items() if not it.endswith(_NOTES)}
+    templates = {name: text for name, text in rendered.files.items() if not name.endswith(_NOTES)}
     notes = rendered.files.get(f"{chart.name}{_NOTES}", "")
     kept = sorted(filter(_is_kept, documents(templates)), key=_rank)
     crds = tuple(documents(rendered.crds))
@@ -114,13 +133,14 @@ def render_files(chart: Chart, values: Mapping[str, Any], options: RenderOptions
         raise TemplateError(template_errors.explain_not_utf8(chart, *error.args)) from error
     except helm_sdk.TemplateFailedError as error:
         is_refusal = template_errors.is_refusal(str(error))
-        fault = ValuesError if is_refusal else TemplateError
-        raise fault(template_errors.explain(str(error), chart)) from error
+        error_class = ValuesError if is_refusal else TemplateError
+        raise error_class(template_errors.explain(str(error), chart)) from error
 
 
 def _check_installable(chart: Chart, options: RenderOptions) -> None:
     """Run the checks that the Helm CLI makes before rendering but the SDK skips."""
     helm_sdk.check_release_name(options.release)
+
     if chart.metadata.get("type") == "library":
         raise InputError(f"{chart.path}: a library chart renders only inside another chart")
     if chart.missing_dependencies:
@@ -129,6 +149,7 @@ def _check_installable(chart: Chart, options: RenderOptions) -> None:
             f"{chart.path / 'charts'}: lacks {missing}, which Chart.yaml depends on: "
             f"run `helm dependency build {shlex.quote(str(chart.path))}`"
         )
+
     constraint = chart.metadata.get("kubeVersion")
     version = kube_version.resolved(options.kube_version)
     if constraint and not kube_version.allows(constraint, version):

@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from chartproof.chart.config.file import base_case, load_cases, shared_sections
-from chartproof.chart.inputs import inputs_of, steps_to
+from chartproof.chart.inputs import find_inputs, follow_links
 from chartproof.chart.loader import read_metadata
 from chartproof.errors import ChartproofError, InputError
 from chartproof.git import Git, find_clone
@@ -23,7 +23,9 @@ def find_charts(paths: Sequence[Path]) -> list[Path]:
     for path in paths:
         if not path.exists():
             raise InputError(f"{path}: no such chart folder")
-        found = [path] if path.is_file() or is_chart(path) else [*_search(path)]
+
+        is_named = path.is_file() or is_chart(path)
+        found = [path] if is_named else list(_search(path))
         if not found:
             raise InputError(f"{path}: not a chart, it has no Chart.yaml, and none is below it")
         for chart in found:
@@ -45,7 +47,10 @@ def with_library_users(charts: Sequence[Path]) -> list[Path]:
     users = []
     for library in filter(is_library, charts):
         root = Workspace(library).repository_root(library.resolve().parent)
-        for chart in _search(root if library.is_absolute() else Path(os.path.relpath(root))):
+        if not library.is_absolute():
+            root = Path(os.path.relpath(root))
+
+        for chart in _search(root):
             if chart.resolve() not in known and depends_on(chart, library):
                 known.add(chart.resolve())
                 users.append(chart)
@@ -55,7 +60,7 @@ def with_library_users(charts: Sequence[Path]) -> list[Path]:
 def depends_on(chart: Path, dependency: Path) -> bool:
     """Return whether a chart is read from another chart's folder too, at any depth."""
     try:
-        return chart.is_dir() and dependency.resolve() in inputs_of(chart)
+        return chart.is_dir() and dependency.resolve() in find_inputs(chart)
     except InputError:
         return False
 
@@ -76,10 +81,12 @@ def changed_since(
             raise InputError(f"{chart}: --changed-since needs a chart in a git repository")
         if clone not in changes:
             changes[clone] = _changed_paths(clone, revision)
+
         try:
             inputs = {*_inputs(chart), *(path.resolve() for path in more_inputs(chart))}
         except ChartproofError:
             inputs = {clone}  # any change may be the one that broke it
+
         if inputs & changes[clone] or _is_in_changed_submodule(inputs, changes[clone], clone):
             selected.append(chart)
     return selected
@@ -102,8 +109,9 @@ def _changed_paths(clone: Path, revision: str) -> set[Path]:
     options = ("-z", "--name-only", "--no-renames", "--ignore-submodules=dirty")
     listed = git.read("diff", *options, fork_point(clone, revision), "--")
     listed += git.read("ls-files", "-z", "--others", "--exclude-standard")
+
     files = [clone / os.fsdecode(name) for name in listed.split(b"\0") if name]
-    return {place for file in files for place in (file, *file.parents)}
+    return {path for file in files for path in (file, *file.parents)}
 
 
 def _is_in_changed_submodule(inputs: Iterable[Path], changed: set[Path], clone: Path) -> bool:
@@ -112,10 +120,11 @@ def _is_in_changed_submodule(inputs: Iterable[Path], changed: set[Path], clone: 
 
 
 def _inputs(chart: Path) -> Iterator[Path]:
-    yield from steps_to(chart)
+    yield from follow_links(chart)
     if chart.is_file():
         return
-    yield from inputs_of(chart)
+
+    yield from find_inputs(chart)
     for case in (base_case(chart), *load_cases(chart)):
         yield from (file.resolve() for file in (*case.files, *case.object_files))
     # It may have been deleted, so don't look for it.
@@ -133,10 +142,16 @@ def _search(folder: Path) -> Iterator[Path]:
             return False
         real = path.resolve()
         relative = real.relative_to(root).as_posix()
-        return not (workspace.is_ignored(real) or any(fnmatchcase(relative, it) for it in excluded))
+        return not (
+            workspace.is_ignored(real)
+            or any(fnmatchcase(relative, pattern) for pattern in excluded)
+        )
 
-    def below(parent: Path) -> Iterator[Path]:
+    def charts_below(parent: Path) -> Iterator[Path]:
         for path in filter(is_searched, sorted(parent.iterdir())):
-            yield from [path] if is_chart(path) else below(path)
+            if is_chart(path):
+                yield path
+            else:
+                yield from charts_below(path)
 
-    return below(folder)
+    return charts_below(folder)

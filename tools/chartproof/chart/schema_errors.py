@@ -12,73 +12,78 @@ from chartproof.errors import nearest
 from chartproof.paths import Item, format_path
 
 _CHART = re.compile(r"^(?P<chart>[\w.-]+):$")
-_FAULT = re.compile(r"^(?P<indent> *)- at '(?P<pointer>[^']*)': (?P<problem>.*)$")
+_VIOLATION = re.compile(r"^(?P<indent> *)- at '(?P<pointer>[^']*)': (?P<problem>.*)$")
 _UNKNOWN = re.compile(r"additional properties (.*) not allowed")
 _MISSING = re.compile(r"missing propert(?:y|ies) (.*)")
 _QUOTED = re.compile(r"'([^']*)'")
-_LISTED = 8
+_MAX_LISTED_KEYS = 8
 
 
 @dataclass
-class _Fault:
+class _Violation:
     """A line of Helm's report, with the lines nested under it as `causes`."""
 
     chart: str
     pointer: tuple[str, ...]
     problem: str
-    causes: list[_Fault] = field(default_factory=list)
+    causes: list[_Violation] = field(default_factory=list)
 
 
 def explain(report: str, chart: Chart) -> str:
     """Return one line per error, such as `values at broker.replicas: got string, ...`."""
     if "is not valid against metaschema" in report:
         return f"{chart.path / 'values.schema.json'}: is not a valid JSON schema\n{report.strip()}"
-    lines = sorted(line for fault in _parse(report) for line in _lines(fault, chart))
+
+    lines = sorted(line for violation in _parse(report) for line in _format(violation, chart))
     return "\n".join(lines) or f"{chart.path}: {report.strip()}"
 
 
-def _parse(report: str) -> list[_Fault]:
+def _parse(report: str) -> list[_Violation]:
     """Read the indented report as trees."""
-    chart, roots = "", list[_Fault]()
-    open_faults: list[tuple[int, _Fault]] = []
+    chart = ""
+    roots: list[_Violation] = []
+    parents: list[tuple[int, _Violation]] = []
     for line in report.splitlines():
         if header := _CHART.match(line):
             chart = header["chart"]
-        elif match := _FAULT.match(line):
+        elif match := _VIOLATION.match(line):
             depth = len(match["indent"])
-            fault = _Fault(chart, tuple(match["pointer"].split("/")[1:]), match["problem"])
-            while open_faults and open_faults[-1][0] >= depth:
-                open_faults.pop()
-            siblings = open_faults[-1][1].causes if open_faults else roots
-            siblings.append(fault)
-            open_faults.append((depth, fault))
+            violation = _Violation(chart, tuple(match["pointer"].split("/")[1:]), match["problem"])
+
+            while parents and parents[-1][0] >= depth:
+                parents.pop()
+            siblings = parents[-1][1].causes if parents else roots
+            siblings.append(violation)
+            parents.append((depth, violation))
     return roots
 
 
-def _lines(fault: _Fault, chart: Chart) -> Iterator[str]:
+def _format(violation: _Violation, chart: Chart) -> Iterator[str]:
     """Format an error, or its causes if it has any."""
-    alternatives = fault.problem.startswith(("'anyOf'", "'oneOf'"))
-    if alternatives and fault.causes:
-        problems = dict.fromkeys(cause.problem for cause in fault.causes)
-        yield f"{_place(fault, chart)}: {' or '.join(problems)}"
-    elif fault.causes:
-        for cause in fault.causes:
-            yield from _lines(cause, chart)
-    elif unknown := _UNKNOWN.fullmatch(fault.problem):
-        known = known_keys(chart.schema_of(fault.chart) or {}, fault.pointer)
+    has_alternatives = violation.problem.startswith(("'anyOf'", "'oneOf'"))
+    if has_alternatives and violation.causes:
+        problems = dict.fromkeys(cause.problem for cause in violation.causes)
+        yield f"{_location(violation, chart)}: {' or '.join(problems)}"
+    elif violation.causes:
+        for cause in violation.causes:
+            yield from _format(cause, chart)
+    elif unknown := _UNKNOWN.fullmatch(violation.problem):
+        known = known_keys(chart.schema_of(violation.chart) or {}, violation.pointer)
         for key in _QUOTED.findall(unknown[1]):
-            yield f"{_place(fault, chart, key)}: unknown key{_hint(key, known)}"
-    elif missing := _MISSING.fullmatch(fault.problem):
+            yield f"{_location(violation, chart, key)}: unknown key{_hint(key, known)}"
+    elif missing := _MISSING.fullmatch(violation.problem):
         for key in _QUOTED.findall(missing[1]):
-            yield f"{_place(fault, chart, key)}: required, but not given"
+            yield f"{_location(violation, chart, key)}: required, but not given"
     else:
-        yield f"{_place(fault, chart)}: {fault.problem}"
+        yield f"{_location(violation, chart)}: {violation.problem}"
 
 
-def _place(fault: _Fault, chart: Chart, *keys: str) -> str:
+def _location(violation: _Violation, chart: Chart, *keys: str) -> str:
     """Format an error's location in the values."""
-    prefix = () if fault.chart in ("", chart.name) else (fault.chart,)
-    steps = (it.replace("~1", "/").replace("~0", "~") for it in (*prefix, *fault.pointer, *keys))
+    prefix = () if violation.chart in ("", chart.name) else (violation.chart,)
+    steps = (
+        step.replace("~1", "/").replace("~0", "~") for step in (*prefix, *violation.pointer, *keys)
+    )
     path = tuple(Item(step) if step.isdigit() else step for step in steps)
     return f"values at {format_path(path)}" if path else "values"
 
@@ -86,4 +91,6 @@ def _place(fault: _Fault, chart: Chart, *keys: str) -> str:
 def _hint(key: str, known: list[str]) -> str:
     if near := nearest(key, known):
         return f", did you mean {near}?"
-    return f", expected one of: {', '.join(known)}" if 0 < len(known) <= _LISTED else ""
+    if 0 < len(known) <= _MAX_LISTED_KEYS:
+        return f", expected one of: {', '.join(known)}"
+    return ""

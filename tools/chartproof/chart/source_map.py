@@ -13,7 +13,7 @@ from chartproof.chart.template import with_actions
 
 _GAP = "\0"
 """The placeholder for an action, which matches any output."""
-_CONTEXT, _ENOUGH = 12, 3
+_CONTEXT_LINES, _ENOUGH_MATCHES = 12, 3
 
 
 class _Pattern(NamedTuple):
@@ -34,64 +34,71 @@ def origin(
     Also search `partials`. Return (template, None) if there is no clear match.
     """
     rendered = text.splitlines()[:line]
-    fitting = [
-        (score, name, at)
+    candidates = [
+        (score, name, number)
         for name in (template, *partials)
-        for score, at in _fitting(files.get(name, ""), rendered)
+        for score, number in _candidates(files.get(name, ""), rendered)
     ]
-    best = max((score for score, *_ in fitting), default=_Score(0, 0, 0))
-    if best.agreed < min(_ENOUGH, line - 1):
+
+    best = max((score for score, *_ in candidates), default=_Score(0, 0, 0))
+    if best.matched < min(_ENOUGH_MATCHES, line - 1):
         return template, None
-    places = [(name, at) for score, name, at in fitting if score == best]
-    own = [place for place in places if place[0] == template]
-    if own or len(places) == 1:
-        return (own or places)[-1]
+
+    locations = [(name, number) for score, name, number in candidates if score == best]
+    in_template = [location for location in locations if location[0] == template]
+    if in_template:
+        return in_template[-1]
+    if len(locations) == 1:
+        return locations[0]
     return template, None
 
 
 class _Score(NamedTuple):
     """A candidate's rank: matching lines before it, its size, and how close those lines are."""
 
-    agreed: int
+    matched: int
     fixed: int
     closeness: int
 
 
-def _fitting(source: str, rendered: Sequence[str]) -> Iterator[tuple[_Score, int]]:
+def _candidates(source: str, rendered: Sequence[str]) -> Iterator[tuple[_Score, int]]:
     """Yield (score, line number) for each line of `source` that matches the last rendered one."""
     *before, last = rendered or [""]
     patterns = _patterns(source)
-    for at, pattern in enumerate(patterns):
-        if pattern and _fits(pattern, last):
-            agreed, above = _agreement(patterns[:at], before[-_CONTEXT:])
-            yield _Score(agreed, pattern.size, above - at), at + 1
+    for index, pattern in enumerate(patterns):
+        if pattern and _matches(pattern, last):
+            matched, above = _match_context(patterns[:index], before[-_CONTEXT_LINES:])
+            yield _Score(matched, pattern.size, above - index), index + 1
 
 
-def _agreement(patterns: Sequence[_Pattern | None], rendered: Sequence[str]) -> tuple[int, int]:
+def _match_context(patterns: Sequence[_Pattern | None], rendered: Sequence[str]) -> tuple[int, int]:
     """Match lines from the bottom up. Return the count and the index of the topmost match."""
-    agreed, above = 0, len(patterns)
+    matched, above = 0, len(patterns)
     for line in reversed(rendered):
-        fitting = [at for at in range(above) if _fits(patterns[at], line)]
-        if fitting:
-            agreed, above = agreed + 1, fitting[-1]
-    return agreed, above
+        indices = [index for index in range(above) if _matches(patterns[index], line)]
+        if indices:
+            matched, above = matched + 1, indices[-1]
+    return matched, above
 
 
-def _fits(pattern: _Pattern | None, line: str) -> bool:
+def _matches(pattern: _Pattern | None, line: str) -> bool:
     if pattern is None:
         return False
-    text, (first, *others) = line.strip(), pattern.fixed
+    text = line.strip()
+    first, *others = pattern.fixed
     if not others:
         return text == first
+
     *middle, last = others
-    at, end = len(first), len(text) - len(last)
-    if at > end or not (text.startswith(first) and text.endswith(last)):
+    start, end = len(first), len(text) - len(last)
+    if start > end or not (text.startswith(first) and text.endswith(last)):
         return False
+
     for part in middle:
-        found = text.find(part, at, end)
-        if found < 0:
+        position = text.find(part, start, end)
+        if position < 0:
             return False
-        at = found + len(part)
+        start = position + len(part)
     return True
 
 

@@ -39,15 +39,16 @@ class Action(NamedTuple):
 
 def actions(text: str) -> Iterator[Action]:
     """Yield the actions in order, skipping comments."""
-    for found in _ACTION.finditer(text):
-        word, rest = found["word"], found["rest"]
+    for match in _ACTION.finditer(text):
+        word, rest = match["word"], match["rest"]
         if word is None:
             continue
-        if word == "else" and (also := _ELSE.match(rest)):
-            word, rest = f"else {also['word']}", also["rest"]
+        if word == "else" and (chained := _ELSE.match(rest)):
+            word, rest = f"else {chained['word']}", chained["rest"]
+
         bare = re.sub(r"\s-$", "", rest)
-        trims, trims_after = found["trim"] is not None, bare != rest
-        yield Action(*found.span(), found[0], word, bare.strip(), trims, trims_after)
+        trims, trims_after = match["trim"] is not None, bare != rest
+        yield Action(*match.span(), match[0], word, bare.strip(), trims, trims_after)
 
 
 def with_actions(text: str, change: Callable[[str], str]) -> str:

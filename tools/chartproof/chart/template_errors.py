@@ -8,7 +8,9 @@ from chartproof.chart.template import DEFINE
 from chartproof.errors import nearest
 from chartproof.yamlio import quote
 
-_PLACE = re.compile(r"(?P<file>[^\s:()]+/templates/[^\s:()]+):(?P<line>\d+)(?::(?P<column>\d+))?")
+_LOCATION = re.compile(
+    r"(?P<file>[^\s:()]+/templates/[^\s:()]+):(?P<line>\d+)(?::(?P<column>\d+))?"
+)
 _READ = re.compile(r"at <(?P<expression>[^\n]*?)>:")
 _NO_FIELD = re.compile(
     r"(?P<nil>nil pointer evaluating interface \{\}\.|can't evaluate field )(?P<field>\w+)"
@@ -20,8 +22,8 @@ _PARSE_ERROR, _REFUSAL = "parse error at", "execution error at"
 
 def missing_template(report: str) -> str | None:
     """Return the name of the undefined template, if that is the error."""
-    asked = _NO_TEMPLATE.search(report)
-    return asked["name"] if asked else None
+    match = _NO_TEMPLATE.search(report)
+    return match["name"] if match else None
 
 
 def is_refusal(report: str) -> bool:
@@ -31,58 +33,69 @@ def is_refusal(report: str) -> bool:
 
 def place(report: str, chart: Chart) -> tuple[str, int | None]:
     """Return the file and line of an error, or ("", None) if it has no location."""
-    *_, last = [None, *_PLACE.finditer(report)]
-    return (str(chart.locate(last["file"])), int(last["line"])) if last else ("", None)
+    locations = list(_LOCATION.finditer(report))
+    if not locations:
+        return "", None
+
+    innermost = locations[-1]
+    return str(chart.locate(innermost["file"])), int(innermost["line"])
 
 
 def explain(report: str, chart: Chart) -> str:
     """Format an error with its location, message, source line and hints."""
-    places = list(_PLACE.finditer(report))
-    if not places:
+    locations = list(_LOCATION.finditer(report))
+    if not locations:
         return f"{chart.path}: {report.strip()}"
-    fault, callers = places[-1], places[-2::-1]
+
+    innermost, callers = locations[-1], locations[-2::-1]
     if report.startswith(_PARSE_ERROR):
         callers = []
+
     details = [
-        quote(chart.files.get(fault["file"], ""), int(fault["line"])),
-        _missing_value(report),
-        _missing_template(report, chart),
-        _missing_function(report),
-        *(f"  called from {_show(caller, chart)}" for caller in callers),
+        quote(chart.files.get(innermost["file"], ""), int(innermost["line"])),
+        _hint_missing_value(report),
+        _hint_missing_template(report, chart),
+        _hint_missing_function(report),
+        *(f"  called from {_format_location(caller, chart)}" for caller in callers),
     ]
-    return "\n".join([f"{_show(fault, chart)}: {message(report)}", *filter(None, details)])
+    return "\n".join(
+        [f"{_format_location(innermost, chart)}: {message(report)}", *filter(None, details)]
+    )
 
 
-def _show(place: re.Match[str], chart: Chart) -> str:
-    column = f":{place['column']}" if int(place["column"] or 0) else ""
-    return f"{chart.locate(place['file'])}:{place['line']}{column}"
+def _format_location(location: re.Match[str], chart: Chart) -> str:
+    column = f":{location['column']}" if int(location["column"] or 0) else ""
+    return f"{chart.locate(location['file'])}:{location['line']}{column}"
 
 
 def message(report: str) -> str:
     """Return the error message without locations."""
     if report.startswith((_PARSE_ERROR, _REFUSAL)):
         return report.partition("): ")[2].strip()
-    if asked := missing_template(report):
-        return f"no template {asked!r} is defined"
-    *_, last = re.split(r"at <[^\n]*?>:|" + _PLACE.pattern + ":", report)
+    if name := missing_template(report):
+        return f"no template {name!r} is defined"
+
+    *_, last = re.split(r"at <[^\n]*?>:|" + _LOCATION.pattern + ":", report)
     return re.sub(r"\s+", " ", last).strip()
 
 
-def _missing_value(report: str) -> str | None:
+def _hint_missing_value(report: str) -> str | None:
     """Name the value that isn't a map, if a template read a field from it."""
-    fault, reads = _NO_FIELD.search(report), _READ.findall(report)
+    no_field, reads = _NO_FIELD.search(report), _READ.findall(report)
     value = _VALUE.search(reads[-1]) if reads else None
-    if not fault or not value:
+    if not no_field or not value:
         return None
+
     keys = value[1].split(".")
-    if fault["field"] not in keys[1:]:
+    if no_field["field"] not in keys[1:]:
         return None
-    parent = ".".join(keys[: keys.index(fault["field"], 1)])
-    state = "not set" if fault["nil"].startswith("nil") else "not a map"
+
+    parent = ".".join(keys[: keys.index(no_field["field"], 1)])
+    state = "not set" if no_field["nil"].startswith("nil") else "not a map"
     return f"  values at {parent}: {state}, and the template reads {value[1]}"
 
 
-def _missing_function(report: str) -> str | None:
+def _hint_missing_function(report: str) -> str | None:
     """For an unknown function, name the built-in Helm version, which may be too old."""
     if not re.search(r'function "\w+" not defined', report):
         return None
@@ -92,13 +105,14 @@ def _missing_function(report: str) -> str | None:
     )
 
 
-def _missing_template(report: str, chart: Chart) -> str | None:
+def _hint_missing_template(report: str, chart: Chart) -> str | None:
     """Suggest a similar name for an undefined template."""
-    asked = missing_template(report)
-    if not asked:
+    missing = missing_template(report)
+    if not missing:
         return None
+
     defined = {name for text in chart.files.values() for name in DEFINE.findall(text)}
-    near = nearest(asked, defined)
+    near = nearest(missing, defined)
     return f"  did you mean {near!r}?" if near else None
 
 
@@ -107,10 +121,11 @@ def explain_not_utf8(chart: Chart, template: str, output_line: int) -> str:
     problem = f"line {output_line} of its output is not UTF-8, so Helm refuses it"
     source = chart.files.get(chart.stored(template), "")
     folder = chart.stored(template).rpartition("/templates/")[0]
+
     for name, content in chart.contents.items():
-        own_name = name.removeprefix(f"{folder}/")
-        if own_name in source and content.decode(errors="replace").encode() != content:
-            line = source.partition(own_name)[0].count("\n") + 1
-            advice = f"convert {own_name} to UTF-8, or encode it with b64enc"
+        relative_name = name.removeprefix(f"{folder}/")
+        if relative_name in source and content.decode(errors="replace").encode() != content:
+            line = source.partition(relative_name)[0].count("\n") + 1
+            advice = f"convert {relative_name} to UTF-8, or encode it with b64enc"
             return f"{chart.locate(template)}:{line}: {problem}; {advice}"
     return f"{chart.locate(template)}: {problem}; convert the text, or encode it with b64enc"

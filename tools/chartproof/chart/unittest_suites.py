@@ -33,8 +33,8 @@ _SUFFIX = re.compile(r"[-_.]?tests?$")
 _KEY = r"(?:\\\.|[^.\[\],{}=])+"
 _STEP = re.compile(rf"\[(?P<index>\d{{1,4}})\]|\.\[(?P<quoted>[^\[\],{{}}=]+)\]|\.(?P<key>{_KEY})")
 _NAMESPACE = re.compile(r"[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?")
-_FILLERS = frozenset({"should", "a", "an", "the", "be", "is", "are", "it"})
-_LONGEST_TITLE = 40
+_FILLER_WORDS = frozenset({"should", "a", "an", "the", "be", "is", "are", "it"})
+_MAX_TITLE_LENGTH = 40
 
 Fields = Mapping[str, Node]
 
@@ -46,11 +46,11 @@ def suite_cases(folder: Path) -> list[Case]:
     that are skipped or change nothing give no case. Raises InputError with file and line.
     """
     distinct: dict[object, Case] = {}
-    for case in _named(_all_cases(folder)):
+    for case in _with_unique_names(_all_cases(folder)):
         if not case.inline and case.options == RenderOptions():
             continue  # the same as the defaults
         key = json.dumps(case.inline, sort_keys=True), case.options, case.expected_failure
-        distinct[key] = _joined(distinct[key], case) if key in distinct else case
+        distinct[key] = _join(distinct[key], case) if key in distinct else case
     return list(distinct.values())
 
 
@@ -58,7 +58,8 @@ def find_case(folder: Path, name: str) -> Case:
     """Return a case of ci/, chartproof.yaml or a suite by name. Raises InputError."""
     if "/" not in name:
         return load_case(folder, name)
-    cases = {case.name: case for case in _named(_all_cases(folder))}
+
+    cases = {case.name: case for case in _with_unique_names(_all_cases(folder))}
     if name not in cases:
         hint = did_you_mean(name, cases)
         raise InputError(f"{folder}: no helm-unittest suite has a case {name!r}{hint}")
@@ -82,13 +83,14 @@ def _all_cases(folder: Path) -> Iterator[Case]:
             for node in suite["tests"].items():
                 test = _fields(node)
                 if test and not _is_skipped(test):
-                    yield _case(workspace, file, suite, test)
+                    yield _build_case(workspace, file, suite, test)
 
 
 def _yaml_files(folder: Path) -> list[Path]:
     """List the files that may be suites. Those of subcharts and other nested charts aren't."""
     files = list[Path]()
     tops = [top for pattern in _FOLDERS for top in folder.glob(pattern) if not top.is_symlink()]
+
     for top in tops:
         for parent, folders, names in os.walk(top):
             if "Chart.yaml" in names:
@@ -108,12 +110,13 @@ def _suites(workspace: Workspace, file: Path) -> Iterator[Fields]:
         return  # an unreadable fixture is no reason to stop
     if not (_TESTS.search(text) and _SUITE_OR_TEST.search(text)):
         return
+
     lines_above = 0
     for part in _SEPARATOR.split(text):
         document = "\n" * lines_above + part  # keeps the file's line numbers
         lines_above += part.count("\n")
-        if fault := yamlio.find_problem(document):
-            raise InputError(fault.format(file, text))
+        if problem := yamlio.find_problem(document):
+            raise InputError(problem.format(file, text))
         for body in yamlio.load_all(document):
             yield _fields(Node(file, document, body))
 
@@ -129,7 +132,7 @@ def _items(fields: Fields, key: str) -> list[Node]:
     return fields[key].items() if key in fields else []
 
 
-def _words(fields: Fields, key: str) -> tuple[str, ...]:
+def _strings(fields: Fields, key: str) -> tuple[str, ...]:
     return tuple(item.string() for item in _items(fields, key))
 
 
@@ -138,12 +141,13 @@ def _is_skipped(fields: Fields) -> bool:
     return reason is not None and reason.value != ""
 
 
-def _case(workspace: Workspace, file: Path, suite: Fields, test: Fields) -> Case:
+def _build_case(workspace: Workspace, file: Path, suite: Fields, test: Fields) -> Case:
     values: dict[str, Any] = {}
     for node in (*_items(suite, "values"), *_items(test, "values")):
         values = merge(values, _file_values(workspace, node))
     for level in (suite, test):
         values = merge(values, _set_values(level.get("set")))
+
     title = _slug(str(test["it"].value) if "it" in test else "")
     return Case(
         f"{_slug(_SUFFIX.sub('', file.stem))}/{title}",
@@ -152,8 +156,8 @@ def _case(workspace: Workspace, file: Path, suite: Fields, test: Fields) -> Case
         expected_failure=_expected_failure(test),
         home=file,
         is_partial=True,
-        templates=_words(suite, "templates"),
-        excluded_templates=_words(suite, "excludeTemplates"),
+        templates=_strings(suite, "templates"),
+        excluded_templates=_strings(suite, "excludeTemplates"),
     )
 
 
@@ -162,8 +166,8 @@ def _file_values(workspace: Workspace, node: Node) -> dict[str, Any]:
     if not os.path.isfile(file):  # noqa: PTH113 - Path.is_file raises for a name that is too long
         raise node.error(f"no such file: {file}; expected a path relative to the suite")
     text = _read(workspace, file)
-    if fault := yamlio.find_problem(text):
-        raise InputError(fault.format(file, text))
+    yamlio.validate(text, file)
+
     try:
         return parse(text)
     except helm_sdk.SdkError as error:
@@ -216,6 +220,7 @@ def _options(suite: Fields, test: Fields) -> RenderOptions:
     Our defaults replace RELEASE-NAME and NAMESPACE, which Kubernetes would refuse in any object.
     """
     release = {**_fields(suite.get("release")), **_fields(test.get("release"))}
+
     changes: dict[str, Any] = {}
     if name := _text(release, "name"):
         changes["release"] = name.lower()
@@ -225,6 +230,7 @@ def _options(suite: Fields, test: Fields) -> RenderOptions:
         changes["is_upgrade"] = release["upgrade"].flag()
     if "revision" in release:
         changes["revision"] = _number(release["revision"])
+
     kube_version, api_versions = _capabilities(suite, test)
     objects = tuple(_objects(test)) + tuple(_objects(suite))
     return RenderOptions(
@@ -243,24 +249,28 @@ def _text(fields: Fields, key: str) -> str:
 
 def _number(node: Node) -> int:
     """Read a whole number. Managed clusters report minor versions such as "30+"."""
-    found = re.fullmatch(r"v?(\d{1,9})\+?", str(node.value))
-    if found is None:
+    match = re.fullmatch(r"v?(\d{1,9})\+?", str(node.value))
+    if match is None:
         raise node.error(f"expected a whole number, found {node.value!r:.60}")
-    return int(found[1])
+    return int(match[1])
 
 
 def _capabilities(suite: Fields, test: Fields) -> tuple[str | None, tuple[str, ...]]:
     """Return the Kubernetes version and the extra APIs."""
-    shared, own = _fields(suite.get("capabilities")), _fields(test.get("capabilities"))
-    given = {key: node for key, node in (*shared.items(), *own.items()) if node.value != ""}
+    of_suite, of_test = _fields(suite.get("capabilities")), _fields(test.get("capabilities"))
+    merged = {key: node for key, node in (*of_suite.items(), *of_test.items()) if node.value != ""}
+
     version = None
-    if "minorVersion" in given:
-        major = _number(given["majorVersion"]) if "majorVersion" in given else 1
-        version = f"{major}.{_number(given['minorVersion'])}"
+    if "minorVersion" in merged:
+        major = _number(merged["majorVersion"]) if "majorVersion" in merged else 1
+        version = f"{major}.{_number(merged['minorVersion'])}"
+
     # A test drops the suite's APIs with `apiVersions: null`, and otherwise adds to them.
     if "capabilities" in test and test["capabilities"].value.get("apiVersions", []) is None:
         return version, ()
-    return version, tuple(sorted({*_words(shared, "apiVersions"), *_words(own, "apiVersions")}))
+    return version, tuple(
+        sorted({*_strings(of_suite, "apiVersions"), *_strings(of_test, "apiVersions")})
+    )
 
 
 def _objects(fields: Fields) -> Iterator[str]:
@@ -286,14 +296,14 @@ def _expected_failure(test: Fields) -> str | None:
 
 def _slug(title: str) -> str:
     """Shorten a title to its first words, joined by dashes."""
-    words = [word for word in re.findall(r"[a-z0-9]+", title.lower()) if word not in _FILLERS]
+    words = [word for word in re.findall(r"[a-z0-9]+", title.lower()) if word not in _FILLER_WORDS]
     slug = "-".join(words) or "test"
-    if len(slug) <= _LONGEST_TITLE:
+    if len(slug) <= _MAX_TITLE_LENGTH:
         return slug
-    return slug[: _LONGEST_TITLE + 1].rsplit("-", 1)[0]
+    return slug[: _MAX_TITLE_LENGTH + 1].rsplit("-", 1)[0]
 
 
-def _named(cases: Iterable[Case]) -> Iterator[Case]:
+def _with_unique_names(cases: Iterable[Case]) -> Iterator[Case]:
     """Number the cases whose name is taken."""
     taken = set[str]()
     for case in cases:
@@ -304,10 +314,11 @@ def _named(cases: Iterable[Case]) -> Iterator[Case]:
         yield replace(case, name=name)
 
 
-def _joined(first: Case, second: Case) -> Case:
+def _join(first: Case, second: Case) -> Case:
     """Join equal cases into one that selects the templates of both."""
     templates: tuple[str, ...] = ()
     if first.templates and second.templates:
         templates = tuple(dict.fromkeys(first.templates + second.templates))
+
     excluded = tuple(name for name in first.excluded_templates if name in second.excluded_templates)
     return replace(first, templates=templates, excluded_templates=excluded)

@@ -18,7 +18,7 @@ _ASSIGNMENT = re.compile(
     r"(?P<path>(?:\\.|[^\\=])*)=(?P<value>\{(?:\\.|[^\\}])*\}|(?:\\.|[^\\,])*),?", re.DOTALL
 )
 _SEPARATOR = re.compile(r"^---[ \t]*(?:#.*)?$", re.MULTILINE)
-_BEHIND_SEPARATOR = re.compile(r"^---[ \t]*([^\s#].*)$", re.MULTILINE)
+_TEXT_AFTER_SEPARATOR = re.compile(r"^---[ \t]*([^\s#].*)$", re.MULTILINE)
 _STEP = re.compile(r"\[(?P<index>\d+)\]|\.?(?P<key>(?:\\.|[^\\.\[])+)", re.DOTALL)
 
 
@@ -46,18 +46,19 @@ def parse_overrides(
     return (
         *(sets or ()),
         *map(SetString, strings or ()),
-        *(text for expression in files or () for text in _texts(expression)),
+        *(text for expression in files or () for text in _read_set_files(expression)),
     )
 
 
-def _texts(expression: str) -> Iterator[SetFile]:
+def _read_set_files(expression: str) -> Iterator[SetFile]:
     """Read the files that a `--set-file` expression names."""
     try:
         helm_sdk.parse_set_string(expression)
     except helm_sdk.SdkError as error:
         raise InputError(f"--set-file {expression}: {error}") from error
-    for found in _ASSIGNMENT.finditer(expression):
-        yield SetFile(found["path"], yamlio.read_verbatim(Path(found["value"])))
+
+    for match in _ASSIGNMENT.finditer(expression):
+        yield SetFile(match["path"], yamlio.read_verbatim(Path(match["value"])))
 
 
 def load_values(
@@ -68,6 +69,10 @@ def load_values(
     """Merge values files, `inline` values and `--set` expressions. Later ones win.
 
     Raises InputError.
+
+    Example:
+        >>> load_values([Path("shop/chart/ci/default-values.yaml")], ["image.tag=v2"])
+        {'image': {'tag': 'v2'}}
     """
     values: dict[str, Any] = {}
     for file in files:
@@ -78,21 +83,26 @@ def load_values(
     return values
 
 
-def merge(below: Mapping[str, Any], above: Mapping[str, Any]) -> dict[str, Any]:
-    """Merge `above` into a copy of `below`. Keep nulls, which make Helm delete a default."""
-    merged = dict(below)
-    for key, value in above.items():
+def merge(base: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
+    """Merge `overrides` into a copy of `base`. Keep nulls, which make Helm delete a default.
+
+    Example:
+        >>> merge({"image": {"name": "shop", "tag": "v1"}}, {"image": {"tag": "v2"}})
+        {'image': {'name': 'shop', 'tag': 'v2'}}
+    """
+    merged = dict(base)
+    for key, value in overrides.items():
         both_maps = isinstance(value, Mapping) and isinstance(merged.get(key), Mapping)
         merged[key] = merge(merged[key], value) if both_maps else value
     return merged
 
 
-def paths(values: Mapping[str, Any], above: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
+def paths(values: Mapping[str, Any], parent: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
     """Yield (path, value) for every key in nested maps, parents first."""
     for key, value in values.items():
-        yield (*above, key), value
+        yield (*parent, key), value
         if isinstance(value, Mapping):
-            yield from paths(value, (*above, key))
+            yield from paths(value, (*parent, key))
 
 
 def with_value(values: Mapping[str, Any], path: FieldPath, value: Any) -> dict[str, Any]:
@@ -105,15 +115,17 @@ def with_value(values: Mapping[str, Any], path: FieldPath, value: Any) -> dict[s
 def read(file: Path) -> dict[str, Any]:
     """Read a values file. Raises InputError with file:line:column."""
     text = yamlio.read_text(file)
-    if found := _BEHIND_SEPARATOR.search(text):
-        line, column = text.count("\n", 0, found.start()) + 1, found.start(1) - found.start() + 1
-        problem = f"expected only a comment after ---, found {found[1]}"
-        raise InputError(yamlio.Problem(line, column, problem).format(file, text))
+    if match := _TEXT_AFTER_SEPARATOR.search(text):
+        line = text.count("\n", 0, match.start()) + 1
+        column = match.start(1) - match.start() + 1
+        message = f"expected only a comment after ---, found {match[1]}"
+        raise InputError(yamlio.Problem(line, column, message).format(file, text))
+
     try:
         return parse(text)
     except helm_sdk.ValuesRefusedError as error:
-        fault = yamlio.find_problem(text)
-        raise InputError(fault.format(file, text) if fault else f"{file}: {error}") from error
+        yamlio.validate(text, file)  # Unlike Helm, it gives the line.
+        raise InputError(f"{file}: {error}") from error
 
 
 def parse(text: str) -> dict[str, Any]:
@@ -127,34 +139,37 @@ def parse(text: str) -> dict[str, Any]:
     return values
 
 
-def set_values(values: Mapping[str, Any], given: Override) -> dict[str, Any]:
+def set_values(values: Mapping[str, Any], override: Override) -> dict[str, Any]:
     """Apply a `--set` expression: `a.b=1,list[0].name=x,other={p,q}`. Raises InputError.
 
     Helm checks the syntax and converts the values. The merge happens here, because the SDK's parser
     can't update an existing list.
     """
-    if isinstance(given, SetFile):
-        return _set_path(values, given.path, given.text)
-    is_plain = isinstance(given, str)
-    expression = given if isinstance(given, str) else given.expression
-    parse = helm_sdk.parse_set if is_plain else helm_sdk.parse_set_string
+    if isinstance(override, SetFile):
+        return _set_path(values, override.path, override.text)
+
+    if isinstance(override, SetString):
+        option, expression, parse = "--set-string", override.expression, helm_sdk.parse_set_string
+    else:
+        option, expression, parse = "--set", override, helm_sdk.parse_set
+
     try:
         parse(expression)
         for assignment in _ASSIGNMENT.finditer(expression):
             value = parse(f"value={assignment['value']}")["value"]
             values = _set_path(values, assignment["path"], value)
     except (helm_sdk.SdkError, TypeError) as error:
-        raise InputError(f"--set{'' if is_plain else '-string'} {expression}: {error}") from error
+        raise InputError(f"{option} {expression}: {error}") from error
     return dict(values)
 
 
 def _set_path(values: Mapping[str, Any], path: str, value: Any) -> dict[str, Any]:
     """Set the value at `path`. Like Helm, ignore an empty path."""
-    steps = _steps(path)
+    steps = _split_path(path)
     return dict(assign(values, steps, value) if steps else values)
 
 
-def _steps(path: str) -> list[str | int]:
+def _split_path(path: str) -> list[str | int]:
     """Split `a.b\\.c[0]` into its keys and indices."""
     return [
         int(step["index"]) if step["index"] else re.sub(r"\\(.)", r"\1", step["key"])
@@ -162,20 +177,22 @@ def _steps(path: str) -> list[str | int]:
     ]
 
 
-def assign(below: Any, steps: Sequence[str | int], value: Any) -> Any:
-    """Return a copy of `below` with `value` at `steps`. Raises TypeError on a type conflict."""
+def assign(tree: Any, steps: Sequence[str | int], value: Any) -> Any:
+    """Return a copy of `tree` with `value` at `steps`. Raises TypeError on a type conflict."""
     if not steps:
         return value
+
     step, *rest = steps
     if isinstance(step, int):
-        if not isinstance(below, list | None):
-            raise TypeError(f"[{step}] needs a list, found {below!r}")
-        items = list(below or [])
+        if not isinstance(tree, list | None):
+            raise TypeError(f"[{step}] needs a list, found {tree!r}")
+        items = list(tree or [])
         items += [None] * (step + 1 - len(items))
         items[step] = assign(items[step], rest, value)
         return items
-    if not isinstance(below, Mapping | None):
-        raise TypeError(f"{step!r} needs a map, found {below!r}")
-    fields = dict(below or {})
+
+    if not isinstance(tree, Mapping | None):
+        raise TypeError(f"{step!r} needs a map, found {tree!r}")
+    fields = dict(tree or {})
     fields[step] = assign(fields.get(step), rest, value)
     return fields

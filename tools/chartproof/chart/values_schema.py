@@ -20,9 +20,11 @@ _TYPES: dict[type, tuple[str, ...]] = {
 }
 
 
-_OWN_ADDRESS = "file:///values.schema.json"
+_BASE_ADDRESS = "file:///values.schema.json"
 _REFERENCES = ("$ref", "$dynamicRef", "$recursiveRef", "$schema")
-_INNER = re.compile(r"#|https?://json-schema\.org/draft(?:-0[467]|/2019-09|/2020-12)/schema#?$")
+_LOCAL_REFERENCE = re.compile(
+    r"#|https?://json-schema\.org/draft(?:-0[467]|/2019-09|/2020-12)/schema#?$"
+)
 _MAPS_OF_SCHEMAS = ("properties", "patternProperties", "dependentSchemas", "dependencies")
 _SUBSCHEMAS = re.compile(
     r"(all|any|one)Of|not|if|then|else|contains|propertyNames|items|prefixItems"
@@ -41,10 +43,10 @@ class ExternalRef(NamedTuple):
         return self.text
 
 
-def closed(
+def strip_external_refs(
     schema: Any,
     removed: list[ExternalRef],
-    base: str = _OWN_ADDRESS,
+    base: str = _BASE_ADDRESS,
     path: FieldPath = (),
 ) -> Any:
     """Move a schema's external references to `removed`, so those parts accept any value.
@@ -53,15 +55,20 @@ def closed(
     schema's own address. Raises ValueError for an invalid URL.
     """
     if isinstance(schema, list):
-        return [closed(item, removed, base, (*path, at)) for at, item in enumerate(schema)]
+        return [
+            strip_external_refs(item, removed, base, (*path, index))
+            for index, item in enumerate(schema)
+        ]
     if not isinstance(schema, dict):
         return schema
-    if isinstance(own := schema.get("$id"), str):
-        base = urljoin(base, urldefrag(own).url)
+
+    if isinstance(schema_id := schema.get("$id"), str):
+        base = urljoin(base, urldefrag(schema_id).url)
+
     kept = {}
     for key, item in schema.items():
-        if key not in _REFERENCES or not isinstance(item, str) or _INNER.match(item):
-            kept[key] = closed(item, removed, base, (*path, key))
+        if key not in _REFERENCES or not isinstance(item, str) or _LOCAL_REFERENCE.match(item):
+            kept[key] = strip_external_refs(item, removed, base, (*path, key))
         elif key != "$schema":
             address, fragment = urldefrag(urljoin(base, item))
             if address == base:
@@ -98,9 +105,11 @@ def _subschemas(root: Schema, path: FieldPath) -> Iterator[FieldPath]:
 
 def embedded_ids(schema: Schema) -> set[str]:
     """Return the addresses that parts of a schema give themselves with `$id`."""
-    base = urljoin(_OWN_ADDRESS, str(schema.get("$id", "")))
-    ids = (it for path, it in leaves(schema) if path[-1:] == ("$id",) and isinstance(it, str))
-    return {urldefrag(urljoin(base, it)).url for it in ids}
+    base = urljoin(_BASE_ADDRESS, str(schema.get("$id", "")))
+    ids = (
+        value for path, value in leaves(schema) if path[-1:] == ("$id",) and isinstance(value, str)
+    )
+    return {urldefrag(urljoin(base, identifier)).url for identifier in ids}
 
 
 def resolve(root: Schema, node: Schema) -> Schema:
@@ -114,6 +123,7 @@ def resolve(root: Schema, node: Schema) -> Schema:
             tokens = parse_pointer(reference[1:])
         except ValueError:
             return {}
+
         target: Any = root
         for token in tokens:
             is_index = isinstance(target, list) and token.isdecimal()
@@ -129,10 +139,12 @@ def known_keys(schema: Schema, path: FieldPath) -> list[str]:
 
 def is_known(schema: Schema, path: FieldPath) -> bool:
     """Return whether the schema declares the key at `path` or allows arbitrary keys there."""
-    beside = node_at(schema, path[:-1])
-    others = beside.get("additionalProperties"), beside.get("patternProperties")
-    properties = fields(beside, "properties")
-    return not properties or path[-1] in properties or any(isinstance(it, dict) for it in others)
+    parent = node_at(schema, path[:-1])
+    others = parent.get("additionalProperties"), parent.get("patternProperties")
+    properties = fields(parent, "properties")
+    return (
+        not properties or path[-1] in properties or any(isinstance(other, dict) for other in others)
+    )
 
 
 def node_at(schema: Schema, path: FieldPath) -> Schema:
@@ -140,12 +152,12 @@ def node_at(schema: Schema, path: FieldPath) -> Schema:
     node = resolve(schema, schema)
     for step in path:
         properties = fields(node, "properties")
-        inner = (
+        child = (
             properties.get(str(step)) or node.get("items") or node.get("additionalProperties") or {}
         )
-        if not isinstance(inner, Mapping):
+        if not isinstance(child, Mapping):
             return {}
-        node = resolve(schema, inner)
+        node = resolve(schema, child)
     return node
 
 
@@ -153,12 +165,16 @@ def refuses(schema: Schema, path: FieldPath, value: Any) -> bool:
     """Return whether `type` or `required` rules out `value` at `path`."""
     if value is None:  # Helm deletes the key
         return path[-1] in _names(node_at(schema, path[:-1]).get("required"))
+
     types = _names(node_at(schema, path).get("type"))
-    return bool(types) and not types & set(
-        _TYPES[next(it for it in type(value).__mro__ if it in _TYPES)]
-    )
+    if not types:
+        return False
+
+    python_type = next(base for base in type(value).__mro__ if base in _TYPES)
+    return types.isdisjoint(_TYPES[python_type])
 
 
-def _names(given: Any) -> set[str]:
+def _names(value: Any) -> set[str]:
     """Read one name or a list of names. Helm reports anything else."""
-    return {it for it in (given if isinstance(given, list) else [given]) if isinstance(it, str)}
+    names = value if isinstance(value, list) else [value]
+    return {name for name in names if isinstance(name, str)}

@@ -26,58 +26,61 @@ class Int64(int):
     """An integer from `--set`."""
 
 
-def typed(found: Any) -> Any:
+def mark_integers(parsed: Any) -> Any:
     """Convert every integer in a parsed `--set` expression to Int64."""
-    if isinstance(found, dict):
-        return {key: typed(value) for key, value in found.items()}
-    if isinstance(found, list):
-        return [typed(value) for value in found]
-    return Int64(found) if type(found) is int else found
+    if isinstance(parsed, dict):
+        return {key: mark_integers(value) for key, value in parsed.items()}
+    if isinstance(parsed, list):
+        return [mark_integers(value) for value in parsed]
+    return Int64(parsed) if type(parsed) is int else parsed
 
 
-def holds_int64(values: Any) -> bool:
+def contains_int64(values: Any) -> bool:
     """Return whether `values` contain an Int64."""
     return any(isinstance(value, Int64) for _, value in leaves(values))
 
 
-def keeping(archive: bytes, values: Mapping[str, Any]) -> bytes:
+def add_conversion(archive: bytes, values: Mapping[str, Any]) -> bytes:
     """Add the conversion template to an archive, if `values` need it."""
-    if not holds_int64(values):
+    if not contains_int64(values):
         return archive
-    script = "".join(_settings(values, ".Values"))
-    if shared := "".join(_settings(fields(values, "global"), '(index . "global")')):
+
+    script = "".join(_set_actions(values, ".Values"))
+    if shared := "".join(_set_actions(fields(values, "global"), '(index . "global")')):
         script += _GLOBAL % shared
-    return _with(archive, script)
+    return _add_template(archive, script)
 
 
-def own(name: str) -> bool:
+def is_conversion(name: str) -> bool:
     """Return whether `name` is the conversion template."""
     return name.endswith(f"/{_FILE}")
 
 
 @lru_cache(maxsize=16)
-def _with(archive: bytes, script: str) -> bytes:
+def _add_template(archive: bytes, script: str) -> bytes:
     files = unpack_files(archive)
     top = next(iter(files)).partition("/")[0]
     return pack_files([*files.items(), (f"{top}/{_FILE}", script.encode())])
 
 
-def _settings(value: Any, place: str) -> Iterator[str]:
+def _set_actions(value: Any, parent: str) -> Iterator[str]:
     """Yield an action that sets each integer, or the list that contains it."""
-    inner = value.items() if isinstance(value, Mapping) else enumerate(value)
-    for key, item in inner:
-        at = f"(index {place} {json.dumps(key, ensure_ascii=False)})"
+    children = value.items() if isinstance(value, Mapping) else enumerate(value)
+    for key, item in children:
+        child = f"(index {parent} {json.dumps(key, ensure_ascii=False)})"
         if isinstance(item, Mapping | list):
-            yield from _settings(item, at)
-        if isinstance(value, Mapping) and isinstance(item, Int64 | list) and holds_int64(item):
+            yield from _set_actions(item, child)
+        if isinstance(value, Mapping) and isinstance(item, Int64 | list) and contains_int64(item):
             name = json.dumps(key, ensure_ascii=False)
-            yield f"{{{{ $_ := set {place} {name} {_written(item, at)} }}}}"
+            yield f"{{{{ $_ := set {parent} {name} {_as_expression(item, child)} }}}}"
 
 
-def _written(value: Any, place: str) -> str:
+def _as_expression(value: Any, parent: str) -> str:
     if isinstance(value, Int64):
         return f"(int64 {value})"
     if isinstance(value, list):
-        items = (_written(item, f"(index {place} {at})") for at, item in enumerate(value))
+        items = (
+            _as_expression(item, f"(index {parent} {index})") for index, item in enumerate(value)
+        )
         return f"(list {' '.join(items)})"
-    return place
+    return parent

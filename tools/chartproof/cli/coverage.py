@@ -45,12 +45,15 @@ def coverage(
     from chartproof.cli.selection import select
 
     selection = select(charts, changed_since, jobs)
+
     coverages: dict[Path, Coverage] = {}
     for _, measured in selection.run(partial(_measure, cases or (), selection.libraries)):
-        for chart, found in measured.items():
-            coverages[chart] = coverages.get(chart, found).merged(found)
+        for chart, result in measured.items():
+            coverages[chart] = coverages.get(chart, result).merged(result)
+
     echo(_format(coverages, output, is_single=selection.is_single), nl=False)
-    below = [str(chart) for chart, found in coverages.items() if found.percent < fail_under]
+
+    below = [str(chart) for chart, result in coverages.items() if result.percent < fail_under]
     if below:
         where = "" if selection.is_single else f" in {', '.join(below)}"
         echo(f"coverage is below --fail-under {fail_under:g}{where}", err=True)
@@ -65,7 +68,9 @@ def _measure(names: Sequence[str], libraries: Sequence[Path], path: Path) -> dic
 
     chart = Chart.load(path)
     cases = [find_case(path, name) for name in names]
-    return measure(chart, cases or [base_case(path), *chart.cases(), *suite_cases(path)], libraries)
+    if not cases:
+        cases = [base_case(path), *chart.cases(), *suite_cases(path)]
+    return measure(chart, cases, libraries)
 
 
 def _format(coverages: Mapping[Path, Coverage], output: Format, *, is_single: bool) -> str:
@@ -78,4 +83,4 @@ def _format(coverages: Mapping[Path, Coverage], output: Format, *, is_single: bo
         return json.dumps(objects[0] if is_single else objects, indent=2) + "\n"
     if is_single:
         return report.text(*coverages.values())
-    return report.text_of_charts({str(chart): found for chart, found in coverages.items()})
+    return report.text_by_chart({str(chart): result for chart, result in coverages.items()})

@@ -13,6 +13,7 @@ def dependencies(charts: Charts = None, changed_since: ChangedSince = None) -> N
     from chartproof.cli.selection import select
 
     selection = select(charts, changed_since, jobs=1)
+
     # One after the other: charts can share a dependency, and Helm has one cache.
     for chart in filter(Path.is_dir, selection.charts):
         try:
@@ -20,4 +21,5 @@ def dependencies(charts: Charts = None, changed_since: ChangedSince = None) -> N
                 echo(archive)
         except ChartproofError as error:
             selection.report(chart, error)
+
     selection.finish(has_failed=False)

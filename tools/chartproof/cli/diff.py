@@ -66,9 +66,11 @@ def diff(
     if changed_since or not is_one_pair(references):
         diff_repository(references, chosen, output, changed_since, jobs, strict=strict)
         return
+
     old, new = references
     with both(old, new, Source(repo, version, plain_http, username, password)) as (before, after):
         verdict = compare_charts(before, after, chosen)
         print_one(verdict, output)
+
     if strict and not verdict.is_bump_enough:
         raise typer.Exit(1)

@@ -14,7 +14,7 @@ from rich.console import Console
 from chartproof.chart.chart import Chart
 from chartproof.chart.loader import read_metadata
 from chartproof.chart.repository import find_charts, fork_point, is_library
-from chartproof.cli.selection import Selection, select
+from chartproof.cli.selection import Selection, require_rereadable, select
 from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
 from chartproof.diff.markdown import COMMENT_LIMIT, markdown_of
 from chartproof.diff.reference import GIT, check_out, load_checked_out
@@ -25,7 +25,7 @@ from chartproof.git import find_clone, path_in
 from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace, is_chart
 
-_SHORTEST_MARKDOWN = 5000
+_MIN_MARKDOWN_LENGTH = 5000
 """The characters that each chart may use, however many share a comment."""
 
 
@@ -64,33 +64,41 @@ def diff_repository(
     *,
     strict: bool,
 ) -> None:
-    """Compare charts with their earlier selves, print one report, and exit. Raises InputError."""
+    """Compare charts with an earlier revision, print one report, and exit. Raises InputError."""
     has_old = bool(references) and references[0].startswith(GIT)
     if not (has_old or changed_since):
         raise InputError(
             "expected OLD and NEW; for several charts, git:REVISION or --changed-since"
         )
-    if not all(file.is_file() for file in chosen.files):
-        raise InputError("--values: several charts need files, which can be read more than once")
-    paths = [Path(path) for path in (references[1:] if has_old else references)] or [Path()]
+    require_rereadable(chosen.files)
+
+    folders = references[1:] if has_old else references
+    paths = [Path(folder) for folder in folders] or [Path()]
     clone = find_clone(paths[0])
     if clone is None or any(find_clone(path) != clone for path in paths):
         raise InputError(f"{paths[0]}: expected folders of one git repository")
+
     selection = select(paths, changed_since, jobs)
     old = references[0].removeprefix(GIT) if has_old else fork_point(clone, str(changed_since))
+
     with TemporaryDirectory(prefix="chartproof-") as folder:
         tree = check_out(old, Path(folder), clone)
         earlier, removed = _pair_with_earlier(selection.charts, paths, clone, tree)
         new = [chart for chart in selection.charts if chart not in earlier]
         selection.charts = [*earlier]
-        limit = max(COMMENT_LIMIT // (len(earlier) or 1), _SHORTEST_MARKDOWN)
+
+        limit = max(COMMENT_LIMIT // (len(earlier) or 1), _MIN_MARKDOWN_LENGTH)
         upgrades = dict(selection.run(partial(_compare, earlier, tree, old, chosen, output, limit)))
+
     unpaired = {"new": [*map(str, new)], "removed": removed}
     if output == "json":
         _print_json(upgrades, unpaired)
     else:
         _print_all(upgrades, [*_summary(upgrades, unpaired, selection)], output)
-    selection.finish(has_failed=strict and not all(it.is_bump_enough for it in upgrades.values()))
+
+    selection.finish(
+        has_failed=strict and not all(upgrade.is_bump_enough for upgrade in upgrades.values())
+    )
 
 
 def _pair_with_earlier(
@@ -100,24 +108,27 @@ def _pair_with_earlier(
 
     A chart that has moved is known by its name.
     """
-    gone = {}
+    removed = {}
     for path in paths:
         with suppress(InputError):  # the path had no charts then
             folder = Workspace(tree).resolve(tree / path_in(clone, path))
             for chart in find_charts([folder]):
-                if not is_chart(clone / path_in(tree.resolve(), chart)):
-                    gone[path_in(tree.resolve(), chart)] = _name_of(chart)
+                old_path = path_in(tree.resolve(), chart)
+                if not is_chart(clone / old_path):
+                    removed[old_path] = _chart_name(chart)
+
     earlier = {}
     for chart in charts:
-        if is_chart(tree / path_in(clone, chart)):
-            earlier[chart] = path_in(clone, chart)
-        elif moved := [path for path, name in gone.items() if name == _name_of(chart)]:
+        path_now = path_in(clone, chart)
+        if is_chart(tree / path_now):
+            earlier[chart] = path_now
+        elif moved := [path for path, name in removed.items() if name == _chart_name(chart)]:
             earlier[chart] = moved[0]
-            del gone[moved[0]]
-    return earlier, [*gone]
+            del removed[moved[0]]
+    return earlier, [*removed]
 
 
-def _name_of(chart: Path) -> object:
+def _chart_name(chart: Path) -> object:
     try:
         return read_metadata(chart).get("name")
     except InputError:
@@ -143,13 +154,16 @@ def _format(verdict: Verdict, output: str, limit: int) -> str:
         return json_of(verdict)
     if output == "markdown":
         return markdown_of(verdict, limit)
+
     text = StringIO()
     print_verdict(verdict, Console(file=text, soft_wrap=True))
     return text.getvalue()
 
 
 def _print_json(upgrades: Mapping[Path, _Upgrade], unpaired: Mapping[str, Sequence[str]]) -> None:
-    compared = [{"path": str(chart), **json.loads(it.text)} for chart, it in upgrades.items()]
+    compared = [
+        {"path": str(chart), **json.loads(upgrade.text)} for chart, upgrade in upgrades.items()
+    ]
     echo(json.dumps({"compared": compared, **unpaired}, indent=2, ensure_ascii=False))
 
 
@@ -158,6 +172,7 @@ def _print_all(upgrades: Mapping[Path, _Upgrade], summary: Sequence[str], output
     if output == "text":
         echo("\n".join([*texts, *summary]))
         return
+
     # First, since a comment may be cut. As code, since a folder's name must not become markup.
     code = "".join(f"    {one_line(line)}\n" for line in summary)
     echo("\n".join([code, *texts]), nl=False)
@@ -166,13 +181,15 @@ def _print_all(upgrades: Mapping[Path, _Upgrade], summary: Sequence[str], output
 def _summary(
     upgrades: Mapping[Path, _Upgrade], unpaired: Mapping[str, Sequence[str]], selection: Selection
 ) -> Iterator[str]:
-    yield from (f"{what}: {', '.join(paths)}" for what, paths in unpaired.items() if paths)
-    if too_low := [str(chart) for chart, it in upgrades.items() if not it.is_bump_enough]:
+    yield from (f"{label}: {', '.join(paths)}" for label, paths in unpaired.items() if paths)
+    if too_low := [str(chart) for chart, upgrade in upgrades.items() if not upgrade.is_bump_enough]:
         yield f"version too low: {', '.join(too_low)}"
+
     levels = [upgrade.level for upgrade in upgrades.values()]
     counts = {str(level): levels.count(level) for level in (Level.MAJOR, Level.MINOR, Level.PATCH)}
     counts["unchanged"] = levels.count(Level.NONE)
-    counts |= {what: len(paths) for what, paths in unpaired.items()}
+    counts |= {label: len(paths) for label, paths in unpaired.items()}
     counts["not compared"] = len(selection.errors)
-    listed = ", ".join(f"{count} {what}" for what, count in counts.items() if count)
+
+    listed = ", ".join(f"{count} {label}" for label, count in counts.items() if count)
     yield pluralize(sum(counts.values()), "chart") + (f": {listed}" if listed else "")

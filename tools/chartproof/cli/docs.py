@@ -39,27 +39,33 @@ def docs(
     selection = select(charts, changed_since, jobs, renders=False)
     if pages and not selection.is_single:
         raise InputError("--page: expected one chart, found several; name the page's chart")
+
     found = selection.charts
     selection.charts = [chart for chart in found if chart in (charts or ()) or uses_tables(chart)]
+
     outdated, has_warnings = [], False
     for chart, documentation in selection.run(partial(document, pages=pages or ())):
         for warning in documentation.warnings:
             echo(f"warning: {warning}", err=True)
             has_warnings = True
+
         for edit in documentation.edits:
             if check:
                 echo(edit.difference(), nl=False)
             else:
                 edit.write()
                 echo(edit.file)
+
         if not documentation.edits:
             echo(f"{chart}: {len(documentation.values)} values, docs up to date")
         elif check:
             outdated.append(str(chart))
+
     if skipped := len(found) - len(selection.charts):
         echo(f"skipped {pluralize(skipped, 'chart')} without a table; name a chart to add one")
     if outdated:
         options = [word for page in pages or () for word in ("--page", str(page))]
         command = shlex.join(["chartproof", "docs", *outdated, *options])
         echo(f"the docs are out of date; run: {command}", err=True)
+
     selection.finish(has_failed=bool(outdated) or (strict and has_warnings))

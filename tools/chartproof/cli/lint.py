@@ -7,7 +7,7 @@ from typing import Annotated
 import typer
 
 from chartproof.cli.options import ChangedSince, Charts, Jobs
-from chartproof.cli.request import Request, requesting
+from chartproof.cli.request import Request, with_request_options
 from chartproof.errors import InputError, nearest
 from chartproof.terminal import echo
 
@@ -30,6 +30,7 @@ def explain(rule: str | None) -> None:
         near = nearest(rule, EXPLAINED)
         hint = f"did you mean {near}?" if near else f"choose from: {', '.join(EXPLAINED)}"
         raise InputError(f"no rule {rule!r}; {hint}")
+
     echo(explanation(rule))
     raise typer.Exit
 
@@ -74,7 +75,7 @@ UpdateBaseline = Annotated[
 ]
 
 
-@requesting
+@with_request_options
 def lint(
     charts: Charts = None,
     *,
@@ -94,14 +95,16 @@ def lint(
     """Lint charts with the given values, or with their defaults and every case."""
     from chartproof.chart.findings import Severity
     from chartproof.cli.lint_run import LintRun
-    from chartproof.cli.selection import select
+    from chartproof.cli.selection import require_rereadable, select
     from chartproof.lint.options import LintOptions
 
     if update_baseline and request.has_values:
         raise InputError("--update-baseline: expected all cases; leave out --case and the values")
+
     selection = select(charts, changed_since, jobs)
-    if len(selection.charts) > 1 and not all(file.is_file() for file in request.files):
-        raise InputError("--values: several charts need files, which can be read more than once")
+    if len(selection.charts) > 1:
+        require_rereadable(request.files)
+
     failing = {Severity.ERROR, Severity.WARNING} if strict else {Severity.ERROR}
     run = LintRun(
         selection,
@@ -114,4 +117,5 @@ def lint(
         run.print_text(in_full=set(Severity) if show_all else failing)
     else:
         run.print_as(output)
+
     selection.finish(has_failed=any(finding.severity in failing for finding in run.findings))

@@ -46,10 +46,12 @@ class LintRun:
         """Print all findings as one document in one of `FORMATS`."""
         for _ in self._reports():
             pass
+
         broken = [
             Finding(str(error), rule=CHART_LOADS.id, template=str(chart / "Chart.yaml"))
             for chart, error in self.selection.errors.items()
         ]
+
         document = FORMATS[output]([*broken, *self.findings], self.waived)
         if output == "github":
             typer.echo(document)  # Our own workflow commands, whose texts are escaped.
@@ -58,16 +60,23 @@ class LintRun:
 
     def _reports(self) -> Iterator[tuple[Path | None, list[str], Report]]:
         """Yield each chart with its cases and report, and then the repository's own findings."""
-        roots = {it: Workspace(it).repository_root(Path.cwd()) for it in self.selection.charts}
+        roots = {
+            chart: Workspace(chart).repository_root(Path.cwd()) for chart in self.selection.charts
+        }
         repositories = {
             root: Repository(root, is_deep=self.options.deep) for root in set(roots.values())
         }
+
         work = partial(_lint, self.request, self.options, self.uses_cache)
         for chart, (cases, unfiltered) in self.selection.run(work):
             repository = repositories[roots[chart]]
             report = repository.filter(chart, unfiltered, updates_baseline=self.updates_baseline)
             yield chart, cases, self._record(report)
-        for repository in repositories.values() if not self.request.has_values else ():
+
+        if self.request.has_values:
+            return  # One case can't tell which waivers are unused.
+
+        for repository in repositories.values():
             unused = [*repository.unused_waivers()]
             yield None, [], self._record(Report(unused, []))
             self._finish_baseline(repository)

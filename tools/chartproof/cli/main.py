@@ -63,8 +63,8 @@ for group, commands in COMMANDS.items():
         app.command(cls=_Command, rich_help_panel=group)(command)
 
 
-def _print_version(is_given: bool) -> None:
-    if is_given:
+def _print_version(is_requested: bool) -> None:
+    if is_requested:
         from importlib.metadata import version
 
         from chartproof.chart.helm_sdk import helm_version

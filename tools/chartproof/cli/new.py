@@ -19,6 +19,7 @@ def new(name: Name) -> None:
 
     for file in create(name):
         echo(file)
+
     if "file://" in (name / "requirements.txt").read_text("utf-8"):
         echo(
             "\nrequirements.txt:2 installs chartproof from a local path, which CI cannot reach."

@@ -7,9 +7,9 @@ from typing import Annotated
 import typer
 
 
-def _listed(given: list[Path] | None) -> list[Path]:
+def _split_files(options: list[Path] | None) -> list[Path]:
     """Parse `--values` like Helm: comma-separated files, and `-` for standard input."""
-    names = (name for row in csv.reader(map(str, given or ())) for name in row)
+    names = (name for row in csv.reader(map(str, options or ())) for name in row)
     return [Path("/dev/stdin" if name == "-" else name) for name in names]
 
 
@@ -45,7 +45,7 @@ Files = Annotated[
         "--values",
         "-f",
         metavar="FILE",
-        callback=_listed,
+        callback=_split_files,
         help="Comma-separated values files, or - for standard input; may be repeated.",
     ),
 ]

@@ -31,7 +31,7 @@ def package(
     """Package a chart reproducibly: the same commit always gives the same archive."""
     from chartproof.publish.package import package as pack
 
-    packed = pack(
+    archive = pack(
         chart, destination, version=version, app_version=app_version, allow_dirty=allow_dirty
     )
-    echo(f"{packed.path}\nsha256:{packed.digest}")
+    echo(f"{archive.path}\nsha256:{archive.digest}")

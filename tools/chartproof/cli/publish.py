@@ -58,26 +58,27 @@ def publish(
     This is a dry run unless you pass --apply.
     """
     from chartproof.publish.repository import Owner, Settings
-    from chartproof.publish.repository import publish as put
+    from chartproof.publish.repository import publish as publish_archives
 
-    def owner(text: str) -> Owner:
-        found = _OWNER.fullmatch(text)
-        if not found:
+    def parse_owner(text: str) -> Owner:
+        match = _OWNER.fullmatch(text)
+        if not match:
             raise InputError(f"--owner {text}: expected NAME <MAIL>")
-        return Owner(found["name"], found["email"])
+        return Owner(match["name"], match["email"])
 
     settings = Settings(
         url=url,
         repository_id=str(repository_id) if repository_id else None,
-        owners=[owner(text) for text in owners or ()],
+        owners=[parse_owner(text) for text in owners or ()],
         push=push,
         remote=remote,
         plain_http=plain_http,
         registry_config=registry_config,
     )
-    plan = put(archives, to, settings, apply=apply)
+    plan = publish_archives(archives, to, settings, apply=apply)
+
     echo("\n".join(plan.format_lines()))
-    if not plan.changes:
+    if not plan.steps:
         echo("nothing to do")
     elif apply:
         echo("published")

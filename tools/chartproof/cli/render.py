@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from chartproof.cli import options
-from chartproof.cli.request import Request, requesting
+from chartproof.cli.request import Request, with_request_options
 from chartproof.errors import InputError
 from chartproof.terminal import find_workflow_command
 
@@ -17,7 +17,7 @@ SkipSchema = Annotated[
 ]
 
 
-@requesting
+@with_request_options
 def render(
     chart: options.Chart, request: Request, skip_schema_validation: SkipSchema = False
 ) -> None:
@@ -25,9 +25,11 @@ def render(
     from chartproof.chart.chart import Chart
     from chartproof.chart.render import render as render_chart
 
-    case, loaded = request.case(chart), Chart.load(chart)
+    case = request.case(chart)
+    loaded = Chart.load(chart)
     if skip_schema_validation:
         loaded = loaded.without_schema
+
     release = render_chart(loaded, case.values, case.options)
     release.parse()
 
@@ -39,6 +41,7 @@ def render(
             f"{chart}: this CI runner would obey {command!r} in the manifests;"
             " redirect the output to a file"
         )
+
     sys.stdout.write(manifests)
 
 

@@ -53,13 +53,13 @@ Namespace = Annotated[
 class Request:
     """The values and render options of the command line, which apply to any chart.
 
-    `given` holds the render options, which override those of any case.
+    `render_options` override those of any case.
     """
 
     case_name: str | None
     files: Sequence[Path]
     sets: Sequence[Override]
-    given: Mapping[str, Any]
+    render_options: Mapping[str, Any]
 
     @property
     def has_values(self) -> bool:
@@ -68,16 +68,16 @@ class Request:
 
     def case(self, chart: Path) -> Case:
         """Return the case that the command line describes. Raises InputError."""
-        from chartproof.chart.chart import check
+        from chartproof.chart.chart import check_chart_path
         from chartproof.chart.config.file import base_case
         from chartproof.chart.unittest_suites import find_case
 
-        check(chart)
+        check_chart_path(chart)
         if self.case_name:
             base = find_case(chart, self.case_name)
         else:
             base = base_case(chart, "given values" if self.has_values else "defaults")
-        return with_options(base.with_values(self.files, self.sets), self.given)
+        return with_options(base.with_values(self.files, self.sets), self.render_options)
 
     def cases(self, chart: Path) -> list[Case]:
         """Return the case, plus the chart's cases if no values were given. Raises InputError."""
@@ -87,13 +87,14 @@ class Request:
         first = self.case(chart)
         if self.has_values:
             return [first]
+
         others = [*load_cases(chart), *suite_cases(chart)]
-        return [first, *(with_options(case, self.given) for case in others)]
+        return [first, *(with_options(case, self.render_options) for case in others)]
 
 
-def with_options(case: Case, given: Mapping[str, Any]) -> Case:
+def with_options(case: Case, overrides: Mapping[str, Any]) -> Case:
     """Override a case's render options."""
-    return replace(case, options=replace(case.options, **given))
+    return replace(case, options=replace(case.options, **overrides))
 
 
 def request(
@@ -110,18 +111,18 @@ def request(
     """Build a request from the command-line options."""
     from chartproof.chart.values import parse_overrides
 
-    apis = tuple(api for given in api_versions or () for api in given.split(","))
-    given = {
+    apis = tuple(api for option in api_versions or () for api in option.split(","))
+    render_options = {
         "release": release,
         "namespace": namespace,
         "kube_version": kube_version,
         "api_versions": apis,
     }
-    set_options = {name: value for name, value in given.items() if value}
+    set_options = {name: value for name, value in render_options.items() if value}
     return Request(case, files or (), parse_overrides(sets, set_strings, set_files), set_options)
 
 
-def requesting(run: Callable[..., None]) -> Callable[..., None]:
+def with_request_options(run: Callable[..., None]) -> Callable[..., None]:
     """Turn `run(charts, request, ...)` into a command that also takes the options of `request`."""
     shared = signature(request, eval_str=True)
     charts, _, *own = signature(run, eval_str=True).parameters.values()

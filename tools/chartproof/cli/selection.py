@@ -1,6 +1,6 @@
-"""The charts that a command works on, and those among them that it couldn't."""
+"""Selecting a command's charts, running it on each, and collecting the errors."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TypeVar
@@ -39,6 +39,7 @@ class Selection:
         """Print a chart's error, or raise it if that is the only chart."""
         if self.is_single:
             raise error
+
         self.errors[chart] = error
         has_path = str(error).startswith(str(chart))
         echo(error if has_path else f"{chart}: {error}", err=True)
@@ -48,6 +49,7 @@ class Selection:
         if self.errors:
             names = ", ".join(map(str, self.errors))
             echo(f"{pluralize(len(self.errors), 'chart')} could not be checked: {names}", err=True)
+
         codes = [error.exit_code for error in self.errors.values()]
         raise typer.Exit(max([int(has_failed), *codes]))
 
@@ -66,28 +68,39 @@ def select(
     paths = paths or [Path()]
     charts = repository.find_charts(paths)
     is_single = charts == [*paths] and len(charts) == 1 and not changed_since
+
     libraries = [*filter(repository.is_library, charts)] if renders else []
     if libraries:
-        charts = [it for it in repository.with_library_users(charts) if it not in libraries]
+        charts = [
+            chart for chart in repository.with_library_users(charts) if chart not in libraries
+        ]
         if not charts:
             raise InputError(
                 f"{libraries[0]}: a library chart renders only inside another chart, and no chart"
                 " of this repository depends on it by file://; add one that uses it"
             )
+
     if changed_since:
         # A library that has changed selects all its users. The others would look badly covered.
-        changed = repository.changed_since(changed_since, [*charts, *libraries], _expectations)
+        changed = repository.changed_since(changed_since, [*charts, *libraries], _expected_results)
         charts = [chart for chart in charts if chart in changed]
         libraries = [library for library in libraries if library in changed]
         if not changed:
             echo(f"no chart has changed since {changed_since}", err=True)
+
     for library in libraries:
         if not any(repository.depends_on(chart, library) for chart in charts):
             echo(f"{library}: not checked, because no chart here uses this library", err=True)
     return Selection(charts, is_single and not libraries, jobs, libraries)
 
 
-def _expectations(chart: Path) -> Iterator[Path]:
+def require_rereadable(files: Iterable[Path]) -> None:
+    """Raise InputError for a values file that only one chart could read, such as a pipe."""
+    if not all(file.is_file() for file in files):
+        raise InputError("--values: several charts need files, which can be read more than once")
+
+
+def _expected_results(chart: Path) -> Iterator[Path]:
     """Yield the paths that say what a chart's checks should find."""
     from chartproof.lint.baseline import BASELINE_FILE
     from chartproof.testing.snapshots.location import snapshot_folder

@@ -32,6 +32,6 @@ def sign(
     passphrase_file: PassphraseFile = None,
 ) -> None:
     """Sign an archive, writing ARCHIVE.prov for `helm verify` and `helm pull --verify`."""
-    from chartproof.publish.provenance import sign as write
+    from chartproof.publish.provenance import sign as sign_archive
 
-    echo(write(archive, key, keyring, passphrase_file))
+    echo(sign_archive(archive, key, keyring, passphrase_file))

@@ -1,7 +1,9 @@
 """`chartproof test`."""
 
 import shlex
+from collections.abc import Sequence
 from functools import partial
+from pathlib import Path
 from typing import Annotated
 
 import typer
@@ -31,28 +33,39 @@ def test(
     from chartproof.cli.selection import select
     from chartproof.testing.snapshots.location import CHART
     from chartproof.testing.snapshots.run import run
-    from chartproof.testing.snapshots.summary import color_of, summary
+    from chartproof.testing.snapshots.summary import summary
 
     selection = select(charts, changed_since, jobs)
     if snapshots and CHART not in snapshots and not selection.is_single:
         raise InputError(f"--snapshots {snapshots}: several charts need {CHART} in the folder")
+
     results = []
     outdated = []
     work = partial(run, cases=cases or (), update=update, snapshots=snapshots)
-    for chart, of_chart in selection.run(work):
-        results += of_chart
-        for result in (it for it in of_chart if it.failure):
-            typer.secho(sanitize(f"FAILED {chart}, case {result.case}"), bold=True)
-            for line in result.failure:
-                typer.secho(sanitize(line), fg=color_of(line))
-            echo("")
-        if any(result.is_fixed_by_update for result in of_chart):
+    for chart, chart_results in selection.run(work):
+        results += chart_results
+        for result in chart_results:
+            if result.failure:
+                _print_failure(chart, result.case, result.failure)
+        if any(result.is_fixed_by_update for result in chart_results):
             outdated.append(str(chart))
+
     if outdated:
         options = [f"--case={name}" for name in cases or ()]
-        options += [f"--snapshots={snapshots}"] if snapshots else []
+        if snapshots:
+            options.append(f"--snapshots={snapshots}")
         command = shlex.join(["chartproof", "test", *outdated, "--update", *options])
         echo(f"If the chart is right, run: {command}")
+
     for line in summary(results, len(selection.charts) - len(selection.errors)):
         echo(line)
     selection.finish(has_failed=any(result.failure for result in results))
+
+
+def _print_failure(chart: Path, case: str, lines: Sequence[str]) -> None:
+    from chartproof.testing.snapshots.summary import color_of
+
+    typer.secho(sanitize(f"FAILED {chart}, case {case}"), bold=True)
+    for line in lines:
+        typer.secho(sanitize(line), fg=color_of(line))
+    echo("")

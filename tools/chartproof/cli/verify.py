@@ -18,9 +18,9 @@ Keyring = Annotated[
 
 def verify(archive: Archive, keyring: Keyring = None) -> None:
     """Verify an archive's signature, as `helm verify` does."""
-    from chartproof.publish.provenance import verify as check
+    from chartproof.publish.provenance import verify as verify_archive
 
-    verified = check(archive, keyring)
+    verified = verify_archive(archive, keyring)
     echo(f"{archive}: sha256:{verified.digest}")
     for name in verified.signed_by:
         echo(f"signed by {name}")

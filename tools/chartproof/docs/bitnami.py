@@ -34,15 +34,23 @@ class Tags:
     problems: list[Problem] = field(default_factory=list)
 
 
-def tags_of(comments: Comments) -> Tags:
+def parse_tags(comments: Comments) -> Tags:
     """Read the tags of a file."""
-    tags, section, is_intro = Tags(), "", False
+    tags = Tags()
+    section = ""
+    is_intro = False
+
     for number, line in enumerate(comments.lines, start=1):
         if not comments.is_comment(number - 1):
             continue
-        found = _TAG.match(line.strip())
-        rest = found["rest"].strip() if found else line.strip().lstrip("#").strip()
-        match found["tag"] if found else None:
+
+        tagged = _TAG.match(line.strip())
+        if tagged:
+            tag, rest = tagged["tag"], tagged["rest"].strip()
+        else:
+            tag, rest = None, line.strip().lstrip("#").strip()
+
+        match tag:
             case "section":
                 section, is_intro = rest, False
             case "descriptionStart":
@@ -50,18 +58,19 @@ def tags_of(comments: Comments) -> Tags:
                 tags.intros[section] = rest
             case "descriptionEnd":
                 is_intro = False
-            case "param" | "extra" | "skip" as tag:
-                _add(tags, tag, rest, section, number)
+            case "param" | "extra" | "skip":
+                _add_note(tags, tag, rest, section, number)
             case _ if is_intro:
                 tags.intros[section] = f"{tags.intros[section]}\n{rest}".strip()
     return tags
 
 
-def _add(tags: Tags, tag: str, rest: str, section: str, line: int) -> None:
+def _add_note(tags: Tags, tag: str, rest: str, section: str, line: int) -> None:
     arguments = _ARGUMENTS.match(rest)
     if arguments is None:
         tags.problems.append(Problem(line, f"@{tag} needs a value path"))
         return
+
     kind, default = "", ""
     for raw_modifier in (arguments["modifiers"] or "").split(","):
         modifier = raw_modifier.strip()
@@ -75,6 +84,7 @@ def _add(tags: Tags, tag: str, rest: str, section: str, line: int) -> None:
             near = nearest(modifier, [*_TYPE_MODIFIERS, _NULLABLE, "default: TEXT"])
             hint = f"; did you mean {near}?" if near else ""
             tags.problems.append(Problem(line, f"unknown modifier {modifier!r}{hint}"))
+
     tags.notes[arguments["path"]] = Note(
         description=arguments["text"],
         type=kind,

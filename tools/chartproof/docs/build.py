@@ -65,29 +65,34 @@ def document(folder: Path, pages: Sequence[Path] = ()) -> Documentation:
     """
     if folder.is_file():
         raise InputError(f"{folder}: expected a chart's folder, this is a file")
+
     chart = Chart.load(folder)
     for name in (README, SCHEMA, VALUES):
-        Workspace(folder).find(folder / name)
-    found = with_subcharts(chart, _read(folder))
-    warnings = [f"{folder / VALUES}:{one.line}: {one.message}" for one in found.problems]
-    files: dict[Path, str | None] = {one: _page(one) for one in pages}
-    if (folder / README).resolve() not in {one.resolve() for one in pages}:
-        files = {folder / README: _text(folder / README), **files}
-    edits = list[Edit]()
-    old_schema = _text(folder / SCHEMA)
+        Workspace(folder).find(folder / name)  # refuses a link out of the project
+
+    parsed = with_subcharts(chart, _read_values(folder))
+    warnings = [
+        f"{folder / VALUES}:{problem.line}: {problem.message}" for problem in parsed.problems
+    ]
+    old_pages = _read_pages(folder, pages)
+
+    edits: list[Edit] = []
+    old_schema = _read_if_exists(folder / SCHEMA)
     if old_schema is not None:
-        filled, conflicts = schema.filled(old_schema, folder / SCHEMA, found.values)
-        edits.append(Edit(folder / SCHEMA, old_schema, filled))
+        new_schema, conflicts = schema.update(old_schema, folder / SCHEMA, parsed.values)
+        edits.append(Edit(folder / SCHEMA, old_schema, new_schema))
         warnings += conflicts
-        found.values = [_typed(value, old_schema) for value in found.values]
+        parsed.values = [_with_schema_type(value, old_schema) for value in parsed.values]
+
     description = chart.metadata.get("description") or ""
     head = f"# {chart.name}\n\n{description}".rstrip()
-    for file, old in files.items():
-        text, omitted = page.filled(page.with_marks(old or "", file, head), file, found)
-        edits.append(Edit(file, old, text))
+    for file, old in old_pages.items():
+        new, omitted = page.fill_tables(page.add_markers(old or "", file, head), file, parsed)
+        edits.append(Edit(file, old, new))
         if file == folder / README:
             warnings += [f"{file}: no table shows {value.name}" for value in omitted]
-    return Documentation(found.values, [one for one in edits if one.new != one.old], warnings)
+
+    return Documentation(parsed.values, [edit for edit in edits if edit.new != edit.old], warnings)
 
 
 def uses_tables(folder: Path) -> bool:
@@ -97,16 +102,16 @@ def uses_tables(folder: Path) -> bool:
     except InputError:
         return True
     try:
-        return page.has_tables(_text(folder / README) or "")
+        return page.has_tables(_read_if_exists(folder / README) or "")
     except InputError:  # not UTF-8, so we never wrote to it
         return False
 
 
-def _read(folder: Path) -> ValuesFile:
+def _read_values(folder: Path) -> ValuesFile:
     file = folder / VALUES
-    text = (_text(file) or "").removeprefix("\N{BYTE ORDER MARK}")
-    if fault := yamlio.find_problem(text):
-        raise InputError(fault.format(file, text))
+    text = (_read_if_exists(file) or "").removeprefix("\N{BYTE ORDER MARK}")
+    yamlio.validate(text, file)
+
     try:
         return read(text)
     except yaml.MarkedYAMLError as error:  # a second document, or an undefined alias
@@ -115,7 +120,7 @@ def _read(folder: Path) -> ValuesFile:
         raise InputError(Problem(line, 0, problem).format(file, text)) from error
 
 
-def _typed(value: Value, schema_text: str) -> Value:
+def _with_schema_type(value: Value, schema_text: str) -> Value:
     """Take the type of a null from the schema."""
     if value.type or not value.is_given:
         return value
@@ -123,13 +128,19 @@ def _typed(value: Value, schema_text: str) -> Value:
     return replace(value, type=" or ".join(names))
 
 
-def _page(file: Path) -> str:
-    text = _text(file)
-    if text is None:
-        raise InputError(f"{file}: no such page")
-    return text
+def _read_pages(folder: Path, pages: Sequence[Path]) -> dict[Path, str | None]:
+    """Return the text of the chart's README, or None if it has none, and of `pages`."""
+    texts = {file: _read_if_exists(file) for file in pages}
+    for file, text in texts.items():
+        if text is None:
+            raise InputError(f"{file}: no such page")
+
+    readme = folder / README
+    if readme.resolve() in {file.resolve() for file in pages}:
+        return texts
+    return {readme: _read_if_exists(readme), **texts}
 
 
-def _text(file: Path) -> str | None:
+def _read_if_exists(file: Path) -> str | None:
     """Return a file's text with its original line endings, or None if it doesn't exist."""
     return yamlio.read_verbatim(file) if file.is_file() else None

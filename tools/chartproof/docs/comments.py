@@ -49,7 +49,7 @@ class Comments:
     """Comment lines that have been attached to a value."""
 
     @classmethod
-    def of(cls, text: str, root: Node | None) -> Comments:
+    def from_text(cls, text: str, root: Node | None) -> Comments:
         """Build from a file's text and its parsed root."""
         return cls(text.splitlines(), set(_inner_lines(root)) if root else set())
 
@@ -62,13 +62,16 @@ class Comments:
         before = self.lines[line][:column]
         if before.strip("- " if is_item else None):
             return []
+
         column = before.rfind("-") if is_item else column
         first = line
         while first > 0 and self.is_comment(first - 1):
             first -= 1
+
         content = self._content_above(first)
         while first < line and column < self._indent(first) <= content:
             first += 1
+
         self.attached.update(range(first, line))
         return [text.strip() for text in self.lines[first:line]]
 
@@ -77,6 +80,7 @@ class Comments:
         end = line
         while end > 0 and not self.lines[end - 1].strip():
             end -= 1
+
         first = end
         while first > 0 and self._indent(first - 1) <= column:
             first -= 1
@@ -103,17 +107,20 @@ class Comments:
         """Return the indentation of the last key or item above a line, or -1."""
         for index in range(line - 1, -1, -1):
             content = self.lines[index].strip()
-            if content and not self.is_comment(index):
-                is_flow = content[0] in "{}[]"
-                indent = len(self.lines[index]) - len(self.lines[index].lstrip())
-                if is_flow:
-                    return -1
-                return indent + len("- ") if content.startswith("- ") else indent
+            if not content or self.is_comment(index):
+                continue
+            if content[0] in "{}[]":
+                return -1
+
+            indent = len(self.lines[index]) - len(self.lines[index].lstrip())
+            return indent + len("- ") if content.startswith("- ") else indent
         return -1
 
     def _indent(self, line: int) -> int:
-        found = None if line in self.inside_scalars else _COMMENT.match(self.lines[line])
-        return len(found["indent"]) if found else _NOT_A_COMMENT
+        match = _COMMENT.match(self.lines[line])
+        if match is None or line in self.inside_scalars:
+            return _NOT_A_COMMENT
+        return len(match["indent"])
 
 
 def _inner_lines(node: Node) -> Iterator[int]:
@@ -124,6 +131,7 @@ def _inner_lines(node: Node) -> Iterator[int]:
         if id(current) in seen:  # an alias
             continue
         seen.add(id(current))
+
         if isinstance(current, ScalarNode):
             end = current.end_mark.line + (current.end_mark.column > 0)
             yield from range(current.start_mark.line + 1, end)

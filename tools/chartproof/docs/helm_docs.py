@@ -7,6 +7,7 @@ title` picks a table, `# @raw` keeps line breaks, and `# @ignored` hides the val
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import pairwise
 
 from chartproof.docs.comments import Comments, Note
 
@@ -22,20 +23,22 @@ _CONTINUATION = re.compile(r"^#(?!#\s*@)#* ?(?P<text>.*)$")
 """A continuation line, as opposed to a readme-generator tag."""
 
 
-def note_of(block: Sequence[str], line: int) -> Note | None:
+def parse_note(block: Sequence[str], line: int) -> Note | None:
     """Parse a comment that starts at the 1-based `line`, or return None if it documents nothing.
 
     The last description wins, because earlier ones belong to commented-out values.
     """
     block = _without_schemas(block)
     is_ignored = any(_IGNORED.match(text) for text in block)
+
     begins = [index for index, text in enumerate(block) if _BEGIN.match(text)]
     if begins:
         start = begins[-1]
         text = block[start].partition("--")[2].strip()
-        note = _note(text, block[start + 1 :], line + start)
+        note = _build_note(text, block[start + 1 :], line + start)
     else:
-        note = replace(_note("", block, line), description="")
+        note = replace(_build_note("", block, line), description="")
+
     note = replace(note, is_ignored=is_ignored)
     return None if note == Note(line=note.line) else note
 
@@ -50,9 +53,9 @@ def _without_schemas(block: Sequence[str]) -> list[str]:
     kept = list[str]()
     is_inside = False
     for line in block:
-        found = _SCHEMA.match(line)
-        if found:
-            is_inside ^= not found["rest"]
+        match = _SCHEMA.match(line)
+        if match:
+            is_inside ^= not match["rest"]
         elif not is_inside:
             kept.append(line)
     return kept
@@ -62,16 +65,19 @@ def named_notes(comments: Comments) -> Iterator[tuple[str, Note]]:
     """Yield the path and note of each `# a.b -- text` comment."""
     for line, block in comments.blocks():
         starts = [index for index, text in enumerate(block) if _NAMED.match(text)]
-        for index, start in enumerate(starts):
-            end = starts[index + 1] if index + 1 < len(starts) else len(block)
-            found = _NAMED.match(block[start])
-            if found:
-                yield found["path"], _note(found["text"], block[start + 1 : end], line + start + 1)
+        for start, end in pairwise([*starts, len(block)]):
+            match = _NAMED.match(block[start])
+            if match:
+                yield (
+                    match["path"],
+                    _build_note(match["text"], block[start + 1 : end], line + start + 1),
+                )
 
 
-def _note(first: str, continuation: Sequence[str], line: int) -> Note:
+def _build_note(first: str, continuation: Sequence[str], line: int) -> Note:
     typed = _TYPE.match(first)
     kind, text = (typed["type"], typed["text"]) if typed else ("", first)
+
     tags = dict[str, str]()
     is_raw = False
     for comment in continuation:
@@ -83,6 +89,7 @@ def _note(first: str, continuation: Sequence[str], line: int) -> Note:
             continue
         elif rest := _CONTINUATION.match(comment):
             text += ("\n" if is_raw else " ") + rest["text"]
+
     return Note(
         description=text.strip() if is_raw else " ".join(text.split()),
         type=kind or tags.get("notationType", ""),

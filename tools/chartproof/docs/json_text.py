@@ -25,12 +25,17 @@ class Node:
     @cached_property
     def fields(self) -> Mapping[str, Node]:
         """The members of an object; empty for any other value."""
-        found, end = {}, self.start
-        while isinstance(self.value, dict) and self.value and self.text[end] != "}":
-            key = _node(self.text, end + 1)  # after the brace or comma
-            found[key.value] = _node(self.text, _after_space(self.text, key.end) + 1)
-            end = _after_space(self.text, found[key.value].end)
-        return found
+        if not (isinstance(self.value, dict) and self.value):
+            return {}
+
+        members = {}
+        end = self.start
+        while self.text[end] != "}":
+            key = _parse_at(self.text, end + 1)  # after the brace or comma
+            member = _parse_at(self.text, _skip_space(self.text, key.end) + 1)
+            members[key.value] = member
+            end = _skip_space(self.text, member.end)
+        return members
 
 
 Change = tuple[int, int, str]
@@ -40,10 +45,10 @@ Change = tuple[int, int, str]
 def parse(text: str) -> Node:
     """Parse JSON text. Raises json.JSONDecodeError."""
     json.loads(text)  # Unlike raw_decode, this rejects trailing text.
-    return _node(text, 0)
+    return _parse_at(text, 0)
 
 
-def with_fields(text: str, node: Node, fields: Mapping[str, Any]) -> Iterator[Change]:
+def set_fields(text: str, node: Node, fields: Mapping[str, Any]) -> Iterator[Change]:
     """Yield the changes that set an object's fields. New ones go first, with matching spacing."""
     new = list[str]()
     for name, value in fields.items():
@@ -53,26 +58,27 @@ def with_fields(text: str, node: Node, fields: Mapping[str, Any]) -> Iterator[Ch
             new.append(f"{json.dumps(name)}: {encoded}")
         elif json.dumps(old.value) != json.dumps(value):
             yield old.start, old.end, encoded
-    inner = _after_space(text, node.start + 1)
-    space = text[node.start + 1 : inner] or " "
+
+    first_member = _skip_space(text, node.start + 1)
+    space = text[node.start + 1 : first_member] or " "
     if new and node.fields:
-        yield inner, inner, "".join(f"{member},{space}" for member in new)
+        yield first_member, first_member, "".join(f"{member},{space}" for member in new)
     elif new:
-        yield node.start + 1, inner, ", ".join(new)
+        yield node.start + 1, first_member, ", ".join(new)
 
 
-def changed(text: str, changes: Sequence[Change]) -> str:
+def apply_changes(text: str, changes: Sequence[Change]) -> str:
     """Apply non-overlapping changes."""
     for start, end, new in sorted(changes, reverse=True):
         text = text[:start] + new + text[end:]
     return text
 
 
-def _after_space(text: str, start: int) -> int:
-    found = _SPACE.match(text, start)
-    return found.end() if found else start
+def _skip_space(text: str, start: int) -> int:
+    match = _SPACE.match(text, start)
+    return match.end() if match else start
 
 
-def _node(text: str, start: int) -> Node:
-    start = _after_space(text, start)
+def _parse_at(text: str, start: int) -> Node:
+    start = _skip_space(text, start)
     return Node(text, start, *_DECODER.raw_decode(text, start))

@@ -5,16 +5,16 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from chartproof.docs.value import Value, as_json
 
-LONGEST = 80
+MAX_DEFAULT_LENGTH = 80
 """Defaults are truncated to this many characters."""
-OTHERS = "Other values"
+OTHER_SECTION = "Other values"
 """The heading for values without a section, as in helm-docs."""
 
 _HEAD = "| Key | Type | Default | Description |\n|---|---|---|---|"
 _CODE = re.compile(r"(`+)(?:.*?[^`])??\1(?!`)", re.DOTALL)
 _PIPE = re.compile(r"(?<!\\)((?:\\\\)*)\|")
 """An unescaped pipe: one after an even number of backslashes."""
-_HTML = (
+_HTML_TAGS = (
     "a",
     "abbr",
     "b",
@@ -41,7 +41,7 @@ _HTML = (
     "ul",
 )
 _PLACEHOLDER = re.compile(
-    rf"<(?!/?(?:{'|'.join(_HTML)})\b[^<>]*>|https?://|mailto:)", re.IGNORECASE
+    rf"<(?!/?(?:{'|'.join(_HTML_TAGS)})\b[^<>]*>|https?://|mailto:)", re.IGNORECASE
 )
 
 
@@ -50,10 +50,12 @@ def tables(values: Sequence[Value], intros: Mapping[str, str], level: int) -> st
     sections = dict.fromkeys(value.section for value in values if value.section)
     if not sections:
         return _table(values)
+
     rest = [value for value in values if not value.section]
     titled = [(title, [row for row in values if row.section == title]) for title in sections]
     if rest:
-        titled.append((OTHERS, rest))
+        titled.append((OTHER_SECTION, rest))
+
     parts = list[str]()
     for title, rows in titled:
         parts += [f"{'#' * level} {title}", intros.get(title, ""), _table(rows)]
@@ -76,7 +78,11 @@ def shown_default(value: Value) -> str:
     if value.shown_default is not None:
         return _cell(value.shown_default)
     json = as_json(value.default)
-    return code(json) if len(json) <= LONGEST else f"{code(json[: LONGEST - 1])}…"
+    return (
+        code(json)
+        if len(json) <= MAX_DEFAULT_LENGTH
+        else f"{code(json[: MAX_DEFAULT_LENGTH - 1])}…"
+    )
 
 
 def code(content: str) -> str:

@@ -46,7 +46,7 @@ class _Location:
 def read(text: str) -> ValuesFile:
     """Parse a values.yaml that is a mapping or empty. Raises yaml.YAMLError."""
     root, value = yamlio.compose(text)
-    reader = _Reader(Comments.of(text, root))
+    reader = _Reader(Comments.from_text(text, root))
     if root is not None:
         reader.walk(_Location((), root, value, 0, 0), is_parent_described=False, section="")
     return replace(reader.result(), defaults=value or {})
@@ -62,7 +62,7 @@ class _Reader:
 
     def __init__(self, comments: Comments) -> None:
         self._comments = comments
-        self._tags = bitnami.tags_of(comments)
+        self._tags = bitnami.parse_tags(comments)
         self._named = dict(helm_docs.named_notes(comments))
         self._values: list[Value] = []
         self._known_names: set[str] = set()
@@ -70,20 +70,23 @@ class _Reader:
 
     def walk(self, location: _Location, *, is_parent_described: bool, section: str) -> None:
         """Collect the values at and below a location."""
-        note = self._note(location) if location.path else Note()
+        note = self._find_note(location) if location.path else Note()
         if note.is_ignored:
             self._known_names.update(_descendant_names(location))
             return
+
         section = note.section or section
         children = list(_children(location))
         is_group = bool(children) and (
             isinstance(location.node, MappingNode)
             or any(self._has_description(child) for child in children)
         )
+
         is_described = bool(note.description)
         is_undocumented_leaf = not is_group and not is_parent_described
         if location.path and (is_described or is_undocumented_leaf):
-            self._add(location, note, section)
+            self._add_value(location, note, section)
+
         if is_group or is_parent_described or is_described:
             for child in children:
                 describes_children = is_parent_described or (is_described and not note.is_extra)
@@ -99,33 +102,36 @@ class _Reader:
                 near = nearest(path, self._known_names)
                 hint = f"; did you mean {near}?" if near else ""
                 self._problems.append(Problem(note.line, f"there is no value {path}{hint}"))
+
         self._problems += self._orphaned_descriptions()
         problems = sorted(self._problems, key=lambda problem: problem.line)
         return ValuesFile(self._values, self._tags.intros, problems)
 
-    def _note(self, location: _Location) -> Note:
+    def _find_note(self, location: _Location) -> Note:
         """Return a value's note, from the comment above it or one that names it."""
         self._known_names |= {bitnami_name(location.path), helm_docs_name(location.path)}
+
         is_item = isinstance(location.path[-1], int)
         block = self._comments.above(location.line, location.column, is_item=is_item)
         if block and not helm_docs.has_text(block):
             block = [*self._comments.before(location.line - len(block), location.column), *block]
-        above = helm_docs.note_of(block, location.line - len(block) + 1)
-        named = self._named.get(helm_docs_name(location.path)) or self._tags.notes.get(
-            bitnami_name(location.path)
-        )
+
+        above = helm_docs.parse_note(block, location.line - len(block) + 1)
+        named = self._named.get(helm_docs_name(location.path))
+        named = named or self._tags.notes.get(bitnami_name(location.path))
+
         if above and named and not above.description and not above.is_ignored:
-            named_parts = {part: it for part, it in vars(named).items() if it}
+            named_parts = {name: part for name, part in vars(named).items() if part}
             return replace(above, **named_parts)
         return above or named or Note()
 
     def _has_description(self, location: _Location) -> bool:
         """Return whether a value or any of its children is described."""
-        return bool(self._note(location).description) or any(
+        return bool(self._find_note(location).description) or any(
             map(self._has_description, _children(location))
         )
 
-    def _add(self, location: _Location, note: Note, section: str) -> None:
+    def _add_value(self, location: _Location, note: Note, section: str) -> None:
         default = note.default or None
         if note.is_extra:
             default = ""
@@ -138,6 +144,7 @@ class _Reader:
             shown_default=default,
             section=section,
         )
+
         self._values.append(value)
         if not note.description:
             self._problems.append(missing_description(value))
@@ -147,7 +154,7 @@ class _Reader:
         for line, block in self._comments.blocks():
             if line + len(block) - 1 in self._comments.attached:
                 continue
-            note = helm_docs.note_of(block, line + 1)
+            note = helm_docs.parse_note(block, line + 1)
             if note and note.description:
                 preview = note.description[:_PREVIEW_LENGTH]
                 yield Problem(note.line, f"this description is not above a value: {preview}")
@@ -174,9 +181,8 @@ def _children(location: _Location) -> Iterator[_Location]:
             mark = key.start_mark
             yield _Location((*location.path, key.value), node, value, mark.line, mark.column)
     elif isinstance(location.node, SequenceNode) and isinstance(location.value, list):
-        for index, (node, value) in enumerate(
-            zip(location.node.value, location.value, strict=True)
-        ):
+        items = zip(location.node.value, location.value, strict=True)
+        for index, (node, value) in enumerate(items):
             mark = node.start_mark
             yield _Location((*location.path, index), node, value, mark.line, mark.column)
 

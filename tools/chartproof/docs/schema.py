@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from chartproof.docs.json_text import Node, changed, parse, with_fields
+from chartproof.docs.json_text import Node, apply_changes, parse, set_fields
 from chartproof.docs.value import Value, as_json
 from chartproof.errors import InputError
 
@@ -26,13 +26,16 @@ class _Match:
     shared: Node
 
 
-def filled(text: str, file: Path, values: Sequence[Value]) -> tuple[str, list[str]]:
+def update(text: str, file: Path, values: Sequence[Value]) -> tuple[str, list[str]]:
     """Return the updated schema and any conflict warnings. Raises InputError for invalid JSON."""
     try:
         root = parse(text)
     except json.JSONDecodeError as error:
         raise InputError(f"{file}:{error.lineno}:{error.colno}: {error.msg}") from error
-    matches = [match for value in values if value.is_given and (match := _match(root, value))]
+
+    matches = [
+        match for value in values if value.is_given and (match := _find_property(root, value))
+    ]
     updates: dict[Node, dict[str, Any]] = {}
     conflicts: list[str] = []
     for name, value_of in ((_DESCRIPTION, _description), (_DEFAULT, _default)):
@@ -45,26 +48,27 @@ def filled(text: str, file: Path, values: Sequence[Value]) -> tuple[str, list[st
                 conflicts.append(
                     f"{file}:{line}: {', '.join(by_name)} share this but differ in {name}"
                 )
-    changes = [change for node, new in updates.items() for change in with_fields(text, node, new)]
-    return changed(text, changes), conflicts
+
+    changes = [change for node, new in updates.items() for change in set_fields(text, node, new)]
+    return apply_changes(text, changes), conflicts
 
 
 def types(text: str, value: Value) -> list[str]:
     """Return the non-null types that the schema declares for a value."""
-    match = _match(parse(text), value)
+    match = _find_property(parse(text), value)
     declared = match.shared.value.get("type") if match else None
-    found = declared if isinstance(declared, list) else [declared]
-    return [name for name in found if isinstance(name, str) and name != "null"]
+    names = declared if isinstance(declared, list) else [declared]
+    return [name for name in names if isinstance(name, str) and name != "null"]
 
 
-def _match(root: Node, value: Value) -> _Match | None:
+def _find_property(root: Node, value: Value) -> _Match | None:
     own = node = root
     for step in value.path:
         properties = node.fields.get("properties")
-        found = properties.fields.get(str(step)) if properties else None
-        if found is None or not isinstance(found.value, dict) or isinstance(step, int):
+        child = properties.fields.get(str(step)) if properties else None
+        if child is None or not isinstance(child.value, dict) or isinstance(step, int):
             return None
-        own, node = found, _resolve_ref(root, found)
+        own, node = child, _resolve_ref(root, child)
     return _Match(value, own, node)
 
 
@@ -75,6 +79,7 @@ def _resolve_ref(root: Node, node: Node) -> Node:
         seen.add(id(node))
         if not str(ref.value).startswith("#/"):
             break
+
         target: Node | None = root
         for part in ref.value[2:].split("/"):
             name = part.replace("~1", "/").replace("~0", "~")
@@ -90,15 +95,14 @@ def _targets(
 ) -> dict[Node, dict[str, Any]]:
     """Map each schema node to what it should contain, by value name."""
     relevant = [match for match in matches if value_of(match) is not None]
-    found = dict[Node, dict[str, Any]]()
+    targets = dict[Node, dict[str, Any]]()
     for match in relevant:
         sharing = [other for other in relevant if other.shared is match.shared]
         is_beside_ref = any(name in other.own.fields for other in sharing)
-        target = (
-            match.shared if _all_equal(map(value_of, sharing)) and not is_beside_ref else match.own
-        )
-        found.setdefault(target, {})[match.value.name] = value_of(match)
-    return found
+        is_shared = _all_equal(map(value_of, sharing)) and not is_beside_ref
+        target = match.shared if is_shared else match.own
+        targets.setdefault(target, {})[match.value.name] = value_of(match)
+    return targets
 
 
 def _all_equal(values: Iterable[Any]) -> bool:

@@ -18,32 +18,35 @@ _GLOBAL = "global"
 
 def with_subcharts(chart: Chart, parsed: ValuesFile) -> ValuesFile:
     """Fill in missing descriptions from the subcharts, and list the subcharts' other values."""
-    combined = _combined(chart.files, chart.name, parsed)
+    combined = _combine(chart.files, chart.name, parsed)
     described = {missing_description(value) for value in combined.values if value.description}
     problems = [problem for problem in parsed.problems if problem not in described]
     return replace(combined, problems=problems, missing_subcharts=chart.missing_dependencies)
 
 
-def _combined(files: Mapping[str, str], folder: str, parsed: ValuesFile) -> ValuesFile:
+def _combine(files: Mapping[str, str], folder: str, parsed: ValuesFile) -> ValuesFile:
     rows: dict[FieldPath, Value] = {}
-    for key, subfolder in _subcharts(files, folder).items():
-        subchart = _combined(files, subfolder, _read(files.get(f"{subfolder}/values.yaml", "")))
+    for key, subfolder in _subchart_folders(files, folder).items():
+        subchart = _combine(files, subfolder, _read(files.get(f"{subfolder}/values.yaml", "")))
         for value in (*subchart.values, *subchart.subchart_values):
             path = value.path if value.path[0] == _GLOBAL else (key, *value.path)
             rows.setdefault(path, replace(value, path=path, section=""))
+
     own_paths = {value.path for value in parsed.values}
     others = [
-        _overridden(row, parsed.defaults) for row in rows.values() if row.path not in own_paths
+        _apply_overrides(row, parsed.defaults) for row in rows.values() if row.path not in own_paths
     ]
-    values = [_described(value, rows) for value in parsed.values]
+    values = [_inherit_description(value, rows) for value in parsed.values]
     return replace(parsed, values=values, subchart_values=others)
 
 
-def _subcharts(files: Mapping[str, str], folder: str) -> dict[str, str]:
+def _subchart_folders(files: Mapping[str, str], folder: str) -> dict[str, str]:
     """Map the keys of a chart's subcharts in its values to their folders."""
     prefix, suffix = f"{folder}/charts/", "/Chart.yaml"
-    inner = (name.removeprefix(prefix) for name in sorted(files) if name.startswith(prefix))
-    names = [it.removesuffix(suffix) for it in inner if it.endswith(suffix) and it.count("/") == 1]
+    paths = [name.removeprefix(prefix) for name in sorted(files) if name.startswith(prefix)]
+    chart_files = [path for path in paths if path.endswith(suffix) and path.count("/") == 1]
+    names = [path.removesuffix(suffix) for path in chart_files]
+
     dependencies = list(_dependencies(files, folder))
     return {key: f"{prefix}{name}" for name in names for key in _keys(name, dependencies)}
 
@@ -51,13 +54,16 @@ def _subcharts(files: Mapping[str, str], folder: str) -> dict[str, str]:
 def _dependencies(files: Mapping[str, str], folder: str) -> Iterator[Mapping[str, Any]]:
     for name in ("Chart.yaml", "requirements.yaml"):
         text = files.get(f"{folder}/{name}", "")
-        for body in [] if yamlio.find_problem(text) else yamlio.load_all(text):
+        if yamlio.find_problem(text):
+            continue
+
+        for body in yamlio.load_all(text):
             yield from (dependency for _, dependency in each(body, "dependencies"))
 
 
 def _keys(name: str, dependencies: Sequence[Mapping[str, Any]]) -> list[str]:
     """Return a subchart's aliases. Helm also renders one that Chart.yaml doesn't list."""
-    keys = [str(it.get("alias") or name) for it in dependencies if it.get("name") == name]
+    keys = [str(entry.get("alias") or name) for entry in dependencies if entry.get("name") == name]
     return keys or [name]
 
 
@@ -69,7 +75,7 @@ def _read(text: str) -> ValuesFile:
         return ValuesFile()
 
 
-def _described(value: Value, rows: Mapping[FieldPath, Value]) -> Value:
+def _inherit_description(value: Value, rows: Mapping[FieldPath, Value]) -> Value:
     """Give an undocumented value the description of its row, or of the closest row above it."""
     if value.description:
         return value
@@ -81,11 +87,12 @@ def _described(value: Value, rows: Mapping[FieldPath, Value]) -> Value:
     return value
 
 
-def _overridden(row: Value, overrides: Mapping[str, Any]) -> Value:
+def _apply_overrides(row: Value, overrides: Mapping[str, Any]) -> Value:
     """Show the default that results from the parent's values."""
     *parents, key = row.path
     if key not in fields(overrides, *parents):
         return row
+
     default = dig(overrides, *row.path)
     if isinstance(default, dict) and isinstance(row.default, dict):
         default = merge(row.default, default)

@@ -42,7 +42,7 @@ class Value:
     def anchor(self) -> str:
         """The row's HTML id."""
         dotted = ".".join(["values", *map(str, self.path)])
-        return "".join(it if it.isalnum() or it in "-_." else "-" for it in dotted)
+        return "".join(char if char.isalnum() or char in "-_." else "-" for char in dotted)
 
 
 def helm_docs_name(path: FieldPath) -> str:

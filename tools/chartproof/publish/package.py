@@ -14,15 +14,15 @@ from tempfile import TemporaryDirectory
 
 from chartproof.chart import helm_sdk
 from chartproof.chart.chart import Chart
-from chartproof.chart.inputs import inputs_of
+from chartproof.chart.inputs import find_inputs
 from chartproof.errors import InputError
 from chartproof.files import write
 from chartproof.git import Git, find_clone
 
 SOURCE_DATE_EPOCH = "SOURCE_DATE_EPOCH"
-OLDEST = 315_532_800
+DEFAULT_TIME = 315_532_800
 """1980-01-01 as a Unix time, the earliest that every archive format supports."""
-SHOWN = 10
+MAX_LISTED_CHANGES = 10
 
 
 @dataclass(frozen=True)
@@ -48,23 +48,26 @@ def package(
     """
     if chart.is_file():
         raise InputError(f"{chart}: expected a chart's folder, this is a file")
+
     loaded = Chart.load(chart)
     _check_dependencies(loaded)
-    top = Git(chart).top if shutil.which("git") else None
-    if top and not allow_dirty:
-        inputs = sorted(str(it) for it in inputs_of(chart) if it.is_relative_to(top.resolve()))
-        check_committed(chart, *inputs, otherwise=", or pass --allow-dirty")
-    when = given_time()
+    if not allow_dirty:
+        _check_committed(chart)
+
+    epoch = source_date_epoch()
+    modified = DEFAULT_TIME if epoch is None else epoch
     with loaded.on_disk() as copy, TemporaryDirectory() as folder:
         for file in copy.rglob("*"):
-            os.utime(file, (OLDEST if when is None else when,) * 2)
+            os.utime(file, (modified, modified))
+
         try:
             archive = helm_sdk.package(copy, Path(folder, "packed"), version, app_version)
         except helm_sdk.SdkError as error:
             is_version = version and "semantic version" in str(error)
-            what = f"--version {version}" if is_version else chart
-            raise InputError(f"{what}: {error}") from error
+            culprit = f"--version {version}" if is_version else chart
+            raise InputError(f"{culprit}: {error}") from error
         content = archive.read_bytes()
+
     destination.mkdir(parents=True, exist_ok=True)
     target = destination / archive.name
     write(target, content)
@@ -74,7 +77,8 @@ def package(
 def _check_dependencies(chart: Chart) -> None:
     """Raise InputError if a subchart is missing, or has another version than Chart.yaml says."""
     versions = {
-        it["name"]: it.get("version", "") for it in chart.metadata.get("dependencies") or []
+        entry["name"]: entry.get("version", "")
+        for entry in chart.metadata.get("dependencies") or []
     }
     names = [*chart.missing_dependencies, *chart.outdated_dependencies]
     missing = [f"{name} {versions[name]}".strip() for name in names]
@@ -85,27 +89,36 @@ def _check_dependencies(chart: Chart) -> None:
         )
 
 
-def given_time() -> int | None:
+def source_date_epoch() -> int | None:
     """Return SOURCE_DATE_EPOCH if it is set. Raises InputError if it is invalid."""
-    given = os.environ.get(SOURCE_DATE_EPOCH)
+    text = os.environ.get(SOURCE_DATE_EPOCH)
+    if not text:
+        return None
+
     # Archives store 32-bit times.
-    if given and not (given.isdecimal() and int(given) < 1 << 32):
-        raise InputError(f"{SOURCE_DATE_EPOCH}={given}: expected seconds since 1970")
-    return int(given) if given else None
+    if not (text.isdecimal() and int(text) < 1 << 32):
+        raise InputError(f"{SOURCE_DATE_EPOCH}={text}: expected seconds since 1970")
+    return int(text)
 
 
-def check_committed(folder: Path, *paths: str, otherwise: str = "") -> None:
-    """Raise InputError if a folder or `paths` have uncommitted changes.
+def _check_committed(chart: Path) -> None:
+    """Raise InputError if a chart, or anything that it reads, has uncommitted changes.
 
     Submodules are skipped, because git would run programs from their settings.
     """
+    top = Git(chart).top if shutil.which("git") else None
+    if top is None:
+        return
+
+    inputs = sorted(str(path) for path in find_inputs(chart) if path.is_relative_to(top.resolve()))
     status = ("status", "--porcelain", "-z", "--ignore-submodules=dirty")
-    git = Git(find_clone(folder) or folder)
-    lines = git.output(*status, "--", str(folder.resolve()), *paths).split("\0")
-    changes = [" ".join(line.split(maxsplit=1)) for line in lines if line.strip()]
-    if changes:
-        shown = "\n".join(f"  {change}" for change in changes[:SHOWN])
-        more = f"\n  and {len(changes) - SHOWN} more" if len(changes) > SHOWN else ""
-        raise InputError(
-            f"{folder}: found uncommitted changes; commit them{otherwise}:\n{shown}{more}"
-        )
+    output = Git(find_clone(chart) or chart).output(*status, "--", str(chart.resolve()), *inputs)
+    changes = [" ".join(line.split(maxsplit=1)) for line in output.split("\0") if line.strip()]
+    if not changes:
+        return
+
+    lines = [f"{chart}: found uncommitted changes; commit them, or pass --allow-dirty:"]
+    lines += changes[:MAX_LISTED_CHANGES]
+    if len(changes) > MAX_LISTED_CHANGES:
+        lines.append(f"and {len(changes) - MAX_LISTED_CHANGES} more")
+    raise InputError("\n  ".join(lines))

@@ -31,12 +31,12 @@ class Verified:
     """The key's identities, as `Name (comment) <address>`."""
 
 
-def provenance_of(archive: Path) -> Path:
+def provenance_path(archive: Path) -> Path:
     """Return the path of an archive's provenance file."""
     return archive.with_name(f"{archive.name}.prov")
 
 
-def archive_at(path: Path) -> Path:
+def require_archive(path: Path) -> Path:
     """Return `path`. Raises InputError unless it is a file."""
     if path.is_dir():
         command = f"chartproof package {shlex.quote(str(path))}"
@@ -57,10 +57,11 @@ def sign(
     `key` is a name, email address or fingerprint. `keyring` is the output of `gpg
     --export-secret-keys`. Without it, the GnuPG agent signs, so smart cards work too.
     """
-    target = provenance_of(archive_at(archive))
+    target = provenance_path(require_archive(archive))
     if keyring is None:
-        write(target, _by_gnupg(archive, key, passphrase_file).encode())
+        write(target, _sign_with_gnupg(archive, key, passphrase_file).encode())
         return target
+
     if not keyring.is_file():
         raise InputError(f"--keyring {keyring}: no such file")
     try:
@@ -75,13 +76,15 @@ def verify(archive: Path, keyring: Path | None = None) -> Verified:
 
     Raises InputError if a file is missing, and ChartproofError if verification fails.
     """
-    provenance = provenance_of(archive_at(archive))
+    provenance = provenance_path(require_archive(archive))
     if not provenance.is_file():
         raise InputError(f"{archive}: it is not signed: there is no {provenance.name} beside it")
+
     keys = (keyring or PUBLIC_KEYS).expanduser()
     if not keys.is_file():
-        command = f"gpg --export > {shlex.quote(str(keys))}"
-        raise InputError(f"--keyring {keys}: no such file; run: {command}")
+        advice = f"gpg --export > {shlex.quote(str(keys))}"
+        raise InputError(f"--keyring {keys}: no such file; run: {advice}")
+
     digest = check_digest(archive)
     try:
         return Verified(digest, helm_sdk.verify(archive, keys)["signed_by"])
@@ -101,27 +104,29 @@ def check_digest(archive: Path) -> str:
     """
     digest = hashlib.sha256(archive.read_bytes()).hexdigest()
     actual = f"{archive.name}: sha256:{digest}"
-    provenance = provenance_of(archive)
+
+    provenance = provenance_path(archive)
     signed = _SIGNED.findall(provenance.read_text("utf-8", errors="replace"))
     if actual not in signed:
-        what = ", ".join(signed) or "no archive"
+        expected = ", ".join(signed) or "no archive"
         raise ChartproofError(
             f"{archive}: does not match its signature:\n"
-            f"  {actual}\n  {provenance.name} is for {what}"
+            f"  {actual}\n  {provenance.name} is for {expected}"
         )
     return digest
 
 
-def _by_gnupg(archive: Path, key: str, passphrase_file: Path | None) -> str:
+def _sign_with_gnupg(archive: Path, key: str, passphrase_file: Path | None) -> str:
     """Sign the chart's metadata and the archive's digest in Helm's format."""
     content = archive.read_bytes()
     metadata = yaml.safe_dump(helm_sdk.metadata(content), allow_unicode=True)
     digest = hashlib.sha256(content).hexdigest()
     text = f"{metadata}\n...\nfiles:\n  {archive.name}: sha256:{digest}\n"
-    words = ["gpg", "--batch", "--yes", "--armor", "--digest-algo", "SHA512", "--local-user", key]
+
+    command = ["gpg", "--batch", "--yes", "--armor", "--digest-algo", "SHA512", "--local-user", key]
     if passphrase_file:
-        words += ["--pinentry-mode", "loopback", "--passphrase-file", str(passphrase_file)]
+        command += ["--pinentry-mode", "loopback", "--passphrase-file", str(passphrase_file)]
     try:
-        return run([*words, "--clearsign"], input=text).stdout
+        return run([*command, "--clearsign"], input=text).stdout
     except ChartproofError as error:
         raise InputError(f"GnuPG cannot sign with {key!r}: {error}") from error

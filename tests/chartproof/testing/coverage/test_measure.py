@@ -132,7 +132,7 @@ def test_the_coverage_of_a_template_is_its_share(tmp_path: Path) -> None:
     ]
     assert coverage.files == [f"{tmp_path}/templates/{name}.yaml" for name in "ab"]
     assert round(coverage.percent, 2) == 66.67
-    own = coverage.of(f"{tmp_path}/templates/b.yaml")
+    own = coverage.for_file(f"{tmp_path}/templates/b.yaml")
     assert own.percent == 75
     assert [(it.condition, it.missed, it in own.taken) for it in own.branches] == [
         ("if .Values.a", "never true", False),

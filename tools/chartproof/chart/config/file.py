@@ -10,17 +10,17 @@ from pathlib import Path
 from chartproof.chart.cases import Case, ci_cases
 from chartproof.chart.config.matrix import expand
 from chartproof.chart.config.node import Node
-from chartproof.chart.config.settings import SETTINGS, apply, masks_of
+from chartproof.chart.config.settings import SETTINGS, apply, read_masks
 from chartproof.errors import InputError, nearest
 from chartproof.workspace import SETTINGS_FILE, Workspace
 
 _SECTIONS = ("cases", "defaults", "masks", "snapshots", "waivers")
 _SHARED_SECTIONS = ("defaults", "exclude", "masks", "snapshots", "waivers")
-_DEFAULTS = ("release", "namespace", "kubeVersion", "apiVersions", "objects")
-_CASE = (*SETTINGS, "matrix")
-_VALUES = {"values", "set"}
+_DEFAULT_KEYS = ("release", "namespace", "kubeVersion", "apiVersions", "objects")
+_CASE_KEYS = (*SETTINGS, "matrix")
+_VALUE_KEYS = {"values", "set"}
 """A case without a file in ci/ needs one of these."""
-_NAME = re.compile(r"[^./\\\x00-\x1f\x7f][^/\\\x00-\x1f\x7f]*")
+_CASE_NAME = re.compile(r"[^./\\\x00-\x1f\x7f][^/\\\x00-\x1f\x7f]*")
 
 
 def sections(folder: Path) -> Mapping[str, Node]:
@@ -28,7 +28,7 @@ def sections(folder: Path) -> Mapping[str, Node]:
 
     Raises InputError with file, line and keys.
     """
-    return _read(folder, _SECTIONS)
+    return _read_sections(folder, _SECTIONS)
 
 
 def shared_sections(folder: Path) -> Mapping[str, Node]:
@@ -39,10 +39,13 @@ def shared_sections(folder: Path) -> Mapping[str, Node]:
     root = Workspace(folder).settings_folder
     if root is None:
         return {}
-    return _read(root if folder.is_absolute() else Path(os.path.relpath(root)), _SHARED_SECTIONS)
+
+    if not folder.is_absolute():
+        root = Path(os.path.relpath(root))
+    return _read_sections(root, _SHARED_SECTIONS)
 
 
-def _read(folder: Path, known: Collection[str]) -> Mapping[str, Node]:
+def _read_sections(folder: Path, known: Collection[str]) -> Mapping[str, Node]:
     file = Workspace(folder).find(folder / SETTINGS_FILE)
     return Node.read(file).fields(known) if file else {}
 
@@ -55,9 +58,9 @@ def base_case(folder: Path, name: str = "defaults") -> Case:
     case = Case(name)
     for fields in (shared_sections(folder), sections(folder)):
         if "defaults" in fields:
-            case = apply(case, fields["defaults"].fields(_DEFAULTS))
+            case = apply(case, fields["defaults"].fields(_DEFAULT_KEYS))
         if "masks" in fields:
-            case = replace(case, masks=(*case.masks, *masks_of(fields["masks"])))
+            case = replace(case, masks=(*case.masks, *read_masks(fields["masks"])))
     return case
 
 
@@ -69,13 +72,14 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
     file, fields = folder / SETTINGS_FILE, sections(folder)
     base = base_case(folder)
     entries = fields["cases"].entries() if "cases" in fields else {}
-    cases: dict[str, Case] = {}
     known = {
         name: replace(base, name=name, files=case.files, home=case.home)
         for name, case in ci_cases(folder).items()
     }
-    for case in _cases(known, entries, replace(base, home=file)):
-        if not _NAME.fullmatch(case.name):
+
+    cases: dict[str, Case] = {}
+    for case in _build_cases(known, entries, replace(base, home=file)):
+        if not _CASE_NAME.fullmatch(case.name):
             raise InputError(
                 f"{case.home}: case {case.name!r}: expected a folder name for its"
                 " snapshots, with no slash or leading dot"
@@ -83,6 +87,7 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
         if case.name in cases:
             raise InputError(f"{file}: two cases have the name {case.name}")
         cases[case.name] = case
+
     return dict(sorted(cases.items()))
 
 
@@ -96,27 +101,32 @@ def load_case(folder: Path, name: str) -> Case:
     cases = cases_by_name(folder)
     if name in cases:
         return cases[name]
+
     near = nearest(name, cases)
-    hint = f", did you mean {near}?" if near else f": {', '.join(cases) or 'it has none'}"
+    listed = ", ".join(cases) or "it has none"
+    hint = f", did you mean {near}?" if near else f": {listed}"
     raise InputError(f"{folder / 'ci'}: no case {name!r}{hint}")
 
 
-def _cases(known: Mapping[str, Case], entries: Mapping[str, Node], new: Case) -> Iterator[Case]:
-    """Yield the `known` cases from ci/ with their settings, then the others, based on `new`."""
-    own = {name: node.fields(_CASE) for name, node in entries.items()}
+def _build_cases(
+    known: Mapping[str, Case], entries: Mapping[str, Node], base: Case
+) -> Iterator[Case]:
+    """Yield the `known` cases from ci/ with their settings, then the others, based on `base`."""
+    declared = {name: node.fields(_CASE_KEYS) for name, node in entries.items()}
     for name, case in known.items():
-        patterns = [it for pattern, it in own.items() if _is_pattern_for(pattern, name)]
-        yield from _settled(case, [*patterns, own.get(name, {})])
-    for name, settings in own.items():
+        patterns = [layer for pattern, layer in declared.items() if _is_pattern_for(pattern, name)]
+        yield from _apply_layers(case, [*patterns, declared.get(name, {})])
+
+    for name, settings in declared.items():
         if "*" in name:
             if not any(fnmatchcase(case, name) for case in known):
                 raise entries[name].error("matches no file in ci/")
         elif name not in known:
-            if _VALUES.isdisjoint([*settings, *_axes(settings)]):
+            if _VALUE_KEYS.isdisjoint([*settings, *_axes(settings)]):
                 near = nearest(name, known)
                 hint = f", did you mean {near}?" if near else "; use values: {} for the defaults"
                 raise entries[name].error(f"has no values, and no ci/{name}-values.yaml{hint}")
-            yield from _settled(replace(new, name=name), [settings])
+            yield from _apply_layers(replace(base, name=name), [settings])
 
 
 def _is_pattern_for(pattern: str, name: str) -> bool:
@@ -127,7 +137,7 @@ def _axes(settings: Mapping[str, Node]) -> Mapping[str, Node]:
     return settings["matrix"].entries() if "matrix" in settings else {}
 
 
-def _settled(case: Case, layers: list[Mapping[str, Node]]) -> Iterator[Case]:
+def _apply_layers(case: Case, layers: list[Mapping[str, Node]]) -> Iterator[Case]:
     """Apply layers of settings to a case in order, then expand the last matrix."""
     matrix = None
     for layer in layers:

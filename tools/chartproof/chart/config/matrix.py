@@ -11,7 +11,7 @@ from chartproof.chart.config.settings import SETTINGS
 
 _AXES = tuple(name for name in SETTINGS if name != "masks")
 _LABEL = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
-_UPGRADE = {False: "install", True: "upgrade"}
+_UPGRADE_LABELS = {False: "install", True: "upgrade"}
 
 
 def expand(case: Case, matrix: Node | None) -> Iterator[Case]:
@@ -22,34 +22,36 @@ def expand(case: Case, matrix: Node | None) -> Iterator[Case]:
     if matrix is None:
         yield case
         return
+
     axes = matrix.fields(_AXES)
     for combination in product(*(list(_choices(axis)) for axis in axes.values())):
-        one = case
+        variant = case
         for name, (label, setting) in zip(axes, combination, strict=True):
-            one = replace(SETTINGS[name](one, setting), name=f"{one.name}-{label}")
-        yield one
+            variant = replace(SETTINGS[name](variant, setting), name=f"{variant.name}-{label}")
+        yield variant
 
 
 def _choices(axis: Node) -> Iterator[tuple[str, Node]]:
     """Yield (label, setting) for each choice on an axis."""
     if isinstance(axis.value, dict):
-        offered = list(axis.entries().items())
+        choices = list(axis.entries().items())
     else:
-        offered = [(_label(item), item) for item in axis.items()]
-    for label, setting in offered:
+        choices = [(_label(item), item) for item in axis.items()]
+
+    for label, setting in choices:
         if not _LABEL.fullmatch(label):
             problem = (
                 f"{label!r} is not a valid folder name; label it: {{label: {setting.value!r}}}"
             )
             raise setting.error(problem)
         yield label, setting
-    if not offered:
+    if not choices:
         raise axis.error("an axis needs at least one choice")
 
 
 def _label(setting: Node) -> str:
     """Derive a label from a choice. A values file gets its case name."""
     if isinstance(setting.value, bool):
-        return _UPGRADE[setting.value]
+        return _UPGRADE_LABELS[setting.value]
     name = str(setting.value).rpartition("/")[2]
     return re.sub(r"(-values)?\.ya?ml$", "", name)

@@ -25,13 +25,13 @@ class Node:
     def read(cls, file: Path) -> Node:
         """Read a file whose root is a mapping; an empty one is an empty mapping."""
         text = yamlio.read_text(file)
-        if fault := yamlio.find_problem(text):
-            raise InputError(fault.format(file, text))
+        yamlio.validate(text, file)
         node = cls(file, text, yamlio.load(text) or {})
-        for again in yamlio.duplicate_keys(text):
-            name = format_path(again.path)
+
+        for duplicate in yamlio.duplicate_keys(text):
+            name = format_path(duplicate.path)
             raise InputError(
-                f"{file}:{again.line}: {name}: is already defined on line {again.first}"
+                f"{file}:{duplicate.line}: {name}: is already defined on line {duplicate.first}"
             )
         return node
 
@@ -60,13 +60,16 @@ class Node:
         """Return the entries of a mapping with any keys."""
         if not isinstance(self.value, dict):
             raise self.error(f"expected a mapping, found {self.value!r:.60}")
-        return {str(key): self._at((*self.path, str(key)), it) for key, it in self.value.items()}
+        return {
+            str(key): self._child((*self.path, str(key)), child)
+            for key, child in self.value.items()
+        }
 
     def items(self) -> list[Node]:
         """Return the items of a list."""
         if not isinstance(self.value, list):
             raise self.error(f"expected a list, found {self.value!r:.60}")
-        return [self._at((*self.path, index), it) for index, it in enumerate(self.value)]
+        return [self._child((*self.path, index), child) for index, child in enumerate(self.value)]
 
     def each(self) -> list[Node]:
         """Return a list's items, treating any other value as a list of one."""
@@ -94,5 +97,5 @@ class Node:
         """Return a list of strings, treating a single string as a list of one."""
         return tuple(item.string() for item in self.each())
 
-    def _at(self, path: FieldPath, value: Any) -> Node:
+    def _child(self, path: FieldPath, value: Any) -> Node:
         return Node(self.file, self.text, value, path)

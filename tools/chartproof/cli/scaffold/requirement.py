@@ -16,6 +16,7 @@ def requirement() -> str:
     source = json.loads(installed.read_text("direct_url.json") or "{}")
     if not source:  # it came from the user's own index
         return f"chartproof=={installed.version}"
+
     url = source["url"]
     if vcs := source.get("vcs_info"):
         url = f"{vcs['vcs']}+{url}@{vcs['commit_id']}"
@@ -28,6 +29,7 @@ def _origin(folder: Path) -> str | None:
     """Return the remote and commit of a clone, without the login that its URL may hold."""
     if not (which("git") and (folder / ".git").exists()):
         return None
+
     git = Git(folder)
     remote = git.try_output("config", "remote.origin.url") or ""
     # CI has no SSH key.
@@ -35,6 +37,7 @@ def _origin(folder: Path) -> str | None:
     url = urlsplit(remote)
     if url.scheme not in ("http", "https"):
         return None
+
     # The remote lacks commits that are not pushed yet.
     commit = git.try_output("merge-base", "HEAD", "origin/HEAD") or git.find_commit("HEAD")
     return f"git+{url.scheme}://{url.netloc.rpartition('@')[2]}{url.path}@{commit}"

@@ -15,42 +15,42 @@ from chartproof.publish.repository.plan import Owner, Plan, Settings
 __all__ = ["Owner", "Plan", "Settings", "publish"]
 
 
-def publish(
-    archives: Sequence[Path],
-    to: str,
-    settings: Settings,
-    *,
-    apply: bool = False,
-    around: Path = Path(),
-) -> Plan:
+def publish(archives: Sequence[Path], to: str, settings: Settings, *, apply: bool = False) -> Plan:
     """Plan the changes to a folder, git:BRANCH or oci://HOST/PATH, and make them if `apply`.
 
-    Folders and branches are relative to `around`. Raises InputError for bad input, and
-    ChartproofError if a version is already published with different content.
+    Raises InputError for bad input, and ChartproofError if a version is already published with
+    different content.
     """
+    _check_options(to, settings)
+    loaded = read_archives(archives)
+
+    if to.startswith(oci.SCHEME):
+        return oci.publish(to, loaded, settings, apply)
+    if to.startswith(branch.SCHEME):
+        return branch.publish(to, loaded, settings, apply)
+    return folder.publish(Path(to), loaded, settings, apply)
+
+
+def _check_options(to: str, settings: Settings) -> None:
     is_oci, is_git = to.startswith(oci.SCHEME), to.startswith(branch.SCHEME)
     if not to or ("://" in to and not is_oci):
         raise InputError(
             f"--to {to}: expected a folder, git:BRANCH or oci://HOST/PATH; for a web server,"
             " publish to the folder or branch that it serves"
         )
-    useless = {
-        "--url": settings.url is not None and is_oci,
+
+    config, url = settings.registry_config, settings.url
+    misplaced = {
+        "--url": url is not None and is_oci,
         "--push": settings.push and not is_git,
         "--plain-http": settings.plain_http and not is_oci,
-        "--registry-config": settings.registry_config is not None and not is_oci,
+        "--registry-config": config is not None and not is_oci,
     }
-    for option, is_useless in useless.items():
-        if is_useless:
+    for option, is_misplaced in misplaced.items():
+        if is_misplaced:
             raise InputError(f"{option} does not apply to --to {to}")
-    config, url = settings.registry_config, settings.url
+
     if config is not None and not config.is_file():
         raise InputError(f"--registry-config {config}: no such file")
     if url is not None and not url.startswith(("http://", "https://")):
         raise InputError(f"--url {url}: expected the repository's http(s) address")
-    read = read_archives(archives)
-    if is_oci:
-        return oci.put(to, read, settings, apply)
-    if is_git:
-        return branch.put(to, around, read, settings, apply)
-    return folder.put(around / to, read, settings, apply)

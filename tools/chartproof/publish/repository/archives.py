@@ -11,7 +11,7 @@ from typing import Any
 from chartproof.chart import helm_sdk
 from chartproof.chart.archive import unpack_files
 from chartproof.errors import ChartproofError, InputError
-from chartproof.publish.provenance import archive_at, check_digest, provenance_of
+from chartproof.publish.provenance import check_digest, provenance_path, require_archive
 
 
 @dataclass(frozen=True)
@@ -44,22 +44,22 @@ class Archive:
         """The name that Helm gives the file: NAME-VERSION.tgz."""
         return f"{self.name}-{self.version}.tgz"
 
-    def is_packed_in(self, other: bytes | None) -> bool:
+    def has_same_files(self, other: bytes | None) -> bool:
         """Return whether another archive has the same files, ignoring times and compression."""
+        if not other:
+            return False
+
         try:
             # Helm refuses archives that unpack to an excessive size, and tarfile doesn't.
-            return bool(
-                other
-                and helm_sdk.metadata(other)
-                and unpack_files(other) == unpack_files(self.content)
-            )
+            helm_sdk.metadata(other)
+            return unpack_files(other) == unpack_files(self.content)
         except (helm_sdk.SdkError, tarfile.TarError, OSError, EOFError, zlib.error):
             return False
 
-    def differs(self, what: str, published: str) -> ChartproofError:
+    def conflict_error(self, message: str, published: str) -> ChartproofError:
         """Return the error for a version that is published with different content."""
         return ChartproofError(
-            f"{what} with different content, and published versions are immutable;"
+            f"{message} with different content, and published versions are immutable;"
             f" bump the chart's version:\n"
             f"  published  {published}\n"
             f"  {self.path}  sha256:{self.digest}"
@@ -75,13 +75,13 @@ def read_archives(paths: Iterable[Path]) -> Sequence[Archive]:
     Raises InputError for invalid, misnamed or conflicting archives, and ChartproofError if a
     provenance file doesn't match.
     """
-    read: dict[str, Archive] = {}
+    archives: dict[str, Archive] = {}
     for path in paths:
-        archive = _read(archive_at(path))
-        other = read.setdefault(archive.file, archive)
+        archive = _read(require_archive(path))
+        other = archives.setdefault(archive.file, archive)
         if other.digest != archive.digest:
             raise InputError(f"{path}: {archive} was already given as {other.path}")
-    return tuple(read.values())
+    return tuple(archives.values())
 
 
 def _read(path: Path) -> Archive:
@@ -90,8 +90,11 @@ def _read(path: Path) -> Archive:
         metadata = helm_sdk.metadata(content)
     except helm_sdk.SdkError as error:
         raise InputError(f"{path}: not a chart archive: {error}") from error
-    beside = provenance_of(path)
-    archive = Archive(path, content, beside.read_bytes() if beside.exists() else None, metadata)
+
+    provenance_file = provenance_path(path)
+    provenance = provenance_file.read_bytes() if provenance_file.exists() else None
+    archive = Archive(path, content, provenance, metadata)
+
     if path.name != archive.file:
         raise InputError(
             f"{path}: contains {archive}, so Helm expects it to be named {archive.file}"

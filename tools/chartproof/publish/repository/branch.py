@@ -37,7 +37,7 @@ class Tree:
             return {}
         listed = self.clone.output("ls-tree", "-r", "-z", "--full-tree", self.commit)
         rows = (row.partition("\t") for row in listed.split("\0") if row)
-        return {path: facts.split()[2] for facts, _, path in rows}
+        return {path: details.split()[2] for details, _, path in rows}
 
     def read(self, path: str) -> bytes | None:
         """Return a file's content, or None if it doesn't exist."""
@@ -54,6 +54,7 @@ class Tree:
             env = {"GIT_INDEX_FILE": str(Path(folder, "index"))}
             if self.commit:
                 self.clone.output("read-tree", self.commit, env=env)
+
             for path, content in files.items():
                 blob = Path(folder, "blob")
                 blob.write_bytes(content)
@@ -62,27 +63,24 @@ class Tree:
                 entry = f"100644,{name.strip()},{path}"
                 self.clone.output("update-index", "--add", "--cacheinfo", entry, env=env)
             tree = self.clone.output("write-tree", env=env).strip()
+
         parent = ["-p", self.commit] if self.commit else []
         return self.clone.output("commit-tree", tree, *parent, "-m", message).strip()
 
 
-def put(
-    to: str, around: Path, archives: Sequence[Archive], settings: Settings, apply: bool
-) -> Plan:
-    """Publish to a branch of the clone that contains `around`, and optionally push it."""
-    branch, clone = to.removeprefix(SCHEME), Git(around)
+def publish(to: str, archives: Sequence[Archive], settings: Settings, apply: bool) -> Plan:
+    """Publish to a branch of the current folder's clone, and optionally push it."""
+    branch = to.removeprefix(SCHEME)
+    clone = Git(Path())
     if clone.try_output("rev-parse", "--git-dir") is None:
-        raise InputError(f"{around.resolve()}: expected a folder in a git clone")
+        raise InputError(f"{Path.cwd()}: expected a folder in a git clone")
     if clone.try_output("check-ref-format", "--branch", branch) is None:
         raise InputError(f"--to {to}: invalid branch name")
-    where = ("for-each-ref", "--format=%(worktreepath)", f"refs/heads/{branch}")
-    if apply and (folder := clone.output(*where).strip()):
-        raise InputError(
-            f"--to {to}: the branch is checked out in {folder};"
-            f" switch branches there, or publish to that folder and commit"
-        )
+    if apply:
+        _check_not_checked_out(clone, branch)
+
     while True:
-        base = _base(clone, branch, settings)
+        base = _find_base(clone, branch, settings)
         plan = classic.plan(to, Tree(clone, base.commit), archives, settings)
         if settings.push and (plan.steps or base.commit != base.remote):
             lines = [] if plan.steps else [f"{settings.remote} lacks commits of {branch}"]
@@ -90,13 +88,23 @@ def put(
             plan = replace(plan, steps=[*plan.steps, push])
         if not apply or not plan.steps:
             return plan
+
         try:
             message = f"Publish {', '.join(map(str, archives))}"
             return replace(plan, done=[_apply(clone, branch, base, plan, settings, message)])
         except ChartproofError:
             # Retry if another publisher moved the branch.
-            if _base(clone, branch, settings) == base:
+            if _find_base(clone, branch, settings) == base:
                 raise
+
+
+def _check_not_checked_out(clone: Git, branch: str) -> None:
+    worktree = clone.output("for-each-ref", "--format=%(worktreepath)", f"refs/heads/{branch}")
+    if worktree.strip():
+        raise InputError(
+            f"--to {SCHEME}{branch}: the branch is checked out in {worktree.strip()};"
+            " switch branches there, or publish to that folder and commit"
+        )
 
 
 def _apply(
@@ -108,17 +116,21 @@ def _apply(
     commit = base.commit or ""
     if files:
         commit = Tree(clone, base.commit).commit_with(files, message)
+
     if settings.push:
         lease = f"--force-with-lease={reference}:{base.remote or ''}"
         clone.output("push", lease, settings.remote, f"{commit}:{reference}")
+
     # After a push, update the local branch only if it exists.
     if base.local or not settings.push:
         # An empty old value means that the branch must not exist.
         clone.output("update-ref", "-m", "chartproof publish", reference, commit, base.local or "")
-    return f"{f'{settings.remote} ' if settings.push else ''}{branch} is at {commit}"
+
+    name = f"{settings.remote} {branch}" if settings.push else branch
+    return f"{name} is at {commit}"
 
 
-def _base(clone: Git, branch: str, settings: Settings) -> Base:
+def _find_base(clone: Git, branch: str, settings: Settings) -> Base:
     """Find the commit to build on. Before a push, fetch the remote branch."""
     local = clone.find_commit(f"refs/heads/{branch}")
     if settings.push:
@@ -129,6 +141,7 @@ def _base(clone: Git, branch: str, settings: Settings) -> Base:
             clone.output(*fetch, f"refs/heads/{branch}")
     else:
         remote = clone.find_commit(f"refs/remotes/{settings.remote}/{branch}")
+
     if local is None or remote is None:
         return Base(local, remote, local or remote)
     for newer, older in ((remote, local), (local, remote)):

@@ -28,13 +28,15 @@ class Folder:
         return (self.path / path).is_file()
 
 
-def put(path: Path, archives: Sequence[Archive], settings: Settings, apply: bool) -> Plan:
+def publish(path: Path, archives: Sequence[Archive], settings: Settings, apply: bool) -> Plan:
     """Publish to a folder, holding a lock against other publishers."""
     if path.exists() and not path.is_dir():
         raise InputError(f"--to {path}: expected a folder, this is a file")
+
     folder = Folder(path)
     if not apply:
         return classic.plan(str(path), folder, archives, settings)
+
     path.mkdir(parents=True, exist_ok=True)
     lock = os.open(path, os.O_RDONLY)
     try:
@@ -42,6 +44,7 @@ def put(path: Path, archives: Sequence[Archive], settings: Settings, apply: bool
         fcntl.flock(lock, fcntl.LOCK_EX)
         for leftover in path.glob(f".*{PART}"):  # left by a killed publisher
             leftover.unlink()
+
         plan = classic.plan(str(path), folder, archives, settings)
         for step in plan.steps:
             write(path / step.name, step.content or b"")

@@ -10,7 +10,6 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart.config.node import Node
-from chartproof.errors import InputError
 from chartproof.publish.repository.archives import Archive
 from chartproof.semver import Version
 
@@ -30,25 +29,29 @@ class Index:
         """Parse index.yaml, or return an empty index for None. Raises InputError with the line."""
         if content is None:
             return cls({}, {"apiVersion": "v1"})
+
         text = content.decode("utf-8", errors="replace")
-        if fault := yamlio.find_problem(text):
-            raise InputError(fault.format(where, text))
+        yamlio.validate(text, where)
         body = Node(Path(where), text, yamlio.load(text) or {})
         fields = body.entries()
         if body.value.get("apiVersion") != "v1":
             raise body.error(f"apiVersion is {body.value.get('apiVersion')!r}, expected v1")
+
         charts = fields.pop("entries", None)
         if charts is None or charts.value is None:
             return cls({}, body.value)
+
         for chart in charts.entries().values():
             for entry in chart.items():
                 if not isinstance(entry.value, dict) or not entry.value.get("version"):
                     raise entry.error(f"expected a version of a chart, found {entry.value!r:.60}")
-        return cls(charts.value, {key: it.value for key, it in fields.items()})
+        return cls(charts.value, {key: node.value for key, node in fields.items()})
 
     def find(self, name: str, version: str) -> Entry | None:
         """Return the entry of a chart's version."""
-        return next((it for it in self.entries.get(name, ()) if it["version"] == version), None)
+        return next(
+            (entry for entry in self.entries.get(name, ()) if entry["version"] == version), None
+        )
 
     def all(self) -> Iterator[Entry]:
         """Yield the entries of all charts."""
@@ -59,12 +62,14 @@ class Index:
         """Return the index with new archives added. Existing entries don't change."""
         if not archives:
             return self
+
         time = now.isoformat(timespec="seconds").replace("+00:00", "Z")
         merged = {name: list(versions) for name, versions in self.entries.items()}
         for archive in archives:
             address = f"{url.rstrip('/')}/{archive.file}" if url else archive.file
-            own = {"created": time, "digest": archive.digest, "urls": [address]}
-            merged.setdefault(archive.name, []).append({**archive.metadata, **own})
+            published = {"created": time, "digest": archive.digest, "urls": [address]}
+            merged.setdefault(archive.name, []).append({**archive.metadata, **published})
+
         entries = {name: newest_first(merged[name]) for name in sorted(merged)}
         return Index(entries, {**self.rest, "generated": time})
 
@@ -90,7 +95,10 @@ def address(entry: Entry) -> str:
 
 def path(entry: Entry, url: str | None) -> str | None:
     """Return an archive's path in the repository, or None if it is hosted elsewhere."""
-    where = address(entry)
+    location = address(entry)
     if url:
-        where = where.removeprefix(f"{url.rstrip('/')}/")
-    return None if "://" in where or where.startswith("/") else where or None
+        location = location.removeprefix(f"{url.rstrip('/')}/")
+
+    if not location or "://" in location or location.startswith("/"):
+        return None
+    return location

@@ -31,43 +31,50 @@ HUB_LAYER = "application/vnd.cncf.artifacthub.repository-metadata.layer.v1.yaml"
 _ADDRESS = re.compile(r"oci://(?P<host>[^/\s]+)/(?P<path>[a-z0-9]+(?:[._/-]+[a-z0-9]+)*)/?")
 
 
-def put(to: str, archives: Sequence[Archive], settings: Settings, apply: bool) -> Plan:
+def publish(to: str, archives: Sequence[Archive], settings: Settings, apply: bool) -> Plan:
     """Publish under oci://HOST/PATH, and verify the tags."""
     from chartproof.publish.repository.registry import Registry
 
-    found = _ADDRESS.fullmatch(to)
-    if not found:
+    address = _ADDRESS.fullmatch(to)
+    if not address:
         raise InputError(f"--to {to}: expected oci://HOST/PATH, without the chart's name and tag")
-    host, config = found["host"], settings.registry_config or registry_config()
+
+    host = address["host"]
+    config = settings.registry_config or registry_config()
     registry = Registry(host, settings.plain_http, find_login(host, config))
-    path = _Path(f"{SCHEME}{host}/{found['path']}", found["path"], registry)
+    target = _Target(f"{SCHEME}{host}/{address['path']}", address["path"], registry)
     if not apply:
-        return path.plan(archives, settings)
+        return target.plan(archives, settings)
+
     # Two hex digits limit the lock files to 256.
-    lock = hashlib.sha256(path.name.encode()).hexdigest()[:2]
+    lock = hashlib.sha256(target.name.encode()).hexdigest()[:2]
     with locked(cache_dir() / "publish" / lock):
-        plan = path.plan(archives, settings)
-        pushed = {path.reference(archive): archive for archive in archives}
+        plan = target.plan(archives, settings)
+        by_reference = {target.reference(archive): archive for archive in archives}
+
         for step in plan.steps:
-            if archive := pushed.get(step.name):
-                try:
-                    helm_sdk.push(archive.path, path.name, config, plain_http=settings.plain_http)
-                except helm_sdk.SdkError as error:
-                    raise ChartproofError(f"{to}: {archive} was not pushed: {error}") from error
-                _check_tag(registry.manifest(step.name), archive, step.name)
-            else:
+            archive = by_reference.get(step.name)
+            if archive is None:
                 title = {"org.opencontainers.image.title": ARTIFACT_HUB}
                 registry.put(step.name, HUB_CONFIG, HUB_LAYER, step.content or b"", title)
+                continue
+
+            try:
+                helm_sdk.push(archive.path, target.name, config, plain_http=settings.plain_http)
+            except helm_sdk.SdkError as error:
+                raise ChartproofError(f"{to}: {archive} was not pushed: {error}") from error
+            _check_tag(registry.manifest(step.name), archive, step.name)
+
         done = [
             f"{SCHEME}{host}/{reference.rpartition(':')[0]}@{published.digest}"
-            for reference in pushed
+            for reference in by_reference
             if (published := registry.manifest(reference))
         ]
     return replace(plan, done=done)
 
 
 @dataclass(frozen=True)
-class _Path:
+class _Target:
     """A path in a registry, under which every chart has a repository of its own."""
 
     name: str
@@ -87,29 +94,37 @@ class _Path:
             lines = [f"sha256:{archive.digest}"]
             if archive.provenance is not None:
                 lines.append(f"with {archive.file}.prov, {len(archive.provenance):,} bytes")
+
             if published is None:
                 steps.append(Step("add", reference, archive.content, lines))
                 continue
+
             digest = published.layers.get(CHART, "")
             differs = digest not in ("", f"sha256:{archive.digest}")
-            if differs and archive.is_packed_in(self.registry.blob(reference, digest)):
+            if differs and archive.has_same_files(self.registry.blob(reference, digest)):
                 kept.append(f"{archive}, published as {digest}")
                 continue
+
             _check_tag(published, archive, reference)
             if archive.provenance is not None and PROVENANCE not in published.layers:
                 # This adds a layer, which changes the manifest's digest but not the archive's.
                 steps.append(Step("sign", reference, archive.content, lines))
             else:
                 kept.append(f"{archive}, published as sha256:{archive.digest}")
-        if settings.repository_id is not None or settings.owners:
+
+        if settings.has_artifact_hub:
             for name in sorted({archive.name for archive in archives}):
-                reference = f"{self.path}/{name}:{HUB_TAG}"
-                published = self.registry.manifest(reference)
-                layer = published.layers.get(HUB_LAYER) if published else None
-                old = self.registry.blob(reference, layer) if layer else None
-                new = settings.artifact_hub(old, f"{reference}/{ARTIFACT_HUB}")
-                steps += write_steps(reference, new, old, by_line=True)
+                steps += self._artifact_hub_steps(name, settings)
         return Plan(self.name, steps, kept)
+
+    def _artifact_hub_steps(self, chart: str, settings: Settings) -> list[Step]:
+        reference = f"{self.path}/{chart}:{HUB_TAG}"
+        published = self.registry.manifest(reference)
+        layer = published.layers.get(HUB_LAYER) if published else None
+
+        old = self.registry.blob(reference, layer) if layer else None
+        new = settings.artifact_hub(old, f"{reference}/{ARTIFACT_HUB}")
+        return write_steps(reference, new, old, by_line=True)
 
 
 def _check_tag(published: Manifest | None, archive: Archive, reference: str) -> None:
@@ -117,4 +132,4 @@ def _check_tag(published: Manifest | None, archive: Archive, reference: str) -> 
     found = published.layers.get(CHART) if published else None
     if found != f"sha256:{archive.digest}":
         found = found or f"no chart, but {published.kind if published else 'nothing'}"
-        raise archive.differs(f"{reference} is published", found)
+        raise archive.conflict_error(f"{reference} is published", found)

@@ -7,7 +7,6 @@ from hashlib import sha256
 from pathlib import Path
 
 from chartproof import yamlio
-from chartproof.errors import InputError
 
 ARTIFACT_HUB = "artifacthub-repo.yml"
 """The file that tells Artifact Hub who owns a repository."""
@@ -34,25 +33,30 @@ class Settings:
     plain_http: bool = False
     registry_config: Path | None = None
 
+    @property
+    def has_artifact_hub(self) -> bool:
+        """Whether to write the Artifact Hub file."""
+        return self.repository_id is not None or bool(self.owners)
+
     def artifact_hub(self, old: bytes | None, where: str) -> bytes | None:
         """Return the Artifact Hub file with the ID and owners updated. Raises InputError."""
         text = (old or b"").decode("utf-8", errors="replace")
-        if fault := yamlio.find_problem(text):
-            raise InputError(fault.format(where, text))
+        yamlio.validate(text, where)
+
         before = yamlio.load(text) or {}
         after = dict(before)
         if self.repository_id is not None:
             after["repositoryID"] = self.repository_id
         if self.owners:
-            after["owners"] = [{"name": it.name, "email": it.email} for it in self.owners]
+            after["owners"] = [{"name": owner.name, "email": owner.email} for owner in self.owners]
         return old if after == before else yamlio.dump(after).encode()
 
 
 @dataclass(frozen=True)
 class Step:
-    """One change: the verb `what` applied to `name`, with details in `lines`."""
+    """One change: the verb `action` applied to `name`, with details in `lines`."""
 
-    what: str
+    action: str
     name: str
     content: bytes | None = field(default=None, repr=False)
     lines: Sequence[str] = ()
@@ -69,20 +73,17 @@ class Plan:
     done: Sequence[str] = ()
     """Lines to print afterwards, with the commit or digests."""
 
-    @property
-    def changes(self) -> bool:
-        """Whether there is anything to do."""
-        return bool(self.steps)
-
     def format_lines(self) -> Iterator[str]:
         """Yield the plan as lines of text."""
         yield self.target
+
         width = max((len(step.name) for step in self.steps), default=0)
         for step in self.steps:
             size = "" if step.content is None else f"{len(step.content):,} bytes"
-            yield f"  {step.what:7} {step.name:{width}}  {size}".rstrip()
+            yield f"  {step.action:7} {step.name:{width}}  {size}".rstrip()
             for line in step.lines:
                 yield f"      {line}"
+
         for line in self.kept:
             yield f"  keep    {line}"
 
@@ -93,9 +94,11 @@ def write_steps(
     """Return the step that writes a file, or [] if it is up to date."""
     if content is None or content == old:
         return []
+
     lines = [f"sha256:{sha256(content).hexdigest()}"]
     if by_line:
-        before, after = (it.decode("utf-8", "replace").splitlines() for it in (old or b"", content))
+        before = (old or b"").decode("utf-8", "replace").splitlines()
+        after = content.decode("utf-8", "replace").splitlines()
         changed = difflib.unified_diff(before, after, n=2, lineterm="")
         lines = [line.rstrip("\n") for line in changed][2:]
     return [Step("add" if old is None else "change", name, content, lines)]

@@ -26,7 +26,7 @@ _PARSE_ERRORS = (AttributeError, LookupError, RecursionError, TypeError, ValueEr
 """Errors from parsing invalid, deeply nested or unexpected JSON."""
 _REALM = "chartproof.realm"
 """The extension of a token request that holds its first URL. Redirects inherit it."""
-TIMEOUT_S = 60
+TIMEOUT_SECONDS = 60
 MAX_RESPONSE_BYTES = 4 << 20
 """The response size limit, which is the specification's limit for manifests."""
 
@@ -48,6 +48,7 @@ class Registry:
         self.host = host
         self._plain_http = plain_http
         self._login_command = f"helm registry login {host}{' --plain-http' if plain_http else ''}"
+
         # Docker Hub serves its API from a different host.
         server = "registry-1.docker.io" if host in DOCKER_HUB else host
         address = httpx.URL(f"{'http' if plain_http else 'https'}://{server}/v2/")
@@ -57,20 +58,21 @@ class Registry:
             headers={"Accept-Encoding": "identity"},
             event_hooks={"request": [self._check_destination], "response": [_limit_size]},
             follow_redirects=True,
-            timeout=TIMEOUT_S,
+            timeout=TIMEOUT_SECONDS,
         )
 
     def manifest(self, reference: str) -> Manifest | None:
         """Return a tag's manifest, or None if the tag or repository doesn't exist."""
         response = self._request(
-            "GET", reference, _manifest(reference), headers={"Accept": _ACCEPTED_TYPES}
+            "GET", reference, _manifest_path(reference), headers={"Accept": _ACCEPTED_TYPES}
         )
         if response.status_code == httpx.codes.NOT_FOUND:
             return None
+
         try:
             body = response.json()
             kind = (body.get("config") or {}).get("mediaType")
-            layers = {it["mediaType"]: it["digest"] for it in body.get("layers") or []}
+            layers = {layer["mediaType"]: layer["digest"] for layer in body.get("layers") or []}
         except _PARSE_ERRORS as error:
             raise ChartproofError(f"oci://{self.host}/{reference}: invalid manifest") from error
         return Manifest(_digest(response.content), kind, layers)
@@ -98,7 +100,7 @@ class Registry:
             ],
         }
         headers = {"Content-Type": MANIFEST}
-        self._request("PUT", reference, _manifest(reference), headers=headers, json=manifest)
+        self._request("PUT", reference, _manifest_path(reference), headers=headers, json=manifest)
 
     def _check_destination(self, request: httpx.Request) -> None:
         """Refuse a request that could expose the login. httpx also calls this for redirects."""
@@ -114,24 +116,26 @@ class Registry:
         folder, digest = f"{reference.rpartition(':')[0]}/blobs/", _digest(content)
         if not self._request("HEAD", reference, f"{folder}{digest}").is_success:
             upload = self._request("POST", reference, f"{folder}uploads/")
-            where = upload.url.join(upload.headers.get("Location", ""))
+            location = upload.url.join(upload.headers.get("Location", ""))
             headers = {"Content-Type": "application/octet-stream"}
-            target = where.copy_add_param("digest", digest)
+            target = location.copy_add_param("digest", digest)
             self._request("PUT", reference, target, headers=headers, content=content)
         return {"mediaType": media_type, "digest": digest, "size": len(content)}
 
     def _request(
-        self, method: str, reference: str, where: str | httpx.URL, **options: Any
+        self, method: str, reference: str, url: str | httpx.URL, **options: Any
     ) -> httpx.Response:
         name = f"oci://{self.host}/{reference}"
         try:
-            response = self._client.request(method, where, **options)
+            response = self._client.request(method, url, **options)
         except (httpx.HTTPError, httpx.InvalidURL, ValueError, RecursionError) as error:
             raise ChartproofError(f"{name}: request to {self.host} failed: {error}") from error
+
         if response.status_code in _REFUSALS:
             raise ChartproofError(
                 f"{name}: {_error_message(response)}; log in with: {self._login_command}"
             )
+
         is_missing = response.status_code == httpx.codes.NOT_FOUND and method in ("GET", "HEAD")
         if not response.is_success and not is_missing:
             raise ChartproofError(
@@ -140,7 +144,7 @@ class Registry:
         return response
 
 
-class _Bounded(httpx.SyncByteStream):
+class _LimitedStream(httpx.SyncByteStream):
     """A response stream that fails after MAX_RESPONSE_BYTES."""
 
     def __init__(self, stream: httpx.SyncByteStream) -> None:
@@ -161,7 +165,7 @@ class _Bounded(httpx.SyncByteStream):
 def _limit_size(response: httpx.Response) -> None:
     response.headers.pop("Content-Encoding", None)  # Never decompress: it may be a zip bomb.
     if isinstance(response.stream, httpx.SyncByteStream):
-        response.stream = _Bounded(response.stream)
+        response.stream = _LimitedStream(response.stream)
 
 
 class _Authorization(httpx.Auth):
@@ -180,28 +184,32 @@ class _Authorization(httpx.Auth):
         if _origin(request.url) == home and self._header:
             request.headers["Authorization"] = self._header
         response = yield request
+
         is_from_home = _origin(request.url) == _origin(response.url) == home
         if not is_from_home or response.status_code != httpx.codes.UNAUTHORIZED:
             return
+
         challenge = response.headers.get("WWW-Authenticate", "")
         parameters = dict(_CHALLENGE.findall(challenge))
         if challenge.lower().startswith("basic"):
-            self._header = self._basic(request)
+            self._header = self._add_basic_auth(request)
         elif "realm" in parameters:
-            issued = yield self._token_request(parameters)
-            if issued.status_code in _REFUSALS:
+            token_response = yield self._token_request(parameters)
+            if token_response.status_code in _REFUSALS:
                 return
-            if not issued.is_success:
-                raise ValueError(f"the token server returned {_error_message(issued)}")
-            token = issued.json()
+            if not token_response.is_success:
+                raise ValueError(f"the token server returned {_error_message(token_response)}")
+
+            token = token_response.json()
             if not isinstance(token, dict):
                 raise ValueError("the token server returned no token")
             self._header = f"Bearer {token.get('token') or token.get('access_token')}"
+
         if self._header:
             request.headers["Authorization"] = self._header
             yield request
 
-    def _basic(self, request: httpx.Request) -> str:
+    def _add_basic_auth(self, request: httpx.Request) -> str:
         if self._login is None:
             return ""
         authorized = next(httpx.BasicAuth(*self._login).auth_flow(request))
@@ -212,13 +220,15 @@ class _Authorization(httpx.Auth):
         # Helm's client, oras-go, refuses this too.
         if realm.host != self._address.host and _is_private(realm.host):
             raise ValueError(f"its token server {realm.host} is a private address")
-        extensions = {_REALM: realm, "timeout": httpx.Timeout(TIMEOUT_S).as_dict()}
+
+        extensions = {_REALM: realm, "timeout": httpx.Timeout(TIMEOUT_SECONDS).as_dict()}
         if self._login and not self._login.name:
             refresh = {"grant_type": "refresh_token", "refresh_token": self._login.password}
             form = {**parameters, **refresh, "client_id": "chartproof"}
             return httpx.Request("POST", realm, data=form, extensions=extensions)
+
         request = httpx.Request("GET", realm, params=parameters, extensions=extensions)
-        self._basic(request)
+        self._add_basic_auth(request)
         return request
 
 
@@ -234,7 +244,7 @@ def _is_private(host: str) -> bool:
         return False
 
 
-def _manifest(reference: str) -> str:
+def _manifest_path(reference: str) -> str:
     repository, _, tag = reference.rpartition(":")
     return f"{repository}/manifests/{tag}"
 
@@ -246,7 +256,9 @@ def _digest(content: bytes) -> str:
 def _error_message(response: httpx.Response) -> str:
     """Return the registry's error message, or else the HTTP status."""
     try:
-        messages = ", ".join(it.get("message") or it["code"] for it in response.json()["errors"])
+        messages = ", ".join(
+            error.get("message") or error["code"] for error in response.json()["errors"]
+        )
     except _PARSE_ERRORS:
         messages = ""
     return messages or f"{response.status_code} {response.reason_phrase}"

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from chartproof.chart.template import Action, actions
 
 _OPENING = ("if", "with", "range", "define", "block")
-_FURTHER = ("else", "else if", "else with")
-_LEFT_OUT = {"if": "never false", "with": "never empty", "range": "never empty"}
-_CERTAIN = re.compile(
+_ELSE = ("else", "else if", "else with")
+_IMPLICIT_ELSE_MESSAGES = {"if": "never false", "with": "never empty", "range": "never empty"}
+_NEVER_EMPTY = re.compile(
     r"""(?:^|:=\s*)\(?(?:
         (?:list|tuple|dict|(?:splitList|default)\s+"[^"]+")\s[^|]*
       | until\s+[1-9]\d* | \$ | true | "[^"]+"
@@ -19,7 +19,7 @@ _CERTAIN = re.compile(
     re.VERBOSE,
 )
 """A condition that is never empty, such as a list literal or a value with a default."""
-_MISSED = {
+_MISSED_MESSAGES = {
     "define": "never included",
     "block": "never included",
     "else": "never taken",
@@ -54,36 +54,47 @@ class Branch:
 def branches(file: str, text: str) -> list[Branch]:
     """Return a template's branches in source order. Skip unclosed blocks, which Helm reports."""
     found: list[Branch] = []
-    open_ones: list[list[Action]] = []
+    open_blocks: list[list[Action]] = []
     for action in actions(text):
         if action.word in _OPENING:
-            open_ones.append([action])
-        elif action.word in _FURTHER and open_ones:
-            open_ones[-1].append(action)
-        elif action.word == "end" and open_ones:
-            found += _branches(file, text, open_ones.pop(), action)
+            open_blocks.append([action])
+        elif action.word in _ELSE and open_blocks:
+            open_blocks[-1].append(action)
+        elif action.word == "end" and open_blocks:
+            found += _block_branches(file, text, open_blocks.pop(), action)
     return sorted(found, key=lambda branch: (branch.start, branch.end))
 
 
-def _branches(file: str, text: str, parts: list[Action], end: Action) -> Iterator[Branch]:
+def _block_branches(file: str, text: str, parts: list[Action], end: Action) -> Iterator[Branch]:
     """Yield the branches of one block. `parts` are its opening action and any `else`."""
     opening, last = parts[0], parts[-1]
-    for part, after in zip(parts, [*parts[1:], end], strict=True):
-        condition = _shown(part) if part.word != "else" else f"else of {_shown(opening)}"
-        missed = _MISSED.get(part.word, "never true")
-        line, trims = _line(text, part.start), part.trims_after
-        yield Branch(file, line, condition, missed, part.end, after.start, trims)
+    for part, following in zip(parts, [*parts[1:], end], strict=True):
+        condition = (
+            _format_action(part) if part.word != "else" else f"else of {_format_action(opening)}"
+        )
+        missed = _MISSED_MESSAGES.get(part.word, "never true")
+        line, trims = _line_at(text, part.start), part.trims_after
+        yield Branch(file, line, condition, missed, part.end, following.start, trims)
+
     kind = last.word.rpartition(" ")[2]
-    if kind in _LEFT_OUT and not _CERTAIN.search(opening.rest):
+    if kind in _IMPLICIT_ELSE_MESSAGES and not _NEVER_EMPTY.search(opening.rest):
         # Trim like the `end` action, to keep the output the same.
         otherwise = "{{- else }}" if end.trims else "{{ else }}"
-        line, at = _line(text, last.start), end.start
-        yield Branch(file, line, _shown(last), _LEFT_OUT[kind], at, at, opened_by=otherwise)
+        line, offset = _line_at(text, last.start), end.start
+        yield Branch(
+            file,
+            line,
+            _format_action(last),
+            _IMPLICIT_ELSE_MESSAGES[kind],
+            offset,
+            offset,
+            opened_by=otherwise,
+        )
 
 
-def _shown(action: Action) -> str:
+def _format_action(action: Action) -> str:
     return " ".join(f"{action.word} {action.rest}".split())
 
 
-def _line(text: str, at: int) -> int:
-    return text.count("\n", 0, at) + 1
+def _line_at(text: str, offset: int) -> int:
+    return text.count("\n", 0, offset) + 1

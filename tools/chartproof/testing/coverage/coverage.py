@@ -35,11 +35,11 @@ class Coverage:
         """The templates that have branches."""
         return sorted({branch.file for branch in self.branches})
 
-    def of(self, file: str) -> Coverage:
+    def for_file(self, file: str) -> Coverage:
         """Return the coverage of one template."""
-        own = [branch for branch in self.branches if branch.file == file]
-        taken = {branch: self.taken[branch] for branch in own if branch in self.taken}
-        return replace(self, branches=own, taken=taken)
+        branches = [branch for branch in self.branches if branch.file == file]
+        taken = {branch: self.taken[branch] for branch in branches if branch in self.taken}
+        return replace(self, branches=branches, taken=taken)
 
     def merged(self, other: Coverage) -> Coverage:
         """Add the branches that another measurement of the same chart has taken."""

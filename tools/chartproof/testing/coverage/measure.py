@@ -31,11 +31,13 @@ def measure(
     for name in chart.local_charts[1:]:
         if library := by_real_path.get(chart.locate(f"{name}/Chart.yaml").parent.resolve()):
             folders[name] = library
+
     search = _Search(chart, folders)
     if len(cases) > 1:
-        cases = [it for it in cases if _is_deliberate(it) or search.accepts(it)]
-    parallel_map(search.by_marks, cases)
-    parallel_map(search.by_failures, cases)
+        cases = [case for case in cases if _is_deliberate(case) or search.accepts(case)]
+    parallel_map(search.record_marks, cases)
+    parallel_map(search.record_failures, cases)
+
     coverages: dict[Path, Coverage] = {}
     for name, folder in folders.items():
         coverage = search.coverage(name, folder)
@@ -50,6 +52,8 @@ def _is_deliberate(case: Case) -> bool:
 
 
 class _Search:
+    """Collects the branches that cases take, from several threads."""
+
     def __init__(self, chart: Chart, names: Iterable[str]) -> None:
         # Lint validates the values. Doing it here would double the time.
         self._chart = chart.without_schema
@@ -76,6 +80,7 @@ class _Search:
                 file = str(folder / branch.file.removeprefix(f"{name}/"))
                 located[branch] = replace(branch, file=file)
                 sources[file] = self._chart.files[branch.file]
+
         taken = {located[branch]: case for branch, case in self.taken.items() if branch in located}
         return Coverage(name.rpartition("/")[2], [*located.values()], taken, sources)
 
@@ -87,61 +92,69 @@ class _Search:
             return False
         return True
 
-    def by_marks(self, case: Case) -> None:
+    def record_marks(self, case: Case) -> None:
         """Record the branches that marks can detect for a case."""
         if case.expected_failure is not None:
             self._narrow(case)
             return
+
         try:
-            plain = self._texts(self._chart, case)
-            marked = self._texts(self._marked, case)
+            plain = self._render(self._chart, case)
+            marked = self._render(self._marked, case)
         except InputError:
             if not case.is_partial or self._chart.missing_dependencies:
                 raise
             self._narrow(case)
             return
-        without = {name: probes.without_marks(text) for name, text in marked.items()}
+
+        unmarked = {name: probes.without_marks(text) for name, text in marked.items()}
         # Marks can change the output of a template that inspects the root context. Trust them if
         # the output is unchanged, or is random anyway.
-        if without == plain or plain != self._texts(self._chart, case):
-            self._take(probes.marks(marked.values()), case)
+        if unmarked == plain or plain != self._render(self._chart, case):
+            self._record(probes.read_marks(marked.values()), case)
 
-    def by_failures(self, case: Case) -> None:
+    def record_failures(self, case: Case) -> None:
         """Record the remaining branches that a case takes."""
         for _ in self.branches:  # each failure reveals one branch
-            number = self._next(case)
+            number = self._next_branch(case)
             if number is None:
                 return
-            self._take([number], case)
+            self._record([number], case)
 
     def _narrow(self, case: Case) -> None:
         """Render only the selected templates from now on, so that no other one fails first."""
         if case.is_partial:
             self._narrowed.add(case.name)
 
-    def _next(self, case: Case) -> int | None:
+    def _next_branch(self, case: Case) -> int | None:
         """Return the first uncovered branch that a render reaches, or None.
 
-        Any other failure is expected or belongs to a partial case, or `by_marks` had raised it.
+        Any other failure is expected or belongs to a partial case, or `record_marks` had raised it.
         """
         with self._lock:
-            left = {at: it for at, it in enumerate(self.branches) if it not in self.taken}
-        probed = replace(self._chart, archive=probes.with_failures(self._chart.archive, left))
+            remaining = {
+                number: branch
+                for number, branch in enumerate(self.branches)
+                if branch not in self.taken
+            }
+
+        probed = replace(self._chart, archive=probes.with_failures(self._chart.archive, remaining))
         if case.name in self._narrowed:
             probed = with_selected_templates(probed, case)
+
         try:
             render_files(probed, case.values, case.options)
         except ChartproofError as error:
-            return probes.failed_in(str(error))
+            return probes.failed_branch(str(error))
         return None
 
-    def _texts(self, chart: Chart, case: Case) -> Mapping[str, str]:
+    def _render(self, chart: Chart, case: Case) -> Mapping[str, str]:
         try:
             return render_files(chart, case.values, case.options).files
         except ChartproofError as error:
             raise InputError(f"case {case.name}: {error}") from error
 
-    def _take(self, numbers: Iterable[int], case: Case) -> None:
+    def _record(self, numbers: Iterable[int], case: Case) -> None:
         with self._lock:
             for number in numbers:
                 self.taken.setdefault(self.branches[number], case.name)

@@ -17,8 +17,8 @@ Branches = Mapping[int, Branch]
 
 _FAILURE = re.compile(r"chartproof: branch (\d+)\b")
 _MARKS = re.compile(r"chartproof: marks (\{[^\n]*?\})")
-_SHOWN = re.compile(rf"\n?{_MARKS.pattern}\n?")
-_MARK = """\
+_MARKS_LINE = re.compile(rf"\n?{_MARKS.pattern}\n?")
+_MARK_HELPER = """\
 {{- define "chartproof.mark" -}}
 {{- $scope := index . 0 -}}
 {{- $top := dict -}}
@@ -36,71 +36,78 @@ _MARK = """\
 {{- $_ := set $top "chartproofMarks" $marks -}}
 {{- end -}}
 """
-_SHOW = '\n{{ printf "chartproof: marks %s" (get . "chartproofMarks" | default dict | toJson) }}\n'
+_PRINT_MARKS = (
+    '\n{{ printf "chartproof: marks %s" (get . "chartproofMarks" | default dict | toJson) }}\n'
+)
 
 
 def with_failures(archive: bytes, branches: Branches) -> bytes:
     """Return an archive that fails when a render takes one of the branches."""
-    return _written(archive, branches, _failure)
+    return _instrument(archive, branches, _failure_probe, {})
 
 
-def failed_in(message: str) -> int | None:
+def failed_branch(message: str) -> int | None:
     """Return the number of the branch that raised an error, or None."""
-    found = _FAILURE.search(message)
-    return int(found[1]) if found else None
+    match = _FAILURE.search(message)
+    return int(match[1]) if match else None
 
 
 def with_marks(archive: bytes, branches: Branches) -> bytes:
     """Return an archive whose output lists the branches taken."""
-    files = {branch.file for branch in branches.values()}
+    probed = {branch.file for branch in branches.values()}
     # A template without branches may be the last to include a partial that has some.
-    files |= {name for name in unpack_files(archive) if name.split("/")[1:2] == ["templates"]}
-    return _written(archive, branches, _mark, dict.fromkeys(files, _SHOW), _MARK)
+    templates = {name for name in unpack_files(archive) if name.split("/")[1:2] == ["templates"]}
+
+    endings = dict.fromkeys(probed | templates, _PRINT_MARKS)
+    if probed:
+        endings[min(probed)] += _MARK_HELPER
+    return _instrument(archive, branches, _mark_probe, endings)
 
 
 def without_marks(text: str) -> str:
     """Remove the line of marks from a template's output."""
-    return _SHOWN.sub("", text)
+    return _MARKS_LINE.sub("", text)
 
 
-def marks(output: Iterable[str]) -> set[int]:
+def read_marks(output: Iterable[str]) -> set[int]:
     """Read the marks in the output of templates."""
-    found = (json.loads(told[1]) for text in output for told in _MARKS.finditer(text))
-    return {int(number) for each in found for number in each}
+    numbers: set[int] = set()
+    for text in output:
+        for match in _MARKS.finditer(text):
+            numbers.update(map(int, json.loads(match[1])))
+    return numbers
 
 
-def _failure(number: int, _branch: Branch) -> str:
+def _failure_probe(number: int, _branch: Branch) -> str:
     return f'{{{{ fail "chartproof: branch {number}" }}}}'
 
 
-def _mark(number: int, branch: Branch) -> str:
+def _mark_probe(number: int, branch: Branch) -> str:
     trim = " -" if branch.trims else " "
     return f'{{{{ $chartproof := include "chartproof.mark" (list $ "{number}"){trim}}}}}'
 
 
-def _written(
+def _instrument(
     archive: bytes,
     branches: Branches,
     probe: Callable[[int, Branch], str],
-    ends: Mapping[str, str] | None = None,
-    more: str = "",
+    endings: Mapping[str, str],
 ) -> bytes:
-    """Insert a probe in each branch, append `ends` to their files, and `more` to the first."""
-    texts: dict[str, dict[int, str]] = {}
+    """Insert a probe in each branch, and append `endings` to their files."""
+    probes: dict[str, dict[int, str]] = {}
     for number, branch in branches.items():
-        places = texts.setdefault(branch.file, {})
+        by_offset = probes.setdefault(branch.file, {})
         # An empty body starts at the same offset as the next branch.
-        places[branch.start] = (
-            places.get(branch.start, "") + branch.opened_by + probe(number, branch)
-        )
-    first = min(texts, default="")
+        earlier = by_offset.get(branch.start, "")
+        by_offset[branch.start] = earlier + branch.opened_by + probe(number, branch)
 
     def change(name: str, content: bytes) -> bytes:
-        if name not in texts and name not in (ends or {}):
+        if name not in probes and name not in endings:
             return content
+
         text = content.decode(errors="replace")
-        for at, inserted in sorted(texts.get(name, {}).items(), reverse=True):
-            text = text[:at] + inserted + text[at:]
-        return (text + (ends or {}).get(name, "") + (more if name == first else "")).encode()
+        for offset, inserted in sorted(probes.get(name, {}).items(), reverse=True):
+            text = text[:offset] + inserted + text[offset:]
+        return (text + endings.get(name, "")).encode()
 
     return repack(unpack_files(archive), change)

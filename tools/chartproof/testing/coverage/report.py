@@ -9,10 +9,10 @@ from chartproof.testing.coverage.coverage import Coverage
 
 def text(coverage: Coverage) -> str:
     """List the missed branches, then the totals per template."""
-    return _with_table([coverage], {file: coverage.of(file) for file in coverage.files})
+    return _with_table([coverage], {file: coverage.for_file(file) for file in coverage.files})
 
 
-def text_of_charts(coverages: Mapping[str, Coverage]) -> str:
+def text_by_chart(coverages: Mapping[str, Coverage]) -> str:
     """List the missed branches of several charts, given by path, then the totals per chart."""
     return _with_table([*coverages.values()], coverages)
 
@@ -27,12 +27,12 @@ def as_object(coverage: Coverage) -> dict[str, Any]:
         "files": {
             file: [
                 {
-                    "line": it.line,
-                    "condition": it.condition,
-                    "missed": it.missed,
-                    "takenBy": coverage.taken.get(it),
+                    "line": branch.line,
+                    "condition": branch.condition,
+                    "missed": branch.missed,
+                    "takenBy": coverage.taken.get(branch),
                 }
-                for it in coverage.of(file).branches
+                for branch in coverage.for_file(file).branches
             ]
             for file in coverage.files
         },
@@ -42,56 +42,66 @@ def as_object(coverage: Coverage) -> dict[str, Any]:
 def lcov(coverage: Coverage) -> str:
     """Write an LCOV tracefile with branch and line coverage. See geninfo(1)."""
     return "".join(
-        f"{line}\n" for file in coverage.files for line in _lcov(coverage.of(file), file)
+        f"{line}\n"
+        for file in coverage.files
+        for line in _lcov_record(coverage.for_file(file), file)
     )
 
 
 def _with_table(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> str:
     missing = [branch for coverage in coverages for branch in coverage.missing]
-    lines = [f"{it.file}:{it.line}: {it.missed}: {it.condition}" for it in missing]
+    lines = [
+        f"{branch.file}:{branch.line}: {branch.missed}: {branch.condition}" for branch in missing
+    ]
     if lines:
         lines.append("")
+
     width = max(map(len, rows), default=0)
     for name, row in rows.items():
         lines.append(f"{name:<{width}}  {len(row.taken):>4} of {len(row.branches):>4}")
+
     total = sum(len(coverage.branches) for coverage in coverages)
     if total:
-        of_charts = f" in {pluralize(len(coverages), 'chart')}" if len(coverages) > 1 else ""
-        lines.append(
-            f"{_shown(100 * (total - len(missing)) / total)} % of {total} branches{of_charts}"
-        )
+        percent = _format_percent(100 * (total - len(missing)) / total)
+        in_charts = f" in {pluralize(len(coverages), 'chart')}" if len(coverages) > 1 else ""
+        lines.append(f"{percent} % of {total} branches{in_charts}")
     else:
         lines.append("no branches to cover")
     return "".join(f"{line}\n" for line in lines)
 
 
-def _shown(percent: float) -> str:
+def _format_percent(percent: float) -> str:
     """Round down, so that only full coverage shows as 100.0."""
     return f"{int(percent * 10) / 10:.1f}"
 
 
-def _lcov(coverage: Coverage, file: str) -> Iterator[str]:
+def _lcov_record(coverage: Coverage, file: str) -> Iterator[str]:
     yield f"SF:{file}"
+
     blocks: dict[int, int] = {}
     for branch in coverage.branches:
-        number = blocks[branch.line] = blocks.get(branch.line, -1) + 1
+        number = blocks.get(branch.line, 0)
+        blocks[branch.line] = number + 1
         yield f"BRDA:{branch.line},0,{number},{int(branch in coverage.taken)}"
     yield f"BRF:{len(coverage.branches)}"
     yield f"BRH:{len(coverage.taken)}"
-    lines = dict(_lines(coverage, coverage.sources[file]))
+
+    lines = dict(_line_coverage(coverage, coverage.sources[file]))
     for line, is_taken in lines.items():
         yield f"DA:{line},{int(is_taken)}"
     yield f"LF:{len(lines)}"
     yield f"LH:{sum(lines.values())}"
+
     yield "end_of_record"
 
 
-def _lines(coverage: Coverage, source: str) -> Iterator[tuple[int, bool]]:
+def _line_coverage(coverage: Coverage, source: str) -> Iterator[tuple[int, bool]]:
     """For each nonblank line, yield whether its innermost branch is taken."""
-    at = 0
+    offset = 0
     for number, line in enumerate(source.split("\n"), 1):
-        first = at + len(line) - len(line.lstrip())
-        around = [it for it in coverage.branches if it.start <= first < it.end]
+        first = offset + len(line) - len(line.lstrip())
+        enclosing = [branch for branch in coverage.branches if branch.start <= first < branch.end]
         if line.strip():
-            yield number, not around or max(around, key=lambda it: it.start) in coverage.taken
-        at += len(line) + 1
+            innermost = max(enclosing, key=lambda branch: branch.start, default=None)
+            yield number, innermost is None or innermost in coverage.taken
+        offset += len(line) + 1

@@ -20,7 +20,7 @@ class CasesFolder(pytest.Directory):
 
     def collect(self) -> Iterable[pytest.Collector]:
         """Collect the case files and the snapshots of deleted cases."""
-        suite = _suite_of(self, self.path.parent)
+        suite = _load_suite(self, self.path.parent)
         for file in sorted({case.home for case in suite.cases.values() if case.home}):
             ignored = self.ihook.pytest_ignore_collect(collection_path=file, config=self.config)
             if file.parent == self.path and not ignored:
@@ -37,11 +37,12 @@ class CaseFile(pytest.File):
 
     def collect(self) -> Iterable[pytest.Collector | pytest.Item]:
         """Collect a test per case, plus the deleted cases if the chart has no ci/."""
-        suite = _suite_of(self, self.folder)
+        suite = _load_suite(self, self.folder)
         for case in suite.cases.values():
             if case.home == self.path:
                 name = TEST if self.path.name == f"{case.name}-values.yaml" else case.name
                 yield SnapshotTest.from_parent(self, name=name, suite=suite, case=case.name)
+
         if self.path.name == "Chart.yaml" and not (self.folder / settings.CASES).is_dir():
             yield from _deleted_cases(self, suite)
 
@@ -61,7 +62,9 @@ class DeletedCase(pytest.File):
 def is_snapshot_folder(path: Path, config: pytest.Config) -> bool:
     """Return whether a folder has the snapshots of a chart under test."""
     try:
-        return any(path == _cached_suite(config, it).snapshots for it in settings.charts(config))
+        return any(
+            path == _cached_suite(config, chart).snapshots for chart in settings.charts(config)
+        )
     except ChartproofError:
         return False  # the chart's collectors report that
 
@@ -71,7 +74,7 @@ def _deleted_cases(node: pytest.Collector, suite: Suite) -> Iterable[DeletedCase
         yield DeletedCase.from_parent(node, path=suite.snapshots / name, suite=suite)
 
 
-def _suite_of(node: pytest.Collector, folder: Path) -> Suite:
+def _load_suite(node: pytest.Collector, folder: Path) -> Suite:
     """Return a chart's suite. Report an invalid chartproof.yaml without a traceback."""
     try:
         return _cached_suite(node.config, folder)

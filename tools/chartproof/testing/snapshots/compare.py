@@ -23,7 +23,7 @@ class Comparison:
             "without a snapshot": len(self.missing),
             "no longer rendered": len(self.unused),
         }
-        return ", ".join(f"{count} {what}" for what, count in counts.items() if count)
+        return ", ".join(f"{count} {label}" for label, count in counts.items() if count)
 
 
 def shared_names(stored: Mapping[str, bytes]) -> list[str]:
@@ -32,12 +32,13 @@ def shared_names(stored: Mapping[str, bytes]) -> list[str]:
 
 
 def compare(
-    rendered: Texts, stored: Mapping[str, bytes], of_default: Mapping[str, bytes]
+    rendered: Texts, stored: Mapping[str, bytes], default_stored: Mapping[str, bytes]
 ) -> Comparison:
     """Compare a case's output with its own files, and those it shares with the default case."""
     shared = shared_names(stored)
-    approved = {name: of_default[name] for name in shared if name in of_default}
+    approved = {name: default_stored[name] for name in shared if name in default_stored}
     approved |= {name: content for name, content in stored.items() if name != SHARED}
+
     changed = {
         name: approved[name].decode(errors="replace")
         for name, text in rendered.items()

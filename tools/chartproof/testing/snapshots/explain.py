@@ -18,7 +18,7 @@ from chartproof.chart.render import render
 from chartproof.paths import FieldPath, format_path, indexed
 from chartproof.text_diff import new_paths
 
-_LISTED = 5
+_MAX_CAUSES = 5
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 
 
@@ -38,10 +38,12 @@ class Explanation:
     def causes(self, name: str, old: str, new: str, start: Path) -> Iterator[str]:
         """Yield the template location of each changed field in a snapshot."""
         manifests = self._manifests.get(name.removesuffix(".yaml"), ())
-        if len(manifests) == 1:
-            for path in new_paths(old, new)[:_LISTED]:
-                if source := cause(manifests[0], path, start):
-                    yield f"{format_path(path)} is from {source}"
+        if len(manifests) != 1:
+            return
+
+        for path in new_paths(old, new)[:_MAX_CAUSES]:
+            if source := cause(manifests[0], path, start):
+                yield f"{format_path(path)} is from {source}"
 
     @cached_property
     def _manifests(self) -> Mapping[str, Sequence[Manifest]]:
@@ -52,20 +54,25 @@ class Explanation:
         return render(self.chart, self.case.values, self.case.options)
 
 
-def cause(manifest: Manifest, parts: FieldPath, start: Path) -> str | None:
+def cause(manifest: Manifest, path: FieldPath, start: Path) -> str | None:
     """Describe the template line that renders a field and the values it reads, or return None.
 
-    `parts` is the field's path, with list items by name. The file is shown relative to `start`.
+    `path` is the field's path, with list items by name. The file is shown relative to `start`.
     """
-    if not parts or parts[0] not in manifest.body:
+    if not path or path[0] not in manifest.body:
         return None
-    file, line = manifest.origin(indexed(parts, manifest.body))
+
+    file, line = manifest.origin(indexed(path, manifest.body))
     if line is None:
         return None
+
     chart = manifest.chart
-    source = next((it for name, it in chart.templates.items() if chart.locate(name) == file), "")
+    source = next(
+        (text for name, text in chart.templates.items() if chart.locate(name) == file), ""
+    )
     lines = source.splitlines()
     text = lines[line - 1] if line <= len(lines) else ""
-    values = dict.fromkeys(found.removeprefix(".") for found in _VALUE.findall(text))
+
+    values = dict.fromkeys(match.removeprefix(".") for match in _VALUE.findall(text))
     reads = f", reads values at {', '.join(values)}" if values else ""
     return f"{relpath(file, start)}:{line}{reads}"

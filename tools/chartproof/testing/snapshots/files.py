@@ -45,7 +45,7 @@ def read(folder: Path) -> dict[str, bytes]:
 
 def store(folder: Path, contents: Mapping[str, bytes], stored: Mapping[str, bytes]) -> int:
     """Write the files that differ from those `stored`, and return their number."""
-    changed = {name: it for name, it in contents.items() if stored.get(name) != it}
+    changed = {name: content for name, content in contents.items() if stored.get(name) != content}
     for name, content in changed.items():
         folder.mkdir(parents=True, exist_ok=True)
         write(folder / name, content)

@@ -35,13 +35,15 @@ class SnapshotTest(pytest.Item):
         items = [] if hasattr(self.config, "workerinput") else self.session.items
         tests = (item for item in items if isinstance(item, SnapshotTest))
         self.suite.select(test.case for test in tests if test.suite is self.suite)
+
         result = self.suite.check(self.case, self._policy)
         # As text, which xdist can send. The summary needs no more of a failure than its first line.
         brief = replace(result, failure=result.failure[:1])
         self.user_properties.append((_RESULT, json.dumps(asdict(brief))))
         if not result.failure:
             return
-        lines = [*map(self._colored, result.failure)]
+
+        lines = [*map(self._colorize, result.failure)]
         if result.is_fixed_by_update:
             command = f"pytest {shlex.quote(self._selector)} --snapshot-update"
             lines.append(sanitize(f"If the chart is right, run: {command}"))
@@ -73,14 +75,14 @@ class SnapshotTest(pytest.Item):
         file = os.path.relpath(self.path, start)
         return file if self.name == TEST else f"{file}::{self.name}"
 
-    def _colored(self, line: str) -> str:
+    def _colorize(self, line: str) -> str:
         color = color_of(line)
         if color is None:
             return sanitize(line)
         return self.config.get_terminal_writer().markup(sanitize(line), **{color: True})
 
 
-def results_of(reports: Iterable[pytest.TestReport]) -> list[Result]:
+def recorded_results(reports: Iterable[pytest.TestReport]) -> list[Result]:
     """Return the results that the snapshot tests of a run have recorded."""
     properties = (pair for report in reports for pair in report.user_properties)
     return [Result(**json.loads(str(value))) for name, value in properties if name == _RESULT]

@@ -33,24 +33,26 @@ def snapshot_folder(chart: Path, start: Path, pattern: str | None = None) -> Pat
     chart_path = workspace.folder.relative_to(root).as_posix()
     if workspace.folder == root:
         chart_path = "chart"  # tests/snapshots may well be another tool's
+
     if pattern:
         folder = (start / pattern.replace(CHART, chart_path)).resolve()
     else:
         folder = root / _configured_pattern(chart).replace(CHART, chart_path)
+
     # An update deletes files there.
-    for place in (folder, *folder.parents):
-        if place.is_symlink():
-            raise InputError(f"{place}: expected a folder, found a link")
+    for parent in (folder, *folder.parents):
+        if parent.is_symlink():
+            raise InputError(f"{parent}: expected a folder, found a link")
     if is_chart(folder):
         raise InputError(f"{folder}: expected a folder for snapshots, found a chart")
     return folder
 
 
-def pins_of(chart: Path) -> Pins:
+def read_pins(chart: Path) -> Pins:
     """Return what a chart's snapshots pin. Raises InputError."""
     settings = _shared_settings(chart)
-    if own := sections(chart).get("snapshots"):
-        settings |= own.fields(_PINS)
+    if section := sections(chart).get("snapshots"):
+        settings |= section.fields(_PINS)
     flags = {name: settings[key].flag() for key, name in _PINS.items() if key in settings}
     return Pins(**flags)
 
@@ -64,8 +66,9 @@ def _configured_pattern(chart: Path) -> str:
     node = _shared_settings(chart).get("folder")
     if node is None:
         return _DEFAULT
+
     pattern = PurePosixPath(node.string())
-    leaves_root = pattern.is_absolute() or {"..", ".git"} & {it.lower() for it in pattern.parts}
+    leaves_root = pattern.is_absolute() or {"..", ".git"} & {part.lower() for part in pattern.parts}
     if leaves_root or CHART not in pattern.parts:
         expected = f"expected a folder in the repository with {CHART} in its path"
         raise node.error(f"{expected}, such as {_DEFAULT}, found {pattern}")

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from pathlib import Path
 
-from chartproof.chart.chart import check
+from chartproof.chart.chart import check_chart_path
 from chartproof.chart.config.file import load_case
 from chartproof.errors import InputError
 from chartproof.testing.snapshots.location import snapshot_folder
@@ -17,13 +17,15 @@ def run(
 
     `snapshots` replaces the configured folder. Raises InputError.
     """
-    check(folder)
+    check_chart_path(folder)
     if not folder.is_dir():
         raise InputError(f"{folder}: expected a chart's folder, this is a file")
+
     suite = Suite(folder, snapshot_folder(folder, Path.cwd(), snapshots), Path.cwd())
     chosen = [name if name in suite.cases else load_case(folder, name).name for name in cases]
     names = chosen or [*suite.cases, *suite.deleted_cases()]
     suite.select(names)
+
     # The other cases refer to the default one.
     names.sort(key=lambda name: name != DEFAULT)
     return [suite.check(name, UPDATE if update else Policy()) for name in names]

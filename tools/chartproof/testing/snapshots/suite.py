@@ -12,15 +12,15 @@ from pathlib import Path
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.file import base_case, load_cases
 from chartproof.chart.loader import would_load
-from chartproof.chart.nondeterminism import proposal
+from chartproof.chart.nondeterminism import suggest_masks
 from chartproof.chart.pinning import FIXED
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.snapshots import files
 from chartproof.testing.snapshots.compare import Comparison, compare, shared_names
 from chartproof.testing.snapshots.explain import Explanation
 from chartproof.testing.snapshots.files import SHARED, Texts
-from chartproof.testing.snapshots.location import pins_of
-from chartproof.testing.snapshots.texts import of_case
+from chartproof.testing.snapshots.location import read_pins
+from chartproof.testing.snapshots.texts import render_case
 from chartproof.testing.snapshots.versions import with_pinned_version
 from chartproof.text_diff import difference
 from chartproof.threads import THREADS
@@ -65,11 +65,13 @@ class Suite:
         self.folder = folder
         self.snapshots = snapshots
         self._start = start
-        cases = load_cases(folder) or [
-            replace(base_case(folder, DEFAULT), home=folder / "Chart.yaml")
-        ]
+
+        cases = load_cases(folder)
+        if not cases:
+            cases = [replace(base_case(folder, DEFAULT), home=folder / "Chart.yaml")]
         self.cases = {case.name: case for case in cases}
-        self._pins = pins_of(folder)
+
+        self._pins = read_pins(folder)
         self._draw = FIXED if self._pins.random else None
         self._renders: dict[str, Future[Texts]] = {}
         self._selected: set[str] = set()
@@ -77,7 +79,7 @@ class Suite:
 
     def deleted_cases(self) -> list[str]:
         """Return the names of the snapshot folders that have no case."""
-        folders = (it for it in self.snapshots.glob("*/") if it.name not in self.cases)
+        folders = (path for path in self.snapshots.glob("*/") if path.name not in self.cases)
         return sorted(folder.name for folder in folders if files.holds_any(folder))
 
     def select(self, names: Iterable[str]) -> None:
@@ -92,46 +94,54 @@ class Suite:
             return Result(name, str(error).replace(f"{self._start}{os.sep}", "").splitlines())
 
     def _check(self, name: str, policy: Policy) -> Result:
-        stored = self._stored(name)
-        rendered = self._rendered(name) if name in self.cases else {}
-        of_default = self._stored(DEFAULT) if SHARED in stored else {}
-        found = compare(rendered, stored, of_default)
-        if rendered and found and (masks := self._explain(name).random_values):
-            lines = [*proposal(masks, self._shown(self.folder / SETTINGS_FILE))]
+        stored = self._read_stored(name)
+        rendered = self._render(name) if name in self.cases else {}
+        default_stored = self._read_stored(DEFAULT) if SHARED in stored else {}
+        mismatches = compare(rendered, stored, default_stored)
+
+        if rendered and mismatches and (masks := self._explain(name).random_values):
+            lines = [*suggest_masks(masks, self._relative(self.folder / SETTINGS_FILE))]
             return Result(name, lines if self._pins.random else [*lines, _PIN_RANDOM])
-        result = Result(name, unchanged=len(rendered) - len(found.changed) - len(found.missing))
-        unused = [self._shown(self.snapshots / name / file) for file in found.unused]
+
+        result = Result(
+            name, unchanged=len(rendered) - len(mismatches.changed) - len(mismatches.missing)
+        )
+        unused = [self._relative(self.snapshots / name / file) for file in mismatches.unused]
         if policy.keeps_unused:
             result = replace(result, kept_unused=unused)
-        if policy.writes_changed or (policy.writes_missing and not found.changed):
-            kept = found.unused if policy.keeps_unused else ()
+
+        if policy.writes_changed or (policy.writes_missing and not mismatches.changed):
+            kept = mismatches.unused if policy.keeps_unused else ()
             written = self._update(name, rendered, stored, kept)
             return replace(result, written=written, deleted=() if policy.keeps_unused else unused)
+
         if policy.keeps_unused:
-            found = replace(found, unused=())
-        if not found:
+            mismatches = replace(mismatches, unused=())
+        if not mismatches:
             return result
-        failure = [*self._describe(name, found, rendered, shared_names(stored))]
+
+        failure = [*self._describe(name, mismatches, rendered, shared_names(stored))]
         return replace(result, failure=failure, is_fixed_by_update=True)
 
     @cached_property
     def _chart(self) -> Chart:
         chart = Chart.load(self.folder)
-        self._check_not_in(chart)
+        self._check_not_packaged(chart)
         return with_pinned_version(chart) if self._pins.version else chart
 
-    def _check_not_in(self, chart: Chart) -> None:
+    def _check_not_packaged(self, chart: Chart) -> None:
         """Raise InputError if the snapshots would become files of the chart."""
         if not (chart.source and self.snapshots.is_relative_to(self.folder.resolve())):
             return
-        inside = self.snapshots.relative_to(self.folder.resolve()).as_posix()
-        if would_load(chart.source, f"{inside}/{DEFAULT}/any.yaml"):
+
+        relative = self.snapshots.relative_to(self.folder.resolve()).as_posix()
+        if would_load(chart.source, f"{relative}/{DEFAULT}/any.yaml"):
             raise InputError(
                 f"{self.folder / '.helmignore'}: the snapshots would be packaged with the chart;"
-                f" add the line /{inside}/"
+                f" add the line /{relative}/"
             )
 
-    def _rendered(self, name: str) -> Texts:
+    def _render(self, name: str) -> Texts:
         """Return a case's snapshots. The first call renders all selected cases in parallel."""
         if name not in self._renders:
             app_version = self._chart.metadata.get("appVersion", "") if self._pins.version else ""
@@ -140,7 +150,7 @@ class Suite:
                 for other in {name, *self._selected} - self._renders.keys():
                     case = self.cases[other]
                     self._renders[other] = pool.submit(
-                        of_case, self._chart, case, app_version, self._draw
+                        render_case, self._chart, case, app_version, self._draw
                     )
         return self._renders[name].result()
 
@@ -149,7 +159,7 @@ class Suite:
             self._explanation = Explanation(self._chart, self.cases[name], self._draw)
         return self._explanation
 
-    def _stored(self, name: str) -> dict[str, bytes]:
+    def _read_stored(self, name: str) -> dict[str, bytes]:
         folder = self.snapshots / name
         if folder.is_symlink():
             raise InputError(f"{folder}: expected a folder, found a link")
@@ -160,11 +170,12 @@ class Suite:
         if name == DEFAULT or DEFAULT not in self.cases or not rendered:
             return []
         try:
-            of_default = self._rendered(DEFAULT)
+            default_rendered = self._render(DEFAULT)
         except ChartproofError:
             return []  # its own test reports that
-        both = rendered.keys() & of_default.keys()
-        return sorted(file for file in both if rendered[file].text == of_default[file].text)
+
+        both = rendered.keys() & default_rendered.keys()
+        return sorted(file for file in both if rendered[file].text == default_rendered[file].text)
 
     def _update(
         self, name: str, rendered: Texts, stored: Mapping[str, bytes], kept: Iterable[str]
@@ -172,36 +183,41 @@ class Suite:
         """Store a case's snapshots, and return how many were written."""
         own = {file: text.text.encode() for file, text in rendered.items()}
         shared = {file: own.pop(file) for file in self._same_as_default(name, rendered)}
+
         written = 0
         if shared:
             # The default case may not be selected, or may run later.
-            written += files.store(self.snapshots / DEFAULT, shared, self._stored(DEFAULT))
+            written += files.store(self.snapshots / DEFAULT, shared, self._read_stored(DEFAULT))
             own[SHARED] = "".join(f"{file}\n" for file in shared).encode()
+
         written += files.store(self.snapshots / name, own, stored)
         files.delete(self.snapshots / name, stored.keys() - own.keys() - set(kept))
         return written
 
     def _describe(
-        self, name: str, found: Comparison, rendered: Texts, shared: Iterable[str]
+        self, name: str, mismatches: Comparison, rendered: Texts, shared: Iterable[str]
     ) -> Iterator[str]:
         """Yield the lines of a failure: each mismatched file, its changes and their templates."""
-        yield f"{found} in {self._shown(self.snapshots / name)}"
+        yield f"{mismatches} in {self._relative(self.snapshots / name)}"
+
         shown_elsewhere = set[str]()
         if DEFAULT in self._selected:
             shown_elsewhere = set(shared).intersection(self._same_as_default(name, rendered))
-        if repeated := sorted(found.changed.keys() & shown_elsewhere):
+        if repeated := sorted(mismatches.changed.keys() & shown_elsewhere):
             yield f"changed as in case {DEFAULT}: {', '.join(repeated)}"
-        for file, approved in found.changed.items():
+
+        for file, approved in mismatches.changed.items():
             if file not in repeated:
                 text = rendered[file].text
                 causes = self._explain(name).causes(file, approved, text, self._start)
                 yield f"changed: {file}, from {rendered[file].origin}"
                 yield from (f"  {line}" for line in difference(approved, text))
                 yield from (f"  {cause}" for cause in causes)
-        for file in found.missing:
+
+        for file in mismatches.missing:
             yield f"no snapshot yet: {file}, from {rendered[file].origin}"
-        for file in found.unused:
+        for file in mismatches.unused:
             yield f"no longer rendered: {file}"
 
-    def _shown(self, path: Path) -> str:
+    def _relative(self, path: Path) -> str:
         return os.path.relpath(path, self._start)

@@ -19,11 +19,13 @@ def summary(results: Sequence[Result], charts: int = 1) -> Iterator[str]:
     for result in results:
         yield from (f"deleted unused snapshot: {file}" for file in result.deleted)
         yield from (f"unused snapshot: {file}" for file in result.kept_unused)
+
     counts = [pluralize(charts, "chart")] if charts > 1 else []
     counts.append(pluralize(len(results), "case"))
     if failed := sum(bool(result.failure) for result in results):
         counts.append(f"{failed:,} failed")
-    counts.append(f"{pluralize(sum(it.unchanged for it in results), 'snapshot')} unchanged")
+    counts.append(f"{pluralize(sum(result.unchanged for result in results), 'snapshot')} unchanged")
     if written := sum(result.written for result in results):
         counts.append(f"{written:,} written")
+
     yield f"chartproof: {', '.join(counts)}"

@@ -19,24 +19,26 @@ from chartproof.testing.snapshots.versions import without_app_version_label
 from chartproof.testing.snapshots.writer import to_yaml
 
 
-def of_case(chart: Chart, case: Case, app_version: str = "", draw: Draw | None = None) -> Texts:
+def render_case(chart: Chart, case: Case, app_version: str = "", draw: Draw | None = None) -> Texts:
     """Render a case's snapshots. A case that fails as expected has none.
 
     Raises the same errors as `texts`, or ChartproofError if an expected failure doesn't occur.
     """
     if case.expected_failure is None:
-        return texts(chart, case.values, case.options, case.masks, app_version, draw)
+        return render_snapshots(chart, case.values, case.options, case.masks, app_version, draw)
+
     failure = None
     try:
-        texts(chart, case.values, case.options)
+        render_snapshots(chart, case.values, case.options)
     except ChartproofError as error:
         failure = str(error)
+
     if mismatch := case.failure_mismatch(failure):
         raise ChartproofError(mismatch)
     return {}
 
 
-def texts(
+def render_snapshots(
     chart: Chart,
     values: Mapping[str, Any] | None = None,
     options: RenderOptions | None = None,
@@ -51,22 +53,28 @@ def texts(
     `render`, or ManifestError.
     """
     values, options = values or {}, options or RenderOptions()
-    release = (
-        render_pinned(chart, values, options, draw) if draw else render(chart, values, options)
-    )
+    if draw:
+        release = render_pinned(chart, values, options, draw)
+    else:
+        release = render(chart, values, options)
+
     documents = (*release.crds, *release.documents)
-    objects = [it for document in documents for it in _serialize(document, masks, app_version)]
+    objects = [
+        entry for document in documents for entry in _serialize(document, masks, app_version)
+    ]
+
     files = defaultdict(list)
-    names = file_names(tuple(it.identity for it in objects))
+    names = file_names(tuple(entry.identity for entry in objects))
     for name, serialized in zip(names, objects, strict=True):
         files[f"{name}.yaml"].append(serialized)
-    found = {
-        name: Text("---\n".join(it.text for it in group), [it.template for it in group])
+
+    snapshots = {
+        name: Text("---\n".join(entry.text for entry in group), [entry.template for entry in group])
         for name, group in files.items()
     }
     if notes := release.notes.strip():
-        found[NOTES] = Text("\n".join([*notes.splitlines(), ""]), ["NOTES.txt"])
-    return found
+        snapshots[NOTES] = Text("\n".join([*notes.splitlines(), ""]), ["NOTES.txt"])
+    return snapshots
 
 
 class _Serialized(NamedTuple):
@@ -86,6 +94,6 @@ def _serialize(
         if app_version:
             body = without_app_version_label(body, app_version)
         if body:
-            identity = Identity.of(manifest, masks)
+            identity = Identity.from_manifest(manifest, masks)
             serialized.append(_Serialized(identity, manifest.template, to_yaml(body)))
     return tuple(serialized)

@@ -21,6 +21,7 @@ def with_pinned_version(chart: Chart) -> Chart:
         folder, _, file = name.rpartition("/")
         if folder not in chart.local_charts or file not in ("Chart.yaml", "requirements.yaml"):
             return content
+
         metadata = fields(yamlio.load(content.decode()))
         if file == "Chart.yaml":
             metadata["version"] = PINNED_VERSION

@@ -10,10 +10,10 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any
 
-_FIRST = {key: rank for rank, key in enumerate(("apiVersion", "kind", "metadata", "name"))}
+_KEY_ORDER = {key: rank for rank, key in enumerate(("apiVersion", "kind", "metadata", "name"))}
 _INDENT = "  "
 _PLAIN = re.compile(r"(?:--?[a-z]|[\w./])[\w./@+=~%$,()-]*(?:(?: +|:+)[\w./@+=~%$,()-]+)*")
-_WORDS = frozenset({"null", "true", "false", "yes", "no", "on", "off", "y", "n"})
+_RESERVED_WORDS = frozenset({"null", "true", "false", "yes", "no", "on", "off", "y", "n"})
 # Whatever any version of YAML reads as a number, a date or a time, and version numbers too.
 _NUMERIC = re.compile(
     r"[-+]?\.?[0-9][0-9_.]*(?:e[-+]?[0-9]+)?"
@@ -34,40 +34,40 @@ def to_yaml(body: Mapping[str, Any]) -> str:
 def _write(value: Any, head: str, indent: str, lines: list[str]) -> None:
     """Append a nonempty mapping or list to `lines`, starting its first line with `head`."""
     # Appending to a list is three times as fast as nested generators.
-    below = indent + _INDENT
+    child_indent = indent + _INDENT
     if isinstance(value, dict):
         for key, item in sorted(value.items(), key=_rank):
             key_head = f"{head}{scalar(key)}:"
             if isinstance(item, dict | list) and item:
                 lines.append(key_head)
-                _write(item, below, below, lines)
+                _write(item, child_indent, child_indent, lines)
             else:
-                _write_leaf(item, key_head, below, lines)
+                _write_leaf(item, key_head, child_indent, lines)
             head = indent
     else:
         for item in value:
             if isinstance(item, dict | list) and item:
-                _write(item, f"{head}- ", below, lines)
+                _write(item, f"{head}- ", child_indent, lines)
             else:
-                _write_leaf(item, f"{head}-", below, lines)
+                _write_leaf(item, f"{head}-", child_indent, lines)
             head = indent
 
 
 def _write_leaf(item: Any, head: str, indent: str, lines: list[str]) -> None:
     """Append a scalar after `head`, using `indent` for any further lines."""
-    if isinstance(item, str) and "\n" in item and _has_lines(item):
+    if isinstance(item, str) and "\n" in item and _fits_a_block(item):
         lines.append(f"{head} |{_block_indicators(item)}")
-        lines += [f"{indent}{it}" if it else "" for it in item.removesuffix("\n").split("\n")]
+        lines += [f"{indent}{line}" if line else "" for line in item.removesuffix("\n").split("\n")]
     else:
         lines.append(f"{head} {scalar(item)}")
 
 
 def _rank(entry: tuple[Any, Any]) -> tuple[int, str]:
     key, _ = entry
-    return (_FIRST.get(key, len(_FIRST)), str(key))
+    return (_KEY_ORDER.get(key, len(_KEY_ORDER)), str(key))
 
 
-def _has_lines(text: str) -> bool:
+def _fits_a_block(text: str) -> bool:
     """Return whether a string can be written as a block scalar."""
     return "\n" in text.lstrip("\n") and text.replace("\n", "").replace("\t", "").isprintable()
 
@@ -83,7 +83,7 @@ def _block_indicators(text: str) -> str:
 def scalar(value: Any) -> str:
     """Serialize a value on one line."""
     if isinstance(value, str):
-        return _string(value)
+        return _format_string(value)
     if value is None:
         return "null"
     if isinstance(value, bool):
@@ -93,15 +93,19 @@ def scalar(value: Any) -> str:
 
 
 @lru_cache(maxsize=4096)  # the same strings recur in many objects
-def _string(text: str) -> str:
-    if _PLAIN.fullmatch(text) and text.lower() not in _WORDS and not _NUMERIC.fullmatch(text):
+def _format_string(text: str) -> str:
+    if (
+        _PLAIN.fullmatch(text)
+        and text.lower() not in _RESERVED_WORDS
+        and not _NUMERIC.fullmatch(text)
+    ):
         return text
     if text.isprintable():
         return "'" + text.replace("'", "''") + "'"
-    return '"' + "".join(map(_escaped, text)) + '"'
+    return '"' + "".join(map(_escape, text)) + '"'
 
 
-def _escaped(character: str) -> str:
+def _escape(character: str) -> str:
     if character in '"\\':
         return f"\\{character}"
     if character.isprintable():
