@@ -1,12 +1,14 @@
-"""The entry point of `workers`. Reports user modules that shadow one it needs."""
+"""The entry point of `workers`.
 
-from __future__ import annotations
+It lives outside the package, so that it still runs when a user's file hides a module that the
+package imports, and can name that file. For the same reason it avoids pathlib.
+"""
 
 import gc
 import os
 import sys
 
-NEEDED = (
+DEPENDENCIES = (
     "rabbitmq_workers",
     "opentelemetry",
     "pika",
@@ -21,16 +23,15 @@ NEEDED = (
 
 def main() -> None:
     """Run the command line."""
-    if given := os.environ.get("PYTHONPATH"):
-        # Child processes need absolute paths if a handler changes the working directory.
-        folders = map(os.path.abspath, given.split(os.pathsep))
-        os.environ["PYTHONPATH"] = os.pathsep.join(folders)
+    folders = _make_python_path_absolute()
+
     try:
         import signal
 
         # In a container, PID 1 ignores signals that have no handler. The worker replaces this one
         # after startup.
         signal.signal(signal.SIGTERM, lambda *_: os._exit(128 + signal.SIGTERM))
+
         # Imports leave little garbage, and looking for it takes a third of their time.
         gc.disable()
         from rabbitmq_workers.cli.main import main as run
@@ -38,34 +39,49 @@ def main() -> None:
         gc.freeze()
         gc.enable()
     except Exception as error:
-        for module, path in _user_modules():
-            if module in sys.stdlib_module_names or module in NEEDED:
-                _refuse(module, path, f" ({error})")
+        for module, path in _list_user_modules(folders):
+            if module in sys.stdlib_module_names or module in DEPENDENCIES:
+                _exit_for_shadowing(module, path, f" ({error})")
         raise
-    for module, path in _user_modules():
-        file = getattr(sys.modules.get(module), "__file__", None) or ""
-        # Check only the standard library: our dependencies may be installed on PYTHONPATH.
-        if module in sys.stdlib_module_names and file.startswith(path):
-            _refuse(module, path)
+
+    # An import can also succeed with the wrong file. Check only the standard library: our
+    # dependencies may be installed on PYTHONPATH.
+    for module, path in _list_user_modules(folders):
+        imported_file = getattr(sys.modules.get(module), "__file__", None) or ""
+        if module in sys.stdlib_module_names and imported_file.startswith(path):
+            _exit_for_shadowing(module, path)
+
     run()
 
 
-def _refuse(module: str, path: str, why: str = "") -> None:
-    """Exit with the name of the file that shadows a module."""
-    hint = f"it hides the module {module!r} that the worker needs; rename it"
-    sys.stderr.write(f"{path}: {hint}{why}\n")
-    sys.exit(2)
+def _make_python_path_absolute() -> list[str]:
+    """Return the folders of PYTHONPATH, which child processes must find after a chdir."""
+    python_path = os.environ.get("PYTHONPATH")
+    if not python_path:
+        return []
+
+    folders = [os.path.abspath(folder) for folder in python_path.split(os.pathsep)]
+    os.environ["PYTHONPATH"] = os.pathsep.join(folders)
+    return folders
 
 
-def _user_modules() -> list[tuple[str, str]]:
-    """List the name and path of each module on PYTHONPATH. Avoids pathlib: it may be shadowed."""
+def _list_user_modules(folders: list[str]) -> list[tuple[str, str]]:
+    """Return the name and path of each module in these folders."""
     # Some tools put the standard library on PYTHONPATH.
-    own = {os.path.dirname(os.path.abspath(file)) for file in (__file__, os.__file__)}  # noqa: PTH100, PTH120
-    found = []
-    for folder in os.environ.get("PYTHONPATH", "").split(os.pathsep):
-        if folder not in own and os.path.isdir(folder):  # noqa: PTH112
-            names = sorted(os.listdir(folder))  # noqa: PTH208
-            # List imported modules first, since the others may be harmless.
-            names.sort(key=lambda each: each.removesuffix(".py") not in sys.modules)
-            found += [(name.removesuffix(".py"), os.path.join(folder, name)) for name in names]  # noqa: PTH118
-    return found
+    trusted = {os.path.dirname(os.path.abspath(file)) for file in (__file__, os.__file__)}
+
+    modules = [
+        (name.removesuffix(".py"), os.path.join(folder, name))
+        for folder in folders
+        if folder not in trusted and os.path.isdir(folder)
+        for name in sorted(os.listdir(folder))
+    ]
+
+    # Imported modules come first, since the others may be harmless.
+    return sorted(modules, key=lambda module: module[0] not in sys.modules)
+
+
+def _exit_for_shadowing(module: str, path: str, cause: str = "") -> None:
+    hint = f"it hides the module {module!r} that the worker needs; rename it"
+    sys.stderr.write(f"{path}: {hint}{cause}\n")
+    sys.exit(2)

@@ -527,8 +527,6 @@ workerDefaults:
   # -- Your own retry queue, as for an external broker before RabbitMQ 4.3. Failed messages must
   # expire there and be dead-lettered back
   retryQueue: ""
-  # -- Record the traceback on dead letters; turn it off if it could reveal sensitive data
-  deadLetterTraceback: true
 
   ## Producers only.
 
@@ -558,8 +556,6 @@ workerDefaults:
     existingClaim: ""
   # -- Maximum unconfirmed messages
   maxUnconfirmed: 500
-  # -- Seconds without a confirm before the producer reconnects
-  confirmTimeoutSeconds: 30
   # -- Maximum body size, in bytes or as a quantity; must not exceed RabbitMQ's max_message_size
   maxBody: 16Mi
 
@@ -575,8 +571,6 @@ workerDefaults:
   heartbeatSeconds: 10
   # -- Seconds to wait for a broker host before trying the next
   connectTimeoutSeconds: 10
-  # -- Maximum backoff in seconds before retrying all hosts
-  reconnectWaitSeconds: 30
 
   ## Scaling and pods.
 

@@ -1,4 +1,8 @@
-"""Producers and consumers for RabbitMQ, with at-least-once delivery."""
+"""Producers and consumers for RabbitMQ, with at-least-once delivery.
+
+Describe a service with `App`, send messages with `publish`, and test both with
+`rabbitmq_workers.testing.MemoryBroker`.
+"""
 
 from rabbitmq_workers.app import App
 from rabbitmq_workers.dedup import Dedup

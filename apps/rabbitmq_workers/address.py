@@ -1,4 +1,4 @@
-"""Broker addresses, the order to try them in, and TLS files."""
+"""Broker addresses and TLS files."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pydantic_core import MultiHostHost, MultiHostUrl, ValidationError
 
 SHAPE = "amqp://user:password@host:5672/vhost"
 PORTS = {"amqp": 5672, "amqps": 5671}
-ESCAPED = "in a password write / ? # @ as %2F %3F %23 %40"
+ESCAPE_HINT = "in a password write / ? # @ as %2F %3F %23 %40"
 
 
 @dataclass(frozen=True)
@@ -47,37 +47,45 @@ def parse_address(url: str) -> Address:
     login, at, rest = url.rpartition("@")
     if "@" not in login:  # Commas separate hosts, except in the username or password.
         url = f"{login.replace(',', '%2C')}{at}{rest}"
+
     try:
         parsed = MultiHostUrl(url)
     except ValidationError as error:  # Its message would reveal the password.
         reason = error.errors()[0]["msg"].rpartition(", ")[2]
-        raise ValueError(f"{reason}; {ESCAPED}; expected {SHAPE}") from None
+        raise ValueError(f"{reason}; {ESCAPE_HINT}; expected {SHAPE}") from None
+
     hosts = parsed.hosts()
-    path = (parsed.path or "").removeprefix("/")
-    if parsed.scheme not in PORTS:
-        fault = "the scheme is not amqp:// or amqps://"
-    elif not hosts:
-        fault = "the host is missing"
-    elif parsed.query or parsed.fragment:
-        fault = f"it has a query or fragment; {ESCAPED}, and set options with MQ_ variables"
-    elif any(host["username"] or host["password"] for host in hosts[1:]):
-        fault = "only the first host can have a login"
-    elif "/" in path:
-        fault = "the virtual host contains a slash; write / as %2F"
-    else:
-        return Address(
-            hosts=tuple(_host(each, PORTS[parsed.scheme]) for each in hosts),
-            vhost=unquote(path) or "/",
-            tls=parsed.scheme == "amqps",
-            username=unquote(hosts[0]["username"] or "") or None,
-            password=unquote(hosts[0]["password"] or "") or None,
-        )
-    raise ValueError(f"{fault}; expected {SHAPE}")
+    vhost = (parsed.path or "").removeprefix("/")
+    if problem := _find_url_problem(parsed, vhost):
+        raise ValueError(f"{problem}; expected {SHAPE}")
+
+    return Address(
+        hosts=tuple(_parse_host(host, PORTS[parsed.scheme]) for host in hosts),
+        vhost=unquote(vhost) or "/",
+        tls=parsed.scheme == "amqps",
+        username=unquote(hosts[0]["username"] or "") or None,
+        password=unquote(hosts[0]["password"] or "") or None,
+    )
 
 
-def _host(given: MultiHostHost, default_port: int) -> Host:
-    port = default_port if given["port"] is None else given["port"]
-    return Host(unquote(given["host"] or "").strip("[]").lower(), port)
+def _find_url_problem(url: MultiHostUrl, vhost: str) -> str | None:
+    if url.scheme not in PORTS:
+        return "the scheme is not amqp:// or amqps://"
+    if not url.hosts():
+        return "the host is missing"
+    if url.query or url.fragment:
+        return f"it has a query or fragment; {ESCAPE_HINT}, and set options with MQ_ variables"
+    if any(host["username"] or host["password"] for host in url.hosts()[1:]):
+        return "only the first host can have a login"
+    if "/" in vhost:
+        return "the virtual host contains a slash; write / as %2F"
+    return None
+
+
+def _parse_host(host: MultiHostHost, default_port: int) -> Host:
+    name = unquote(host["host"] or "").strip("[]").lower()
+    port = default_port if host["port"] is None else host["port"]
+    return Host(name, port)
 
 
 @dataclass(frozen=True)
@@ -101,34 +109,32 @@ class TlsFiles:
             context.load_cert_chain(self.cert, self.key)
         return context
 
-    def faults(self) -> Iterator[tuple[str, str]]:
+    def find_problems(self) -> Iterator[tuple[str, str]]:
         """Yield the field name and the reason for each unusable file."""
-        unreadable = [(name, why) for name, path in vars(self).items() if (why := _fault(path))]
-        yield from unreadable
+        is_readable = True
+        for name, path in vars(self).items():
+            try:
+                if path:
+                    path.read_bytes()
+            except OSError as error:
+                is_readable = False
+                yield name, str(error.strerror)
+
         if self.key and not self.cert:
             yield "key", "it needs MQ_TLS_CERT, the matching certificate"
-        if unreadable:
+        if not is_readable:
             return
+
         # OpenSSL errors don't name the file, so try each separately.
-        if not TlsFiles(self.ca).loads():
+        if not TlsFiles(self.ca).is_loadable():
             yield "ca", "not a PEM certificate; expected -----BEGIN CERTIFICATE-----"
-        elif self.cert and not self.loads():
+        elif self.cert and not self.is_loadable():
             yield "cert", "not a PEM certificate, or it doesn't match the private key"
 
-    def loads(self) -> bool:
+    def is_loadable(self) -> bool:
         """Return True if OpenSSL accepts the files."""
         try:
             self.context()
         except ssl.SSLError:
             return False
         return True
-
-
-def _fault(path: Path | None) -> str | None:
-    """Return why a file cannot be read, or None."""
-    try:
-        if path:
-            path.read_bytes()
-    except OSError as error:
-        return error.strerror
-    return None

@@ -67,6 +67,23 @@ class App:
 
     Both may be generators that yield once. `lifespan` may take the app, and `message_context` the
     Message, or the list of a batch.
+
+    Example:
+        ```python
+        from dataclasses import dataclass
+
+        from rabbitmq_workers import App
+
+        @dataclass
+        class Order:
+            id: int
+
+        app = App()
+
+        @app.consumer("orders")
+        def book(order: Order) -> None:
+            print(f"booked order {order.id}")
+        ```
     """
 
     def __init__(
@@ -124,13 +141,26 @@ class App:
 
         Raises:
             ConfigError: The queue already has a consumer, or an option is invalid.
+
+        Example:
+            ```python
+            from rabbitmq_workers import App
+
+            app = App()
+
+            @app.consumer("mails", exchange="shop", routing_key="order.*", retries=5)
+            async def send_receipt(order: dict) -> None:
+                print(order["email"])
+            ```
         """
         if callable(queue):
             raise ConfigError('@app.consumer has no queue; expected @app.consumer("orders")')
         _check_queue(queue)
+
         routing_keys = (routing_key,) if isinstance(routing_key, str) else tuple(routing_key)
         _check_binding(exchange, routing_keys)
-        options = _checked_options(
+
+        options = _validate_options(
             concurrency=concurrency,
             prefetch=prefetch,
             handler_timeout=timeout,
@@ -150,6 +180,7 @@ class App:
                     f"queue {queue!r} already has the consumer {other.name}"
                     f"{loader.defined_at(other.handler)}; give {loader.name(handler)} its own queue"
                 )
+
             spec = ConsumerSpec(queue, handler, options, context, exchange, routing_keys)
             self.consumers[queue] = spec
             return handler
@@ -166,6 +197,7 @@ class App:
         _check_binding(name, ())
         if type not in get_args(ExchangeType):
             raise ConfigError(f"type={type!r}: expected topic, direct or fanout")
+
         known = BUILT_IN_EXCHANGES.get(name) or self._exchanges.setdefault(name, type)
         if known != type:
             raise ConfigError(f"exchange {name!r} already has the type {known}; expected one type")
@@ -187,19 +219,22 @@ class App:
         """The bindings of its queues."""
         bindings = []
         for queue, spec in self.consumers.items():
-            if spec.exchange:
-                default = {"topic": "#", "direct": queue, "fanout": ""}
-                keys = spec.routing_keys or [default[self.exchanges[spec.exchange]]]
-                bindings += [Binding(spec.exchange, key, queue) for key in dict.fromkeys(keys)]
+            if not spec.exchange:
+                continue
+
+            default_keys = {"topic": "#", "direct": queue, "fanout": ""}
+            keys = spec.routing_keys or [default_keys[self.exchanges[spec.exchange]]]
+            bindings += [Binding(spec.exchange, key, queue) for key in dict.fromkeys(keys)]
         return bindings
 
 
 class FunctionApp(App):
-    """A plain function as the handler of each of these queues."""
+    """Plain functions, by the queue that each consumes."""
 
-    def __init__(self, handler: Callable[..., Any], queues: Sequence[str]) -> None:
+    def __init__(self, functions: Mapping[str, Callable[..., Any]]) -> None:
         super().__init__()
-        self.consumers = {queue: ConsumerSpec(queue, handler) for queue in queues}
+        for queue, function in functions.items():
+            self.consumers[queue] = ConsumerSpec(queue, function)
 
 
 def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
@@ -211,17 +246,19 @@ def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
     if isinstance(found, App):
         check_app(found, variable, name)
         return found
+
     if not callable(found):
         kind = type(found).__name__
         raise loader.config_error(
             variable, name, f"it is of type {kind}; expected an App or a function"
         )
-    if why := handlers.find_problem(found):
-        raise loader.config_error(variable, name, why)
+    if reason := handlers.find_problem(found):
+        raise loader.config_error(variable, name, reason)
     if not queues:
-        why = "it is a function, so it needs a queue; name one, or set MQ_QUEUE"
-        raise loader.config_error(variable, name, why)
-    return FunctionApp(found, queues)
+        reason = "it is a function, so it needs a queue; name one, or set MQ_QUEUE"
+        raise loader.config_error(variable, name, reason)
+
+    return FunctionApp(dict.fromkeys(queues, found))
 
 
 def check_app(app: App, variable: str = "", name: str = "the app") -> None:
@@ -230,14 +267,15 @@ def check_app(app: App, variable: str = "", name: str = "the app") -> None:
     The decorator can't do this: an annotation may name a class that is defined further down.
     """
     if not app.consumers:
-        why = "it has no consumer; add one with @app.consumer, and import the module that does"
-        raise loader.config_error(variable, name, why)
+        reason = "it has no consumer; add one with @app.consumer, and import the module that does"
+        raise loader.config_error(variable, name, reason)
+
     for spec in app.consumers.values():
-        fault = handlers.find_problem(spec.handler, spec.context) or _batch_fault(spec)
-        if not isinstance(app, FunctionApp):
-            fault = fault or _unannotated(spec.handler)
-        if fault:
-            raise loader.config_error(variable, name, f"{spec.name}: {fault}")
+        problem = handlers.find_problem(spec.handler, spec.context) or _find_batch_problem(spec)
+        if not problem and not isinstance(app, FunctionApp):
+            problem = _find_missing_annotation(spec.handler)
+        if problem:
+            raise loader.config_error(variable, name, f"{spec.name}: {problem}")
 
 
 def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
@@ -248,6 +286,7 @@ def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
             known = ", ".join(app.consumers)
             hint = f"did you mean {nearest[0]!r}?" if nearest else f"it consumes {known}"
             raise ConfigError(f"the app has no consumer for the queue {queue!r}; {hint}")
+
     return [app.consumers[queue] for queue in dict.fromkeys(queues or app.consumers)]
 
 
@@ -256,19 +295,23 @@ def with_options(spec: ConsumerSpec, **options: Any) -> ConsumerSpec:
     return replace(spec, options={**spec.options, **options})
 
 
-def _unannotated(handler: Callable[..., Any]) -> str | None:
+def _find_missing_annotation(handler: Callable[..., Any]) -> str | None:
     """Other frameworks pass the decoded body to such a parameter, and we would pass a Message."""
-    if not inspect.isfunction(handler):
+    parameters = loader.parameters(handler)
+    if not (inspect.isfunction(handler) and parameters):
         return None
-    for first in (loader.parameters(handler) or [])[:1]:
-        is_plain = first.name.lstrip("_") in ("", "message") or first.kind is first.VAR_POSITIONAL
-        if first.annotation is first.empty and not is_plain:
-            place = loader.defined_at(handler)
-            return f"its parameter {first.name!r} has no annotation; {handlers.TYPES}{place}"
-    return None
+
+    first = parameters[0]
+    if first.annotation is not first.empty or first.kind is first.VAR_POSITIONAL:
+        return None
+    if first.name.lstrip("_") in ("", "message"):
+        return None
+
+    place = loader.defined_at(handler)
+    return f"its parameter {first.name!r} has no annotation; {handlers.TYPES}{place}"
 
 
-def _batch_fault(spec: ConsumerSpec) -> str | None:
+def _find_batch_problem(spec: ConsumerSpec) -> str | None:
     given = sorted(spec.options.keys() & {"batch", "batch_wait"})
     if not given or handlers.takes_batches(spec.handler):
         return None
@@ -276,14 +319,16 @@ def _batch_fault(spec: ConsumerSpec) -> str | None:
     return f"{given[0]} is set, but it takes one message; annotate its parameter list[...]{place}"
 
 
-def _checked_options(**given: Any) -> dict[str, Any]:
+def _validate_options(**given: Any) -> dict[str, Any]:
     options = {name: value for name, value in given.items() if value is not None}
-    faults = [
-        f"{OPTION_NAMES.get(name, name)}={options[name]!r}: {why}"
-        for name, why in invalid_fields(options).items()
+
+    problems = [
+        f"{OPTION_NAMES.get(name, name)}={options[name]!r}: {reason}"
+        for name, reason in invalid_fields(options).items()
     ]
-    if faults:
-        raise ConfigError("; ".join(faults))
+    if problems:
+        raise ConfigError("; ".join(problems))
+
     batch, prefetch = options.get("batch"), options.get("prefetch")
     if batch and prefetch and batch > prefetch:
         raise ConfigError(f"batch={batch}: it could never fill with prefetch={prefetch}; lower it")
@@ -301,10 +346,12 @@ def _check_binding(exchange: str | None, routing_keys: Sequence[str]) -> None:
         if routing_keys:
             raise ConfigError("routing_key is set, but exchange is not; set both, or neither")
         return
+
     _check_text("exchange name", exchange)
     if exchange.startswith("amq.") and exchange not in BUILT_IN_EXCHANGES:
         known = ", ".join(BUILT_IN_EXCHANGES)
         raise ConfigError(f"exchange {exchange!r}: expected a name without amq., or one of {known}")
+
     for key in routing_keys:
         _check_text("routing key", key, least=0)
 

@@ -4,22 +4,41 @@ from __future__ import annotations
 
 import inspect
 from collections import OrderedDict
+from collections.abc import Sequence
 from concurrent.futures import Future
 from threading import Lock
 from typing import Any, Protocol
 
+from rabbitmq_workers.app import App, FunctionApp
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime import loader
 
 VARIABLE = "MQ_DEDUP"
 METHODS = ("seen", "add")
-REMEMBERED = 100_000
+RECENT_IDS = 100_000
 
 
 class Dedup(Protocol):
     """A store of handled ids. MQ_DEDUP names its class or factory, which takes no arguments.
 
     The methods must be thread-safe. If they raise, the message fails.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Dedup
+
+        class Handled:
+            def __init__(self) -> None:
+                self.ids: set[str] = set()  # Several workers need a database instead.
+
+            def seen(self, message_id: str) -> bool:
+                return message_id in self.ids
+
+            def add(self, message_id: str) -> None:
+                self.ids.add(message_id)
+
+        store: Dedup = Handled()
+        ```
     """
 
     def seen(self, message_id: str) -> bool:
@@ -32,7 +51,7 @@ class Dedup(Protocol):
 class Recent:
     """Remembers the last `size` ids in this process. Several workers need a shared store."""
 
-    def __init__(self, size: int = REMEMBERED) -> None:
+    def __init__(self, size: int = RECENT_IDS) -> None:
         self._size = size
         self._ids: OrderedDict[str, None] = OrderedDict()
         self._lock = Lock()
@@ -66,19 +85,32 @@ class ForQueue:
         return self._store.add(f"{self._queue}:{message_id}")
 
 
-def unseen(dedup: Dedup, messages: list[Message]) -> list[Message]:
+def split_by_queue(store: Dedup | None, app: App, queues: Sequence[str]) -> dict[str, Dedup]:
+    """Return each queue's part of a store. A function on one queue has all of it."""
+    if store is None:
+        return {}
+    if isinstance(app, FunctionApp) and len(queues) == 1:
+        return {queues[0]: store}
+    return {queue: ForQueue(store, queue) for queue in queues}
+
+
+def drop_duplicates(store: Dedup, messages: list[Message]) -> list[Message]:
     """Leave out the redelivered and republished messages that the store has seen."""
-    return [it for it in messages if not (it.id and it.repeated and _result(dedup.seen(it.id)))]
+    return [
+        message
+        for message in messages
+        if not (message.id and message.repeated and _require_plain(store.seen(message.id)))
+    ]
 
 
-def record(dedup: Dedup, messages: list[Message]) -> None:
+def record(store: Dedup, messages: list[Message]) -> None:
     """Add handled messages to the store."""
     for message in messages:
         if message.id:
-            _result(dedup.add(message.id))  # type: ignore[func-returns-value]
+            _require_plain(store.add(message.id))  # type: ignore[func-returns-value]
 
 
-def _result(returned: object) -> object:
+def _require_plain(returned: object) -> object:
     """Refuse an answer that is still to come: it would count as true. Raises TypeError."""
     if inspect.iscoroutine(returned):
         returned.close()
@@ -90,22 +122,23 @@ def _result(returned: object) -> object:
 
 def load(spec: str) -> Dedup:
     """Import and create the store in MQ_DEDUP. Raises ConfigError if it is invalid."""
-    made = loader.load(VARIABLE, spec)
-    dedup = loader.call(VARIABLE, spec, made)
+    factory = loader.load(VARIABLE, spec)
+    store: Dedup = loader.call(VARIABLE, spec, factory)
+
     for name in METHODS:
-        if fault := _fault(getattr(dedup, name, None)):
-            kind = type(dedup).__name__
-            raise loader.config_error(
-                VARIABLE, spec, f"{kind}.{name}() {fault}{loader.defined_at(made)}"
-            )
-    return dedup  # type: ignore[no-any-return]
+        if problem := _find_problem(getattr(store, name, None)):
+            reason = f"{type(store).__name__}.{name}() {problem}{loader.defined_at(factory)}"
+            raise loader.config_error(VARIABLE, spec, reason)
+
+    return store
 
 
-def _fault(method: Any) -> str | None:
+def _find_problem(method: Any) -> str | None:
     """Return why a store's method is invalid, or None."""
     if not callable(method):
         return "is missing; expected seen(message_id) and add(message_id)"
     if inspect.iscoroutinefunction(method):
         return "is async; expected a plain method"  # A coroutine would count as true.
-    takes = loader.describe_mismatch(method)
-    return f"{takes}; expected one message_id: str" if takes else None
+    if mismatch := loader.describe_mismatch(method):
+        return f"{mismatch}; expected one message_id: str"
+    return None

@@ -54,7 +54,17 @@ class UnconfirmedError(PublishError, TimeoutError):
 
 
 class Reject(WorkersError):  # noqa: N818 (an instruction, not an error)
-    """Raise this in a handler to dead-letter a message without retries."""
+    """Raise this in a handler to dead-letter a message without retries.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Reject
+
+        def book(order: dict) -> None:
+            if order["amount"] <= 0:
+                raise Reject("the amount must be positive")
+        ```
+    """
 
 
 class InvalidPayloadError(Reject):
@@ -65,6 +75,16 @@ class PartialBatchFailure(WorkersError):  # noqa: N818 (the name in AWS Lambda a
     """Raise this in a batch handler to fail some messages and acknowledge the rest.
 
     `errors` maps messages to exceptions. Reject dead-letters one; anything else retries it.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Message, PartialBatchFailure, Reject
+
+        def store(messages: list[Message]) -> None:
+            errors = {message: Reject("no body") for message in messages if not message.body}
+            if errors:
+                raise PartialBatchFailure(errors)
+        ```
     """
 
     def __init__(self, errors: Mapping[Message, Exception]) -> None:

@@ -47,21 +47,26 @@ class Signature:
     def from_handler(cls, handler: Callable[..., Any]) -> Signature:
         """Read a handler's signature. Raises ConfigError, without a location."""
         _check_callable(handler)
-        parameters = [it for it in loader.parameters(handler) or [] if it.kind in POSITIONAL]
-        annotation = _annotation(handler, parameters[0]) if parameters else Message
+
+        parameters = loader.parameters(handler) or []
+        positional = [parameter for parameter in parameters if parameter.kind in POSITIONAL]
+        annotation = _resolve_annotation(handler, positional[0]) if positional else Message
         is_batch = (get_origin(annotation) or annotation) is list
-        takes_message = len(parameters) > 1 and _is_for_message(handler, parameters[1], is_batch)
-        if takes := loader.describe_mismatch(handler, arguments=1 + takes_message):
-            raise ConfigError(f"it {takes}; {SHAPE}")
+        takes_message = len(positional) > 1 and _is_for_message(handler, positional[1], is_batch)
+
+        if mismatch := loader.describe_mismatch(handler, arguments=2 if takes_message else 1):
+            raise ConfigError(f"it {mismatch}; {SHAPE}")
+
         try:
             [payload] = get_args(annotation) if is_batch else [annotation]
             return cls(payload, payloads.create_decoder(payload), is_batch, takes_message)
         except PydanticUndefinedAnnotation as error:
-            why = f"in which {error.name!r} is not defined; import it in that class's module"
+            reason = f"in which {error.name!r} is not defined; import it in that class's module"
         except (PydanticUserError, TypeError, ValueError):
-            why = f"which can't be read from a body; {TYPES}"
-        name = parameters[0].name
-        raise ConfigError(f"its parameter {name!r} is annotated {type_name(annotation)}, {why}")
+            reason = f"which can't be read from a body; {TYPES}"
+
+        name = positional[0].name
+        raise ConfigError(f"its parameter {name!r} is annotated {type_name(annotation)}, {reason}")
 
 
 def find_problem(handler: Callable[..., Any], context: MessageContext | None = None) -> str | None:
@@ -70,6 +75,7 @@ def find_problem(handler: Callable[..., Any], context: MessageContext | None = N
         Signature.from_handler(handler)
     except ConfigError as error:
         return f"{error}{loader.defined_at(handler)}"
+
     if context is not None and contexts.is_async_only(context) and not is_async(handler):
         return (
             f"it is not async, but the message context {loader.name(context)} is; make it and"
@@ -100,6 +106,7 @@ def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
 def _check_callable(handler: Callable[..., Any]) -> None:
     if inspect.isclass(handler):
         raise ConfigError("it is a class; expected a function")
+
     function = loader.unwrap_callable(handler)
     # Their messages would be acknowledged without being handled.
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
@@ -110,7 +117,8 @@ def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bo
     """Return True if the second parameter asks for the messages. Raises ConfigError."""
     if not is_message(handler, second):
         return False
-    annotation = _annotation(handler, second)
+
+    annotation = _resolve_annotation(handler, second)
     if second.annotation is not second.empty and (get_origin(annotation) is list) != is_batch:
         expected = "list[Message], like the batch" if is_batch else "Message"
         found = type_name(annotation)
@@ -120,10 +128,11 @@ def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bo
     return True
 
 
-def _annotation(handler: Callable[..., Any], parameter: Parameter) -> Any:
+def _resolve_annotation(handler: Callable[..., Any], parameter: Parameter) -> Any:
     """Return a parameter's type; Message if it has none. Raises ConfigError."""
     if parameter.annotation is parameter.empty:
         return Message
+
     try:
         return payloads.unalias(loader.resolve(handler, parameter.annotation, {"Message": Message}))
     except Exception as error:

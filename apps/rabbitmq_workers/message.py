@@ -16,7 +16,18 @@ from rabbitmq_workers.trace_context import TraceContext
 
 
 class Message:
-    """A delivered message. Two are equal only when they are the same delivery."""
+    """A delivered message. Two are equal only when they are the same delivery.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Message
+
+        def handle(message: Message) -> None:
+            print(message.id, message.attempt, message.body.decode())
+
+        handle(Message(b"hello", id="greeting-1"))
+        ```
+    """
 
     __slots__ = ("attempt", "body", "exchange", "properties", "redelivered", "routing_key")
 
@@ -97,9 +108,9 @@ class Message:
         return f"Message(id={self.id!r}, redelivered={self.redelivered}, {len(self.body)} bytes)"
 
 
-def decode_short_string(given: str | bytes | None) -> str | None:
+def decode_short_string(text: str | bytes | None) -> str | None:
     """Decode a short string: pika leaves invalid UTF-8 as bytes."""
-    return given.decode(errors="backslashreplace") if isinstance(given, bytes) else given
+    return text.decode(errors="backslashreplace") if isinstance(text, bytes) else text
 
 
 class Result(Enum):
@@ -152,7 +163,16 @@ class Properties(TypedDict, total=False):
 
 @dataclass(frozen=True, slots=True)
 class Publishing:
-    """A message to publish, with its properties."""
+    """A message to publish, with its properties.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Publishing, publish_many
+
+        orders = [Publishing({"id": number}, id=f"order-{number}") for number in (1, 2)]
+        publish_many(orders, "orders")
+        ```
+    """
 
     body: Payload
     id: str | None = None

@@ -18,7 +18,7 @@ Decoder: TypeAlias = Callable[[Message], object]
 """Returns a message's payload. Raises InvalidPayloadError if the body doesn't fit."""
 
 CLASS_NAME = re.compile(r"[A-Z]\w*[a-z]\w*")
-MOST_FIELDS = 5
+MAX_FIELDS = 5
 """Invalid fields to name in an error."""
 
 
@@ -33,8 +33,10 @@ def create_decoder(annotation: Any) -> Decoder | None:
     if annotation is bytes:
         return lambda message: message.body
     if annotation is str:
-        return _text
-    if len(members := _members(annotation)) > 1:
+        return _decode_text
+
+    members = _find_members(annotation)
+    if len(members) > 1:
         return _UnionDecoder(annotation, members)
     return _Decoder(annotation)
 
@@ -50,6 +52,7 @@ def is_message(annotation: Any) -> bool:
     """Return True for Message, and for the annotations that say nothing more specific."""
     if _is_union(annotation):
         return set(get_args(annotation)) == {Message, type(None)}
+
     is_protocol = getattr(annotation, "_is_protocol", False) and get_origin(annotation) is None
     return is_protocol or any(annotation is each for each in (Message, Any, object))
 
@@ -73,6 +76,7 @@ class _Decoder:
         self._name = type_name(annotation)
         self._adapter: TypeAdapter[object] = TypeAdapter(annotation)
         self._adapter.rebuild(raise_errors=True)  # Finds undefined names now.
+
         is_annotated = get_origin(annotation) is Annotated
         self._is_json = not (is_annotated and get_args(annotation)[0] in (str, bytes))
 
@@ -83,7 +87,9 @@ class _Decoder:
             return self._adapter.validate_python(message.body)
         except ValidationError as error:
             # Without the cause, which quotes the body: it may be secret.
-            raise InvalidPayloadError(f"the body is not {self._name}: {_fields(error)}") from None
+            raise InvalidPayloadError(
+                f"the body is not {self._name}: {_format_errors(error)}"
+            ) from None
 
 
 class _UnionDecoder:
@@ -92,25 +98,29 @@ class _UnionDecoder:
     def __init__(self, annotation: Any, members: dict[Any, Any]) -> None:
         if str in members or bytes in members:
             raise TypeError("only the annotation says whether a body is JSON")
+
+        records = [member for member in members if _is_record(member)]
         self._name = type_name(annotation)
-        self._any = _Decoder(annotation)
-        records = list(filter(_is_record, members))
-        self._is_closed = len(records) > 1 and set(members) <= {*records, type(None)}
-        self._by_record = {each: _Decoder(members[each]) for each in records}
-        self._twins = {each: _twins(each, records) for each in records}
+        self._decode_any = _Decoder(annotation)
+        self._decoders = {record: _Decoder(members[record]) for record in records}
+        self._twins = {record: _find_twins(record, records) for record in records}
+        self._has_only_records = len(records) > 1 and set(members) <= {*records, type(None)}
 
     def __call__(self, message: Message) -> object:
         kind = message.type or ""
-        named = [each for each in self._by_record if each.__name__ == kind]
-        named = named or [each for each in self._by_record if _has_subclass(each, kind)]
+        named = [record for record in self._decoders if record.__name__ == kind]
+        if not named:
+            named = [record for record in self._decoders if _has_subclass(record, kind)]
         if len(named) == 1:
-            return self._by_record[named[0]](message)
-        # Refunded(id, amount) would fit Placed(id).
-        if not named and self._is_closed and CLASS_NAME.fullmatch(kind):
+            return self._decoders[named[0]](message)
+
+        # Don't guess for an unknown class: Refunded(id, amount) would fit Placed(id).
+        if not named and self._has_only_records and CLASS_NAME.fullmatch(kind):
             raise InvalidPayloadError(f"the message's type is {kind}; expected {self._name}")
-        payload = self._any(message)
+
+        payload = self._decode_any(message)
         if twins := self._twins.get(type(payload)):
-            names = " and ".join(each.__name__ for each in (type(payload), *twins))
+            names = " and ".join(record.__name__ for record in (type(payload), *twins))
             raise InvalidPayloadError(
                 f"the body fits {names}; set the message's type to one of these names, or give"
                 " each class a Literal field"
@@ -118,22 +128,23 @@ class _UnionDecoder:
         return payload
 
 
-def _text(message: Message) -> str:
+def _decode_text(message: Message) -> str:
     try:
         return message.body.decode()
     except UnicodeDecodeError as error:
-        why = f"the body is not str: byte {error.start} is not UTF-8"
-        raise InvalidPayloadError(why) from None
+        reason = f"the body is not str: byte {error.start} is not UTF-8"
+        raise InvalidPayloadError(reason) from None
 
 
-def _fields(error: ValidationError) -> str:
+def _format_errors(error: ValidationError) -> str:
     """Format pydantic's errors as `items.0.price: Field required`."""
     lines = []
-    for details in error.errors(include_input=False)[:MOST_FIELDS]:
+    for details in error.errors(include_input=False)[:MAX_FIELDS]:
         path = ".".join(map(str, details["loc"]))
         lines.append(f"{path}: {details['msg']}" if path else details["msg"])
-    if error.error_count() > MOST_FIELDS:
-        lines.append(f"and {error.error_count() - MOST_FIELDS} more")
+
+    if error.error_count() > MAX_FIELDS:
+        lines.append(f"and {error.error_count() - MAX_FIELDS} more")
     return "; ".join(lines)
 
 
@@ -141,18 +152,25 @@ def _is_union(annotation: Any) -> bool:
     return get_origin(annotation) in (Union, UnionType)
 
 
-def _members(annotation: Any, metadata: tuple[Any, ...] = ()) -> dict[Any, Any]:
+def _find_members(annotation: Any, metadata: tuple[Any, ...] = ()) -> dict[Any, Any]:
     """Return each member of a union with its validators. One with a discriminator counts as one."""
     annotation = unalias(annotation)
+
     if _is_union(annotation):
-        members = [_members(each, metadata) for each in get_args(annotation)]
-        return {kind: annotated for each in members for kind, annotated in each.items()}
+        members: dict[Any, Any] = {}
+        for argument in get_args(annotation):
+            members |= _find_members(argument, metadata)
+        return members
+
     if get_origin(annotation) is Annotated:
-        inner, *own = get_args(annotation)
-        if not any(map(_is_discriminator, own)):
-            return _members(inner, (*own, *metadata))
-        return {None: annotation}
-    return {annotation: Annotated[(annotation, *metadata)] if metadata else annotation}
+        inner, *inner_metadata = get_args(annotation)
+        if any(map(_is_discriminator, inner_metadata)):
+            return {None: annotation}
+        return _find_members(inner, (*inner_metadata, *metadata))
+
+    if metadata:
+        return {annotation: Annotated[(annotation, *metadata)]}
+    return {annotation: annotation}
 
 
 def _is_discriminator(metadata: object) -> bool:
@@ -161,7 +179,7 @@ def _is_discriminator(metadata: object) -> bool:
 
 def _has_subclass(record: type, name: str) -> bool:
     subclasses: list[type] = record.__subclasses__()
-    return any(it.__name__ == name or _has_subclass(it, name) for it in subclasses)
+    return any(child.__name__ == name or _has_subclass(child, name) for child in subclasses)
 
 
 def _is_record(annotation: Any) -> bool:
@@ -170,15 +188,17 @@ def _is_record(annotation: Any) -> bool:
     return issubclass(annotation, BaseModel) or is_dataclass(annotation)
 
 
-def _twins(record: type, records: list[type]) -> list[type]:
+def _find_twins(record: type, records: list[type]) -> list[type]:
     """Return the other classes with the same fields. pydantic would always take the first."""
     with suppress(NameError):  # Only pydantic may be able to resolve a name.
-        return [it for it in records if it is not record and _shape(it) == _shape(record)]
+        return [
+            other for other in records if other is not record and _shape(other) == _shape(record)
+        ]
     return []
 
 
 def _shape(record: type) -> object:
     if issubclass(record, BaseModel):
         fields = record.model_fields.items()
-        return {each.alias or name: each.annotation for name, each in fields}
+        return {field.alias or name: field.annotation for name, field in fields}
     return get_type_hints(record)

@@ -15,7 +15,7 @@ from time import monotonic
 from typing import Self, Unpack
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
-from rabbitmq_workers.amqp.encoding import ONE_PAYLOAD, check_text, encode_message
+from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, check_text, encode_message
 from rabbitmq_workers.amqp.publisher import Publication, Sender
 from rabbitmq_workers.errors import BadMessageError, UnconfirmedError
 from rabbitmq_workers.message import Body, Payload, Properties, Publishing
@@ -34,7 +34,16 @@ class Publisher:
     """A confirming publisher that is safe across threads, forks, event loops and gevent.
 
     It connects on demand using the MQ_ variables. `url` overrides MQ_URL and the login. Use it in
-    a `with` block, or keep it for the life of the program.
+    a `with` block, or keep it for the life of the program. The functions `publish`, `publish_many`
+    and `publish_async` share one, so you need your own only for a second broker.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Publisher
+
+        with Publisher("amqp://guest:guest@localhost") as publisher:
+            publisher.publish({"id": 1}, "orders")
+        ```
     """
 
     def __init__(self, url: str | None = None) -> None:
@@ -66,6 +75,14 @@ class Publisher:
 
         Raises UnroutableError, RefusedError, UnconfirmedError after `timeout` seconds,
         BadMessageError or ConfigError.
+
+        Example:
+            ```python
+            from rabbitmq_workers import publish
+
+            publish({"id": 1}, "orders")
+            publish({"id": 1}, "order.placed", exchange="shop", id="order-1")
+            ```
         """
         messages = [Publishing(body, **properties)]
         self.publish_many(messages, routing_key, exchange, mandatory=mandatory, timeout=timeout)
@@ -82,16 +99,24 @@ class Publisher:
         """Publish many messages, and return once the broker has confirmed them all.
 
         Raises like `publish` for the first failure. Other messages may have arrived.
+
+        Example:
+            ```python
+            from rabbitmq_workers import publish_many
+
+            publish_many([{"id": number} for number in range(100)], "orders")
+            ```
         """
-        if isinstance(messages, ONE_PAYLOAD):
+        if isinstance(messages, ITERABLE_PAYLOADS):
             raise TypeError("expected an iterable of messages; use publish() for a single one")
+
         deadline = monotonic() + timeout
         confirms = self._send(messages, routing_key, exchange, mandatory)
         try:
             for confirm in confirms:
                 confirm.result(max(0.0, deadline - monotonic()))
         except TimeoutError:
-            raise self._unconfirmed(timeout) from None
+            raise self._timeout_error(timeout) from None
         finally:
             for confirm in confirms:
                 confirm.cancel()  # Don't resend after the caller has given up.
@@ -106,13 +131,23 @@ class Publisher:
         timeout: float = TIMEOUT,
         **properties: Unpack[Properties],
     ) -> None:
-        """Like `publish`, without blocking the asyncio event loop."""
+        """Like `publish`, without blocking the asyncio event loop.
+
+        Example:
+            ```python
+            import asyncio
+
+            from rabbitmq_workers import publish_async
+
+            asyncio.run(publish_async({"id": 1}, "orders"))
+            ```
+        """
         [confirm] = self._send([Publishing(body, **properties)], routing_key, exchange, mandatory)
         try:
             async with asyncio.timeout(timeout):
                 await asyncio.wrap_future(confirm)
         except TimeoutError:
-            raise self._unconfirmed(timeout) from None
+            raise self._timeout_error(timeout) from None
 
     def close(self) -> None:
         """Close the connection. The next message reopens it. Also happens at exit."""
@@ -142,14 +177,17 @@ class Publisher:
             raise BadMessageError("the routing key or the exchange is None; expected str")
         check_text("routing key", routing_key, least=0)
         check_text("exchange name", exchange, least=0)
+
         app_id = publisher_app_id()
         publications = [
-            Publication(encode_message(each, _new_id(), app_id), routing_key, exchange, mandatory)
-            for each in messages
+            Publication(
+                encode_message(message, _new_id(), app_id), routing_key, exchange, mandatory
+            )
+            for message in messages
         ]
         return self._sender.send(publications)
 
-    def _unconfirmed(self, timeout: float) -> UnconfirmedError:
+    def _timeout_error(self, timeout: float) -> UnconfirmedError:
         return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.stall_reason}")
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import difflib
 import json
 import os
-import socket
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
@@ -21,6 +20,7 @@ from pydantic import (
     ValidationError,
     field_validator,
 )
+from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
 from rabbitmq_workers.address import SHAPE, Address, TlsFiles, parse_address
@@ -91,11 +91,6 @@ class Settings(BaseModel):
         description="maximum body size in bytes; the default matches RabbitMQ's max_message_size",
     )
     max_unconfirmed: int = Field(500, ge=1, description="maximum unconfirmed messages")
-    max_buffer_bytes: int = Field(
-        64 * 1024 * 1024,
-        ge=1,
-        description="maximum bytes of unconfirmed bodies; one body is always allowed",
-    )
     confirm_timeout: Seconds = Field(
         30.0, description="reconnect after this long without a confirm"
     )
@@ -181,7 +176,6 @@ class Settings(BaseModel):
         max_length=255,
         description="the queue's dead-letter routing key; without an exchange, a queue's name",
     )
-    dead_letter_traceback: bool = Field(True, description="record the traceback on dead letters")
     throttle_rate: float = Field(
         20.0,
         ge=0,
@@ -192,7 +186,6 @@ class Settings(BaseModel):
     refusal_grace: Seconds = Field(
         30.0, description="how long to retry a refused login or permission"
     )
-    wait_timeout: Seconds = Field(300.0, description="time after which `workers wait` gives up")
     connect_timeout: Seconds = Field(
         10.0,
         description="time to connect and find the queue before trying the next host",
@@ -213,9 +206,6 @@ class Settings(BaseModel):
         "info", description="debug, info, warning or error"
     )
     log_format: Literal["json", "human"] = Field("json", description="json or human")
-    name: str = Field(
-        default_factory=socket.gethostname, description="connection name; default: the hostname"
-    )
     app_id: str = Field(APP_ID, max_length=255, description="the app_id of each message")
     trace: bool = Field(
         False,
@@ -270,11 +260,10 @@ FOR_EACH_QUEUE = (
     "retry_queue",
     "dead_letter_exchange",
     "dead_letter_routing_key",
-    "dead_letter_traceback",
     "throttle_rate",
 )
 """The fields that MQ_QUEUES can set."""
-IN_FILES = ("url", "username", "password")
+SECRET_FILE_FIELDS = ("url", "username", "password")
 REQUIRED = " (required)"
 NO_QUEUE = ""
 """The queue name of a publisher that is not tied to one queue."""
@@ -284,14 +273,16 @@ def load_settings(
     environ: Mapping[str, str] = os.environ, queue: str | None = None, needs_queue: bool = True
 ) -> Settings:
     """Read variables and secret files. `queue` overrides MQ_QUEUE. Raises ConfigError."""
-    faults = list(_unknown_names(environ))
+    problems = list(_find_unknown_variables(environ))
     if queue is not None:
-        return validate_settings({**_read(environ), "queue": queue}, faults)
+        return validate_settings({**_read_all(environ), "queue": queue}, problems)
+
     name, alias = environ.get("MQ_QUEUE"), environ.get(QUEUE_ALIAS)
     if name and alias and name != alias:
-        faults.append(f"{QUEUE_ALIAS}={alias}: it contradicts MQ_QUEUE={name}; set only MQ_QUEUE")
+        problems.append(f"{QUEUE_ALIAS}={alias}: it contradicts MQ_QUEUE={name}; set only MQ_QUEUE")
+
     fallback = {} if needs_queue else {"queue": NO_QUEUE}
-    return validate_settings(fallback | _read(environ), faults)
+    return validate_settings(fallback | _read_all(environ), problems)
 
 
 def for_queue(settings: Settings, queue: str, options: Mapping[str, Any]) -> Settings:
@@ -300,7 +291,7 @@ def for_queue(settings: Settings, queue: str, options: Mapping[str, Any]) -> Set
     The more specific setting wins: a built-in default, a worker-wide variable, an option of the
     queue's decorator, and last the queue's entry in MQ_QUEUES.
     """
-    fields = {_name(field): field for field in FOR_EACH_QUEUE}
+    fields = {_variable(field): field for field in FOR_EACH_QUEUE}
     entry = settings.queues.get(queue, {})
     if unknown := sorted(entry.keys() - fields.keys()):
         raise ConfigError(
@@ -328,8 +319,9 @@ def find_overridden(settings: Settings, queue: str, options: Mapping[str, Any]) 
     for field, option in options.items():
         worker_wide = getattr(settings, field)
         default = Settings.model_fields[field].default
-        if worker_wide not in (default, option) and _name(field) not in entry:
-            yield f"{_name(field)}={worker_wide} doesn't apply, since the decorator sets {option}"
+        if worker_wide not in (default, option) and _variable(field) not in entry:
+            variable = _variable(field)
+            yield f"{variable}={worker_wide} doesn't apply, since the decorator sets {option}"
 
 
 def invalid_fields(given: Mapping[str, Any]) -> dict[str, str]:
@@ -337,8 +329,8 @@ def invalid_fields(given: Mapping[str, Any]) -> dict[str, str]:
     try:
         Settings.model_validate(given, strict=True)
     except ValidationError as error:
-        invalid = [each for each in error.errors() if each["type"] != "missing"]
-        return {str(each["loc"][0]): _fault(each) for each in invalid}
+        invalid = [details for details in error.errors() if details["type"] != "missing"]
+        return {str(details["loc"][0]): _explain(details) for details in invalid}
     return {}
 
 
@@ -348,33 +340,36 @@ def publisher_settings(url: str | None) -> Settings:
     `url` overrides MQ_URL, and its login overrides any other. Raises ConfigError.
     """
     if url is None:
-        return validate_settings({**_read(os.environ), "queue": NO_QUEUE})
+        return validate_settings({**_read_all(os.environ), "queue": NO_QUEUE})
+
     try:
         login = parse_address(url)
     except ValueError as error:
         raise ConfigError(f"url: {error}") from None
+
     given: dict[str, Any] = {"url": url, "queue": NO_QUEUE, "secrets_dir": None}
     if login.username:
         given |= {"username": login.username, "password": login.password}
-    return validate_settings({**_of_variables(os.environ), **given})
+    return validate_settings({**_read_variables(os.environ), **given})
 
 
 def publisher_app_id() -> str:
     """Return MQ_APP_ID, which `publish` needs before it connects."""
-    return os.environ.get(_name("app_id")) or APP_ID
+    return os.environ.get(_variable("app_id")) or APP_ID
 
 
-def validate_settings(given: Mapping[str, Any], faults_before: Iterable[str] = ()) -> Settings:
+def validate_settings(given: Mapping[str, Any], earlier_problems: Iterable[str] = ()) -> Settings:
     """Validate settings given by field name. Raises ConfigError with every error."""
-    faults = list(faults_before)
+    problems = list(earlier_problems)
     try:
         settings = Settings.model_validate(given)
     except ValidationError as error:
-        faults += [_line(details) for details in error.errors()]
+        problems += [_format_error(details) for details in error.errors()]
     else:
-        faults += _unusable_together(settings)
-    if faults:
-        raise ConfigError("\n".join(faults))
+        problems += _find_conflicts(settings)
+
+    if problems:
+        raise ConfigError("\n".join(problems))
     return settings
 
 
@@ -386,31 +381,32 @@ def reload_secrets(settings: Settings) -> Settings:
     if not settings.secrets_dir:
         return settings
     given = settings.model_dump(exclude_unset=True)
-    return validate_settings({**given, **_secrets(str(settings.secrets_dir))})
+    return validate_settings({**given, **_read_secrets(str(settings.secrets_dir))})
 
 
-def _read(environ: Mapping[str, str]) -> dict[str, str]:
+def _read_all(environ: Mapping[str, str]) -> dict[str, str]:
     """Return the raw settings by field. Files override variables."""
-    return _of_variables(environ) | _secrets(environ.get(SECRETS_DIR))
+    return _read_variables(environ) | _read_secrets(environ.get(SECRETS_DIR))
 
 
-def _of_variables(environ: Mapping[str, str]) -> dict[str, str]:
+def _read_variables(environ: Mapping[str, str]) -> dict[str, str]:
     """Return the variables by field. An empty one counts as unset."""
-    given = {field: environ.get(_name(field)) for field in Settings.model_fields}
+    given = {field: environ.get(_variable(field)) for field in Settings.model_fields}
     given["queue"] = given["queue"] or environ.get(QUEUE_ALIAS)
     return {field: text for field, text in given.items() if text}
 
 
-def _secrets(folder: str | None) -> dict[str, str]:
+def _read_secrets(folder: str | None) -> dict[str, str]:
     """Read the files in MQ_SECRETS_DIR by field, skipping missing and empty ones.
 
     A trailing newline is part of a password, as it is for the broker.
     """
     if not folder:
         return {}
+
     found = {}
-    for field in IN_FILES:
-        file = Path(folder) / _name(field)
+    for field in SECRET_FILE_FIELDS:
+        file = Path(folder) / _variable(field)
         try:
             found[field] = file.read_bytes().decode()
         except FileNotFoundError:
@@ -419,6 +415,7 @@ def _secrets(folder: str | None) -> dict[str, str]:
             raise ConfigError(f"{file}: it is not UTF-8") from None
         except OSError as error:
             raise ConfigError(f"{file}: {error.strerror}") from None
+
     if not Path(folder).is_dir():  # Last, because it raises OSError for an unreadable path.
         raise ConfigError(f"{SECRETS_DIR}={folder}: there is no such folder")
     return {field: text for field, text in found.items() if text}
@@ -426,16 +423,22 @@ def _secrets(folder: str | None) -> dict[str, str]:
 
 def variable_groups() -> dict[str, dict[str, str]]:
     """Return each variable's help and default, by group."""
-    table: dict[str, dict[str, str]] = {}
+    groups: dict[str, dict[str, str]] = {}
     title = ""
     for field, info in Settings.model_fields.items():
         title = GROUPS.get(field, title)
-        default = str(info.default).lower() if isinstance(info.default, bool) else info.default
-        more = f" (default {default})" if isinstance(default, str | float | int) else ""
-        required = REQUIRED if info.is_required() else ""
-        name = _name(field)
-        table.setdefault(title, {})[name] = f"{info.description}{more}{required}"
-    return table
+        groups.setdefault(title, {})[_variable(field)] = _describe_field(info)
+    return groups
+
+
+def _describe_field(info: FieldInfo) -> str:
+    if info.is_required():
+        return f"{info.description}{REQUIRED}"
+    if isinstance(info.default, bool):
+        return f"{info.description} (default {str(info.default).lower()})"
+    if isinstance(info.default, str | float | int):
+        return f"{info.description} (default {info.default})"
+    return str(info.description)
 
 
 def variables() -> dict[str, str]:
@@ -443,52 +446,56 @@ def variables() -> dict[str, str]:
     return {name: text for group in variable_groups().values() for name, text in group.items()}
 
 
-def _name(field: object) -> str:
+def _variable(field: object) -> str:
     """Return the name of a field's variable."""
     return f"{PREFIX}{field}".upper()
 
 
-def _unknown_names(environ: Mapping[str, str]) -> Iterator[str]:
+def _find_unknown_variables(environ: Mapping[str, str]) -> Iterator[str]:
     """Find misspelled variables, but not those that Kubernetes sets for a Service called mq-*."""
     known = variables()
     services = tuple(
         name.removesuffix("SERVICE_HOST") for name in environ if name.endswith("_SERVICE_HOST")
     )
+
     for name in sorted(environ.keys() - known.keys() - {QUEUE_ALIAS}):
         if not name.startswith(PREFIX) or name.startswith(services) or not environ[name]:
             continue
+
         nearest = difflib.get_close_matches(name, known, n=1)
         hint = f"did you mean {nearest[0]}?" if nearest else f"choose from {', '.join(known)}"
         yield f"{name}: there is no such variable; {hint}"
 
 
-def _line(details: ErrorDetails) -> str:
+def _format_error(details: ErrorDetails) -> str:
     """Format one of pydantic's errors."""
-    name = _name(details["loc"][0])
+    name = _variable(details["loc"][0])
     if details["type"] == "missing":
         return f"{name} is not set; expected {variables()[name].removesuffix(REQUIRED)}"
     found = "" if name in SECRETS else f"={details['input']}"
-    return f"{name}{found}: {_fault(details)}"
+    return f"{name}{found}: {_explain(details)}"
 
 
-def _fault(details: ErrorDetails) -> str:
+def _explain(details: ErrorDetails) -> str:
     return details["msg"].removeprefix("Value error, ").replace("Input should", "it should")
 
 
-def _unusable_together(settings: Settings) -> Iterator[str]:
+def _find_conflicts(settings: Settings) -> Iterator[str]:
     """Yield errors that involve several fields."""
     broker = settings.broker
     if not broker.username:
         yield f"MQ_URL: it has no username; expected {SHAPE}, or MQ_USERNAME"
     if not broker.password:
         yield f"MQ_URL: it has no password; expected {SHAPE}, or MQ_PASSWORD"
+
     given = [name for name in settings.model_fields_set if name.startswith("tls_")]
     if broker.tls:
-        for name, why in settings.tls_files.faults():
-            yield f"{_name(f'tls_{name}')}={getattr(settings.tls_files, name)}: {why}"
+        for name, reason in settings.tls_files.find_problems():
+            yield f"{_variable(f'tls_{name}')}={getattr(settings.tls_files, name)}: {reason}"
     elif given:
-        names = " and ".join(map(_name, sorted(given)))
+        names = " and ".join(map(_variable, sorted(given)))
         yield f"{names}: unused, since MQ_URL has no TLS; expected one that begins with amqps://"
+
     if settings.pool == "processes" and not hasattr(os, "fork"):
         yield "MQ_POOL=processes: not supported on Windows; expected threads"
     if settings.batch and settings.prefetch and settings.batch > settings.prefetch:
@@ -496,6 +503,7 @@ def _unusable_together(settings: Settings) -> Iterator[str]:
             f"MQ_BATCH={settings.batch}: larger than MQ_PREFETCH={settings.prefetch}, so a batch"
             " could never fill; lower it or raise MQ_PREFETCH"
         )
+
     if settings.dead_letter_routing_key == settings.queue and not settings.dead_letter_exchange:
         yield (
             f"MQ_DEAD_LETTER_ROUTING_KEY={settings.queue}: it is the same queue as MQ_QUEUE;"

@@ -12,7 +12,17 @@ from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapProp
 
 
 class TraceContext(NamedTuple):
-    """A message's place in a trace."""
+    """A message's place in a trace.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Message, publish
+
+        def forward(message: Message) -> None:
+            headers = message.trace.headers if message.trace else None
+            publish(message, "archive", headers=headers)
+        ```
+    """
 
     trace_id: str
     """32 lowercase hex digits."""
@@ -30,13 +40,17 @@ class TraceContext(NamedTuple):
     @classmethod
     def from_headers(cls, headers: Mapping[str, Any] | None) -> TraceContext | None:
         """Read it from headers. Returns None if they have no valid context."""
-        return current_trace(TraceContextTextMapPropagator().extract(carrier(headers), Context()))
+        return current_trace(
+            TraceContextTextMapPropagator().extract(text_headers(headers), Context())
+        )
 
     @property
     def headers(self) -> dict[str, str]:
         """The headers that propagate it, for example in an HTTP request."""
-        parent = f"00-{self.trace_id}-{self.span_id}-{self.flags:02x}"
-        return {"traceparent": parent, **({"tracestate": self.state} if self.state else {})}
+        headers = {"traceparent": f"00-{self.trace_id}-{self.span_id}-{self.flags:02x}"}
+        if self.state:
+            headers["tracestate"] = self.state
+        return headers
 
     @property
     def fields(self) -> dict[str, str]:
@@ -49,10 +63,11 @@ def current_trace(context: Context | None = None) -> TraceContext | None:
     span = get_current_span(context).get_span_context()
     if not span.is_valid:
         return None
+
     state = span.trace_state.to_header()
     return TraceContext(f"{span.trace_id:032x}", f"{span.span_id:016x}", span.trace_flags, state)
 
 
-def carrier(headers: Mapping[str, Any] | None) -> dict[str, str]:
+def text_headers(headers: Mapping[str, Any] | None) -> dict[str, str]:
     """Return the text headers: propagators fail on other types."""
     return {name: text for name, text in (headers or {}).items() if isinstance(text, str)}

@@ -198,7 +198,6 @@ workerDefaults:
   heartbeatSeconds: 30
   connectTimeoutSeconds: 7.5
   trace: true
-  reconnectWaitSeconds: 15
 producer:
   replicas: 2
   rate: 2.5
@@ -206,7 +205,6 @@ producer:
   resume:
     type: pod
   maxUnconfirmed: 1000
-  confirmTimeoutSeconds: 7.5
   maxBody: 1000k
   queue: orders.urgent
   image:
@@ -307,7 +305,6 @@ consumer:
   replicas: 4
   prefetch: 300
   concurrency: 4
-  deadLetterTraceback: false
   pool: processes
   handlerTimeoutSeconds: 300
   batch: 50

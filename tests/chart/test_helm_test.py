@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from chartproof import Release, RenderOptions
+from rabbitmq_workers.cli import wait
 from tests.chart.pods import container, containers, helm_test_pod
 
 Render = Callable[..., Release]
@@ -26,10 +27,10 @@ def variables(spec: dict[str, Any], name: str) -> dict[str, str]:
 
 
 def test_pod_waits_two_minutes_for_its_login_and_ends_before_helm_gives_up(render: Render) -> None:
-    spec = spec_with(render, terminationGracePeriodSeconds=600, env={"MQ_WAIT_TIMEOUT": "900"})
+    spec = spec_with(render, terminationGracePeriodSeconds=600, env={"MQ_REFUSAL_GRACE": "900"})
     _, *after_install = containers(spec)
     assert [each["command"][1] for each in after_install] == ["wait", "produce", "run"]
-    assert variables(spec, "wait-for-broker")["MQ_WAIT_TIMEOUT"] == "120"
+    assert wait.TIMEOUT_SECONDS == 120
     assert variables(spec, "consume")["MQ_REFUSAL_GRACE"] == "120"
     assert spec["activeDeadlineSeconds"] + spec["terminationGracePeriodSeconds"] < 300
     assert "administrator" not in str(spec)

@@ -26,9 +26,9 @@ CASES = rendering_cases(Path(__file__).parents[2] / "chart")
 LEFT_OUT = {
     "MQ_COUNT": "the pods of a Deployment are to run on; `helm test` sets it",
     "MQ_IDLE_EXIT": "a Deployment would start the consumer again; it is for Jobs of your own",
-    "MQ_MAX_BUFFER_BYTES": "the default fits the default memory limit and the largest body",
+    "MQ_CONFIRM_TIMEOUT": "the default suits all but very slow disks",
     "MQ_THROTTLE_RATE": "the default is measured to let good messages through",
-    "MQ_WAIT_TIMEOUT": "a container that gives up waiting is started again by the kubelet",
+    "MQ_RECONNECT_WAIT": "the backoff starts short, so its maximum rarely matters",
 }
 """Variables that the chart leaves to `env`, each with the reason why no value is for it."""
 
@@ -98,7 +98,6 @@ def test_every_worker_of_every_case_can_use_what_it_is_told(
     [
         ("producer", {"source": "orders:read"}, {"MQ_SOURCE": "orders:read"}),
         ("producer", {"maxUnconfirmed": 50000000}, {"MQ_MAX_UNCONFIRMED": "50000000"}),
-        ("producer", {"confirmTimeoutSeconds": 2.5}, {"MQ_CONFIRM_TIMEOUT": "2.5"}),
         ("producer", {"maxBody": "2Mi"}, {"MQ_MAX_BODY": "2097152"}),
         ("producer", {"maxBody": 12800000}, {"MQ_MAX_BODY": "12800000"}),
         ("consumer", {"pool": "processes"}, {"MQ_POOL": "processes"}),
@@ -107,7 +106,6 @@ def test_every_worker_of_every_case_can_use_what_it_is_told(
         ("consumer", {"handlerTimeoutSeconds": 0.5}, {"MQ_HANDLER_TIMEOUT": "0.5"}),
         ("consumer", {"dedup": "mine:Ids"}, {"MQ_DEDUP": "mine:Ids"}),
         ("consumer", {"retryQueue": "rest"}, {"MQ_RETRY_QUEUE": "rest"}),
-        ("consumer", {"deadLetterTraceback": False}, {"MQ_DEAD_LETTER_TRACEBACK": "false"}),
     ],
     ids=str,
 )
@@ -125,14 +123,13 @@ def test_how_all_workers_log_and_connect_is_said_once(render: Render) -> None:
         "logFormat": "human",
         "heartbeatSeconds": 25,
         "connectTimeoutSeconds": 2.5,
-        "reconnectWaitSeconds": 60,
     }
     release = render({"workerDefaults": shared})
     for worker in ("producer", "consumer"):
         found = settings(release, worker)
         assert (found["MQ_LOG_LEVEL"], found["MQ_LOG_FORMAT"]) == ("warning", "human")
         assert found["MQ_HEARTBEAT"] == "25"
-        assert (found["MQ_CONNECT_TIMEOUT"], found["MQ_RECONNECT_WAIT"]) == ("2.5", "60")
+        assert found["MQ_CONNECT_TIMEOUT"] == "2.5"
 
 
 def test_limits_that_nobody_asked_for_are_left_to_the_worker(release: Release) -> None:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from tests.support.broker import Broker
 
 DELIVERY_LIMIT = 2
-LULL = 2.0
+IDLE_SECONDS = 2.0
 """Stop waiting after this many seconds without a message."""
 
 
@@ -119,7 +119,7 @@ class WorkerHarness:
     ) -> Iterator[tuple[BasicProperties, bytes]]:
         """Consume this many messages in bulk, which is faster than one by one."""
         if count:
-            deliveries = channel.consume(queue, inactivity_timeout=LULL)
+            deliveries = channel.consume(queue, inactivity_timeout=IDLE_SECONDS)
             for method, properties, body in islice(deliveries, count):
                 if method is None or properties is None or body is None:
                     break

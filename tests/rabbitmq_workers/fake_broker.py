@@ -1,4 +1,4 @@
-"""A server that speaks AMQP 0-9-1 as far as its script says, and then whatever it likes."""
+"""A scripted server that speaks as much AMQP 0-9-1 as a test needs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A network between worker and broker that fails in every way a network has."""
+"""A TCP proxy between worker and broker that can cut, slow down or drop traffic."""
 
 from __future__ import annotations
 

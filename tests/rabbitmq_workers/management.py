@@ -1,4 +1,4 @@
-"""A management API that says what a test wants, for releases that no test machine has."""
+"""A fake management API, for RabbitMQ versions that the tests can't start."""
 
 from __future__ import annotations
 

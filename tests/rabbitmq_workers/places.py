@@ -1,4 +1,4 @@
-"""The places in files that errors name, as what is written there."""
+"""Replaces the line numbers in errors with the source lines, so tests survive edits."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 _PLACE = re.compile(r"\((/[^()]+?)(?::(\d+))?\)$", re.M)
 
 
-def told(error: object) -> str:
+def with_source_line(error: object) -> str:
     """Return an error's text with `(/folder/file.py:3)` at its end as `(file.py: third line)`."""
 
     def written(place: re.Match[str]) -> str:

@@ -20,7 +20,7 @@ import _workers_launcher
 import rabbitmq_workers.cli.main  # noqa: F401 - loaded once, for all that are forked
 
 HANDLERS = Path(__file__).with_name("handlers")
-PATIENCE = 60.0
+TIMEOUT_SECONDS = 60.0
 
 _forks = get_context("forkserver")
 _forks.set_forkserver_preload([__name__])
@@ -32,7 +32,7 @@ def run(*words: object, **variables: object) -> CompletedProcess[str]:
     process, outputs = start(typed, environment(**variables), count=2)
     with ThreadPoolExecutor(2) as readers:
         out, errors = readers.map(_all_of, outputs)
-    process.join(PATIENCE)
+    process.join(TIMEOUT_SECONDS)
     assert process.exitcode is not None, "it closed its output and runs on"
     return CompletedProcess(typed, process.exitcode, out, errors)
 

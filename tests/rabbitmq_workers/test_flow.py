@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import json
+import subprocess
+import sys
 from time import time
 
 import pytest
 
+from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
 
 pytestmark = pytest.mark.needs("broker")
@@ -71,6 +75,7 @@ def test_wait_exits_once_queue_exists(harness: WorkerHarness) -> None:
     waiter.wait_for("found", queue=harness.queue)
 
 
+@pytest.mark.slow
 def test_wait_keeps_trying_every_few_seconds(harness: WorkerHarness) -> None:
     waiter = harness.start("wait", queue="no-such-queue")
     waiter.until(lambda: len(waiter.find("disconnected")) >= 7, "seven attempts")
@@ -78,9 +83,21 @@ def test_wait_keeps_trying_every_few_seconds(harness: WorkerHarness) -> None:
 
 
 def test_wait_exits_with_1_after_timeout(harness: WorkerHarness) -> None:
-    waiter = harness.start("wait", queue="no-such-queue", wait_timeout=1)
-    assert waiter.exit_code() == 1
-    waiter.wait_for("gave_up", queue="no-such-queue")
+    impatient = (
+        "import sys, _workers_launcher; from rabbitmq_workers.cli import wait;"
+        " wait.TIMEOUT_SECONDS = 1; sys.argv[1:] = ['wait']; _workers_launcher.main()"
+    )
+    variables = program.environment(MQ_URL=harness.broker.url(), MQ_QUEUE="no-such-queue")
+    done = subprocess.run(
+        [sys.executable, "-c", impatient],
+        env=variables,
+        capture_output=True,
+        timeout=60,
+        check=False,
+    )
+
+    last = json.loads(done.stdout.splitlines()[-1])
+    assert (done.returncode, last["event"], last["queue"]) == (1, "gave_up", "no-such-queue")
 
 
 def test_consumer_exits_after_idle_timeout(harness: WorkerHarness) -> None:

@@ -25,7 +25,7 @@ MESSAGES = 15_000
 """Handled by each consumer."""
 MAY_GROW = 4 * 2**20
 """Bytes of a whole process, over two thirds of MESSAGES: each message takes more."""
-SOME = 10
+SPARE_FILES = 10
 """Open files that come and go: whoever asks for the metrics has one."""
 VALID_S = 6
 
@@ -52,6 +52,7 @@ def alarmed() -> Iterator[WorkerHarness]:
         harness.end()
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(STEADY_S + 300)
 def test_workers_in_steady_use_keep_their_connections(
     harnesses: list[WorkerHarness], broker: Broker, alarmed: WorkerHarness
@@ -82,6 +83,7 @@ def test_workers_in_steady_use_keep_their_connections(
         assert not worker.find("disconnected")
 
 
+@pytest.mark.slow
 def test_sustained_load_leaks_no_memory_or_file_descriptors(harness: WorkerHarness) -> None:
     producer = harness.start("produce")
     consumers = [
@@ -92,7 +94,7 @@ def test_sustained_load_leaks_no_memory_or_file_descriptors(harness: WorkerHarne
     after = footprint(producer, consumers, MESSAGES)
     for (memory, files), (memory_after, files_after) in zip(before, after, strict=True):
         assert memory_after - memory < MAY_GROW
-        assert files_after < files + SOME
+        assert files_after < files + SPARE_FILES
 
 
 def footprint(
@@ -118,9 +120,9 @@ def test_expired_client_certificate_is_reloaded_from_files(
         for new, file in zip(issued, files.values(), strict=True):
             shutil.copyfile(new, file)
 
-    told: dict[str, Any] = harness.broker.tls() | files
+    variables: dict[str, Any] = harness.broker.tls() | files
     renew(timedelta(seconds=VALID_S))
-    producer = harness.start("produce", **told, rate=10)
+    producer = harness.start("produce", **variables, rate=10)
     producer.wait_for("confirmed")
     sleep(VALID_S + 1)
     assert not producer.find("disconnected")

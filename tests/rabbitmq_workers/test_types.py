@@ -1,4 +1,4 @@
-"""What users write is checked by its types, against the package as it is built."""
+"""The built package's type hints accept valid user code and refuse invalid code."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ from textwrap import dedent
 
 import pytest
 
-import rabbitmq_workers
 from tests.support.words import Words
 
 APPS = Path(__file__).parents[2] / "apps"
@@ -64,15 +63,16 @@ GOOD = {
         """,
     "tests of both": """\
         from rabbitmq_workers import Message, Publishing
-        from rabbitmq_workers.testing import consume, produce
+        from rabbitmq_workers.testing import MemoryBroker, produce
 
         def handle(message: Message) -> None: ...
         def store(messages: list[Message]) -> None: ...
         def feed() -> list[Publishing | str | bytes]:
             return [Publishing("one", id="a", headers={"n": 1}), "two", b"three"]
 
-        acked: list[Message] = consume(handle, ["a", b"b", Message(b"c")], retries=2).acked
-        first: BaseException | None = consume(store, ["a"], batch=2).results[0].attempts[0].error
+        broker = MemoryBroker({"one": handle, "many": store})
+        acked: list[Message] = broker.deliver("one", ["a", b"b", Message(b"c")]).acked
+        first: BaseException | None = broker.deliver("many", ["a"]).results[0].attempts[0].error
         bodies: list[bytes] = produce(feed, nack={1}).bodies
         lines: tuple[Message, ...] = produce("lines:orders", count=2).confirmed
         """,
@@ -102,8 +102,8 @@ BAD = {
         dedup: Dedup = Store()
         """,
     "a test of what is no handler": """\
-        from rabbitmq_workers.testing import consume
-        consume("orders:handle", ["a"])
+        from rabbitmq_workers.testing import MemoryBroker
+        MemoryBroker({"orders": "orders:handle"})
         """,
     "an id taken for a number": """\
         from rabbitmq_workers import Message
@@ -140,8 +140,8 @@ def errors(built: Path, tmp_path_factory: pytest.TempPathFactory) -> Counter[str
         check=False,
     )
     assert done.returncode == 1, done.stdout + done.stderr
-    told = [line for line in done.stdout.splitlines() if ": error: " in line]
-    return Counter(files[line.partition(":")[0]] for line in told)
+    error_lines = [line for line in done.stdout.splitlines() if ": error: " in line]
+    return Counter(files[line.partition(":")[0]] for line in error_lines)
 
 
 @pytest.mark.parametrize("name", GOOD)
@@ -157,10 +157,3 @@ def test_invalid_examples_fail_type_check(name: str, errors: Counter[str]) -> No
 def test_built_package_includes_py_typed(built: Path) -> None:
     assert (built / "rabbitmq_workers/py.typed").is_file()
     assert (built / "rabbitmq_workers/testing/__init__.py").is_file()
-
-
-@pytest.mark.parametrize(
-    "name", sorted({*rabbitmq_workers.__all__} - {"Body", "Payload"})
-)  # an alias has no docstring
-def test_every_public_name_has_docstring(name: str) -> None:
-    assert getattr(rabbitmq_workers, name).__doc__

@@ -1,4 +1,4 @@
-"""Workers as the processes that they are in a pod, watched by the lines they log."""
+"""Runs a worker as a process, and watches its log."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ from devcluster import linux
 from tests.rabbitmq_workers import program
 
 WORKERS = Path(sys.executable).with_name("workers")
-PATIENCE = 120.0
+TIMEOUT_SECONDS = 120.0
 """Seconds after which something that should happen has failed to."""
-LOOK_AGAIN = 0.05
+POLL_INTERVAL = 0.05
 
 Line = dict[str, Any]
 Found = TypeVar("Found")
@@ -62,14 +62,16 @@ class WorkerProcess:
         """Wait until an event with these fields was logged, and return its line."""
         return self.until(lambda: self.find(event, **fields), f"{event} {fields}")[0]
 
-    def until(self, look: Callable[[], Found], what: str, within_s: float = PATIENCE) -> Found:
+    def until(
+        self, look: Callable[[], Found], what: str, within_s: float = TIMEOUT_SECONDS
+    ) -> Found:
         """Wait until `look` finds something, and return it."""
         deadline = monotonic() + within_s
         while monotonic() < deadline:
             with self._news:
                 if found := look():
                     return found
-                self._news.wait(LOOK_AGAIN)
+                self._news.wait(POLL_INTERVAL)
         raise AssertionError(f"no {what} in {within_s} s; the last lines: {self.lines[-5:]}")
 
     def find(self, event: str, **fields: Any) -> list[Line]:
@@ -129,9 +131,9 @@ class WorkerProcess:
 
     def exit_code(self) -> int:
         """Wait for its end and its last line, and return its exit code."""
-        self._process.join(PATIENCE)
+        self._process.join(TIMEOUT_SECONDS)
         assert self._process.exitcode is not None, f"it has not ended; its lines: {self.lines[-5:]}"
-        self._reader.join(PATIENCE)
+        self._reader.join(TIMEOUT_SECONDS)
         return self._process.exitcode
 
     @property

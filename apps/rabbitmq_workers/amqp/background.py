@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 import os
 
-# gevent may patch these modules after this import, so look their names up at each use.
+# gevent may patch these modules after this import, so look their names up at publication use.
 import threading
 import time
 from collections.abc import Callable, Iterable
@@ -25,8 +25,8 @@ from rabbitmq_workers.telemetry import logs
 MAX_BACKOFF = 2.0
 """Seconds between connection attempts. Short, because a caller is waiting."""
 MAX_UNCONFIRMED = 500
-MESSAGE_FAULTS = {reason for reason, _ in failures.CHANNEL_REASONS.values()}
-"""Faults caused by one message. Its caller gets the error, and the others are resent at once."""
+MESSAGE_REASONS = {reason for reason, _ in failures.CHANNEL_REASONS.values()}
+"""Failures caused by one message. Its caller gets the error, and the others are resent at once."""
 SILENT = "the broker is not responding"
 BLOCKED = "the broker is low on memory or disk and is blocking publishers"
 
@@ -56,28 +56,32 @@ class BackgroundPublisher(Role):
         return session is not None and session.blocked
 
     def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
-        """Queue messages, and return a future for each confirm. Cancel one to give up.
+        """Queue messages, and return a future for publication confirm. Cancel one to give up.
 
         A future fails with PublishError or ConfigError. Raises PublishError in the publisher's own
         thread, where waiting would deadlock.
         """
         if threading.current_thread() is self._thread:
             raise PublishError("a logging handler can't publish the publisher's own log records")
+
         futures: list[Future[None]] = []
         queued = list(publications)
-        for each in queued:
-            each.future = Future()
-            futures.append(each.future)
+        for publication in queued:
+            publication.future = Future()
+            futures.append(publication.future)
+
         with self._lock:
             self._publisher.waiting.extend(queued)
             if self._thread is None:
                 self._thread = threading.Thread(target=self._run, name="publisher", daemon=True)
                 self._thread.start()
+
         # A wake-up is a system call. One serves all callers, who must not queue up for the lock.
         session = self._session
         if session is not None and not self._is_woken:
             self._is_woken = True
             session.call_threadsafe(self.tick)
+
         return futures
 
     def close(self) -> None:
@@ -85,6 +89,7 @@ class BackgroundPublisher(Role):
         thread, session = self._thread, self._session
         if thread is None or session is None or os.getpid() != self._process_id:
             return
+
         session.call_threadsafe(session.close)
         if thread is not threading.current_thread():
             thread.join(2 * CLOSE_WITHIN)
@@ -105,6 +110,7 @@ class BackgroundPublisher(Role):
         session = self._session
         if session is None or not session.open:
             return
+
         self.stall_reason = BLOCKED if session.blocked else SILENT
         if session.blocked:
             self._drop_abandoned()
@@ -134,6 +140,7 @@ class BackgroundPublisher(Role):
                 if not self._publisher.waiting:
                     self._thread = None
                     return
+
             time.sleep(delay)
             if os.getpid() != self._process_id:
                 raise Forked
@@ -142,8 +149,9 @@ class BackgroundPublisher(Role):
         """Pass a refusal on to the callers. Returns the seconds to wait."""
         failure = disconnect.failure
         was_connected = disconnect.lasted is not None
-        if failure is None or (was_connected and failure.reason in MESSAGE_FAULTS):
+        if failure is None or (was_connected and failure.reason in MESSAGE_REASONS):
             return 0.0
+
         self.stall_reason = f"{failure.reason}: {failure.text}"
         if failure.reason == failures.MISCONFIGURED:
             self._fail_waiting(ConfigError(failure.text))
@@ -161,14 +169,15 @@ class BackgroundPublisher(Role):
             _resolve(self._publisher.waiting.popleft(), error)
 
     def _on_answered(self, publications: list[Publication]) -> None:
-        for each in publications:
-            _resolve(each, each.error)
+        for publication in publications:
+            _resolve(publication, publication.error)
         self.tick()
 
 
 def _resolve(publication: Publication, error: Exception | None) -> None:
     if publication.future is None:
         return
+
     with suppress(InvalidStateError):  # The caller has given up.
         if error is None:
             publication.future.set_result(None)

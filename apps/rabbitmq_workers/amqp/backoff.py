@@ -37,26 +37,27 @@ class HostSelector:
     The host that failed most recently comes last in the next round.
     """
 
-    mix: Callable[[list[Host]], None] = SystemRandom().shuffle
+    shuffle: Callable[[list[Host]], None] = SystemRandom().shuffle
     _hosts: frozenset[Host] = field(init=False, default=frozenset())
-    _left: list[Host] = field(init=False, default_factory=list)
+    _remaining: list[Host] = field(init=False, default_factory=list)
     _last: Host | None = field(init=False, default=None)
 
     @property
-    def over(self) -> bool:
+    def is_exhausted(self) -> bool:
         """True once every host of this round was tried."""
-        return not self._left
+        return not self._remaining
 
-    def renew(self) -> None:
+    def reset(self) -> None:
         """Start a new round."""
-        self._left = []
+        self._remaining = []
 
     def take(self, hosts: Sequence[Host]) -> Host:
         """Return the host to try now."""
-        if self.over or self._hosts != frozenset(hosts):
+        if self.is_exhausted or self._hosts != frozenset(hosts):
             self._hosts = frozenset(hosts)
-            self._left = list(dict.fromkeys(hosts))
-            self.mix(self._left)
-            self._left.sort(key=lambda host: host == self._last)
-        self._last = self._left.pop(0)
+            self._remaining = list(dict.fromkeys(hosts))
+            self.shuffle(self._remaining)
+            self._remaining.sort(key=lambda host: host == self._last)
+
+        self._last = self._remaining.pop(0)
         return self._last

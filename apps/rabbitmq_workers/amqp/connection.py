@@ -41,6 +41,7 @@ def reconnect(
     hosts = HostSelector()
     backoff = Backoff(cap=max_backoff)
     broker = None
+
     while True:
         lasted = None
         failure: ConnectionFailure | None
@@ -50,7 +51,7 @@ def reconnect(
             broker = settings.broker.at(host)
             session = Session(settings, host, role)
         except ConfigError as error:
-            hosts.renew()  # No other host can help, so back off now.
+            hosts.reset()  # No other host can help, so back off now.
             failure = ConnectionFailure(failures.MISCONFIGURED, str(error), Reconnect.FOR_A_WHILE)
         except OSError as error:
             failure = failures.classify(error)
@@ -58,7 +59,10 @@ def reconnect(
             started = monotonic()
             failure = session.run(on_tick)
             if session.begun:
-                hosts.renew()
+                hosts.reset()
                 lasted = monotonic() - started
-        delay = backoff.delay(lasted or 0.0) if failure and hosts.over else 0.0
+
+        delay = 0.0
+        if failure and hosts.is_exhausted:
+            delay = backoff.delay(lasted or 0.0)
         yield Disconnect(failure, broker, lasted, delay)

@@ -15,21 +15,21 @@ from pydantic_core import PydanticSerializationError, to_json
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.message import Message, Outgoing, Publishing, decode_short_string
 
-ONE_PAYLOAD = (str, bytes, Mapping, BaseModel)
+ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
 """Payloads that are iterable, and so could be mistaken for several."""
 TEXT, JSON, BINARY = "text/plain", "application/json", "application/octet-stream"
 LONGEST_SHORT_STRING = 255
 """Bytes; AMQP 0-9-1 has one byte for the length of an id or a content type."""
 FRAME_RESERVE = 2048
 """Bytes of a frame to leave for the other properties, and for what the broker adds."""
-LARGEST_HEADERS = spec.FRAME_MAX_SIZE - FRAME_RESERVE
+MAX_HEADERS_BYTES = spec.FRAME_MAX_SIZE - FRAME_RESERVE
 """Bytes: all properties have to fit into one frame, and headers are the only large ones."""
-LONGEST_EXPIRATION = (2**32 - 1) // 1000
+MAX_EXPIRATION = (2**32 - 1) // 1000
 """Seconds; RabbitMQ's limit."""
-HIGHEST_PRIORITY = 255
-LATEST_TIMESTAMP = 2**63 - 1
+MAX_PRIORITY = 255
+MAX_TIMESTAMP = 2**63 - 1
 PERSISTENT, TRANSIENT = spec.PERSISTENT_DELIVERY_MODE, spec.TRANSIENT_DELIVERY_MODE
-TEXTS = (
+SHORT_STRING_FIELDS = (
     "id",
     "content_type",
     "content_encoding",
@@ -43,16 +43,17 @@ TEXTS = (
 
 
 def encode_message(
-    given: object,
+    item: object,
     default_id: str,
     app_id: str | None = None,
     sequence: int = 0,
     bytes_type: str = BINARY,
 ) -> Outgoing:
     """Build a message from a body or a Publishing. Raises BadMessageError."""
-    message = given if isinstance(given, Publishing) else Publishing(given)  # type: ignore[arg-type]
-    _check(message)
-    body, content_type, kind, content_encoding = _encode(message.body, bytes_type)
+    message = item if isinstance(item, Publishing) else Publishing(item)  # type: ignore[arg-type]
+    _check_properties(message)
+
+    body, content_type, kind, content_encoding = _encode_payload(message.body, bytes_type)
     properties = BasicProperties(
         content_type=message.content_type or content_type,
         headers=dict(message.headers) if message.headers else None,
@@ -78,55 +79,62 @@ class _Encoded(NamedTuple):
     content_encoding: str | None = None
 
 
-def _encode(payload: object, bytes_type: str) -> _Encoded:
+def _encode_payload(payload: object, bytes_type: str) -> _Encoded:
     kind = type(payload).__name__
     if isinstance(payload, Publishing):
         raise BadMessageError("the body is a Publishing; pass it to publish_many()")
     if isinstance(payload, str):
-        return _Encoded(_encoded("body", payload), TEXT)
+        return _Encoded(_encode_text("body", payload), TEXT)
     if isinstance(payload, bytes | bytearray | memoryview):
         return _Encoded(bytes(payload), bytes_type)
     if isinstance(payload, Message):
         encoding = decode_short_string(payload.properties.content_encoding)
         return _Encoded(payload.body, payload.content_type, payload.type, encoding)
     if isinstance(payload, BaseModel) or is_dataclass(type(payload)):
-        return _Encoded(_json(payload), JSON, kind)
+        return _Encoded(_encode_json(payload), JSON, kind)
     if isinstance(payload, Mapping):
-        return _Encoded(_json(dict(payload)), JSON)
+        return _Encoded(_encode_json(dict(payload)), JSON)
     if isinstance(payload, list):
-        return _Encoded(_json(payload), JSON)
+        return _Encoded(_encode_json(payload), JSON)
     raise BadMessageError(
         f"{kind} is not a message; expected a pydantic model, dataclass, dict, list, str or bytes"
     )
 
 
-def _json(payload: object) -> bytes:
+def _encode_json(payload: object) -> bytes:
     try:
         return to_json(payload, by_alias=True, round_trip=True)
     except (PydanticSerializationError, ValueError) as error:
         raise BadMessageError(f"the body can't be written as JSON: {error}") from None
 
 
-def _check(given: Publishing) -> None:
+def _check_properties(message: Publishing) -> None:
     """Refuse properties that cannot be encoded."""
-    for name in TEXTS:
-        if (text := getattr(given, name)) is not None:
+    for name in SHORT_STRING_FIELDS:
+        text = getattr(message, name)
+        if text is not None:
             check_text(name, text)
-    _check_number("timestamp", given.timestamp, int, LATEST_TIMESTAMP)
-    _check_number("priority", given.priority, int, HIGHEST_PRIORITY)
-    _check_number("expiration", given.expiration, int | float, LONGEST_EXPIRATION)
-    if given.headers is None:
-        return
-    if not isinstance(given.headers, Mapping):
-        kind = type(given.headers).__name__
+
+    _check_number("timestamp", message.timestamp, int, MAX_TIMESTAMP)
+    _check_number("priority", message.priority, int, MAX_PRIORITY)
+    _check_number("expiration", message.expiration, int | float, MAX_EXPIRATION)
+
+    if message.headers is not None:
+        _check_headers(message.headers)
+
+
+def _check_headers(headers: object) -> None:
+    if not isinstance(headers, Mapping):
+        kind = type(headers).__name__
         raise BadMessageError(f"the headers are of type {kind}; expected a dict with str keys")
-    for name in given.headers:
+
+    for name in headers:
         if not isinstance(name, str):
             raise BadMessageError(f"the header {name!r} is not a str")
         check_text("header name", name)
+
     try:
-        properties = BasicProperties(headers=dict(given.headers))
-        size = len(b"".join(properties.encode()))
+        size = len(b"".join(BasicProperties(headers=dict(headers)).encode()))
     except UnsupportedAMQPFieldException as error:
         value = error.args[-1]
         raise BadMessageError(
@@ -134,8 +142,11 @@ def _check(given: Publishing) -> None:
         ) from None
     except Exception as error:
         raise BadMessageError(f"the headers cannot be encoded: {error}") from None
-    if size > LARGEST_HEADERS:
-        raise BadMessageError(f"the headers take {size} bytes; expected at most {LARGEST_HEADERS}")
+
+    if size > MAX_HEADERS_BYTES:
+        raise BadMessageError(
+            f"the headers take {size} bytes; expected at most {MAX_HEADERS_BYTES}"
+        )
 
 
 def _check_number(what: str, number: Any, kind: Any, highest: int) -> None:
@@ -151,13 +162,14 @@ def check_text(what: str, text: object, least: int = 1) -> None:
         return
     if not isinstance(text, str):
         raise BadMessageError(f"the {what} is of type {type(text).__name__}; expected str")
-    size = len(_encoded(what, text))
+
+    size = len(_encode_text(what, text))
     if not least <= size <= LONGEST_SHORT_STRING:
         expected = f"expected {least} to {LONGEST_SHORT_STRING}"
         raise BadMessageError(f"the {what} takes {size} bytes; {expected}: {text[:40]!r}")
 
 
-def _encoded(what: str, text: str) -> bytes:
+def _encode_text(what: str, text: str) -> bytes:
     try:
         return text.encode()
     except UnicodeEncodeError as error:

@@ -1,4 +1,4 @@
-"""Connection errors: their reasons, whether to retry, and the backoff."""
+"""Why a connection ended, and whether to connect again."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ REASONS: tuple[tuple[type[BaseException], str, Reconnect], ...] = (
     (exceptions.FrameTooLargeError, "protocol", Reconnect.ALWAYS),
 )
 
-PROBABLE = (exceptions.ProbableAuthenticationError, exceptions.ProbableAccessDeniedError)
+LOGIN_ERRORS = (exceptions.ProbableAuthenticationError, exceptions.ProbableAccessDeniedError)
 """pika raises these for any connection that drops during the login."""
 REFUSAL = re.compile(r"ConnectionClosedByBroker: \((403|530)\)")
 """Matches a refused login (403) or virtual host (530)."""
@@ -60,21 +60,24 @@ TIMED_OUT = "timed out"
 
 def classify(error: BaseException) -> ConnectionFailure:
     """Classify a pika exception."""
-    cause = _innermost(error)
-    text = _text(cause)
+    cause = _unwrap(error)
+    text = _describe(cause)
+
     if isinstance(cause, exceptions.ChannelClosedByBroker):
         if TIMED_OUT in cause.reply_text:
             return ConnectionFailure("ack_timeout", text)
-        reason, retry = CHANNEL_REASONS.get(cause.reply_code, ("channel_closed", Reconnect.ALWAYS))
-        return ConnectionFailure(reason, text, retry)
-    if isinstance(cause, PROBABLE):
-        # A connection that drops during the login is not a refusal.
-        refused = REFUSAL.search(text)
-        retry = Reconnect.FOR_A_WHILE if refused else Reconnect.ALWAYS
-        return ConnectionFailure("refused" if refused else "connection_lost", text, retry)
-    for kind, reason, retry in REASONS:
+        unknown = ("channel_closed", Reconnect.ALWAYS)
+        reason, reconnect = CHANNEL_REASONS.get(cause.reply_code, unknown)
+        return ConnectionFailure(reason, text, reconnect)
+
+    if isinstance(cause, LOGIN_ERRORS):
+        if REFUSAL.search(text):
+            return ConnectionFailure("refused", text, Reconnect.FOR_A_WHILE)
+        return ConnectionFailure("connection_lost", text)
+
+    for kind, reason, reconnect in REASONS:
         if isinstance(cause, kind):
-            return ConnectionFailure(reason, text, retry)
+            return ConnectionFailure(reason, text, reconnect)
     return ConnectionFailure("unreachable", text)
 
 
@@ -82,17 +85,21 @@ def explain_login(failure: ConnectionFailure, address: Address) -> ConnectionFai
     """Add a hint to a refused login that has whitespace around it, as `echo` leaves in a Secret."""
     if failure.reason != "refused" or "(403)" not in failure.text:
         return failure
-    login = {"username": address.username or "", "password": address.password or ""}
-    hints = [f"the {name} {flaw}" for name, text in login.items() if (flaw := _whitespace(text))]
+
+    hints = []
+    for name, text in (("username", address.username), ("password", address.password)):
+        if problem := _find_whitespace(text or ""):
+            hints.append(f"the {name} {problem}")
     if not hints:
         return failure
+
     advice = (
         "remove it from the Secret, file or variable; `echo` adds a newline, `printf %s` doesn't"
     )
     return replace(failure, text=f"{failure.text}; {' and '.join(hints)}: {advice}")
 
 
-def _whitespace(text: str) -> str | None:
+def _find_whitespace(text: str) -> str | None:
     if text.endswith(("\n", "\r")):
         return "ends with a newline"
     if text != text.rstrip():
@@ -112,19 +119,19 @@ def unwrap_network_error(error: ValueError) -> OSError:
     raise error
 
 
-def _innermost(error: BaseException) -> BaseException:
+def _unwrap(error: BaseException) -> BaseException:
     """Unwrap pika's connection workflow errors."""
     match error:
         case workflow.AMQPConnectorPhaseErrorBase(exception=inner):
-            return _innermost(inner)
+            return _unwrap(inner)
         case workflow.AMQPConnectionWorkflowFailed(exceptions=[*_, inner]):
-            return _innermost(inner)
+            return _unwrap(inner)
         case exceptions.AMQPConnectionError(args=[BaseException() as inner]):
-            return _innermost(inner)
+            return _unwrap(inner)
     return error
 
 
-def _text(error: BaseException) -> str:
+def _describe(error: BaseException) -> str:
     """Return the most specific message of an error."""
     if isinstance(error, ssl.SSLCertVerificationError):
         return f"the broker's certificate: {error.verify_message}"

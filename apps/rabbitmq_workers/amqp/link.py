@@ -46,7 +46,7 @@ class Received(NamedTuple):
 
 @contextmanager
 def shared_loop() -> Iterator[IOLoop]:
-    """Give an I/O loop for links."""
+    """Yield an I/O loop for links."""
     with closing(IOLoop()) as loop:
         loop.activate_poller()
         yield loop
@@ -54,7 +54,7 @@ def shared_loop() -> Iterator[IOLoop]:
 
 @contextmanager
 def open_link(settings: Settings, hosts: Sequence[Host] = ()) -> Iterator[Link]:
-    """Give a link with a loop of its own. Raises LinkError."""
+    """Yield a link with a loop of its own. Raises LinkError."""
     with shared_loop() as loop, closing(Link(settings, loop, hosts)) as link:
         yield link
 
@@ -75,6 +75,7 @@ class Link:
         self._channel: Channel | None = None
         self._consumer_tag = ""
         self._refusal: ChannelClosedByBroker | None = None
+
         *others, last = hosts or settings.broker.hosts
         for host in others:
             with suppress(LinkError):
@@ -89,7 +90,7 @@ class Link:
 
     def channel(self) -> Channel:
         """Return the link's channel, or a new one if the broker has closed it."""
-        self._check()
+        self._raise_if_failed()
         if self._channel is None or not self._channel.is_open:
             opened: list[Channel] = []
             self.session.open_channel(opened.append)
@@ -116,15 +117,17 @@ class Link:
         reply = self.call(
             Channel.basic_consume, queue, lambda _, *message: arrived.append(Received(*message))
         )
+
         self.unsubscribe()
         self._consumer_tag = reply.consumer_tag
 
         for _ in range(count):
             if not self.wait(lambda: arrived, IDLE_SECONDS):
                 self.unsubscribe()
-                yield from arrived  # On a slow network, the lull was not the end.
+                yield from arrived  # On a slow network, more may have been on the way.
                 return
             yield arrived.popleft()
+
         if not keep:
             self.unsubscribe()
 
@@ -148,7 +151,7 @@ class Link:
         """
         deadline = monotonic() + seconds
         while not condition():
-            self._check()
+            self._raise_if_failed()
             if self.session.blocked:
                 if self.is_stopped():
                     failure = ConnectionFailure("blocked", "stopped during a resource alarm")
@@ -156,6 +159,7 @@ class Link:
                 deadline = monotonic() + seconds
             elif monotonic() >= deadline:
                 return False
+
             self._poll(min(seconds, TICK))
         return True
 
@@ -166,7 +170,7 @@ class Link:
     def keep_alive(self) -> None:
         """Run the loop once. That sends heartbeats, but takes in few deliveries."""
         self._poll(0.0)
-        self._check()
+        self._raise_if_failed()
 
     def close(self) -> None:
         """Close the connection, without waiting long for a broker that doesn't answer."""
@@ -184,11 +188,12 @@ class Link:
             self.session.failure = failures.classify(failures.unwrap_network_error(error))
         self._loop.remove_timeout(timer)
 
-    def _check(self) -> None:
+    def _raise_if_failed(self) -> None:
         if self.session.failure:
             raise LinkError(self.session.broker, self.session.failure)
-        if refusal := self._refusal:
-            self._refusal = None
+
+        refusal, self._refusal = self._refusal, None
+        if refusal:
             raise refusal
 
     def _on_channel_closed(self, _channel: Channel, error: Exception) -> None:

@@ -44,7 +44,7 @@ class ReceivedProperties(BasicProperties):
             super().decode(self.encoded)
         except InvalidFrameError:
             rest = VerbatimProperties(self.encoded)
-            self.unreadable = [name for name, raw in rest.raw_headers.items() if _too_deep(raw)]
+            self.unreadable = [name for name, raw in rest.raw_headers.items() if _is_too_deep(raw)]
             rest.drop_headers(*self.unreadable)
             super().decode(b"".join(rest.encode()))
         return self
@@ -53,12 +53,12 @@ class ReceivedProperties(BasicProperties):
 @contextmanager
 def keep_raw_properties() -> Iterator[None]:
     """Make every pika connection of this process deliver ReceivedProperties."""
-    before = spec.props[BasicProperties.INDEX]
+    original = spec.props[BasicProperties.INDEX]
     spec.props[BasicProperties.INDEX] = ReceivedProperties
     try:
         yield
     finally:
-        spec.props[BasicProperties.INDEX] = before
+        spec.props[BasicProperties.INDEX] = original
 
 
 class VerbatimProperties(BasicProperties):
@@ -123,8 +123,10 @@ def copy_for_forwarding(method: Any, encoded: bytes) -> VerbatimProperties:
     """Return the properties for sending a delivered message on to one queue."""
     copy = VerbatimProperties(encoded)
     copy.drop_headers(*headers.COUNTS)
+
     if "CC" in copy.raw_headers:  # These queues would get the message a second time.
         copy.raw_headers[headers.ORIGINAL_CC] = copy.raw_headers.pop("CC")
+
     if method.exchange:
         copy.add_header(headers.ORIGINAL_EXCHANGE, method.exchange)
         copy.add_header(headers.ORIGINAL_ROUTING_KEY, method.routing_key)
@@ -148,10 +150,14 @@ def _split_properties(encoded: bytes) -> Iterator[tuple[int, bytes]]:
     for flag in FLAGS:
         if not flags & flag:
             continue
+
         if flag == BasicProperties.FLAG_HEADERS:
             end = _skip_sized(encoded, start)
+        elif flag in FIXED_SIZES:
+            end = start + FIXED_SIZES[flag]
         else:
-            end = start + (FIXED_SIZES.get(flag) or 1 + encoded[start])
+            end = start + 1 + encoded[start]  # a short string, after its length
+
         yield flag, encoded[start:end]
         start = end
 
@@ -172,6 +178,7 @@ def _join_table(raw_headers: dict[str | bytes, bytes]) -> bytes:
     for name, raw in raw_headers.items():
         data.encode_short_string(pieces, name)
         pieces.append(raw)
+
     table = b"".join(pieces)
     return len(table).to_bytes(4) + table
 
@@ -186,7 +193,7 @@ def _encode_value(value: object) -> bytes:
     return b"".join(pieces)
 
 
-def _too_deep(raw: bytes) -> bool:
+def _is_too_deep(raw: bytes) -> bool:
     try:
         data.decode_table(_join_table({"header": raw}), 0)
     except InvalidFrameError:

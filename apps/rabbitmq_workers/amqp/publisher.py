@@ -56,14 +56,14 @@ class Sender(Protocol):
         """True during a resource alarm."""
 
     def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
-        """Return a future for each confirm."""
+        """Return a future for publication confirm."""
 
 
 class ConfirmingPublisher:
-    """Publishes in order, and keeps each message until the broker has answered.
+    """Publishes in order, and keeps publication message until the broker has answered.
 
     It outlives its channels: what one leaves unconfirmed goes first on the next, marked as a
-    possible duplicate. `on_answered` gets the publications that each answer covers.
+    possible duplicate. `on_answered` gets the publications that publication answer covers.
     """
 
     def __init__(
@@ -95,30 +95,41 @@ class ConfirmingPublisher:
     def detach(self) -> None:
         """Forget a channel that is gone."""
         self._channel = None
-        self.resend(self.unconfirmed.lose())
+        self.resend(self.unconfirmed.take_all())
 
     def resend(self, publications: Iterable[Publication]) -> None:
         """Queue messages to go first, with the same ids and marked as possible duplicates."""
-        for each in reversed(list(publications)):
-            each.message, each.error = each.message.republished(), None
-            self.waiting.appendleft(each)
+        for publication in reversed(list(publications)):
+            publication.message, publication.error = publication.message.republished(), None
+            self.waiting.appendleft(publication)
 
     def flush(self) -> int:
         """Send the waiting messages that fit, and return how many."""
-        channel, now, count = self._channel, monotonic(), 0
+        channel = self._channel
         if channel is None or not channel.is_open:
             return 0
+
+        now = monotonic()
+        count = 0
         while self.waiting and self._has_room:
-            each = self.waiting.popleft()
+            publication = self.waiting.popleft()
             if self._suspects:
                 self._suspects -= 1
-            if each.is_abandoned:
+            if publication.is_abandoned:
                 continue
-            each.sent_at = now
-            self.unconfirmed.add(each)
-            body, properties, _ = each.message
-            channel.basic_publish(each.exchange, each.routing_key, body, properties, each.mandatory)
+
+            publication.sent_at = now
+            self.unconfirmed.add(publication)
+            body, properties, _ = publication.message
+            channel.basic_publish(
+                publication.exchange,
+                publication.routing_key,
+                body,
+                properties,
+                publication.mandatory,
+            )
             count += 1
+
         return count
 
     @property
@@ -128,41 +139,46 @@ class ConfirmingPublisher:
     def _on_confirm(self, frame: Any) -> None:
         answered = self.unconfirmed.settle(frame.method)
         if isinstance(frame.method, Basic.Nack):
-            why = "the broker refused the message: its queue is full or has lost its quorum"
-            for each in answered:
-                each.error = NackedError(why)
+            reason = "the broker refused the message: its queue is full or has lost its quorum"
+            for publication in answered:
+                publication.error = NackedError(reason)
+
         if answered:
             self._on_answered(answered)
 
     def _on_return(self, _channel: object, method: Any, properties: Any, _body: bytes) -> None:
         """Fail an unroutable message before its confirm arrives."""
-        why = f"there is no queue {method.routing_key!r}"
+        reason = f"there is no queue {method.routing_key!r}"
         if method.exchange:
-            why = f"exchange {method.exchange!r} has no queue for the key {method.routing_key!r}"
+            reason = f"exchange {method.exchange!r} has no queue for the key {method.routing_key!r}"
+
         # A return has no delivery tag, so all messages with the same id and route fail.
         returned = (properties.message_id, method.routing_key, method.exchange)
-        for each in self.unconfirmed:
-            sent = (each.message.properties.message_id, each.routing_key, each.exchange)
-            if each.mandatory and sent == returned:
-                each.error = UnroutableError(why)
+        for publication in self.unconfirmed:
+            message_id = publication.message.properties.message_id
+            sent = (message_id, publication.routing_key, publication.exchange)
+            if publication.mandatory and sent == returned:
+                publication.error = UnroutableError(reason)
 
     def _on_close(self, _channel: object, error: Exception) -> None:
         """Fail the message that made the broker close the channel."""
         if not isinstance(error, ChannelClosedByBroker):
             return
-        sent = self.unconfirmed.lose()
-        for each in sent:
-            each.error = None
-            if len(sent) == 1 or _is_named(each, error.reply_text):
-                each.error = RefusedError(error.reply_text)
-        refused = [each for each in sent if each.error]
-        self.resend(each for each in sent if not each.error)
+
+        sent = self.unconfirmed.take_all()
+        for publication in sent:
+            publication.error = None
+            if len(sent) == 1 or _is_blamed(publication, error.reply_text):
+                publication.error = RefusedError(error.reply_text)
+
+        refused = [publication for publication in sent if publication.error]
+        self.resend(publication for publication in sent if not publication.error)
         self._suspects = 0 if refused else len(sent)
         if refused:
             self._on_answered(refused)
 
 
-def _is_named(publication: Publication, reply: str) -> bool:
+def _is_blamed(publication: Publication, reply: str) -> bool:
     """Return True if a channel error fits this message. It only names an exchange or a size."""
     exchange = publication.exchange or "amq.default"
     return f"exchange '{exchange}'" in reply or f"size {len(publication.message.body)} " in reply
@@ -194,7 +210,7 @@ class Unconfirmed(Generic[Item]):
             tags = list(takewhile(lambda tag: tag <= answer.delivery_tag, self._items))
         return [self._items.pop(tag) for tag in tags if tag in self._items]
 
-    def lose(self) -> list[Item]:
+    def take_all(self) -> list[Item]:
         """Remove and return everything, and reset the tags for the next channel."""
         lost = list(self)
         self._items.clear()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import re
+import socket
 from collections.abc import Callable
 from functools import partial
 from time import monotonic
@@ -27,7 +28,7 @@ CLOSE_WITHIN = 2.0
 """Seconds that the broker has to answer a close; a dead peer never does."""
 LINGER = 0.5
 """Seconds to wait before closing: a quorum queue may miss acks that the channel still buffers."""
-ADDRESSES = 3
+ADDRESSES_TO_TRY = 3
 """A host's addresses share the connect timeout; there is time to try this many."""
 
 
@@ -71,6 +72,7 @@ class Session:
         self.unblocked_at = 0.0
         self.closes_abruptly = False
         """Set by a role whose subscription must not be cancelled, as pika does before a close."""
+
         self._role = role
         self.queue = settings.queue
         """The queue's name, or NO_QUEUE. The role starts only if the queue exists."""
@@ -82,6 +84,7 @@ class Session:
         self._connect_timeout = settings.connect_timeout
         self._stage = "the connection"
         """What the broker has to answer next, for logs."""
+
         parameters = connection_parameters(settings, host)
         self._loop = loop or ForkSafeLoop()
         self._connection = pika.SelectConnection(
@@ -92,7 +95,7 @@ class Session:
             custom_ioloop=self._loop,
         )
         self.channel: Channel
-        self._loop.call_later(self._connect_timeout, self._on_late)
+        self._loop.call_later(self._connect_timeout, self._on_connect_timeout)
 
     @property
     def open(self) -> bool:
@@ -139,7 +142,7 @@ class Session:
         """Schedule a callback on the I/O thread. This is the only thread-safe method."""
         self._loop.add_callback_threadsafe(callback)
 
-    def _on_late(self) -> None:
+    def _on_connect_timeout(self) -> None:
         """Give up on a host that exceeds the connect timeout."""
         if not self.begun:
             text = f"no answer to {self._stage} in {self._connect_timeout:g} s"
@@ -157,15 +160,18 @@ class Session:
         if self.queue == NO_QUEUE:
             self._begin()
             return
+
         self._stage = "the queue lookup"
         channel.queue_declare(self.queue, passive=True, callback=lambda _frame: self._begin())
 
     def _begin(self) -> None:
-        if self.open:
-            self.begun = True
-            if self.queue != NO_QUEUE:
-                logs.event("connected", broker=self.broker, queue=self.queue)
-            self._role.begin(self)
+        if not self.open:
+            return
+
+        self.begun = True
+        if self.queue != NO_QUEUE:
+            logs.event("connected", broker=self.broker, queue=self.queue)
+        self._role.begin(self)
 
     def _on_blocked(self, _connection: object, frame: Any) -> None:
         self.blocked = True
@@ -191,8 +197,10 @@ class Session:
             return
         self._closing = True
         self.failure = failure
+
         # Stop even if pika is still waiting for something.
         self._loop.call_later(within + CLOSE_WITHIN, self._loop.stop)
+
         if self.closes_abruptly:
             within = 0.0
         elif not (self._connection.is_closing or self._connection.is_closed):
@@ -207,18 +215,20 @@ class Session:
 def connection_parameters(settings: Settings, host: Host) -> pika.ConnectionParameters:
     """Return pika's parameters for one host. Raises OSError for unreadable TLS files."""
     broker = settings.broker
-    server_name = settings.tls_server_name or host.name
+    ssl_options = None
+    if broker.tls:
+        server_name = settings.tls_server_name or host.name
+        ssl_options = pika.SSLOptions(settings.tls_files.context(), server_name)
+
     return pika.ConnectionParameters(
         host=host.name,
         port=host.port,
         virtual_host=broker.vhost,
         credentials=pika.PlainCredentials(broker.username or "", broker.password or ""),
         heartbeat=settings.heartbeat,
-        socket_timeout=settings.connect_timeout / ADDRESSES,
+        socket_timeout=settings.connect_timeout / ADDRESSES_TO_TRY,
         stack_timeout=settings.connect_timeout,
         max_inbound_message_body_size=pika.ConnectionParameters.MAX_INBOUND_MESSAGE_BODY_SIZE_LIMIT,
-        ssl_options=(
-            pika.SSLOptions(settings.tls_files.context(), server_name) if broker.tls else None
-        ),
-        client_properties={"connection_name": settings.name, "product": "workers"},
+        ssl_options=ssl_options,
+        client_properties={"connection_name": socket.gethostname(), "product": "workers"},
     )

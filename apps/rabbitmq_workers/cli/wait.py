@@ -11,6 +11,7 @@ from rabbitmq_workers.settings import load_settings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Metrics
 
+TIMEOUT_SECONDS = 120.0
 MAX_BACKOFF_SECONDS = 3.0
 """Shorter than a worker's, because a rollout is waiting."""
 
@@ -29,7 +30,7 @@ class Waiter(Role):
 def wait(_arguments: argparse.Namespace) -> Exit:
     """Wait until the broker accepts the login.
 
-    If MQ_QUEUE is set, it also waits for that queue. It exits with 1 after MQ_WAIT_TIMEOUT.
+    If MQ_QUEUE is set, it also waits for that queue. It exits with 1 after two minutes.
     Use it in an init container.
     """
     settings = load_settings(needs_queue=False)
@@ -37,10 +38,10 @@ def wait(_arguments: argparse.Namespace) -> Exit:
     backoff = min(settings.reconnect_wait, MAX_BACKOFF_SECONDS)
     settings = settings.model_copy(update={"reconnect_wait": backoff})
 
-    drain = Drain(settings.shutdown_timeout, after=settings.wait_timeout)
+    drain = Drain(settings.shutdown_timeout, after=TIMEOUT_SECONDS)
     drain.listen()
     waiter = Waiter()
-    Worker(settings, waiter, drain, Metrics(), settings.wait_timeout).run()
+    Worker(settings, waiter, drain, Metrics(), TIMEOUT_SECONDS).run()
 
     if not waiter.found:
         logs.event("gave_up", queue=settings.queue)

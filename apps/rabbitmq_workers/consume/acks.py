@@ -75,7 +75,7 @@ class Acks:
         return session if session is not None and session.open else None
 
     @property
-    def due(self) -> bool:
+    def is_due(self) -> bool:
         """True if a batch of acks is ready to send."""
         return self._tags.handled >= self.ack_every
 
@@ -110,23 +110,25 @@ class Acks:
         """Return a message as failed, or have the broker dead-letter it."""
         if delivery.session is self.session:
             delivery.session.channel.basic_reject(delivery.tag, requeue=requeue)
-            self._settled(delivery.tag)
+            self._forget(delivery.tag)
 
     def requeue(self, deliveries: Iterable[Delivery]) -> None:
         """Return messages that no handler started."""
         for delivery in deliveries:
             if delivery.session is self.session:
                 delivery.session.channel.basic_nack(delivery.tag, requeue=True)
-                self._settled(delivery.tag)
+                self._forget(delivery.tag)
 
     def flush(self) -> None:
         """Acknowledge handled messages, after writing their audit line."""
         session = self.session
         if session is None:
             return
+
         if self._unaudited:
             audit_handled(self._unaudited)
             self._unaudited.clear()
+
         if self._tags.handled:
             through, beyond = self._tags.take()
             if through:
@@ -135,38 +137,38 @@ class Acks:
                 session.channel.basic_ack(tag)
             self.answered_at = monotonic()
 
-    def _settled(self, tag: int) -> None:
+    def _forget(self, tag: int) -> None:
         self._tags.remove(tag)
         self.answered_at = monotonic()
 
 
 def audit_handled(messages: list[Message]) -> None:
     """Log which messages were handled. `marked` are those that may be duplicates."""
-    marked = ranges(each for each in messages if each.repeated)
-    redelivered = sum(each.redelivered for each in messages)
-    logs.audit("handled", ranges=ranges(messages), marked=marked, redelivered=redelivered)
+    marked = compress_ids(message for message in messages if message.repeated)
+    redelivered = sum(message.redelivered for message in messages)
+    logs.audit("handled", ranges=compress_ids(messages), marked=marked, redelivered=redelivered)
 
 
 def audit_dead_letter(message: Message) -> None:
     """Log that a message is about to be dead-lettered."""
-    if ids := ranges([message]):
+    if ids := compress_ids([message]):
         logs.audit("dead_lettered", ranges=ids)
 
 
-def ranges(messages: Iterable[Message]) -> dict[str, list[list[int]]]:
+def compress_ids(messages: Iterable[Message]) -> dict[str, list[list[int]]]:
     """Compress ids of the form `<instance>-<sequence>` into `[first, last]` runs by instance.
 
     Other ids are left out. A duplicate id appears in two runs.
     """
     sequences: defaultdict[str, list[int]] = defaultdict(list)
-    for each in messages:
-        instance, _, sequence = str(each.headers.get(AUDIT_ID) or each.id).rpartition("-")
+    for message in messages:
+        instance, _, sequence = str(message.headers.get(AUDIT_ID) or message.id).rpartition("-")
         if instance and sequence.isdecimal():
             sequences[instance].append(int(sequence))
-    return {instance: _runs(numbers) for instance, numbers in sequences.items()}
+    return {instance: _find_runs(numbers) for instance, numbers in sequences.items()}
 
 
-def _runs(numbers: Iterable[int]) -> list[list[int]]:
+def _find_runs(numbers: Iterable[int]) -> list[list[int]]:
     runs: list[list[int]] = []
     for number in sorted(numbers):
         if runs and number == runs[-1][1] + 1:

@@ -10,7 +10,7 @@ from rabbitmq_workers.consume.results import Delivery
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.telemetry import logs
 
-IN_A_ROW = 10
+FAILURES_IN_A_ROW = 10
 
 
 class Throttle:
@@ -29,7 +29,7 @@ class Throttle:
         self._failures = 0
 
     def count(self, result: Result) -> None:
-        """Turn on after IN_A_ROW failures, and off with a success."""
+        """Turn on after FAILURES_IN_A_ROW failures, and off with a success."""
         if result is Result.HANDLED:
             self._failures = 0
             if self.is_on:
@@ -37,26 +37,30 @@ class Throttle:
                 logs.event("unthrottled", queue=self._queue)
         elif result.failed:
             self._failures += 1
-            if self._failures == IN_A_ROW and self._rate:
-                self.is_on = True
-                detail = f"{IN_A_ROW} failures in a row: new messages are slowed until one succeeds"
-                logs.event(
-                    "throttled",
-                    logging.WARNING,
-                    queue=self._queue,
-                    per_second=self._rate,
-                    detail=detail,
-                )
+            if self._failures == FAILURES_IN_A_ROW and self._rate:
+                self._turn_on()
 
     def admits(self) -> bool:
         """Return True, and count it, if a first attempt may start now."""
         if not self.is_on:
             return True
-        now, interval = monotonic(), 1 / self._rate
+
+        now = monotonic()
         if now < self.next_at:
             return False
+
+        interval = 1 / self._rate
         self.next_at = max(self.next_at, now - interval) + interval  # Makes up for a late timer.
         return True
+
+    def _turn_on(self) -> None:
+        self.is_on = True
+        detail = (
+            f"{FAILURES_IN_A_ROW} failures in a row: new messages are slowed until one succeeds"
+        )
+        logs.event(
+            "throttled", logging.WARNING, queue=self._queue, per_second=self._rate, detail=detail
+        )
 
 
 class Backlog:
@@ -81,7 +85,10 @@ class Backlog:
         times = [self._throttle.next_at] if self._throttled else []
         if self._ready and self._partial_at > now:
             times.append(self._partial_at)
-        return max(0.0, min(times) - now) if times else None
+
+        if not times:
+            return None
+        return max(0.0, min(times) - now)
 
     def add(self, delivery: Delivery) -> None:
         """Queue a delivery."""
@@ -90,14 +97,17 @@ class Backlog:
         else:
             self._make_ready(delivery)
 
-    def take(self, most: int, partial: bool) -> list[Delivery]:
-        """Return the next job, of at most `most` deliveries. `partial` allows a smaller batch."""
+    def take(self, limit: int, allow_partial: bool) -> list[Delivery]:
+        """Return the next job, of at most `limit` deliveries, or an empty list."""
         while self._throttled and self._throttle.admits():
             self._make_ready(self._throttled.popleft())
-        size = min(self._batch, most)
-        if len(self._ready) < size and not (partial and monotonic() >= self._partial_at):
-            return []
-        return [self._ready.popleft() for _ in range(min(size, len(self._ready)))]
+
+        size = min(self._batch, limit)
+        if len(self._ready) < size:
+            if not allow_partial or monotonic() < self._partial_at:
+                return []
+            size = len(self._ready)
+        return [self._ready.popleft() for _ in range(size)]
 
     def clear(self) -> list[Delivery]:
         """Remove and return everything."""

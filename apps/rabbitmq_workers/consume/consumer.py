@@ -35,6 +35,7 @@ class Consumer(Role):
         self._settings = settings
         self._runner = runner
         self._metrics = metrics
+
         self._acks = Acks(limits.prefetch, settings.audit)
         self._failures = FailurePath(settings, self._acks, sender, metrics)
         self._throttle = Throttle(settings.throttle_rate, settings.queue)
@@ -42,11 +43,13 @@ class Consumer(Role):
         self._subscription = Subscription(self._on_delivery)
         retries = self._failures.policy.retries
         self._isolation = Isolation(self._subscription, limits.prefetch, retries)
+
         self._handled = 0
         self._busy_at = 0.0
         self._draining = False
         self._timer_is_set = False
         self._is_inspected = False
+
         runner.start(self._wake, max(1, self._acks.ack_every // limits.batch))
         metrics.gauge("in_flight", "Messages passed to handlers", lambda: runner.in_flight)
         metrics.gauge("concurrency", "Handlers that can run at once", lambda: limits.concurrency)
@@ -57,32 +60,32 @@ class Consumer(Role):
         session = self._acks.session
         if session is None:
             return
+
         message = Message.delivered(method, properties, body)
         message.attempt = self._failures.attempt(message)
         delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
         self._acks.expect(delivery)
         if message.redelivered:
             self._metrics.redelivered.inc()
-        if self._draining or not self._subscription.prefetch:
-            self._give_back([delivery])
+
+        if self._draining or not self._subscription.is_active:
+            self._requeue([delivery])
         elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
             self._metrics.count(failure.result, 0.0)
         elif not self._settings.single_active_consumer and self._isolation.intercept(delivery):
-            self._give_back(self._take_back())
+            self._requeue(self._take_back())
         else:
             self._backlog.add(delivery)
             self._dispatch()
 
     def _dispatch(self) -> None:
         """Step 2: the runner gets what the throttle, the batch size and MQ_COUNT allow."""
-        while self._backlog and (job := self._backlog.take(self._wanted, self._runner.has_room)):
+        while self._backlog:
+            job = self._backlog.take(self._wanted, allow_partial=self._runner.has_room)
+            if not job:
+                self._set_timer()
+                return
             self._runner.submit(job)
-        session = self._acks.session
-        if session and self._backlog and not self._timer_is_set:
-            seconds = self._backlog.due_in
-            if seconds is not None:
-                self._timer_is_set = True
-                session.call_later(seconds, self._on_timer)
 
     def settle(self, outcome: Outcome) -> None:
         """Step 3: the handler has ended, so the message is acknowledged, retried or given up."""
@@ -91,11 +94,13 @@ class Consumer(Role):
         self._throttle.count(result)
         if result is Result.HANDLED:
             self._acks.audit(delivery.message)
+
         if delivery.session is not self._acks.session:
             self._metrics.stale.inc()  # Its channel is closed, so the broker redelivers it.
         elif failure is None:
             self._acks.ack(delivery)
-            self._handled += result is Result.HANDLED
+            if result is Result.HANDLED:
+                self._handled += 1
         else:
             self._failures.settle(delivery, failure)
             self._isolation.end(delivery.session)
@@ -113,6 +118,7 @@ class Consumer(Role):
         if self._draining:
             session.ready = True
             return
+
         session.channel.add_on_cancel_callback(self._on_broker_cancel)
         if not self._is_inspected:
             self._is_inspected = True
@@ -121,13 +127,16 @@ class Consumer(Role):
 
     def tick(self) -> None:
         """Enforce timeouts, flush acks, and go on once everything is settled."""
-        self._metrics.status.wedged = self._runner.enforce_deadlines()
+        self._metrics.status.handler_problem = self._runner.enforce_deadlines()
         self._failures.tick()
         self._collect()
         self._acks.flush()
+
         if self._is_idle():
             self.drain()
-        if (session := self._acks.session) and self._is_settled:
+
+        session = self._acks.session
+        if session and self._is_settled:
             self._continue(session)
 
     def drain(self) -> None:
@@ -136,13 +145,16 @@ class Consumer(Role):
             return
         self._draining = True
         self._runner.drain()
+
         waiting = self._take_back()
-        if suspect := self._isolation.suspect:
-            waiting.append(suspect)
+        if self._isolation.suspect:
+            waiting.append(self._isolation.suspect)
+
         # A cancel activates the next single consumer, which would overtake what is held here.
-        if (session := self._acks.session) and not self._settings.single_active_consumer:
+        session = self._acks.session
+        if session and not self._settings.single_active_consumer:
             self._subscription.cancel(session)
-        self._give_back(waiting)
+        self._requeue(waiting)
 
     def end(self) -> None:
         """Drop waiting messages: the broker redelivers them."""
@@ -170,17 +182,26 @@ class Consumer(Role):
         """Finish a drain, or take the next step of an isolation."""
         if self._draining:
             session.close()
-        elif not self._subscription.prefetch and (suspect := self._isolation.advance(session)):
+            return
+        if self._subscription.is_active:
+            return
+
+        if suspect := self._isolation.advance(session):
             self._backlog.add(suspect)
             self._dispatch()
 
     def _is_idle(self) -> bool:
         """Return True after MQ_IDLE_EXIT without work. Time while disconnected doesn't count."""
-        now, limit = monotonic(), self._settings.idle_exit
+        if self._settings.idle_exit is None:
+            return False
+
+        now = monotonic()
         has_work = self.in_flight or self._backlog or self._failures.delayed
-        if has_work or not self._subscription.prefetch:
+        if has_work or not self._subscription.is_active:
             self._busy_at = now
-        return limit is not None and now - max(self._busy_at, self._acks.answered_at) >= limit
+
+        idle_seconds = now - max(self._busy_at, self._acks.answered_at)
+        return idle_seconds >= self._settings.idle_exit
 
     def _wake(self) -> None:
         """Schedule `_collect`. Runs in a handler's thread."""
@@ -192,9 +213,21 @@ class Consumer(Role):
             self.settle(outcome)
         if 0 < self._settings.count <= self._handled:
             self.drain()
+
         self._dispatch()
-        if self._acks.due or not self._runner.in_flight:
+        if self._acks.is_due or not self._runner.in_flight:
             self._acks.flush()
+
+    def _set_timer(self) -> None:
+        """Dispatch again when the throttle or a partial batch is due."""
+        session = self._acks.session
+        if session is None or self._timer_is_set:
+            return
+
+        seconds = self._backlog.due_in
+        if seconds is not None:
+            self._timer_is_set = True
+            session.call_later(seconds, self._on_timer)
 
     def _on_timer(self) -> None:
         self._timer_is_set = False
@@ -203,9 +236,9 @@ class Consumer(Role):
     def _take_back(self) -> list[Delivery]:
         return [*self._runner.take_back(), *self._backlog.clear()]
 
-    def _give_back(self, deliveries: list[Delivery]) -> None:
+    def _requeue(self, deliveries: list[Delivery]) -> None:
         """Requeue messages. Without a cancel they would return here, so the close does it."""
-        if not self._subscription.prefetch:
+        if not self._subscription.is_active:
             self._acks.requeue(deliveries)
 
     def _on_broker_cancel(self, _frame: object) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import socket
 from collections import OrderedDict
 from collections.abc import Callable, Hashable, Iterable
 from concurrent.futures import Future
@@ -162,12 +163,14 @@ class FailurePath:
         delivery.session.call_later(delay, partial(self._requeue, delivery))
 
     def _retry_through(self, queue: str, delivery: Delivery, failure: Failure) -> None:
-        def then(trouble: str | None) -> None:
-            if trouble is None:
+        def then(copy_error: str | None) -> None:
+            if copy_error is None:
                 self._acks.ack(delivery)
                 return
             fields = logs.message_fields(_as_received(delivery))
-            logs.event("retry_queue_failed", logging.ERROR, **fields, queue=queue, detail=trouble)
+            logs.event(
+                "retry_queue_failed", logging.ERROR, **fields, queue=queue, detail=copy_error
+            )
             self._requeue_later(delivery, failure)
 
         copy = copy_for_new_attempt(delivery.method, delivery.properties)
@@ -182,27 +185,30 @@ class FailurePath:
         if not (exchange or key):
             then("MQ_DEAD_LETTER_EXCHANGE and MQ_DEAD_LETTER_ROUTING_KEY are not set")
             return
-        copy = annotated(delivery, failure, self._settings)
+
+        copy = annotate(delivery, failure, self._settings.queue)
         self._publish(delivery, copy, exchange or "", key or delivery.method.routing_key, then)
 
     def _finish_dead_letter(
-        self, delivery: Delivery, failure: Failure, trouble: str | None
+        self, delivery: Delivery, failure: Failure, copy_error: str | None
     ) -> None:
         message = _as_received(delivery)
         fields: dict[str, Any] = {"queue": self._settings.queue, **logs.message_fields(message)}
         fields |= {
             "attempts": delivery.attempt,
             "detail": failure.detail,
-            "annotated": trouble is None,
+            "annotated": copy_error is None,
         }
+
         if self._settings.audit:
             audit_dead_letter(message)
-        if trouble is None:
+        if copy_error is None:
             self._acks.ack(delivery)
         else:
-            fields["reason"] = trouble
+            fields["reason"] = copy_error
             self._acks.reject(delivery, requeue=False)
-        self._metrics.dead_lettered.labels("true" if trouble is None else "false").inc()
+
+        self._metrics.dead_lettered.labels("true" if copy_error is None else "false").inc()
         logs.event("dead_lettered", logging.WARNING, **fields)
 
     def _publish(
@@ -214,6 +220,7 @@ class FailurePath:
         if self._sender.blocked:
             then(self._sender.stall_reason)
             return
+
         message = Outgoing(delivery.body, copy, delivery.tag)
         [future] = self._sender.send([Publication(message, key, exchange)])
         self.copying[future] = _Copy(monotonic() + CONFIRM_WITHIN, then)
@@ -227,26 +234,28 @@ class FailurePath:
             self._acks.flush()
 
 
-def annotated(delivery: Delivery, failure: Failure, settings: Settings) -> VerbatimProperties:
+def annotate(delivery: Delivery, failure: Failure, queue: str) -> VerbatimProperties:
     """Return the properties of a dead letter. The traceback loses its start if it doesn't fit."""
     copy = copy_for_new_attempt(delivery.method, delivery.properties)
     copy.add_header(headers.ORIGINAL_EXCHANGE, delivery.method.exchange)
     copy.add_header(headers.ORIGINAL_ROUTING_KEY, delivery.method.routing_key)
     copy.set_header(headers.ATTEMPTS, delivery.attempt)
     copy.set_header(headers.FAILED_AT, datetime.now(UTC))
+
     texts = {
-        headers.FAILED_BY: settings.name,
-        headers.FAILED_QUEUE: settings.queue,
+        headers.FAILED_BY: socket.gethostname(),
+        headers.FAILED_QUEUE: queue,
         headers.EXCEPTION_TYPE: failure.type,
         headers.EXCEPTION_MESSAGE: failure.message,
         headers.EXCEPTION_LOCATION: failure.location,
     }
     for name, text in texts.items():
         copy.set_header(name, _encode(text).decode())
-    if settings.dead_letter_traceback:
-        copy.set_header(headers.EXCEPTION_STACKTRACE, "")
-        size = min(_room(delivery, copy), LONGEST_TRACEBACK)
-        end = _encode(failure.traceback)[-size:] if size > 0 else b""
+
+    copy.set_header(headers.EXCEPTION_STACKTRACE, "")  # Its name takes room too.
+    size = min(_room(delivery, copy), LONGEST_TRACEBACK)
+    if size > 0:
+        end = _encode(failure.traceback)[-size:]
         copy.set_header(headers.EXCEPTION_STACKTRACE, end.decode(errors="ignore"))
     return copy
 

@@ -24,9 +24,10 @@ class Limits(NamedTuple):
     prefetch: int
 
     @classmethod
-    def of(cls, settings: Settings, handler: Callable[..., object]) -> Limits:
+    def for_handler(cls, settings: Settings, handler: Callable[..., object]) -> Limits:
         """Fill in the defaults. Raises ConfigError if the settings don't fit the handler."""
         concurrency = settings.concurrency or _default_concurrency(settings, handler)
+
         if takes_batches(handler):
             batch = settings.batch or _default_batch(settings)
             calls_ahead = BATCHES_PER_HANDLER
@@ -37,6 +38,7 @@ class Limits(NamedTuple):
             )
         else:
             batch, calls_ahead = 1, MESSAGES_PER_HANDLER
+
         if settings.single_active_consumer:
             calls_ahead = 1  # A prefetched message would overtake one that fails.
         prefetch = settings.prefetch or min(calls_ahead * concurrency * batch, LARGEST_PREFETCH)

@@ -14,7 +14,9 @@ from rabbitmq_workers.telemetry import logs
 
 DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange"
 DEAD_LETTER_KEY = "x-dead-letter-routing-key"
-CURRENT = re.compile(rf"arg '({DEAD_LETTER_EXCHANGE}|{DEAD_LETTER_KEY})'.* is the value '(.*)' of")
+CURRENT_ARGUMENT = re.compile(
+    rf"arg '({DEAD_LETTER_EXCHANGE}|{DEAD_LETTER_KEY})'.* is the value '(.*)' of"
+)
 """Matches a queue's current argument in RabbitMQ's error for an inequivalent declare."""
 
 
@@ -27,7 +29,7 @@ def inspect_queue(session: Session) -> None:
     """
     queue = session.queue
 
-    def ask(argument: str, value: str) -> None:
+    def probe(argument: str, value: str) -> None:
         def declare(channel: Channel) -> None:
             channel.add_on_close_callback(on_close)
             channel.queue_declare(queue, durable=True, arguments={argument: value})
@@ -36,10 +38,11 @@ def inspect_queue(session: Session) -> None:
 
     def on_close(_channel: Channel, error: Any) -> None:
         reply = str(error)
-        current = CURRENT.search(reply)
+        current = CURRENT_ARGUMENT.search(reply)
+
         if "current is 'stream'" in reply:
-            why = f"{queue!r} is a stream, which workers can't consume; expected a quorum queue"
-            session.close(ConnectionFailure("stream", why, Reconnect.NEVER))
+            reason = f"{queue!r} is a stream, which workers can't consume; expected a quorum queue"
+            session.close(ConnectionFailure("stream", reason, Reconnect.NEVER))
         elif "'auto_delete'" in reply:
             detail = (
                 f"queue {queue!r} and its messages are deleted with its last consumer: declare it"
@@ -53,17 +56,17 @@ def inspect_queue(session: Session) -> None:
                 " dead-letter-exchange; ignore this if you have such a policy",
             )
         elif current and current[1] == DEAD_LETTER_EXCHANGE and not current[2]:
-            ask(DEAD_LETTER_EXCHANGE, "")
+            probe(DEAD_LETTER_EXCHANGE, "")
         elif current:
-            _look_for(session, *current.groups())
+            _check_target(session, *current.groups())
 
-    ask(DEAD_LETTER_KEY, queue)
+    probe(DEAD_LETTER_KEY, queue)
 
 
-def _look_for(session: Session, argument: str, name: str) -> None:
+def _check_target(session: Session, argument: str, name: str) -> None:
     """Warn if the dead-letter exchange or queue doesn't exist."""
 
-    def ask(channel: Channel) -> None:
+    def declare_passively(channel: Channel) -> None:
         channel.add_on_close_callback(on_close)
         if argument == DEAD_LETTER_KEY:
             channel.queue_declare(name, passive=True)
@@ -74,9 +77,9 @@ def _look_for(session: Session, argument: str, name: str) -> None:
         if "NOT_FOUND" in str(error):
             _warn(session.queue, f"its {argument} names {name!r}, which doesn't exist. Declare it")
 
-    session.open_channel(ask)
+    session.open_channel(declare_passively)
 
 
-def _warn(queue: str, why: str) -> None:
-    detail = f"dead letters of queue {queue!r} are dropped: {why}"
+def _warn(queue: str, reason: str) -> None:
+    detail = f"dead letters of queue {queue!r} are dropped: {reason}"
     logs.event("no_dead_letters", logging.WARNING, queue=queue, detail=detail)

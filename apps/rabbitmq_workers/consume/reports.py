@@ -18,9 +18,9 @@ from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
 
-LONGEST_MESSAGE = 1000
+MAX_MESSAGE_LENGTH = 1000
 """Characters of an exception's message to keep."""
-MOST_CAUSES = 100
+MAX_CAUSES = 100
 LIBRARIES = ("site-packages", "dist-packages")
 
 
@@ -44,44 +44,50 @@ class Reporter:
         """Return the failure of each message that a call's exception applies to."""
         described: dict[int, Failure] = {}
         failures: Failures = {}
-        for message, own in self._by_message(messages, error).items():
-            is_logged = id(own) in described  # A batch may share one exception.
+
+        for message, cause in self._errors_by_message(messages, error).items():
+            is_logged = id(cause) in described  # A batch may share one exception.
             if not is_logged:
-                described[id(own)] = describe(own)
-            failures[message] = described[id(own)]
+                described[id(cause)] = describe(cause)
+            failures[message] = described[id(cause)]
             self._log(message, failures[message], is_logged)
+
         return failures
 
     def remember(self, failure: Failure) -> None:
         """Note that a cause has been logged with its traceback."""
-        if len(self.causes) >= MOST_CAUSES:
+        if len(self.causes) >= MAX_CAUSES:
             self.causes = set()
         self.causes.add((failure.type, failure.location))
 
-    def _by_message(
+    def _errors_by_message(
         self, messages: list[Message], error: BaseException
     ) -> Mapping[Message, BaseException]:
         if not (self._in_batches and isinstance(error, PartialBatchFailure)):
             return dict.fromkeys(messages, error)
+
         if not error.errors.keys() <= set(messages):
             unknown = ValueError("PartialBatchFailure names messages that are not in the batch")
             return dict.fromkeys(messages, _as_exception(unknown, error))
-        return {message: _as_exception(own, error) for message, own in error.errors.items()}
+        return {message: _as_exception(cause, error) for message, cause in error.errors.items()}
 
     def _log(self, message: Message, failure: Failure, is_logged: bool) -> None:
         if self.is_muted:
             return
         if failure.result is Result.REJECTED:
             return  # Its dead letter gets the line.
+
         fields: dict[str, Any] = {"queue": self._queue}
         with suppress(BaseException):  # The handler may have modified the message.
             fields |= logs.message_fields(message)
             fields |= {"attempt": message.attempt, "retry": self._policy.describe(message.attempt)}
+
         name = failure.result.value
         is_new = fields.get("attempt") == 1 or (failure.type, failure.location) not in self.causes
         if is_logged or not is_new:
             logs.event(name, logging.WARNING, **fields, detail=failure.detail)
             return
+
         self.remember(failure)
         logs.event(name, logging.ERROR, error=failure.error, **fields, detail=failure.detail)
 
@@ -98,14 +104,17 @@ def describe(error: BaseException) -> Failure:
         error.__traceback__ = frames
         location = _location(traceback.extract_tb(frames))
         trace = "".join(traceback.format_exception(error))
-    text = logs.error_text(error)[:LONGEST_MESSAGE]
+
+    text = logs.error_text(error)[:MAX_MESSAGE_LENGTH]
     return Failure(_result(error), _type_name(type(error)), text, location, trace, error)
 
 
 def _result(error: BaseException) -> Result:
     if isinstance(error, Reject):
         return Result.REJECTED
-    return Result.TIMEOUT if isinstance(error, HandlerTimeout) else Result.FAILED
+    if isinstance(error, HandlerTimeout):
+        return Result.TIMEOUT
+    return Result.FAILED
 
 
 def _type_name(kind: type) -> str:
@@ -115,22 +124,25 @@ def _type_name(kind: type) -> str:
 
 def _location(frames: traceback.StackSummary) -> str:
     """Return the innermost line of the application, or else of a library."""
-    foreign = [each for each in frames if not each.filename.startswith(loader.INTERNAL_PATHS)]
-    application = [each for each in foreign if not _is_library(each.filename)]
-    if not foreign:
+    external = [frame for frame in frames if not frame.filename.startswith(loader.INTERNAL_PATHS)]
+    if not external:
         return ""
-    frame = (application or foreign)[-1]
-    return f"{Path(frame.filename).name}:{frame.lineno}"
+
+    application = [frame for frame in external if not _is_library(frame.filename)]
+    innermost = (application or external)[-1]
+    return f"{Path(innermost.filename).name}:{innermost.lineno}"
 
 
 def _is_library(file: str) -> bool:
-    return file.startswith(sysconfig.get_path("stdlib")) or any(it in file for it in LIBRARIES)
+    is_standard = file.startswith(sysconfig.get_path("stdlib"))
+    return is_standard or any(folder in file for folder in LIBRARIES)
 
 
 def _as_exception(given: object, batch_error: BaseException) -> BaseException:
     """Coerce a value of PartialBatchFailure. One that was never raised gets the batch's place."""
     if isinstance(given, type) and issubclass(given, BaseException):
         given = given.__new__(given)  # Its constructor may need arguments.
+
     error = given if isinstance(given, BaseException) else ValueError(given)
     if error.__traceback__ is None:
         BaseException.with_traceback(error, batch_error.__traceback__)

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, wait
-from contextlib import ExitStack, closing
+from contextlib import closing
 from threading import Thread
 from time import monotonic
 
@@ -13,13 +13,12 @@ from rabbitmq_workers import dedup, handlers
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
-from rabbitmq_workers.app import App, ConsumerSpec, FunctionApp
+from rabbitmq_workers.app import App, ConsumerSpec
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
-from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.errors import ConfigError, LifespanError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
@@ -41,17 +40,22 @@ class Service:
     def __init__(self, settings: Settings, app: App, specs: Sequence[ConsumerSpec]) -> None:
         self._settings = settings
         self._app = app
-        self._reserve = 0.0 if app.lifespan is None else LIFESPAN_SHARE * settings.shutdown_timeout
-        self._drain = Drain(settings.shutdown_timeout - self._reserve)
+        share = 0.0 if app.lifespan is None else LIFESPAN_SHARE
+        self._lifespan_seconds = share * settings.shutdown_timeout
+        self._drain = Drain(settings.shutdown_timeout - self._lifespan_seconds)
         self._loop = EventLoop()
-        self._by_queue = dict(_queue_settings(settings, specs))
-        stores = _dedup_stores(settings, app, specs)
+        self._queue_settings = dict(_resolve_settings(settings, specs))
+
+        store = dedup.load(settings.dedup) if settings.dedup else None
+        stores = dedup.split_by_queue(store, app, list(self._queue_settings))
+
         self._runners: dict[str, Runner] = {}
         self._lifespan: RunningLifespan | None = None
         try:
             for spec in specs:
-                own, store = self._by_queue[spec.queue], stores.get(spec.queue)
-                self._runners[spec.queue] = create_runner(own, spec, store, self._loop)
+                self._runners[spec.queue] = create_runner(
+                    self._queue_settings[spec.queue], spec, stores.get(spec.queue), self._loop
+                )
         except BaseException:
             self._close()
             raise
@@ -60,15 +64,16 @@ class Service:
         """Open the lifespan, consume until all consumers have ended, and close the lifespan."""
         self._drain.listen()
         try:
-            end = self._consume() if self._open() else Exit.DRAINED
+            exit_code = self._consume() if self._open() else Exit.DRAINED
         finally:
             closed = self._close()
-        return end or closed
+        return exit_code or closed
 
     def _open(self) -> bool:
         """Start the lifespan. Returns False if a signal came first. Raises LifespanError."""
-        if all(each.pool == "processes" for each in self._by_queue.values()):
+        if all(settings.pool == "processes" for settings in self._queue_settings.values()):
             return True  # Each process has opened its own.
+
         self._lifespan = RunningLifespan(self._app, self._loop)
         while not self._lifespan.wait_until_started(TICK):
             if self._drain.requested:
@@ -78,28 +83,29 @@ class Service:
     def _consume(self) -> Exit:
         metrics = {queue: ConsumerMetrics() for queue in self._runners}
         process = ProcessMetrics(metrics)
-        anywhere = self._settings.model_copy(update={"queue": NO_QUEUE})
-        with ExitStack() as stack:
-            stack.enter_context(keep_raw_properties())
-            sender = stack.enter_context(
-                closing(BackgroundPublisher(lambda: reload_secrets(anywhere)))
-            )
+        publisher_settings = self._settings.model_copy(update={"queue": NO_QUEUE})
+        sender = BackgroundPublisher(lambda: reload_secrets(publisher_settings))
+
+        with keep_raw_properties(), closing(sender):
             workers = []
-            for queue, settings in self._by_queue.items():
+            for queue, settings in self._queue_settings.items():
                 consumer = Consumer(settings, self._runners[queue], metrics[queue], sender)
                 timeout = settings.refusal_grace
                 workers.append(Worker(settings, consumer, self._drain, metrics[queue], timeout))
-            health.serve(self._settings.health_port, process.status, process.registry)
-            ends = [_start(worker) for worker in workers]
-            self._supervise(ends)
-        return min(filter(None, (end.result() for end in ends)), default=Exit.DRAINED)
 
-    def _supervise(self, ends: list[Future[Exit]]) -> None:
+            health.serve(self._settings.health_port, process.status, process.registry)
+            futures = [_start(worker) for worker in workers]
+            self._supervise(futures)
+
+        exit_codes = [future.result() for future in futures]
+        return min((code for code in exit_codes if code is not Exit.DRAINED), default=Exit.DRAINED)
+
+    def _supervise(self, futures: list[Future[Exit]]) -> None:
         """Wait for all workers. If one of them or the lifespan fails, drain the others."""
-        running = set(ends)
+        running = set(futures)
         while running:
             ended, running = wait(running, TICK, FIRST_COMPLETED)
-            has_failed = any(end.exception() or end.result() for end in ended)
+            has_failed = any(future.exception() or future.result() for future in ended)
             if has_failed or self._has_lost_lifespan:
                 self._drain.request()
 
@@ -114,40 +120,43 @@ class Service:
         self._drain.request()
         for runner in self._runners.values():
             runner.close()
-        deadline = monotonic() + self._drain.remaining + self._reserve
+
+        deadline = monotonic() + self._drain.remaining + self._lifespan_seconds
         stops = [runner.join for runner in self._runners.values()]
         if self._lifespan:
             stops.append(self._lifespan.stop)
-        end = Exit.DRAINED
+
+        exit_code = Exit.DRAINED
         for stop in stops:
             try:
                 stop(max(TICK, deadline - monotonic()))
             except LifespanError as error:
                 logs.lifespan_failed(error)
-                end = Exit.FAILED
+                exit_code = Exit.FAILED
             except TimeoutError:
                 seconds = self._settings.shutdown_timeout
                 detail = f"the lifespan did not end within MQ_SHUTDOWN_TIMEOUT, {seconds:g} s"
                 logs.event("undrained", logging.ERROR, detail=detail)
-                end = Exit.UNDRAINED
+                exit_code = Exit.UNDRAINED
+
         self._loop.close()
-        return end
+        return exit_code
 
 
 def _start(worker: Worker) -> Future[Exit]:
-    end: Future[Exit] = Future()
+    exit_code: Future[Exit] = Future()
 
     def run() -> None:
         try:
-            end.set_result(worker.run())
+            exit_code.set_result(worker.run())
         except BaseException as error:
-            end.set_exception(error)
+            exit_code.set_exception(error)
 
     Thread(target=run, name="consumer", daemon=True).start()
-    return end
+    return exit_code
 
 
-def _queue_settings(
+def _resolve_settings(
     settings: Settings, specs: Sequence[ConsumerSpec]
 ) -> Iterator[tuple[str, Settings]]:
     """Yield each queue with its settings. Raises ConfigError."""
@@ -156,16 +165,18 @@ def _queue_settings(
             f"MQ_RETRY_QUEUE={settings.retry_queue}: it can return messages to one queue only, but"
             f" there are {len(specs)}; give each its own in MQ_QUEUES"
         )
+
     has_batches = any(handlers.takes_batches(spec.handler) for spec in specs)
     for spec in specs:
         options = dict(spec.options)
         if has_batches and not handlers.takes_batches(spec.handler):
             options["batch"] = None  # MQ_BATCH is for the others.
-        own = for_queue(settings, spec.queue, options)
-        _warn_of_drift(spec, own)
+
+        queue_settings = for_queue(settings, spec.queue, options)
+        _warn_of_drift(spec, queue_settings)
         for detail in find_overridden(settings, spec.queue, spec.options):
             logs.event("setting_overridden", queue=spec.queue, detail=detail)
-        yield spec.queue, own
+        yield spec.queue, queue_settings
 
 
 def _warn_of_drift(spec: ConsumerSpec, settings: Settings) -> None:
@@ -177,15 +188,3 @@ def _warn_of_drift(spec: ConsumerSpec, settings: Settings) -> None:
             " chart's values with `workers values`"
         )
         logs.event("values_differ", logging.WARNING, queue=spec.queue, detail=detail)
-
-
-def _dedup_stores(
-    settings: Settings, app: App, specs: Sequence[ConsumerSpec]
-) -> Mapping[str, Dedup]:
-    """Return each queue's view of MQ_DEDUP. Raises ConfigError."""
-    if not settings.dedup:
-        return {}
-    store = dedup.load(settings.dedup)
-    if isinstance(app, FunctionApp) and len(specs) == 1:
-        return {specs[0].queue: store}
-    return {spec.queue: dedup.ForQueue(store, spec.queue) for spec in specs}

@@ -19,8 +19,8 @@ class Subscription:
     """Subscribes to a session's queue. Renewing it hands over a single active consumer."""
 
     def __init__(self, on_delivery: Callable[..., None]) -> None:
+        self.is_active = False
         self.prefetch = 0
-        """0 while it is cancelled."""
         self.is_cancelling = False
         """True while deliveries may still follow a cancel."""
         self._on_delivery = on_delivery
@@ -35,7 +35,9 @@ class Subscription:
         channel, previous = session.channel, self._tag
         channel.basic_qos(prefetch_count=prefetch)
         self._tag = channel.basic_consume(session.queue, self._on_delivery, callback=on_consuming)
+        self.is_active = True
         self.prefetch = prefetch
+
         if previous:
             channel.basic_cancel(previous)
 
@@ -48,7 +50,9 @@ class Subscription:
 
     def forget(self) -> None:
         """Reset after a session has ended."""
-        self._tag, self.prefetch, self.is_cancelling = "", 0, False
+        self._tag = ""
+        self.prefetch = 0
+        self.is_active = self.is_cancelling = False
 
     def _on_cancelled(self, _frame: Any) -> None:
         self.is_cancelling = False
@@ -78,6 +82,7 @@ class Isolation:
             return False
         if self._subscription.prefetch == 1:
             return False
+
         self._subscription.cancel(delivery.session)
         self.suspect = delivery
         detail = "it may have crashed a worker, so it runs alone"
@@ -100,14 +105,16 @@ class Isolation:
     def end(self, session: Session) -> None:
         """Return to the full prefetch, after a message that is known not to crash."""
         self._left_to_watch = 0
-        if self._subscription.prefetch not in (0, self._prefetch):
+        if self._subscription.is_active and self._subscription.prefetch != self._prefetch:
             self._subscription.start(session, self._prefetch)
 
     def _is_suspect(self, delivery: Delivery) -> bool:
         if not delivery.message.redelivered:
             return False
+
         count = read_count(delivery.message.headers, DELIVERY_COUNT)
         if self._retries is not None:
             return count > self._retries
+
         self._left_to_watch -= 1
         return self._left_to_watch >= 0 and count >= FAILURES_AT_STARTUP

@@ -1,1 +1,1 @@
-"""Publishing: sources, confirms and checkpoints."""
+"""`workers produce`: sources, the producer and its checkpoint."""

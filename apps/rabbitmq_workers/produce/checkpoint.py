@@ -15,9 +15,9 @@ from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.telemetry import logs
 
 VARIABLE = "MQ_CHECKPOINT_FILE"
-EVERY = 1.0
+WRITE_INTERVAL = 1.0
 """Seconds between writes, unless the reserved numbers run out first."""
-LEAST_RESERVE = 16
+MIN_RESERVE = 16
 START_OVER = "delete the file to start over"
 
 
@@ -43,13 +43,15 @@ def load(path: Path, source: str) -> Checkpoint | None:
     except FileNotFoundError:
         return None
     except OSError as error:
-        raise _fault(path, f"{error.strerror}") from None
+        raise _config_error(path, f"{error.strerror}") from None
     except ValidationError as error:
         first = error.errors()[0]
-        why = f"{'.'.join(map(str, first['loc']))}: {first['msg']}".removeprefix(": ")
-        raise _fault(path, f"it is not a checkpoint: {why}; {START_OVER}") from None
+        field = ".".join(map(str, first["loc"]))
+        reason = f"{field}: {first['msg']}" if field else first["msg"]
+        raise _config_error(path, f"it is not a checkpoint: {reason}; {START_OVER}") from None
+
     if progress.source != source:
-        raise _fault(
+        raise _config_error(
             path, f"it is the checkpoint of {progress.source!r}, not of {source!r}; {START_OVER}"
         )
     return progress
@@ -57,12 +59,13 @@ def load(path: Path, source: str) -> Checkpoint | None:
 
 def save(path: Path, progress: Checkpoint) -> None:
     """Write the checkpoint atomically and durably. Raises OSError."""
-    draft = path.with_name(path.name + ".tmp")
-    with draft.open("wb") as file:
+    temporary = path.with_name(path.name + ".tmp")
+    with temporary.open("wb") as file:
         file.write(CHECKPOINT.dump_json(progress))
         file.flush()
         os.fsync(file.fileno())
-    draft.replace(path)
+    temporary.replace(path)
+
     folder = os.open(path.parent, os.O_RDONLY)
     try:
         os.fsync(folder)
@@ -75,17 +78,19 @@ def lock(path: Path) -> IO[bytes]:
     try:
         import fcntl
     except ImportError:
-        raise _fault(path, "it needs file locks, which this system does not have") from None
+        raise _config_error(path, "it needs file locks, which this system does not have") from None
+
     try:
-        held = path.with_name(path.name + ".lock").open("ab")
+        lock_file = path.with_name(path.name + ".lock").open("ab")
     except OSError as error:
-        raise _fault(path, f"{error.strerror}") from None
+        raise _config_error(path, f"{error.strerror}") from None
+
     try:
-        fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        fcntl.flock(lock_file, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError:
-        held.close()
-        raise _fault(path, "another producer is using it") from None
-    return held
+        lock_file.close()
+        raise _config_error(path, "another producer is using it") from None
+    return lock_file
 
 
 class CheckpointWriter:
@@ -97,18 +102,19 @@ class CheckpointWriter:
         self._confirmed = confirmed
         self._reserved_before = progress.reserved
         self._taken = progress.confirmed
-        self._next = 0.0
-        self._failed = False
+        self._next_write_at = 0.0
+        self._is_unwritable = False
 
     def room(self, taken: int, now: float) -> int:
         """Return how many messages may follow `taken`; 0 while the checkpoint is unwritable."""
-        if taken >= self._progress.reserved and (not self._failed or now >= self._next):
+        may_write = not self._is_unwritable or now >= self._next_write_at
+        if taken >= self._progress.reserved and may_write:
             self._extend(taken, now)
         return max(0, self._progress.reserved - taken)
 
     def tick(self, taken: int, now: float) -> None:
         """Record progress periodically."""
-        if now >= self._next and self._confirmed() != self._progress.confirmed:
+        if now >= self._next_write_at and self._confirmed() != self._progress.confirmed:
             self._extend(taken, now)
 
     def close(self, taken: int) -> None:
@@ -117,10 +123,10 @@ class CheckpointWriter:
 
     def _extend(self, taken: int, now: float) -> None:
         """Reserve twice what was sent since the last time, so that the writes stay rare."""
-        ahead = max(LEAST_RESERVE, 2 * (taken - self._taken))
+        ahead = max(MIN_RESERVE, 2 * (taken - self._taken))
         if self._write(taken + ahead):
             self._taken = taken
-        self._next = now + EVERY
+        self._next_write_at = now + WRITE_INTERVAL
 
     def _write(self, reserved: int) -> bool:
         # Keep the previous run's reservation until this run passes it.
@@ -128,17 +134,19 @@ class CheckpointWriter:
         progress = Checkpoint(
             self._progress.source, self._progress.instance, self._confirmed(), reserved
         )
+
         try:
             save(self._path, progress)
         except OSError as error:
-            if not self._failed:
+            if not self._is_unwritable:
                 logs.event("checkpoint_unwritten", logging.WARNING, detail=f"{self._path}: {error}")
-            self._failed = True
+            self._is_unwritable = True
             return False
-        self._failed = False
+
+        self._is_unwritable = False
         self._progress = progress
         return True
 
 
-def _fault(path: Path, why: str) -> ConfigError:
-    return ConfigError(f"{VARIABLE}={path}: {why}")
+def _config_error(path: Path, reason: str) -> ConfigError:
+    return ConfigError(f"{VARIABLE}={path}: {reason}")

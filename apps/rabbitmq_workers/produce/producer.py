@@ -77,6 +77,7 @@ class Backpressure:
         """Start backing off, unless already waiting."""
         if self.is_on(now):
             return
+
         self._until = now + self._backoff.delay()
         if self._status.not_ready_reason != reason:
             logs.event("held", logging.WARNING, reason=reason)
@@ -91,7 +92,7 @@ class Backpressure:
 
 
 SHORTEST_WAIT = 0.001
-"""Seconds. Above 1,000 messages per second, each timer sends several."""
+"""Seconds. Above 1,000 messages per second, publication timer sends several."""
 REFILL_SHARE = 10
 """Refill the window once a tenth of it is free, for fewer and larger writes."""
 TOO_LARGE = "is larger than"
@@ -120,6 +121,7 @@ class Producer(Role):
         self._session: Session | None = None
         self._draining = False
         self._timer_is_set = False
+
         self._pace = Pace(settings.rate, monotonic())
         self._backpressure = Backpressure(metrics.status)
         self._instance = instance
@@ -142,7 +144,7 @@ class Producer(Role):
     def confirmed_through(self) -> int:
         """The number of the message up to which everything is confirmed."""
         publications = chain(self._publisher.unconfirmed, self._publisher.waiting)
-        sequences = (each.message.sequence for each in publications)
+        sequences = (publication.message.sequence for publication in publications)
         return min(sequences, default=self._reader.taken + 1) - 1
 
     def begin(self, session: Session) -> None:
@@ -158,20 +160,16 @@ class Producer(Role):
         self._reader.set_callback(lambda: session.call_threadsafe(self._publish))
 
     def tick(self) -> None:
-        """Resume after a backoff, and enforce the confirm timeout."""
+        """Record progress, resume after a backoff, and enforce the confirm timeout."""
         now = monotonic()
         if int(now) > int(self._ticked_at):  # Once a second keeps the log small.
-            self._audit()
-        self._count_time(now)
+            self._write_audit_line()
+        self._update_time_metrics(now)
         if self.checkpoints is not None:
             self.checkpoints.tick(self._reader.taken, now)
+
         self._publish()
-        session, oldest = self._session, next(iter(self._publisher.unconfirmed), None)
-        if session and oldest and not session.blocked:
-            waited = now - max(oldest.sent_at, session.unblocked_at)
-            if waited > self._settings.confirm_timeout:
-                text = f"nothing was confirmed for {waited:.0f} s"
-                session.close(ConnectionFailure("confirm_timeout", text))
+        self._enforce_confirm_timeout(now)
 
     def drain(self) -> None:
         """Stop reading the source, and publish what was read regardless of the rate."""
@@ -186,7 +184,7 @@ class Producer(Role):
         if lost := len(self._publisher.unconfirmed):
             logs.event("unconfirmed", logging.WARNING, messages=lost)
         self._publisher.detach()
-        self._audit()
+        self._write_audit_line()
 
     def close(self) -> None:
         """Close the source and write the final checkpoint."""
@@ -194,31 +192,56 @@ class Producer(Role):
         if self.checkpoints is not None:
             self.checkpoints.close(self._reader.taken)
 
-    def _audit(self) -> None:
-        if self._settings.audit and (through := self.confirmed_through) > self._audited:
+    def _enforce_confirm_timeout(self, now: float) -> None:
+        session = self._session
+        oldest = next(iter(self._publisher.unconfirmed), None)
+        if session is None or oldest is None or session.blocked:
+            return
+
+        waited = now - max(oldest.sent_at, session.unblocked_at)
+        if waited > self._settings.confirm_timeout:
+            text = f"nothing was confirmed for {waited:.0f} s"
+            session.close(ConnectionFailure("confirm_timeout", text))
+
+    def _write_audit_line(self) -> None:
+        if not self._settings.audit:
+            return
+
+        through = self.confirmed_through
+        if through > self._audited:
             self._audited = through
             logs.audit("confirmed", instance=self._instance, through=through)
 
     def _publish(self) -> None:
         """Publish what is due and fits in the window."""
-        session, now = self._session, monotonic()
+        session = self._session
         if session is None or not (session.ready and session.open):
             return
+
+        now = monotonic()
         if session.blocked or self._backpressure.is_on(now):
             return
-        most = self._settings.max_unconfirmed
-        if most - len(self._publisher.unconfirmed) >= max(1, most // REFILL_SHARE):
+
+        window = self._settings.max_unconfirmed
+        free = window - len(self._publisher.unconfirmed)
+        if free >= max(1, window // REFILL_SHARE):
             self._send(now)
         self._finish_if_done()
-        if not (self._reader.over or self._timer_is_set) and (wait := self._pace.wait(now)):
+
+        if self._reader.is_exhausted or self._timer_is_set:
+            return
+        if wait := self._pace.wait(now):
             self._timer_is_set = True
             session.call_later(max(wait, SHORTEST_WAIT), self._on_timer)
 
-    def _due(self, room: int, now: float) -> list[Outgoing]:
+    def _take_due(self, room: int, now: float) -> list[Outgoing]:
         """Take the new messages that are due and may be sent."""
         if room and self.checkpoints is not None:
             room = min(room, self.checkpoints.room(self._reader.taken, now))
-        taken = self._reader.take(room if self._draining else int(min(self._pace.due(now), room)))
+        if not self._draining:
+            room = int(min(self._pace.due(now), room))
+
+        taken = self._reader.take(room)
         self._pace.spend(len(taken), now)
         return taken
 
@@ -227,10 +250,12 @@ class Producer(Role):
         publisher = self._publisher
         count = publisher.flush()
         self._metrics.republished.inc(count)
+
         if not publisher.waiting:
-            due = self._due(self._settings.max_unconfirmed - len(publisher), now)
-            publisher.waiting.extend(Publication(each, self._settings.queue) for each in due)
+            due = self._take_due(self._settings.max_unconfirmed - len(publisher), now)
+            publisher.waiting.extend(Publication(message, self._settings.queue) for message in due)
             count += publisher.flush()
+
         self._metrics.published.inc(count)
 
     def _on_timer(self) -> None:
@@ -239,15 +264,17 @@ class Producer(Role):
 
     def _on_answered(self, answered: list[Publication]) -> None:
         now = monotonic()
-        confirmed = [each for each in answered if each.error is None]
+        confirmed = [publication for publication in answered if publication.error is None]
         if confirmed:
-            self._reader.release(sum(len(each.message.body) for each in confirmed))
+            self._reader.release(sum(len(publication.message.body) for publication in confirmed))
             self._metrics.confirmed.inc(len(confirmed))
             self._metrics.confirm_seconds.observe(now - confirmed[0].sent_at)
+
         if len(confirmed) < len(answered):
-            self._on_failed([each for each in answered if each.error], now)
+            self._on_failed([publication for publication in answered if publication.error], now)
         else:
             self._backpressure.release()
+
         if not self._publisher:
             self._reader.confirm()
         self._publish()
@@ -264,86 +291,104 @@ class Producer(Role):
         elif TOO_LARGE in str(first.error):
             fields: dict[str, Any] = {"sequence": first.message.sequence, "id": first.message.id}
             logs.event("too_large", logging.ERROR, **fields, detail=str(first.error))
+
         self._backpressure.apply(reason, now)
         self._publisher.resend(failed)
 
-    def _count_time(self, now: float) -> None:
+    def _update_time_metrics(self, now: float) -> None:
         """Update the metrics for expected messages and blocked time."""
-        passed, self._ticked_at = now - self._ticked_at, now
-        if not self._reader.over:
+        elapsed = now - self._ticked_at
+        self._ticked_at = now
+
+        if not self._reader.is_exhausted:
             expected = self._pace.expected(now)
             self._metrics.expected.inc(expected - self._expected)
             self._expected = expected
+
         if self._session is not None and self._session.blocked:
-            self._metrics.backpressure_seconds.labels("blocked").inc(passed)
+            self._metrics.backpressure_seconds.labels("blocked").inc(elapsed)
         elif self._backpressure.is_on(now):
-            self._metrics.backpressure_seconds.labels("refused").inc(passed)
+            self._metrics.backpressure_seconds.labels("refused").inc(elapsed)
 
     def _finish_if_done(self) -> None:
-        if self._session and self._reader.over and not self._publisher:
+        if self._session and self._reader.is_exhausted and not self._publisher:
             self._session.close()
 
 
 INSTANCE_BYTES = 6
+MAX_BUFFER_BYTES = 64 * 1024 * 1024
+"""Of bodies that were read and are not confirmed. One body is always allowed."""
 READ_AHEAD = 0.1
 """Seconds' worth of messages to read ahead, since a source may block."""
 
 
 @contextmanager
 def create_producer(
-    settings: Settings, metrics: ProducerMetrics, given: LoadedSource | None = None
+    settings: Settings, metrics: ProducerMetrics, loaded: LoadedSource | None = None
 ) -> Iterator[Producer]:
-    """Open a producer on `given` or MQ_SOURCE.
+    """Open a producer on a `loaded` source, by default MQ_SOURCE.
 
     Raises ConfigError for a bad source or checkpoint.
     """
-    origin = given or source.load(settings.source, settings.max_body)
+    loaded = loaded or source.load(settings.source, settings.max_body)
+    path = settings.checkpoint_file
+    if path and not loaded.has_position:
+        raise ConfigError(
+            f"{checkpoint.VARIABLE}={path}: {source.VARIABLE}={loaded.spec} has no position to"
+            " resume from; expected counter, lines:PATH or a function with start: int"
+        )
+
     with ExitStack() as stack:
-        progress = None
-        if settings.checkpoint_file:
-            if not origin.has_position:
-                raise ConfigError(
-                    f"{checkpoint.VARIABLE}={settings.checkpoint_file}:"
-                    f" {source.VARIABLE}={origin.spec} has no position to resume from;"
-                    " expected counter, lines:PATH or a function with start: int"
-                )
-            stack.enter_context(checkpoint.lock(settings.checkpoint_file))
-            progress = checkpoint.load(settings.checkpoint_file, origin.spec)
-        progress = progress or Checkpoint(origin.spec, secrets.token_hex(INSTANCE_BYTES), 0, 0)
-        ahead = int(settings.rate * READ_AHEAD) if settings.rate else settings.max_unconfirmed
+        progress = Checkpoint(loaded.spec, secrets.token_hex(INSTANCE_BYTES), 0, 0)
+        if path:
+            stack.enter_context(checkpoint.lock(path))
+            progress = checkpoint.load(path, loaded.spec) or progress
+
         reader = SourceReader(
-            origin.open(progress.confirmed + 1),
+            loaded.open(progress.confirmed + 1),
             _message_factory(settings, progress),
-            max(1, min(ahead, settings.max_unconfirmed)),
-            settings.count,
-            progress.confirmed,
-            origin.has_position,
-            settings.max_buffer_bytes,
+            ahead=_read_ahead(settings),
+            limit=settings.count,
+            after=progress.confirmed,
+            has_position=loaded.has_position,
+            max_bytes=MAX_BUFFER_BYTES,
         )
         producer = Producer(settings, reader, metrics, progress.instance)
-        if settings.checkpoint_file:
+        if path:
             producer.checkpoints = CheckpointWriter(
-                settings.checkpoint_file, progress, lambda: producer.confirmed_through
+                path, progress, lambda: producer.confirmed_through
             )
+
         stack.callback(producer.close)
         yield producer
 
 
+def _read_ahead(settings: Settings) -> int:
+    """Return how many messages to buffer."""
+    if not settings.rate:
+        return settings.max_unconfirmed
+    return max(1, min(int(settings.rate * READ_AHEAD), settings.max_unconfirmed))
+
+
 def _message_factory(settings: Settings, progress: Checkpoint) -> Callable[[object, int], Outgoing]:
     """Return a function that builds a message from a source's item and its number."""
-    traced = Spans(settings.queue) if settings.trace else None
+    spans = Spans(settings.queue) if settings.trace else None
 
-    def make(given: object, sequence: int) -> Outgoing:
-        own_id = f"{progress.instance}-{sequence}"
-        message = encode_message(given, own_id, settings.app_id, sequence, bytes_type=TEXT)
-        size, most = len(message.body), settings.max_body
-        if size > most:
-            text = f"the body has {size} bytes; expected at most {most} (MQ_MAX_BODY)"
-            raise BadMessageError(text)
-        if settings.audit and message.id != own_id:
-            message = message.with_headers({AUDIT_ID: own_id})
+    def build(item: object, sequence: int) -> Outgoing:
+        default_id = f"{progress.instance}-{sequence}"
+        message = encode_message(item, default_id, settings.app_id, sequence, bytes_type=TEXT)
+        if len(message.body) > settings.max_body:
+            raise BadMessageError(
+                f"the body has {len(message.body)} bytes; expected at most {settings.max_body}"
+                " (MQ_MAX_BODY)"
+            )
+
+        if settings.audit and message.id != default_id:
+            message = message.with_headers({AUDIT_ID: default_id})
         if sequence <= progress.reserved:  # It may have been sent before.
             message = message.republished()
-        return traced.outgoing(message) if traced else message
+        if spans:
+            message = spans.outgoing(message)
+        return message
 
-    return make
+    return build

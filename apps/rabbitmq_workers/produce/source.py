@@ -16,8 +16,8 @@ from pathlib import Path
 from threading import Event, Lock, Thread
 from typing import Any, BinaryIO, Protocol
 
-from rabbitmq_workers.amqp.encoding import ONE_PAYLOAD
-from rabbitmq_workers.errors import BadMessageError
+from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS
+from rabbitmq_workers.errors import BadMessageError, ConfigError
 from rabbitmq_workers.message import Body, Outgoing
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.telemetry import logs
@@ -35,6 +35,15 @@ class Source(Protocol):
 
     If it yields a list, it continues once the whole list is confirmed. The producer exits when the
     source ends. If it raises, the producer waits for confirms and exits with 1.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Publishing
+
+        def orders():  # MQ_SOURCE=shop:orders workers produce
+            for number in range(1, 4):
+                yield Publishing({"id": number}, id=f"order-{number}")
+        ```
     """
 
     def __call__(self) -> Iterable[Body | Sequence[Body]]:
@@ -59,15 +68,16 @@ class LoadedSource:
     """True if it can resume at any message."""
 
 
-def load(spec: str, largest: int) -> LoadedSource:
-    """Load the source that MQ_SOURCE names, for bodies up to `largest` bytes.
+def load(spec: str, max_body: int) -> LoadedSource:
+    """Load the source that MQ_SOURCE names, for bodies up to `max_body` bytes.
 
     Raises ConfigError.
     """
     if spec == COUNTER:
         return LoadedSource(spec, greetings, has_position=True)
     if spec.startswith(LINES):
-        return _lines(spec, spec.removeprefix(LINES), largest)
+        return _load_lines(spec, spec.removeprefix(LINES), max_body)
+
     if ":" not in spec:
         nearest = difflib.get_close_matches(spec, [COUNTER], n=1)
         hint = f"did you mean {nearest[0]}?" if nearest else f"expected {SHAPES}"
@@ -81,11 +91,12 @@ def greetings(start: int = 1) -> Iterator[bytes]:
         yield b"Hello World %d!" % number
 
 
-def _lines(spec: str, path: str, largest: int) -> LoadedSource:
+def _load_lines(spec: str, path: str, max_body: int) -> LoadedSource:
     if path == STANDARD_INPUT:
         # Not sys.stdin: Python crashes at exit if a thread is blocked reading it.
-        given = open(0, "rb", closefd=False)  # noqa: SIM115 - it has no path
-        return LoadedSource(spec, lambda _: _each_line(given, largest), has_position=False)
+        stdin = open(0, "rb", closefd=False)  # noqa: SIM115 - it has no path
+        return LoadedSource(spec, lambda _: _read_lines(stdin, max_body), has_position=False)
+
     try:
         is_file = stat.S_ISREG(os.stat(path).st_mode)  # noqa: PTH116 - no Path for an empty name
     except OSError as error:
@@ -93,10 +104,11 @@ def _lines(spec: str, path: str, largest: int) -> LoadedSource:
 
     def read(start: int) -> Iterator[bytes]:
         try:
-            file = Path(path).open("rb")  # noqa: SIM115 - _each_line closes it
+            file = Path(path).open("rb")  # noqa: SIM115 - _read_lines closes it
         except OSError as error:
             raise loader.config_error(VARIABLE, spec, str(error.strerror)) from None
-        lines = _each_line(file, largest)
+
+        lines = _read_lines(file, max_body)
         skipped = sum(1 for _ in islice(lines, start - 1))
         if skipped < start - 1:
             raise loader.config_error(
@@ -107,40 +119,45 @@ def _lines(spec: str, path: str, largest: int) -> LoadedSource:
     return LoadedSource(spec, read, has_position=is_file)
 
 
-def _each_line(file: BinaryIO, largest: int) -> Iterator[bytes]:
+def _read_lines(file: BinaryIO, max_body: int) -> Iterator[bytes]:
     """Yield lines without line breaks. An oversized line is cut just above the limit."""
     with file:
-        while line := file.readline(largest + 2):
+        while line := file.readline(max_body + 2):
             yield line.removesuffix(b"\n")
 
 
 def from_function(function: Callable[..., Any], spec: str) -> LoadedSource:
     """Wrap a user function, called `spec` in errors. Raises ConfigError if it isn't a source."""
-    why = None
-    parameters = loader.parameters(function) or []
-    needed = [
-        each.name
-        for each in parameters
-        if each.default is each.empty and each.kind not in (each.VAR_POSITIONAL, each.VAR_KEYWORD)
-    ]
+
+    def invalid(reason: str) -> ConfigError:
+        return loader.config_error(VARIABLE, spec, f"{reason}{loader.defined_at(function)}")
+
     if inspect.isasyncgenfunction(function) or inspect.iscoroutinefunction(function):
-        why = "it is asynchronous; expected a plain generator"
-    elif set(needed) - {START}:
-        why = f"it takes ({', '.join(needed)}); expected nothing, or start: int"
-    if why:
-        raise loader.config_error(VARIABLE, spec, f"{why}{loader.defined_at(function)}")
+        raise invalid("it is asynchronous; expected a plain generator")
+
+    parameters = loader.parameters(function) or []
+    required = [parameter.name for parameter in parameters if _is_required(parameter)]
+    if set(required) - {START}:
+        raise invalid(f"it takes ({', '.join(required)}); expected nothing, or start: int")
+
     has_position = any(
-        each.name == START and each.kind is not each.POSITIONAL_ONLY for each in parameters
+        parameter.name == START and parameter.kind is not parameter.POSITIONAL_ONLY
+        for parameter in parameters
     )
 
-    def begin(start: int) -> Iterable[object]:
-        given = loader.call(VARIABLE, spec, function, **({START: start} if has_position else {}))
-        if isinstance(given, ONE_PAYLOAD) or not isinstance(given, Iterable):
-            why = f"it returned {type(given).__name__}; expected a generator of messages"
-            raise loader.config_error(VARIABLE, spec, f"{why}{loader.defined_at(function)}")
-        return given
+    def open_at(start: int) -> Iterable[object]:
+        arguments = {START: start} if has_position else {}
+        items = loader.call(VARIABLE, spec, function, **arguments)
+        if isinstance(items, ITERABLE_PAYLOADS) or not isinstance(items, Iterable):
+            raise invalid(f"it returned {type(items).__name__}; expected a generator of messages")
+        return items
 
-    return LoadedSource(spec, begin, has_position)
+    return LoadedSource(spec, open_at, has_position)
+
+
+def _is_required(parameter: inspect.Parameter) -> bool:
+    is_variadic = parameter.kind in (parameter.VAR_POSITIONAL, parameter.VAR_KEYWORD)
+    return parameter.default is parameter.empty and not is_variadic
 
 
 CLOSE_WITHIN = 1.0
@@ -156,8 +173,8 @@ class SourceReader:
 
     def __init__(
         self,
-        given: Iterable[object],
-        make: Callable[[object, int], Outgoing],
+        items: Iterable[object],
+        build: Callable[[object, int], Outgoing],
         ahead: int,
         limit: int = 0,
         after: int = 0,
@@ -168,26 +185,29 @@ class SourceReader:
         """The number of the last message that was taken."""
         self.failure: str | None = None
         """The error, if the source raised or yielded an invalid message."""
-        self._given = given
-        self._make = make
+        self._items = items
+        self._build = build
         self._ahead = ahead
         self._limit = limit
         self._has_position = has_position
         self._max_bytes = max_bytes
+
         self._bytes_read = 0
         self._bytes_released = 0
         self._read = after
         self._confirmed = after
         self._messages: deque[Outgoing] = deque()
-        self._change = Event()
-        self._making = Lock()
+
+        self._changed = Event()
+        self._buffer_lock = Lock()
         self._stopped = False
         self._closed = False
         self._ended = False
         self._callback: Callable[[], None] | None = None
         self._callback_lock = Lock()
-        self._reader = Thread(target=self._run, name="source", daemon=True)
-        self._reader.start()
+
+        self._thread = Thread(target=self._run, name="source", daemon=True)
+        self._thread.start()
 
     @property
     def buffered(self) -> int:
@@ -195,7 +215,7 @@ class SourceReader:
         return 0 if self._has_position else len(self._messages)
 
     @property
-    def over(self) -> bool:
+    def is_exhausted(self) -> bool:
         """True once reading has ended and the buffer is empty."""
         return (self._ended or self._is_done) and not self._messages
 
@@ -203,26 +223,26 @@ class SourceReader:
         """Take up to `count` buffered messages, without blocking."""
         taken = [self._messages.popleft() for _ in range(min(count, len(self._messages)))]
         self.taken += len(taken)
-        self._change.set()
+        self._changed.set()
         return taken
 
     def confirm(self) -> None:
         """Report that all taken messages are confirmed, so the source continues after a list."""
         self._confirmed = self.taken
-        self._change.set()
+        self._changed.set()
 
     def release(self, size: int) -> None:
         """Free `size` bytes of confirmed bodies."""
         self._bytes_released += size
         # Check after the update, to see concurrent reads. Waking the reader is costly.
         if self._bytes_read - self._bytes_released + size >= self._max_bytes:
-            self._change.set()
+            self._changed.set()
 
     def stop(self) -> None:
         """Stop reading. Buffered messages can still be taken."""
-        with self._making:  # Wait for a message that is being buffered.
+        with self._buffer_lock:  # Wait for a message that is being buffered.
             self._stopped = True
-        self._change.set()
+        self._changed.set()
 
     def set_callback(self, callback: Callable[[], None] | None) -> None:
         """Atomically replace the callback that the reader calls for new messages and at the end."""
@@ -233,7 +253,7 @@ class SourceReader:
         """Wait up to CLOSE_WITHIN seconds for the reader to close the source."""
         self._closed = True
         self.stop()
-        self._reader.join(CLOSE_WITHIN)
+        self._thread.join(CLOSE_WITHIN)
 
     @property
     def _is_done(self) -> bool:
@@ -246,11 +266,11 @@ class SourceReader:
 
     def _run(self) -> None:
         try:
-            given = iter(self._given)
-            for item in given:
+            items = iter(self._items)
+            for item in items:
                 if not self._buffer(item):
                     break
-            if close := getattr(given, "close", None):
+            if close := getattr(items, "close", None):
                 close()  # Run the generator's `finally` blocks.
         except BadMessageError as error:
             self._fail(str(error))
@@ -264,23 +284,29 @@ class SourceReader:
     def _buffer(self, item: object) -> bool:
         """Buffer a message, or a list until it is confirmed. Returns True to keep reading."""
         items = item if isinstance(item, list) else [item]
-        made: list[Outgoing] = []
-        with self._making:
+        messages: list[Outgoing] = []
+
+        with self._buffer_lock:
             if self._is_done:  # It was resumed only to record the last list's confirms.
                 return False
+
             room = self._limit - self._read if self._limit else len(items)
-            first = self._read + 1
             try:
-                made.extend(self._make(each, n) for n, each in enumerate(items[:room], first))
-            finally:
-                self._read += len(made)
-                self._bytes_read += sum(len(message.body) for message in made)
-                self._messages.extend(made)
-        if len(self._messages) <= len(made):
+                for sequence, body in enumerate(items[:room], self._read + 1):
+                    messages.append(self._build(body, sequence))
+            finally:  # The messages before an invalid one are still published.
+                self._read += len(messages)
+                self._bytes_read += sum(len(message.body) for message in messages)
+                self._messages.extend(messages)
+
+        was_empty = len(self._messages) <= len(messages)
+        if was_empty:
             self._notify()
-        if items is item:
+
+        if isinstance(item, list):
             self._wait_until(lambda: self._confirmed >= self._read or self._closed)
             return self._confirmed >= self._read and len(items) <= room
+
         if not self._is_done:
             self._wait_until(lambda: self._has_room or self._stopped)
         return not self._is_done
@@ -288,17 +314,18 @@ class SourceReader:
     def _wait_until(self, condition: Callable[[], bool]) -> None:
         while not condition():
             # Clear before checking, or a wakeup could be lost.
-            self._change.clear()
+            self._changed.clear()
             if not condition():
-                self._change.wait()
+                self._changed.wait()
 
     def _notify(self) -> None:
         with self._callback_lock:
             if self._callback is not None:
                 self._callback()
 
-    def _fail(self, why: str) -> None:
+    def _fail(self, reason: str) -> None:
         if 0 < self._limit <= self._read:
             return  # Errors after the last requested message don't matter.
-        self.failure = f"message {self._read + 1}: {why}"
-        logs.event("source_failed", logging.ERROR, sequence=self._read + 1, detail=why)
+
+        self.failure = f"message {self._read + 1}: {reason}"
+        logs.event("source_failed", logging.ERROR, sequence=self._read + 1, detail=reason)

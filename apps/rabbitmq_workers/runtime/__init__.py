@@ -1,1 +1,1 @@
-"""The process that runs an app: loading, health and shutdown."""
+"""What every worker process needs: loading user code, reconnecting, health and shutdown."""

@@ -15,9 +15,9 @@ from typing import Any, TypeAlias
 from rabbitmq_workers.runtime import loader
 
 Manager: TypeAlias = AbstractContextManager[object] | AbstractAsyncContextManager[object]
-_Made: TypeAlias = Manager | Iterator[object] | AsyncIterator[object]
-Lifespan: TypeAlias = Callable[[], _Made] | Callable[[Any], _Made]
-MessageContext: TypeAlias = Callable[[], _Made] | Callable[[Any], _Made]
+_ManagerOrGenerator: TypeAlias = Manager | Iterator[object] | AsyncIterator[object]
+Lifespan: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
+MessageContext: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
 
 
 class ManagerFactory:
@@ -29,17 +29,19 @@ class ManagerFactory:
 
     def __call__(self, argument: object) -> Manager:
         """Return a new context manager. Raises TypeError if the function returns none."""
-        made = self._function(argument) if self._takes_argument else self._function()
-        if inspect.isgenerator(made):
-            return contextmanager(lambda: made)()
-        if inspect.isasyncgen(made):
-            return asynccontextmanager(lambda: made)()
-        if isinstance(made, AbstractContextManager | AbstractAsyncContextManager):
-            return made
-        if inspect.iscoroutine(made):
-            made.close()
+        returned = self._function(argument) if self._takes_argument else self._function()
+
+        if inspect.isgenerator(returned):
+            return contextmanager(lambda: returned)()
+        if inspect.isasyncgen(returned):
+            return asynccontextmanager(lambda: returned)()
+        if isinstance(returned, AbstractContextManager | AbstractAsyncContextManager):
+            return returned
+
+        if inspect.iscoroutine(returned):
+            returned.close()
         raise TypeError(
-            f"{loader.name(self._function)} returned {type(made).__name__}; expected a context"
+            f"{loader.name(self._function)} returned {type(returned).__name__}; expected a context"
             f" manager, or a function that yields once{loader.defined_at(self._function)}"
         )
 

@@ -1,4 +1,4 @@
-"""Liveness and readiness, and the server that reports them and the metrics."""
+"""The server for the liveness and readiness probes and the metrics."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.status import ProcessStatus
 
 PORT = 8080
-CONNECTIONS = 32
-"""The limit on open connections."""
-ANSWER_WITHIN = 5.0
+MAX_CONNECTIONS = 32
+
+IDLE_TIMEOUT = 5.0
 """Seconds that a client may leave its connection idle."""
 
 
@@ -34,10 +34,11 @@ class Server(ThreadingHTTPServer):
     def process_request(self, request: Any, client_address: Any) -> None:
         """Answer in a thread."""
         self._open[request] = None
-        for oldest in list(self._open)[:-CONNECTIONS]:
+        for oldest in list(self._open)[:-MAX_CONNECTIONS]:
             self._open.pop(oldest, None)
             with suppress(OSError):
                 oldest.shutdown(socket.SHUT_RDWR)
+
         super().process_request(request, client_address)
 
     def shutdown_request(self, request: Any) -> None:
@@ -56,7 +57,7 @@ def serve(port: int | None, status: ProcessStatus, registry: CollectorRegistry) 
     """
 
     class Handler(BaseHTTPRequestHandler):
-        timeout = ANSWER_WITHIN
+        timeout = IDLE_TIMEOUT
 
         def do_GET(self) -> None:
             match self.path.partition("?")[0]:
@@ -66,17 +67,17 @@ def serve(port: int | None, status: ProcessStatus, registry: CollectorRegistry) 
                     self._probe(status.unready)
                 case "/metrics":
                     metrics = generate_latest(registry) + generate_latest(REGISTRY)
-                    self._answer(200, metrics, CONTENT_TYPE_LATEST)
+                    self._respond(200, metrics, CONTENT_TYPE_LATEST)
                 case _:
-                    self._answer(404, b"not found; try /livez, /readyz or /metrics\n")
+                    self._respond(404, b"not found; try /livez, /readyz or /metrics\n")
 
         def do_HEAD(self) -> None:  # for `wget --spider`
             self.do_GET()
 
-        def _probe(self, fault: str | None) -> None:
-            self._answer(503 if fault else 200, f"{fault or 'ok'}\n".encode())
+        def _probe(self, problem: str | None) -> None:
+            self._respond(503 if problem else 200, f"{problem or 'ok'}\n".encode())
 
-        def _answer(self, code: int, body: bytes, content_type: str = "text/plain") -> None:
+        def _respond(self, code: int, body: bytes, content_type: str = "text/plain") -> None:
             self.send_response(code)
             self.send_header("Content-Type", content_type)
             self.send_header("Content-Length", str(len(body)))
@@ -97,8 +98,10 @@ def serve(port: int | None, status: ProcessStatus, registry: CollectorRegistry) 
             text = f"MQ_HEALTH_PORT={port}: {reason}; unset it or use 0 for a free port"
             raise ConfigError(text) from None
         server.socket = _listen(0)
+
     hide_from_forks(server.socket.fileno())
     Thread(target=server.serve_forever, name="health", daemon=True).start()
+
     bound: int = server.socket.getsockname()[1]
     logs.event("listening", port=bound)
     return bound

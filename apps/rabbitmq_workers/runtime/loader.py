@@ -28,33 +28,34 @@ def load(variable: str, spec: str) -> Callable[..., Any]:
     """Like `find`, for something that must be callable."""
     found = find(variable, spec)
     if not callable(found):
-        why = f"{spec.partition(':')[2]!r} is of type {type(found).__name__}, not a function"
-        raise config_error(variable, spec, why)
+        reason = f"{spec.partition(':')[2]!r} is of type {type(found).__name__}, not a function"
+        raise config_error(variable, spec, reason)
     return found
 
 
 def find(variable: str, spec: str) -> object:
     """Import `module:name`. Raises ConfigError with the cause and its file and line."""
-    module_name, function = split(variable, spec)
+    module_name, name = split(variable, spec)
+
     try:
         module = importlib.import_module(module_name)
+    except ImportError as error:
+        raise config_error(variable, spec, explain_import_error(module_name, error)) from None
     except (Exception, SystemExit) as error:
-        why = explain_import_error(module_name, error)
-        raise config_error(variable, spec, why) from (
-            None if isinstance(error, ImportError) else error
-        )
+        raise config_error(variable, spec, explain_import_error(module_name, error)) from error
+
     if not inspect.isbuiltin(_thread.start_new_thread):
-        why = (
+        reason = (
             "it replaces Python's threads, which the worker needs; remove gevent.monkey.patch_all()"
             " or its equivalent, and use MQ_CONCURRENCY or async def"
         )
-        raise config_error(variable, spec, why)
-    found = getattr(module, function, None)
+        raise config_error(variable, spec, reason)
+
+    found = getattr(module, name, None)
     if found is None:
-        why = explain_missing_name(
-            module_name, function, vars(module), getattr(module, "__file__", "")
-        )
-        raise config_error(variable, spec, why)
+        file = getattr(module, "__file__", "")
+        reason = explain_missing_name(module_name, name, vars(module), file)
+        raise config_error(variable, spec, reason)
     return found
 
 
@@ -79,8 +80,8 @@ def call(variable: str, spec: str, function: Callable[..., Any], **arguments: An
     try:
         return function(**arguments)
     except (Exception, SystemExit) as error:
-        why = f"it raised {type(error).__name__}: {error}{raised_at(error)}"
-        raise config_error(variable, spec, why) from error
+        reason = f"it raised {type(error).__name__}: {error}{raised_at(error)}"
+        raise config_error(variable, spec, reason) from error
 
 
 def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
@@ -113,8 +114,9 @@ def resolve(function: Callable[..., Any], annotation: Any, fallbacks: Mapping[st
     while isinstance(function, partial):
         function = function.func
     names = {**fallbacks, **getattr(inspect.unwrap(unwrap_callable(function)), "__globals__", {})}
-    holder = SimpleNamespace(__annotations__={"it": annotation})
-    return get_type_hints(holder, names, include_extras=True)["it"]
+
+    holder = SimpleNamespace(__annotations__={"parameter": annotation})
+    return get_type_hints(holder, names, include_extras=True)["parameter"]
 
 
 def name(function: Callable[..., Any]) -> str:
@@ -128,7 +130,7 @@ def describe_mismatch(function: Callable[..., Any], arguments: int = 1) -> str |
     try:
         inspect.signature(function).bind(*[None] * arguments)
     except TypeError:
-        names = [each.name for each in parameters(function) or []]
+        names = [parameter.name for parameter in parameters(function) or []]
         return f"takes ({', '.join(names)})"
     except ValueError:  # A C function may have no signature.
         pass
@@ -153,30 +155,37 @@ def raised_at(error: BaseException) -> str:
     """Return " (file:line)" for the user code that raised, or ""."""
     if isinstance(error, SyntaxError) and error.filename:
         return f" ({error.filename}:{error.lineno})"
+
     frames = traceback.extract_tb(error.__traceback__)
-    theirs = [each for each in frames if not each.filename.startswith(INTERNAL_PATHS)]
-    return "".join(f" ({each.filename}:{each.lineno})" for each in theirs[-1:])
+    for frame in reversed(frames):
+        if not frame.filename.startswith(INTERNAL_PATHS):
+            return f" ({frame.filename}:{frame.lineno})"
+    return ""
 
 
 def explain_import_error(module_name: str, error: BaseException) -> str:
     """Explain why a module cannot be imported."""
     if isinstance(error, ConfigError):
         return f"{error}{raised_at(error)}"
+
     if not isinstance(error, ModuleNotFoundError):
         text = error.msg if isinstance(error, SyntaxError) else error
         return f"its module raised {type(error).__name__}: {text}{raised_at(error)}"
-    if not (error.name and f"{module_name}.".startswith(f"{error.name}.")):
+
+    missing = error.name or ""
+    is_module_or_parent = f"{module_name}.".startswith(f"{missing}.")
+    if not (missing and is_module_or_parent):
         return f"its module imports {error.name!r}, which is not installed{raised_at(error)}"
-    importable = [each.name for each in pkgutil.iter_modules()]
+
     if module_name.endswith(".py"):
         return f"{module_name!r} is a file's name; leave out .py"
-    if nearest := difflib.get_close_matches(error.name, importable, n=1, cutoff=0.75):
-        hint = f"did you mean {nearest[0]!r}?"
-    else:
-        hint = "is it installed, in this folder or on PYTHONPATH?"
-    return f"there is no module {error.name!r}; {hint}"
+
+    importable = [module.name for module in pkgutil.iter_modules()]
+    if nearest := difflib.get_close_matches(missing, importable, n=1, cutoff=0.75):
+        return f"there is no module {missing!r}; did you mean {nearest[0]!r}?"
+    return f"there is no module {missing!r}; is it installed, in this folder or on PYTHONPATH?"
 
 
-def config_error(variable: str, spec: str, why: str) -> ConfigError:
+def config_error(variable: str, spec: str, reason: str) -> ConfigError:
     """Return a ConfigError that names the variable and its value."""
-    return ConfigError(f"{variable}={spec}: {why}" if variable else f"{spec}: {why}")
+    return ConfigError(f"{variable}={spec}: {reason}" if variable else f"{spec}: {reason}")

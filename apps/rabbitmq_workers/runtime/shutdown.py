@@ -35,7 +35,7 @@ class Exit(IntEnum):
 
 
 SIGNALS = (signal.SIGTERM, signal.SIGINT)
-ECHO = 0.5
+DUPLICATE_SIGNAL_SECONDS = 0.5
 """Seconds in which a second signal is ignored: `timeout` and supervisors send each one twice."""
 
 
@@ -46,6 +46,17 @@ def is_shutting_down() -> bool:
     """Return True once the worker has begun to shut down, so that a long handler can stop early.
 
     Raise an exception then, and the message is retried. Returning acknowledges it.
+
+    Example:
+        ```python
+        from rabbitmq_workers import is_shutting_down
+
+        def export(pages: dict) -> None:
+            for page in pages:
+                if is_shutting_down():
+                    raise InterruptedError("another worker will start over")
+                print(page)
+        ```
     """
     return _has_begun
 
@@ -61,7 +72,7 @@ class Drain:
 
     def __init__(self, grace: float, after: float | None = None) -> None:
         self._grace = grace
-        self._asked_at = None if after is None else monotonic() + after
+        self._requested_at = None if after is None else monotonic() + after
         self._signalled_at: float | None = None
 
     def listen(self) -> None:
@@ -73,40 +84,41 @@ class Drain:
     @property
     def requested(self) -> bool:
         """True once the worker should stop taking messages."""
-        return self._asked_at is not None and monotonic() >= self._asked_at
+        return self._requested_at is not None and monotonic() >= self._requested_at
 
     @property
     def expired(self) -> bool:
         """True once the grace period is over."""
-        return self._asked_at is not None and monotonic() >= self._asked_at + self._grace
+        return self._requested_at is not None and monotonic() >= self._requested_at + self._grace
 
     @property
     def remaining(self) -> float:
         """Seconds that are left of the grace period."""
-        if self._asked_at is None:
+        if self._requested_at is None:
             return self._grace
-        return max(0.0, self._asked_at + self._grace - monotonic())
+        return max(0.0, self._requested_at + self._grace - monotonic())
 
     def request(self) -> None:
         """Start the grace period, unless it is running."""
         begin_shutdown()
         if not self.requested:
-            self._asked_at = monotonic()
+            self._requested_at = monotonic()
 
     def _on_signal(self, _number: int, _frame: FrameType | None) -> None:
         # Only set flags: a signal can interrupt pika or a lock anywhere.
         if self._signalled_at is None:
             self._signalled_at = monotonic()
-        elif monotonic() >= self._signalled_at + ECHO:
+        elif monotonic() >= self._signalled_at + DUPLICATE_SIGNAL_SECONDS:
             end_children()
             os._exit(Exit.UNDRAINED)
+
         self.request()
 
 
 def end_children() -> None:
     """Kill the handlers' child processes, since their messages go to another worker."""
-    for listed in Path("/proc/self/task").glob("*/children"):  # on Linux
-        for child in map(int, listed.read_text().split()):
+    for children in Path("/proc/self/task").glob("*/children"):  # on Linux
+        for child in map(int, children.read_text().split()):
             with suppress(ProcessLookupError):
                 leads_group = os.getpgid(child) == child
                 os.kill(-child if leads_group else child, signal.SIGKILL)

@@ -42,77 +42,87 @@ class Worker:
 
     def _run(self) -> Exit:
         self._status.ticked_at = monotonic()
-        settings, max_backoff = (
-            partial(reload_secrets, self._settings),
-            self._settings.reconnect_wait,
+        load_settings = partial(reload_secrets, self._settings)
+        disconnects = reconnect(
+            self._role, load_settings, self._tick, self._settings.reconnect_wait
         )
-        for fault, broker, lasted, delay in reconnect(
-            self._role, settings, self._tick, max_backoff
-        ):
+
+        for failure, broker, lasted, delay in disconnects:
             self._status.connected = False
-            if fault is None or self._over:
+            if failure is None or self._is_done:
                 break
-            self._metrics.disconnects.labels(fault.reason).inc()
+
+            self._metrics.disconnects.labels(failure.reason).inc()
+            hint = NO_QUEUE_HINT if failure.reason == "no_queue" else ""
             fields: dict[str, Any] = {
-                "reason": fault.reason,
-                "detail": fault.text + (NO_QUEUE_HINT if fault.reason == "no_queue" else ""),
+                "reason": failure.reason,
+                "detail": failure.text + hint,
                 "broker": broker,
                 "queue": self._settings.queue,
             }
-            if self._is_final(fault, lasted or 0.0):
+            if self._is_final(failure, lasted or 0.0):
                 logs.event("refused", logging.ERROR, **fields)
                 return Exit.REFUSED
+
             logs.event("disconnected", logging.WARNING, **fields, retry_in=round(delay, 2))
             self._pause(delay)
-            if self._over:
+            if self._is_done:
                 break
-        return self._end()
+
+        return self._exit_code()
 
     @property
-    def _over(self) -> bool:
+    def _is_done(self) -> bool:
         """True once draining has finished or timed out."""
         return self._drain.expired or (self._drain.requested and not self._role.in_flight)
 
     def _tick(self, session: Session) -> None:
         self._status.connected = session.ready
         self._status.blocked = session.blocked
-        self._beat()
-        if self._over and not session.ready:
+        self._run_periodic_work()
+
+        if self._is_done and not session.ready:
             session.close(ConnectionFailure("stopped", "stopped while connecting"))
         elif self._drain.expired:
             session.close(ConnectionFailure("stopped", "the grace period is over"))
 
-    def _beat(self) -> None:
+    def _run_periodic_work(self) -> None:
         """Run the role's periodic work, and warn if the loop stalled."""
-        silent, self._status.ticked_at = monotonic() - self._status.ticked_at, monotonic()
-        if silent > self._settings.heartbeat:
+        now = monotonic()
+        silent_seconds = now - self._status.ticked_at
+        self._status.ticked_at = now
+        if silent_seconds > self._settings.heartbeat:
             detail = (
-                f"no heartbeat was sent for {silent:.0f} s; if a handler holds the GIL,"
+                f"no heartbeat was sent for {silent_seconds:.0f} s; if a handler holds the GIL,"
                 " set MQ_POOL=processes"
             )
             logs.event("stalled", logging.WARNING, detail=detail)
+
         if self._drain.requested:
             self._status.draining = True
             self._role.drain()
         self._role.tick()
 
     def _pause(self, seconds: float) -> None:
-        until = monotonic() + seconds
-        while not self._over and (left := until - monotonic()) > 0:
-            sleep(min(left, TICK))
-            self._beat()
+        deadline = monotonic() + seconds
+        while not self._is_done:
+            remaining = deadline - monotonic()
+            if remaining <= 0:
+                return
+            sleep(min(remaining, TICK))
+            self._run_periodic_work()
 
-    def _is_final(self, fault: ConnectionFailure, lasted: float) -> bool:
+    def _is_final(self, failure: ConnectionFailure, lasted: float) -> bool:
         """Return True if a refusal is permanent. A stable session resets the timeout."""
-        if lasted >= Backoff.stable or fault.reconnect is not Reconnect.FOR_A_WHILE:
+        if lasted >= Backoff.stable or failure.reconnect is not Reconnect.FOR_A_WHILE:
             self._refused_since = None
-        if fault.reconnect is Reconnect.FOR_A_WHILE:
+        if failure.reconnect is Reconnect.FOR_A_WHILE:
             self._refused_since = self._refused_since or monotonic()
             return monotonic() - self._refused_since >= self._timeout
-        return fault.reconnect is Reconnect.NEVER
+        return failure.reconnect is Reconnect.NEVER
 
-    def _end(self) -> Exit:
-        if left := self._role.in_flight:
-            logs.event("undrained", logging.ERROR, in_flight=left, queue=self._settings.queue)
+    def _exit_code(self) -> Exit:
+        if in_flight := self._role.in_flight:
+            logs.event("undrained", logging.ERROR, in_flight=in_flight, queue=self._settings.queue)
             return Exit.UNDRAINED
         return Exit.DRAINED

@@ -13,8 +13,8 @@ from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.trace_context import current_trace
 
-NAME = "workers"
-OWN_FIELDS = ("time", "level", "event", "logger", "traceback")
+NAME = "rabbitmq_workers"
+RESERVED_FIELDS = ("time", "level", "event", "logger", "traceback")
 RECORD_ATTRIBUTES = {*vars(logging.makeLogRecord({})), "message", "asctime"}
 _handler: logging.Handler | None = None
 _output: TextIO | None = None
@@ -28,29 +28,33 @@ def event(
     error: BaseException | None = None,
     **fields: Any,
 ) -> None:
-    """Log an event to the logger `workers`, with a traceback for `error`.
+    """Log an event to the logger `rabbitmq_workers`, with a traceback for `error`.
 
     The record has the attributes `event` and `fields`. In a worker, no configuration of `logging`
     can silence it: if no other handler writes it to the console, the worker's own does.
     """
     logger = logging.getLogger(NAME)
-    if not (logger.isEnabledFor(level) if _handler is None else level >= _handler.level):
+    if _handler is None:  # Not a worker: the program's own configuration decides.
+        if logger.isEnabledFor(level):
+            logger.handle(_make_record(logger, name, level, error, fields))
         return
-    record = _record(logger, name, level, error, fields)
-    if _handler is None:
-        logger.handle(record)
+
+    if level < _handler.level:
         return
+
+    record = _make_record(logger, name, level, error, fields)
     logger.disabled = False  # dictConfig() disables every logger that it doesn't name.
     try:
         logger.handle(record)
         is_written = _reaches_console(logger, record)
     except Exception:  # A broken handler must not stop the worker.
         is_written = False
+
     if not is_written:
         _handler.handle(record)
 
 
-def _record(
+def _make_record(
     logger: logging.Logger,
     name: str,
     level: int,
@@ -61,10 +65,12 @@ def _record(
     template = name.replace("%", "%%") + "".join(f"  {field}=%s" for field in fields)
     values = tuple(printable(str(value)) for value in fields.values())
     trace = None if error is None else (type(error), error, error.__traceback__)
+
     try:
         record = logger.makeRecord(NAME, level, "", 0, template, values, trace)
     except Exception:  # A user's record factory is broken.
         record = logging.LogRecord(NAME, level, "", 0, template, values, trace)
+
     vars(record).update(event=name, fields=fields)
     return record
 
@@ -72,10 +78,12 @@ def _record(
 def _reaches_console(logger: logging.Logger | None, record: logging.LogRecord) -> bool:
     if logger is None or (logger.name == NAME and not logger.filter(record)):
         return False
+
     for handler in logger.handlers:
         is_console = getattr(handler, "stream", None) in (_output, sys.stdout, sys.stderr)
         if is_console and record.levelno >= handler.level and handler.filter(record):
             return True
+
     return logger.propagate and _reaches_console(logger.parent, record)
 
 
@@ -88,46 +96,54 @@ def lifespan_failed(error: LifespanError) -> None:
 def message_fields(message: Message) -> dict[str, Any]:
     """Return the log fields that identify a message."""
     context = message.trace
-    return {"id": message.id, **(context.fields if context else {})}
+    if context is None:
+        return {"id": message.id}
+    return {"id": message.id, **context.fields}
 
 
 def error_text(error: BaseException) -> str:
     """Return an exception's message, even if its `__str__` raises."""
     try:
         return str(error)
-    except BaseException as worse:
-        return f"(its text raises {type(worse).__name__})"
+    except BaseException as second_error:
+        return f"(its text raises {type(second_error).__name__})"
 
 
-def set_up(level: str, form: str, stream: TextIO | None = None) -> None:
+def set_up(level: str, log_format: str, stream: TextIO | None = None) -> None:
     """Send all logs to `stream`, by default standard output, in `json` or `human` format."""
     global _handler, _output
     _output = stream or sys.stdout
     if isinstance(_output, TextIOWrapper):
         # Don't lose unencodable lines, or what a handler printed before a kill.
         _output.reconfigure(errors="backslashreplace", line_buffering=True)
+
     _handler = logging.StreamHandler(_output)
     _handler.setLevel(level.upper())
-    _handler.setFormatter(JsonFormatter() if form == "json" else HumanFormatter())
+    _handler.setFormatter(JsonFormatter() if log_format == "json" else HumanFormatter())
     logging.basicConfig(level=level.upper(), handlers=[_handler], force=True)
+
     # We already log pika's errors as events, so its own lines would only add noise.
     logging.getLogger("pika").setLevel("INFO" if level == "debug" else "CRITICAL")
 
 
-def _name(record: logging.LogRecord) -> str:
-    is_event = record.name == NAME and hasattr(record, "event")
-    return str(vars(record)["event"]) if is_event else record.getMessage()
+def _is_event(record: logging.LogRecord) -> bool:
+    return record.name == NAME and hasattr(record, "event")
 
 
-def _fields(record: logging.LogRecord) -> dict[str, Any]:
+def _event_name(record: logging.LogRecord) -> str:
+    return str(vars(record)["event"]) if _is_event(record) else record.getMessage()
+
+
+def _collect_fields(record: logging.LogRecord) -> dict[str, Any]:
     """Return an event's fields, or those that a user passed as `extra`."""
     context = current_trace()  # This runs in the thread that logs, so it is the right one.
     fields: dict[str, Any] = dict(context.fields) if context else {}
-    if record.name == NAME and hasattr(record, "event"):
+    if _is_event(record):
         return fields | dict(vars(record)["fields"])
+
     for name, value in vars(record).items():
         if name not in RECORD_ATTRIBUTES:
-            fields[f"extra_{name}" if name in OWN_FIELDS else str(name)] = value
+            fields[f"extra_{name}" if name in RESERVED_FIELDS else str(name)] = value
     return fields | {"logger": record.name}
 
 
@@ -139,23 +155,24 @@ class JsonFormatter(logging.Formatter):
         line = {
             "time": datetime.fromtimestamp(record.created, UTC).isoformat(),
             "level": record.levelname.lower(),
-            "event": _name(record),
-            **_fields(record),
+            "event": _event_name(record),
+            **_collect_fields(record),
         }
         if record.exc_info:
             line["traceback"] = self.formatException(record.exc_info)
-        return _json(line)
+        return _encode_json(line)
 
 
-def _json(line: dict[str, Any]) -> str:
+def _encode_json(line: dict[str, Any]) -> str:
     try:
         encoded = json.dumps(line, default=str, ensure_ascii=False, allow_nan=False)
     except (TypeError, ValueError):  # JSON has no NaN, no cycles and only plain keys.
         encoded = json.dumps({name: str(value) for name, value in line.items()})
+
     if encoded.isprintable():
         return encoded
     # JSON allows raw C1 controls, which terminals obey.
-    return "".join(each if each.isprintable() else json.dumps(each)[1:-1] for each in encoded)
+    return "".join(char if char.isprintable() else json.dumps(char)[1:-1] for char in encoded)
 
 
 class HumanFormatter(logging.Formatter):
@@ -164,11 +181,11 @@ class HumanFormatter(logging.Formatter):
     def format(self, record: logging.LogRecord) -> str:
         """Return the line, and the traceback below it."""
         clock = self.formatTime(record, "%H:%M:%S")
-        fields = "".join(f"  {name}={value}" for name, value in _fields(record).items())
-        line = printable(f"{clock} {record.levelname.lower():7} {_name(record)}{fields}")
+        fields = "".join(f"  {name}={value}" for name, value in _collect_fields(record).items())
+        line = printable(f"{clock} {record.levelname.lower():7} {_event_name(record)}{fields}")
         if record.exc_info:
             trace = self.formatException(record.exc_info).splitlines()
-            line += "".join(f"\n  {printable(each)}" for each in trace)
+            line += "".join(f"\n  {printable(row)}" for row in trace)
         return line
 
 
@@ -176,7 +193,7 @@ def printable(text: str) -> str:
     """Escape line breaks and control characters in untrusted text."""
     if text.isprintable():
         return text
-    return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
+    return "".join(char if char.isprintable() else repr(char)[1:-1] for char in text)
 
 
 def audit(name: str, **fields: Any) -> None:

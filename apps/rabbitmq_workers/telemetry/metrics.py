@@ -18,14 +18,14 @@ class Metrics:
     """The connection metrics of producers and consumers."""
 
     def __init__(self) -> None:
-        self.status = status = Status()
+        self.status = Status()
         """The state behind the probes."""
         self.registry = CollectorRegistry()
         self.disconnects = self._counter(
             "disconnects_total", "Connections that ended with an error", "reason"
         )
-        self.gauge("connected", "1 while a session is open", lambda: status.connected)
-        self.gauge("blocked", "1 while the broker blocks publishers", lambda: status.blocked)
+        self.gauge("connected", "1 while a session is open", lambda: self.status.connected)
+        self.gauge("blocked", "1 while the broker blocks publishers", lambda: self.status.blocked)
 
     def gauge(self, name: str, text: str, value: Callable[[], float]) -> None:
         """Register a gauge that calls `value` at each scrape."""
@@ -77,6 +77,7 @@ class ConsumerMetrics(Metrics):
             self.dead_lettered.labels(annotated)
         self.stale = self._counter("stale_acks_total", "Messages finished after a disconnect")
         self.handler_seconds = self._histogram("handler_seconds", "How long a handler ran")
+
         self._results: dict[Result, Counter] = {Result.DUPLICATE: self.duplicates}
         for result in set(Result) - {Result.DUPLICATE}:
             self._results[result] = self.consumed.labels(result.value)
@@ -92,9 +93,10 @@ class ProcessMetrics(Collector):
 
     def __init__(self, by_queue: Mapping[str, Metrics]) -> None:
         self._by_queue = by_queue
-        self.status = ProcessStatus({queue: each.status for queue, each in by_queue.items()})
+        self.status = ProcessStatus({queue: metrics.status for queue, metrics in by_queue.items()})
         self.registry = CollectorRegistry()
         self.registry.register(self)
+
         text = "1 while messages can flow on every queue"
         ready = Gauge("ready", text, namespace=NAMESPACE, registry=self.registry)
         ready.set_function(lambda: self.status.unready is None)
@@ -103,8 +105,11 @@ class ProcessMetrics(Collector):
         """Yield each metric once, with the samples of every queue."""
         merged: dict[str, Metric] = {}
         for queue, metrics in self._by_queue.items():
-            for own in metrics.registry.collect():
-                metric = merged.setdefault(own.name, Metric(own.name, own.documentation, own.type))
-                for sample in own.samples:
+            for source in metrics.registry.collect():
+                metric = merged.setdefault(
+                    source.name, Metric(source.name, source.documentation, source.type)
+                )
+                for sample in source.samples:
                     metric.add_sample(sample.name, {**sample.labels, "queue": queue}, sample.value)
+
         yield from merged.values()

@@ -18,18 +18,18 @@ class Status:
         self.blocked = False
         self.draining = False
         self.has_ended = False
-        self.wedged: str | None = None
-        """A problem that only a restart can fix."""
+        self.handler_problem: str | None = None
+        """Why a handler is stuck, which only a restart can fix."""
         self.not_ready_reason: str | None = None
         """Any other reason why messages don't flow."""
 
     @property
     def stuck(self) -> str | None:
         """Why the process needs a restart. Broker outages never count."""
-        silent = monotonic() - self.ticked_at
-        if silent > LIVE_WITHIN:
-            return f"the I/O loop has not run for {silent:.0f} s"
-        return self.wedged
+        silent_seconds = monotonic() - self.ticked_at
+        if silent_seconds > LIVE_WITHIN:
+            return f"the I/O loop has not run for {silent_seconds:.0f} s"
+        return self.handler_problem
 
     @property
     def unready(self) -> str | None:
@@ -38,7 +38,9 @@ class Status:
             return "draining"
         if not self.connected:
             return "not connected"
-        return "blocked by the broker" if self.blocked else self.not_ready_reason
+        if self.blocked:
+            return "blocked by the broker"
+        return self.not_ready_reason
 
 
 class ProcessStatus:
@@ -65,4 +67,6 @@ class ProcessStatus:
     def _join(self, reasons: Mapping[str, str | None]) -> str | None:
         if len(self._by_queue) == 1:
             return next(iter(reasons.values()), None)
-        return "; ".join(f"queue {queue!r}: {why}" for queue, why in reasons.items() if why) or None
+
+        lines = [f"queue {queue!r}: {reason}" for queue, reason in reasons.items() if reason]
+        return "; ".join(lines) or None

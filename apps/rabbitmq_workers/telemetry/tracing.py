@@ -24,7 +24,7 @@ from opentelemetry.trace import (
 from rabbitmq_workers.errors import PartialBatchFailure
 from rabbitmq_workers.message import Message, Outgoing
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.trace_context import TraceContext, carrier
+from rabbitmq_workers.trace_context import TraceContext, text_headers
 
 PUBLISH = {"messaging.operation.name": "publish", "messaging.operation.type": "send"}
 PROCESS = {"messaging.operation.name": "process", "messaging.operation.type": "process"}
@@ -39,15 +39,16 @@ class Spans:
 
         self._propagator = get_global_textmap()
         self._queue = queue
-        self._tracer = get_tracer("workers")
+        self._tracer = get_tracer("rabbitmq_workers")
 
     def outgoing(self, message: Outgoing) -> Outgoing:
         """Record a publish in the source's trace, and add its context to the message."""
-        parent = self._context(message)
-        attributes = PUBLISH | self._destination("", self._queue) | _identity(message)
+        parent = self._extract_context(message)
+        attributes = PUBLISH | self._destination("", self._queue) | _message_attributes(message)
         name = f"publish {self._queue}"
         span = self._tracer.start_span(name, parent, SpanKind.PRODUCER, attributes)
         span.end()
+
         headers = TraceContext.new().headers  # Stays if there is no SDK and no parent.
         self._propagator.inject(headers, set_span_in_context(span, parent))
         return message.with_headers(headers)
@@ -55,29 +56,34 @@ class Spans:
     @contextmanager
     def processing(self, given: Message | list[Message]) -> Iterator[None]:
         """Record a handler's call. A batch starts its own trace, linked to each message's."""
-        span = self._process(given)
+        span = self._start_process_span(given)
         with use_span(span, True, record_exception=False, set_status_on_exception=False):
             try:
                 yield
             except BaseException as error:
-                _fail(span, error)
+                _record_error(span, error)
                 raise
 
-    def _process(self, given: Message | list[Message]) -> Span:
+    def _start_process_span(self, given: Message | list[Message]) -> Span:
         first = given[0] if isinstance(given, list) else given
         attributes: dict[str, Any] = PROCESS | self._destination(first.exchange, first.routing_key)
-        if isinstance(given, list):
-            spans = [get_current_span(self._context(each)).get_span_context() for each in given]
-            parent, links = Context(), [Link(each) for each in spans if each.is_valid]
-            attributes["messaging.batch.message_count"] = len(given)
-        else:
-            parent, links = self._context(given), []
-            attributes |= _identity(given)
         name = f"process {attributes['messaging.destination.name']}"
-        return self._tracer.start_span(name, parent, SpanKind.CONSUMER, attributes, links)
 
-    def _context(self, message: Message | Outgoing) -> Context:
-        return self._propagator.extract(carrier(message.properties.headers), Context())
+        if isinstance(given, Message):
+            attributes |= _message_attributes(given)
+            parent = self._extract_context(given)
+            return self._tracer.start_span(name, parent, SpanKind.CONSUMER, attributes)
+
+        attributes["messaging.batch.message_count"] = len(given)
+        links = []
+        for message in given:
+            origin = get_current_span(self._extract_context(message)).get_span_context()
+            if origin.is_valid:
+                links.append(Link(origin))
+        return self._tracer.start_span(name, Context(), SpanKind.CONSUMER, attributes, links)
+
+    def _extract_context(self, message: Message | Outgoing) -> Context:
+        return self._propagator.extract(text_headers(message.properties.headers), Context())
 
     def _destination(self, exchange: str, routing_key: str) -> dict[str, Any]:
         parts = dict.fromkeys(filter(None, (exchange, routing_key, self._queue)))
@@ -88,12 +94,14 @@ class Spans:
         }
 
 
-def _identity(message: Message | Outgoing) -> dict[str, Any]:
-    size: dict[str, Any] = {"messaging.message.body.size": len(message.body)}
-    return size | {"messaging.message.id": message.id} if message.id else size
+def _message_attributes(message: Message | Outgoing) -> dict[str, Any]:
+    attributes: dict[str, Any] = {"messaging.message.body.size": len(message.body)}
+    if message.id:
+        attributes["messaging.message.id"] = message.id
+    return attributes
 
 
-def _fail(span: Span, error: BaseException) -> None:
+def _record_error(span: Span, error: BaseException) -> None:
     name = f"{type(error).__module__}.{type(error).__qualname__}"
     span.set_attribute("error.type", name.removeprefix("builtins."))
     if not isinstance(error, PartialBatchFailure):

@@ -4,9 +4,10 @@ They run the real worker on an in-memory model of a RabbitMQ 4.3 quorum queue. W
 publishes meanwhile is captured, even if MQ_URL is set.
 """
 
-from rabbitmq_workers.testing.app import MemoryBroker
-from rabbitmq_workers.testing.consume import Attempt, Consumed, MessageResult, consume
-from rabbitmq_workers.testing.produce import Produced, SourceFailedError, produce
+from rabbitmq_workers.message import Result
+from rabbitmq_workers.testing.broker import MemoryBroker
+from rabbitmq_workers.testing.history import Attempt, Consumed, MessageResult
+from rabbitmq_workers.testing.sources import Produced, SourceFailedError, produce
 
 __all__ = [
     "Attempt",
@@ -14,7 +15,7 @@ __all__ = [
     "MemoryBroker",
     "MessageResult",
     "Produced",
+    "Result",
     "SourceFailedError",
-    "consume",
     "produce",
 ]

@@ -26,7 +26,7 @@ class Capture:
 
     def __init__(self) -> None:
         self.messages: list[Message] = []
-        """In the order of publishing, each with its exchange and routing key."""
+        """In the order of publishing, publication with its exchange and routing key."""
 
     def __enter__(self) -> Self:
         publishing.replacements.append(self)
@@ -49,11 +49,11 @@ class Capture:
     def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
         """Keep messages, and return their confirms."""
         confirms = []
-        for each in publications:
-            method = spec.Basic.Deliver("", 1, False, each.exchange, each.routing_key)
-            properties = as_received(each.message.properties)
-            self.messages.append(Message.delivered(method, properties, each.message.body))
-            confirms.append(confirmed())
+        for publication in publications:
+            method = spec.Basic.Deliver("", 1, False, publication.exchange, publication.routing_key)
+            properties = as_received(publication.message.properties)
+            self.messages.append(Message.delivered(method, properties, publication.message.body))
+            confirms.append(make_confirm())
         return confirms
 
 
@@ -62,7 +62,7 @@ def as_received(properties: BasicProperties) -> ReceivedProperties:
     return ReceivedProperties().decode(b"".join(properties.encode()))
 
 
-def confirmed() -> Future[None]:
+def make_confirm() -> Future[None]:
     """Return a confirm that has arrived."""
     confirm: Future[None] = Future()
     confirm.set_result(None)

@@ -51,7 +51,6 @@ volumes:
 MQ_QUEUE: {{ include "rabbitmq-workers.testQueue" .root | toJson }}
 MQ_COUNT: 1
 # A changed password may take two minutes to arrive.
-MQ_WAIT_TIMEOUT: 120
 MQ_REFUSAL_GRACE: 120
 # The worker's own Secret or env may set these.
 MQ_CH: ""

@@ -90,8 +90,7 @@ envFrom:
 {{- if or .values.env.PATH .values.env.PYTHONPATH }}
 {{- $joined = include "rabbitmq-workers.installer.joinedPaths" (dict "worker" . "paths" $paths) | fromJson }}
 {{- end }}
-{{- $name := dict "MQ_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name")) }}
-{{ include "rabbitmq-workers.env" (list $name .root.facts.clientTls.env $paths .values.env $joined .env) }}
+{{ include "rabbitmq-workers.env" (list .root.facts.clientTls.env $paths .values.env $joined .env) }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
 {{- end -}}
 

@@ -14,16 +14,14 @@
       "MQ_LOG_FORMAT" .logFormat
       "MQ_TRACE" .trace
       "MQ_HEARTBEAT" .heartbeatSeconds
-      "MQ_CONNECT_TIMEOUT" .connectTimeoutSeconds
-      "MQ_RECONNECT_WAIT" .reconnectWaitSeconds -}}
+      "MQ_CONNECT_TIMEOUT" .connectTimeoutSeconds -}}
 {{- $own := dict -}}
 {{- $unlessEmpty := dict -}}
 {{- if eq $.role "consumer" -}}
 {{- $own = dict
       "MQ_POOL" .pool
       "MQ_HANDLER" .handler
-      "MQ_BATCH_WAIT" .batchWaitSeconds
-      "MQ_DEAD_LETTER_TRACEBACK" .deadLetterTraceback -}}
+      "MQ_BATCH_WAIT" .batchWaitSeconds -}}
 {{- $unlessEmpty = dict
       "MQ_CONCURRENCY" .concurrency
       "MQ_PREFETCH" .prefetch
@@ -35,7 +33,6 @@
       "MQ_RATE" .rate
       "MQ_SOURCE" .source
       "MQ_MAX_UNCONFIRMED" .maxUnconfirmed
-      "MQ_CONFIRM_TIMEOUT" .confirmTimeoutSeconds
       "MQ_MAX_BODY" (include "rabbitmq-workers.bytes" .maxBody) -}}
 {{- /* Named after the worker, because two workers may share a claim. */ -}}
 {{- $unlessEmpty = dict "MQ_CHECKPOINT_FILE" (empty $.resume | ternary "" (printf "/var/lib/workers/%s.json" $.component)) -}}

@@ -1,9 +1,9 @@
 {{/* The keys of a worker that only one role has, separated by spaces. Usage: ROLE */}}
 {{- define "rabbitmq-workers.worker.roleKeys" -}}
 {{- if eq . "consumer" -}}
-handler queues concurrency prefetch pool handlerTimeoutSeconds batch batchWaitSeconds dedup retryQueue deadLetterTraceback
+handler queues concurrency prefetch pool handlerTimeoutSeconds batch batchWaitSeconds dedup retryQueue
 {{- else -}}
-source rate kind schedule timeZone resume maxUnconfirmed confirmTimeoutSeconds maxBody
+source rate kind schedule timeZone resume maxUnconfirmed maxBody
 {{- end -}}
 {{- end -}}
 

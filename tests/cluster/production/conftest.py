@@ -39,7 +39,7 @@ AMQP, MANAGEMENT, METRICS = 5671, 15671, 15691
 BROKER_PORTS = (AMQP, MANAGEMENT, METRICS, 4369, 25672)
 FLOWING = {
     "audit": True,
-    "workerDefaults": {"reconnectWaitSeconds": 3},
+    "workerDefaults": {"env": {"MQ_RECONNECT_WAIT": "3"}},
     "producer": {"rate": GENTLE_RATE},
     "broker": {"auth": {"workerPassword": "first"}},
 }

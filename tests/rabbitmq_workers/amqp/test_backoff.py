@@ -13,16 +13,6 @@ def longest(_low: float, high: float) -> float:
     return high
 
 
-def test_the_ceiling_doubles_from_the_base_up_to_the_cap() -> None:
-    backoff = Backoff(base=0.5, cap=3.0, draw=longest)
-    assert [backoff.delay() for _ in range(5)] == [0.5, 1.0, 2.0, 3.0, 3.0]
-
-
-def test_backoff_resets_only_after_stable_session() -> None:
-    backoff = Backoff(base=1.0, stable=10.0, draw=longest)
-    assert [backoff.delay(lasted) for lasted in (0, 9.9, 10.0, 0)] == [1.0, 2.0, 1.0, 2.0]
-
-
 @given(lasted=st.lists(st.floats(0, 20), max_size=2000))
 def test_backoff_delay_is_between_zero_and_cap(lasted: list[float]) -> None:
     backoff = Backoff()

@@ -1,4 +1,4 @@
-"""A host that answers too little is given up in time, and another one is tried."""
+"""Connect timeouts, and failover to another host."""
 
 from __future__ import annotations
 
@@ -80,9 +80,9 @@ def settings(url: str, **given: object) -> Settings:
 
 
 def session(url: str, timeout: float) -> ConnectionFailure | None:
-    """Run a session, and return its fault."""
-    told = settings(url, connect_timeout=timeout)
-    return Session(told, told.broker.hosts[0], Waiter()).run(lambda _session: None)
+    """Run a session, and return its failure."""
+    configured = settings(url, connect_timeout=timeout)
+    return Session(configured, configured.broker.hosts[0], Waiter()).run(lambda _session: None)
 
 
 @pytest.mark.parametrize(
@@ -98,15 +98,17 @@ def test_connect_times_out_at_any_handshake_step(
     script: Script, unanswered: str, timers: list[float]
 ) -> None:
     with FakeBroker(stopping(script)) as fake_broker:
-        fault = session(fake_broker.url, TIMEOUT)
-    assert fault == ConnectionFailure("connect_timeout", f"no answer to {unanswered} in 0.5 s")
+        failure = session(fake_broker.url, TIMEOUT)
+    assert failure == ConnectionFailure("connect_timeout", f"no answer to {unanswered} in 0.5 s")
     assert max(timers) == TIMEOUT
 
 
 def test_connect_times_out_over_tls(timers: list[float]) -> None:
     with FakeBroker(stopping(silent)) as fake_broker:
-        fault = session(fake_broker.url.replace("amqp:", "amqps:"), TIMEOUT)
-        assert fault == ConnectionFailure("connect_timeout", "no answer to the connection in 0.5 s")
+        failure = session(fake_broker.url.replace("amqp:", "amqps:"), TIMEOUT)
+        assert failure == ConnectionFailure(
+            "connect_timeout", "no answer to the connection in 0.5 s"
+        )
         assert max(timers) == TIMEOUT
 
 
@@ -115,9 +117,9 @@ def test_connect_fails_within_timeout_when_host_drops_packets(timers: list[float
         # Linux drops what comes to a full queue of connections, as a firewall would.
         address = full.getsockname()
         first.connect(address)
-        fault = session(f"amqp://guest:guest@127.0.0.1:{address[1]}", TIMEOUT)
-    assert fault is not None
-    assert fault.reason in {"connect_timeout", "unreachable"}
+        failure = session(f"amqp://guest:guest@127.0.0.1:{address[1]}", TIMEOUT)
+    assert failure is not None
+    assert failure.reason in {"connect_timeout", "unreachable"}
     assert max(timers) <= TIMEOUT
 
 
@@ -127,9 +129,11 @@ def test_connect_timeout_does_not_close_established_session() -> None:
             session.call_later(2 * TIMEOUT, session.close)
 
     with FakeBroker(stopping(Conversation.be_a_broker)) as fake_broker:
-        told = settings(fake_broker.url, connect_timeout=TIMEOUT)
-        fault = Session(told, told.broker.hosts[0], Lingering()).run(lambda _session: None)
-    assert fault is None
+        configured = settings(fake_broker.url, connect_timeout=TIMEOUT)
+        failure = Session(configured, configured.broker.hosts[0], Lingering()).run(
+            lambda _session: None
+        )
+    assert failure is None
 
 
 @pytest.mark.parametrize("script", [silent, begun, logged_in, without_queue])
@@ -149,9 +153,9 @@ def test_reconnect_wait_sets_backoff_cap(monkeypatch: pytest.MonkeyPatch) -> Non
         raise ZeroDivisionError
 
     monkeypatch.setattr("rabbitmq_workers.amqp.connection.Backoff", backoff)
-    told = settings("amqp://guest:guest@127.0.0.1:1", reconnect_wait=7)
+    configured = settings("amqp://guest:guest@127.0.0.1:1", reconnect_wait=7)
     with pytest.raises(ZeroDivisionError):
-        Worker(told, Waiter(), Drain(1.0), Metrics(), 60.0).run()
+        Worker(configured, Waiter(), Drain(1.0), Metrics(), 60.0).run()
     assert caps == [7.0]
 
 
@@ -174,9 +178,9 @@ def test_worker_fails_over_from_hanging_host(
 
 def test_proxy_without_backend_is_always_retryable(refuser: str) -> None:
     for _ in range(100):
-        fault = session(refuser, TIMEOUT)
-        assert fault
-        assert fault.reconnect is Reconnect.ALWAYS
+        failure = session(refuser, TIMEOUT)
+        assert failure
+        assert failure.reconnect is Reconnect.ALWAYS
         with pytest.raises(LinkError), open_link(settings(refuser)):
             pass
 

@@ -13,11 +13,11 @@ from rabbitmq_workers.amqp.backoff import HostSelector
 THREE = [Host(name, 5672) for name in "abc"]
 
 
-def test_a_round_has_every_host_once() -> None:
+def test_round_tries_every_host_once() -> None:
     hosts_to_try = HostSelector()
     taken = [hosts_to_try.take(THREE) for _ in THREE]
     assert sorted(taken, key=str) == THREE
-    assert hosts_to_try.over
+    assert hosts_to_try.is_exhausted
 
 
 def test_first_host_is_randomized_per_worker() -> None:
@@ -26,11 +26,11 @@ def test_first_host_is_randomized_per_worker() -> None:
 
 
 @given(st.randoms(use_true_random=False))
-def test_the_host_that_has_just_failed_is_the_last_of_the_next_round(random: object) -> None:
-    hosts_to_try = HostSelector(mix=random.shuffle)  # type: ignore[attr-defined]
+def test_failed_host_comes_last_in_next_round(random: object) -> None:
+    hosts_to_try = HostSelector(shuffle=random.shuffle)  # type: ignore[attr-defined]
     failed = hosts_to_try.take(THREE)
-    hosts_to_try.renew()
-    assert hosts_to_try.over
+    hosts_to_try.reset()
+    assert hosts_to_try.is_exhausted
     assert [hosts_to_try.take(THREE) for _ in THREE][-1] == failed
 
 
@@ -39,10 +39,10 @@ def test_changed_host_list_starts_new_round() -> None:
     hosts_to_try.take(THREE)
     other = [Host("d", 5672)]
     assert hosts_to_try.take(other) == other[0]
-    assert hosts_to_try.over
+    assert hosts_to_try.is_exhausted
 
 
-def test_a_host_that_is_named_twice_is_tried_once() -> None:
+def test_duplicate_host_is_tried_once() -> None:
     hosts_to_try = HostSelector()
     hosts_to_try.take([THREE[0], THREE[0]])
-    assert hosts_to_try.over
+    assert hosts_to_try.is_exhausted

@@ -1,4 +1,4 @@
-"""A worker that reconnects hundreds of times is no bigger for it."""
+"""Hundreds of reconnects leak nothing."""
 
 from __future__ import annotations
 

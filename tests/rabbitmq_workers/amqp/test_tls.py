@@ -1,4 +1,4 @@
-"""Over TLS a worker talks to the broker that it was told to trust, and to no other."""
+"""TLS: a worker connects only to a broker that it trusts."""
 
 from __future__ import annotations
 
@@ -42,10 +42,10 @@ def test_worker_rejects_broker_with_wrong_hostname_or_ca(
 
 
 def test_tls_hostname_is_verified_per_host(harness: WorkerHarness) -> None:
-    port, told = harness.broker.amqps_port, harness.broker.tls()
-    del told["tls_server_name"]
-    told["url"] = f"amqps://guest:guest@127.0.0.1:{port},127.0.0.2:{port},localhost:{port}"
-    worker = harness.start("produce", **told, count=10)
+    port, variables = harness.broker.amqps_port, harness.broker.tls()
+    del variables["tls_server_name"]
+    variables["url"] = f"amqps://guest:guest@127.0.0.1:{port},127.0.0.2:{port},localhost:{port}"
+    worker = harness.start("produce", **variables, count=10)
     assert worker.exit_code() == 0
     assert worker.find("connected")[0]["broker"].startswith("localhost:")
     for line in worker.find("disconnected"):

@@ -1,4 +1,4 @@
-"""What is on the wire, against a broker that answers in any order."""
+"""Tracking confirms that arrive in any order."""
 
 from __future__ import annotations
 
@@ -36,6 +36,6 @@ def test_delivery_tags_restart_at_1_on_new_channel() -> None:
     sent: Unconfirmed[str] = Unconfirmed()
     sent.add("a")
     sent.add("b")
-    assert sent.lose() == ["a", "b"]
+    assert sent.take_all() == ["a", "b"]
     sent.add("c")
     assert sent.settle(Basic.Ack(1)) == ["c"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import socket
 import struct
 from collections.abc import Iterator
 from datetime import datetime
@@ -12,8 +13,8 @@ from pika import BasicProperties
 
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
-from tests.rabbitmq_workers.consume.test_handling import Odd
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
+from tests.rabbitmq_workers.raw_headers import RawHeaders
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.waiting import wait_until
 
@@ -94,12 +95,12 @@ def test_throttled_consumer_stays_ready_and_a_success_ends_the_throttle(
 
 
 @pytest.mark.parametrize("runner", RUNNERS.values(), ids=list(RUNNERS))
-def test_last_failure_is_on_the_dead_letter_and_sentry_sees_it_once(
+def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
     harness: WorkerHarness, runner: dict[str, Any]
 ) -> None:
     handler = runner.get("handler", "scripted:handle").replace("scripted", "monitored")
     harness.publish(b"bad")
-    consumer = start(harness, retries=2, name="pod-1", **{**runner, "handler": handler})
+    consumer = start(harness, retries=2, **{**runner, "handler": handler})
     properties, body = dead_letter(harness)
     assert consumer.stop() == 0
     headers = properties.headers
@@ -110,7 +111,7 @@ def test_last_failure_is_on_the_dead_letter_and_sentry_sees_it_once(
         "x-exception-type": "KeyError",
         "x-exception-message": "'price'",
         "x-attempts": 3,
-        "x-failed-by": "pod-1",
+        "x-failed-by": socket.gethostname(),
         "x-failed-queue": harness.queue,
         "x-original-exchange": "",
         "x-original-routing-key": harness.queue,
@@ -140,7 +141,7 @@ def test_int16_header_is_unchanged_by_retry_and_dead_letter(
     harness: WorkerHarness, retry_queue: str
 ) -> None:
     header = b"\x01ns" + struct.pack(">h", 7)
-    harness.publish(b"bad \xff", properties=Odd(header))
+    harness.publish(b"bad \xff", properties=RawHeaders(header))
     start(harness, retries=1, retry_queue=retry_queue)
     with keep_raw_properties():
         properties, body = dead_letter(harness)
@@ -150,13 +151,13 @@ def test_int16_header_is_unchanged_by_retry_and_dead_letter(
 def test_dead_letter_neither_expires_nor_reaches_cc_again(harness: WorkerHarness) -> None:
     given = BasicProperties(expiration="60000", user_id="guest", headers={"CC": ["elsewhere"]})
     harness.publish(b"reject", properties=given)
-    start(harness, dead_letter_traceback=False)
+    start(harness)
     properties, _ = dead_letter(harness)
     assert (properties.expiration, properties.user_id) == (None, None)
     moved = {"x-original-expiration": "60000", "x-original-user-id": "guest"}
     assert properties.headers.items() >= moved.items()
     assert properties.headers["x-original-cc"] == ["elsewhere"]
-    assert not {"CC", "x-exception-stacktrace"} & properties.headers.keys()
+    assert "CC" not in properties.headers
 
 
 @pytest.mark.parametrize(("padding", "annotated"), [(0, True), (126_000, True), (129_000, False)])
@@ -225,7 +226,7 @@ def test_message_that_outlasts_the_consumer_timeout_is_dead_lettered(
 
 
 @pytest.mark.slow
-def test_crashing_message_takes_no_neighbour_to_the_dead_letters(harness: WorkerHarness) -> None:
+def test_crashing_message_does_not_dead_letter_prefetched_messages(harness: WorkerHarness) -> None:
     harness.redeclare(delivery_limit=4)
     good = [b"good %d" % number for number in range(9)]
     harness.publish(b"crash", *good)

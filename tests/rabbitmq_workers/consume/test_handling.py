@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import signal
-import struct
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
@@ -13,14 +12,13 @@ import pytest
 from pika import BasicProperties
 
 from tests.rabbitmq_workers.conftest import DELIVERY_LIMIT, WorkerHarness, failed_deliveries
+from tests.rabbitmq_workers.raw_headers import RawHeaders, nested, timestamp
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 
 POOLS = ["threads", "processes"]
 RETRY_MS = 300
-HEADERS_FLAG = 1 << 13
-"""Of properties, AMQP 0-9-1, 4.2.5."""
 
 
 @pytest.mark.parametrize("pool", POOLS)
@@ -252,43 +250,14 @@ def test_a_message_out_of_retries_is_dead_lettered_with_its_count(
     harness.broker.delete(rest)
 
 
-def with_headers(table: bytes) -> bytes:
-    """Return encoded properties that are nothing but headers."""
-    return struct.pack(">HI", HEADERS_FLAG, len(table)) + table
-
-
-def timestamp(seconds: int) -> bytes:
-    """Return the header `t`, a time in seconds since 1970."""
-    return b"\x01tT" + struct.pack(">Q", seconds)
-
-
-def nested(depth: int) -> bytes:
-    """Return the header `n`, tables in tables."""
-    table = b""
-    for _ in range(depth):
-        table = b"\x01nF" + struct.pack(">I", len(table)) + table
-    return table
-
-
-class Odd(BasicProperties):
-    """Properties with headers as some other client writes them."""
-
-    def __init__(self, table: bytes) -> None:
-        super().__init__()
-        self._table = table
-
-    def encode(self) -> list[bytes]:
-        return [with_headers(self._table)]
-
-
 def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(
     harness: WorkerHarness,
 ) -> None:
     produced = harness.produce(10)
     with harness.broker.channel() as channel:
         for size in (10, 200_000):  # in one frame and in several
-            channel.basic_publish("", harness.queue, b"x" * size, Odd(timestamp(2**62)))
-        channel.basic_publish("", harness.queue, b"x", Odd(nested(100)))
+            channel.basic_publish("", harness.queue, b"x" * size, RawHeaders(timestamp(2**62)))
+        channel.basic_publish("", harness.queue, b"x", RawHeaders(nested(100)))
     produced |= harness.produce(200)
     consumer = harness.start("run", handler="trial:read_headers")
     consumer.until(lambda: consumer.handled.keys() == produced, "all others")

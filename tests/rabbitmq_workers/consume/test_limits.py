@@ -9,17 +9,18 @@ from typing import Any, cast
 import pytest
 from pika import BasicProperties, spec
 
-from rabbitmq_workers import Message
+from rabbitmq_workers import ConfigError, Message
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.backlog import IN_A_ROW, Backlog, Throttle
+from rabbitmq_workers.consume.backlog import FAILURES_IN_A_ROW, Backlog, Throttle
 from rabbitmq_workers.consume.limits import Limits
 from rabbitmq_workers.consume.results import Delivery
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.testing import broker, consume
+from rabbitmq_workers.testing.fakes import make_settings
+from tests.rabbitmq_workers.in_memory import consume
 from tests.support.waiting import wait_until
 
 
@@ -49,7 +50,7 @@ def delivery(attempt: int = 1) -> Delivery:
 def test_prefetch_follows_concurrency_unless_set(
     handler: Any, given: dict[str, Any], expected: tuple[int, int, int]
 ) -> None:
-    assert Limits.of(broker.settings(**given), handler) == expected
+    assert Limits.for_handler(make_settings(**given), handler) == expected
 
 
 @pytest.mark.parametrize(
@@ -63,7 +64,7 @@ def test_prefetch_follows_concurrency_unless_set(
     ],
 )
 def test_first_failure_says_how_long_retries_last(given: dict[str, Any], text: str) -> None:
-    assert RetryPolicy(broker.settings(**given)).describe(attempt=1) == text
+    assert RetryPolicy(make_settings(**given)).describe(attempt=1) == text
 
 
 def test_throttle_slows_first_attempts_but_not_retries(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -75,7 +76,7 @@ def test_throttle_slows_first_attempts_but_not_retries(monkeypatch: pytest.Monke
     def started() -> list[int]:
         return [job[0].attempt for job in iter(lambda: backlog.take(1, True), [])]
 
-    for _ in range(IN_A_ROW):
+    for _ in range(FAILURES_IN_A_ROW):
         assert not throttle.is_on
         throttle.count(Result.FAILED)
     for attempt in [1] * 50 + [2] * 5:
@@ -89,7 +90,7 @@ def test_throttle_slows_first_attempts_but_not_retries(monkeypatch: pytest.Monke
     assert started() == [1] * 28
 
 
-def test_all_threads_work_at_the_same_time() -> None:
+def test_concurrency_runs_handlers_in_parallel_threads() -> None:
     together = Barrier(4)
     assert len(consume(lambda _: together.wait(60), ["x"] * 4, concurrency=4, retries=0).acked) == 4
 
@@ -103,7 +104,7 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
 
     first, *others = [delivery() for _ in range(4)]
     with closing(
-        create_runner(broker.settings(), ConsumerSpec("queue", handler), None, EventLoop())
+        create_runner(make_settings(), ConsumerSpec("queue", handler), None, EventLoop())
     ) as runner:
         runner.start(lambda: None)
         for each in (first, *others):
@@ -116,7 +117,7 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
 
 def test_runner_reports_a_thread_that_has_ended() -> None:
     with closing(
-        create_runner(broker.settings(), ConsumerSpec("queue", plain), None, EventLoop())
+        create_runner(make_settings(), ConsumerSpec("queue", plain), None, EventLoop())
     ) as runner:
         assert runner.enforce_deadlines() is None
         runner._waiting.put([])  # Ends the thread, as a bug of ours would.
@@ -129,3 +130,8 @@ def test_forged_origin_header_does_not_replace_the_brokers_route() -> None:
     message = Message.delivered(method, BasicProperties(headers=forged), b"")
     assert (message.exchange, message.routing_key) == ("shop", "order")
     assert (message.original_exchange, message.original_routing_key) == ("admin", "user.delete")
+
+
+def test_batch_size_for_handler_of_single_messages_is_refused() -> None:
+    with pytest.raises(ConfigError, match=r"^MQ_BATCH=5: unused"):
+        Limits.for_handler(make_settings(batch=5), plain)

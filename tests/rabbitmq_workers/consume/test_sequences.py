@@ -17,8 +17,8 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_sta
 
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.consume.test_handling import Odd, nested
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
+from tests.rabbitmq_workers.raw_headers import RawHeaders, nested
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.broker import Broker
 from tests.support.waiting import wait_until
@@ -66,7 +66,7 @@ class ConsumerMachine(RuleBasedStateMachine):
             channel.confirm_delivery()
             for kind in kinds:
                 body = f"{kind} {len(self.published)}"
-                properties = Odd(nested(40)) if kind == "odd" else None
+                properties = RawHeaders(nested(40)) if kind == "odd" else None
                 channel.basic_publish("", self.harness.queue, body.encode(), properties)
                 self.published.add(body)
 

@@ -10,7 +10,7 @@ from typing import Any
 from pika.exceptions import ConnectionClosedByBroker
 
 from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.worker_process import PATIENCE, WorkerProcess
+from tests.rabbitmq_workers.worker_process import TIMEOUT_SECONDS, WorkerProcess
 from tests.support.waiting import wait_until
 
 RATE = 300
@@ -78,8 +78,8 @@ class Flow:
         alive[0].until(lambda: not confirmed - poison - self.handled().keys(), "all confirmed")
         self._wait_for_dead_letters(len(poison))
         # Duplicates may still follow the last confirmed message.
-        wait_until(lambda: not self.harness.broker.depth(self.harness.queue), PATIENCE)
-        wait_until(lambda: not any(each.metric("in_flight") for each in alive), PATIENCE)
+        wait_until(lambda: not self.harness.broker.depth(self.harness.queue), TIMEOUT_SECONDS)
+        wait_until(lambda: not any(each.metric("in_flight") for each in alive), TIMEOUT_SECONDS)
         for consumer in alive:
             assert consumer.stop() == 0
         marked = sum((each.marked for each in self.consumers), Counter())
@@ -114,4 +114,4 @@ class Flow:
         return Counter(properties.message_id for properties, _ in letters)
 
     def _wait_for_dead_letters(self, count: int) -> None:
-        wait_until(lambda: self.harness.broker.depth(self.harness.dead) >= count, PATIENCE)
+        wait_until(lambda: self.harness.broker.depth(self.harness.dead) >= count, TIMEOUT_SECONDS)

@@ -1,4 +1,4 @@
-"""What answers at the broker's address is none, or one gone mad."""
+"""A server at the broker's address sends invalid frames."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from time import sleep
 import pytest
 
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker, Script
-from tests.rabbitmq_workers.faults import wrong
+from tests.rabbitmq_workers.faults import invalid_frames
 from tests.rabbitmq_workers.faults.flow import Flow
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
@@ -25,8 +25,8 @@ def test_a_fake_broker_sends_invalid_frames(flow: Flow) -> None:
     flow.settings["reconnect_wait"] = 0.05
     port = flow.harness.broker.amqp_port
     with (
-        FakeBroker(*scripts(wrong.LOGIN), lambda peer: peer.pass_on(port)) as one,
-        FakeBroker(*scripts(wrong.LOGIN), lambda peer: peer.pass_on(port)) as two,
+        FakeBroker(*scripts(invalid_frames.LOGIN), lambda peer: peer.pass_on(port)) as one,
+        FakeBroker(*scripts(invalid_frames.LOGIN), lambda peer: peer.pass_on(port)) as two,
     ):
         producer, consumer = flow.produce(url=one.url), flow.consume(url=two.url)
         before = {worker: memory(worker) for worker in (producer, consumer)}
@@ -44,7 +44,7 @@ def test_a_fake_broker_sends_invalid_frames(flow: Flow) -> None:
 def scripts(named: Mapping[str, Script]) -> list[Script]:
     """Return scripts that end by themselves where nothing happens."""
     return [
-        hanging_up(script) if name in wrong.UNNOTICED else staying(script)
+        hanging_up(script) if name in invalid_frames.UNNOTICED else staying(script)
         for name, script in named.items()
     ]
 

@@ -1,4 +1,4 @@
-"""The mark on disk: whatever moment a producer is killed at, nothing is lost or unmarked."""
+"""The checkpoint: a producer killed at any moment loses nothing, and marks its duplicates."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, pr
 
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.produce import checkpoint
-from rabbitmq_workers.produce.checkpoint import EVERY, Checkpoint, CheckpointWriter
+from rabbitmq_workers.produce.checkpoint import WRITE_INTERVAL, Checkpoint, CheckpointWriter
 
 SOURCE, INSTANCE = "lines:/data/orders", "5f0c"
 
@@ -119,7 +119,7 @@ NO_MARK = "it is not a checkpoint"
 
 
 @pytest.mark.parametrize(
-    ("text", "fault"),
+    ("text", "problem"),
     [
         ("", f"{NO_MARK}: Invalid JSON"),
         ("\x00\x00", f"{NO_MARK}: Invalid JSON"),
@@ -144,13 +144,13 @@ NO_MARK = "it is not a checkpoint"
     ],
 )
 def test_corrupt_or_foreign_checkpoint_is_rejected_with_hint(
-    tmp_path: Path, text: str, fault: str
+    tmp_path: Path, text: str, problem: str
 ) -> None:
     path = tmp_path / "mark"
     path.write_text(text)
     with pytest.raises(ConfigError) as caught:
         checkpoint.load(path, SOURCE)
-    assert str(caught.value).startswith(f"MQ_CHECKPOINT_FILE={path}: {fault}")
+    assert str(caught.value).startswith(f"MQ_CHECKPOINT_FILE={path}: {problem}")
     assert str(caught.value).endswith("delete the file to start over")
 
 
@@ -172,9 +172,9 @@ def test_checkpoint_lock_excludes_second_producer(tmp_path: Path) -> None:
 def test_checkpoint_is_written_rarely_and_covers_all_sent_messages(tmp_path: Path) -> None:
     path = tmp_path / "mark"
     taken, writes, last = 0, 0, None
-    keeper = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: taken)
+    writer = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: taken)
     for _ in range(200):
-        room = keeper.room(taken, now=0.0)
+        room = writer.room(taken, now=0.0)
         assert room > 0
         taken += min(room, 500)
         mark = checkpoint.load(path, SOURCE)
@@ -188,9 +188,9 @@ def test_checkpoint_is_written_rarely_and_covers_all_sent_messages(tmp_path: Pat
 
 def test_close_releases_unused_checkpoint_reservation(tmp_path: Path) -> None:
     path = tmp_path / "mark"
-    keeper = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: 3)
-    assert keeper.room(0, now=0.0) > 3
-    keeper.close(taken=3)
+    writer = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: 3)
+    assert writer.room(0, now=0.0) > 3
+    writer.close(taken=3)
     assert json.loads(path.read_text()) == {
         "source": SOURCE,
         "instance": INSTANCE,
@@ -203,10 +203,10 @@ def test_unwritable_checkpoint_blocks_publishing_until_writable(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     path = tmp_path / "folder" / "mark"
-    keeper = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: 0)
-    assert [keeper.room(0, now) for now in (1.0, 1.1, 1.0 + EVERY)] == [0, 0, 0]
+    writer = CheckpointWriter(path, Checkpoint(SOURCE, INSTANCE, 0, 0), lambda: 0)
+    assert [writer.room(0, now) for now in (1.0, 1.1, 1.0 + WRITE_INTERVAL)] == [0, 0, 0]
     path.parent.mkdir()
-    assert keeper.room(0, 1.5 + EVERY) == 0
-    assert keeper.room(0, 1.1 + 2 * EVERY) > 0
+    assert writer.room(0, 1.5 + WRITE_INTERVAL) == 0
+    assert writer.room(0, 1.1 + 2 * WRITE_INTERVAL) > 0
     [line] = [record for record in caplog.records if record.levelno == logging.WARNING]
     assert vars(line).get("event") == "checkpoint_unwritten"

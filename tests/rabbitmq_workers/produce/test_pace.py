@@ -1,4 +1,4 @@
-"""The rate of a producer, on a clock that the tests turn."""
+"""A producer's rate, on a fake clock."""
 
 from __future__ import annotations
 
@@ -73,7 +73,9 @@ def test_target_message_count_grows_while_nothing_is_sent() -> None:
 
 
 @pytest.mark.needs("broker")
-def test_a_producer_keeps_the_rate(harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_producer_publishes_at_configured_rate(
+    harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
     pauses: list[float] = []
 
     class Hurried(Session):

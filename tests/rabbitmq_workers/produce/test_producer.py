@@ -1,8 +1,6 @@
-"""A producer gets all of its messages to the broker, whatever that does with them at first."""
+"""The producer resends refused messages, and limits their size."""
 
 from __future__ import annotations
-
-import sys
 
 import pytest
 from hypothesis import given, settings
@@ -11,7 +9,7 @@ from hypothesis import strategies as st
 from rabbitmq_workers import Message
 from rabbitmq_workers.amqp.backoff import Backoff
 from rabbitmq_workers.testing import SourceFailedError, produce
-from rabbitmq_workers.testing.produce import Exchange
+from rabbitmq_workers.testing.sources import Exchange
 
 COUNT = 30
 some = st.sets(st.integers(1, COUNT))
@@ -36,7 +34,7 @@ def test_nacked_or_returned_message_is_resent_within_max_unconfirmed(
     exchange = Watched(nack, unroutable, None)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("rabbitmq_workers.produce.producer.Backoff", lambda: Backoff(base=0.0))
-        patch.setattr(sys.modules[produce.__module__], "Exchange", lambda *_: exchange)
+        patch.setattr("rabbitmq_workers.testing.sources.Exchange", lambda *_: exchange)
         produced = produce("counter", count=COUNT, max_unconfirmed=max_unconfirmed)
     assert len(produced.bodies) == len(set(produced.bodies)) == COUNT
     assert len(produced.published) == COUNT + len(nack) + len(unroutable)
@@ -46,5 +44,5 @@ def test_nacked_or_returned_message_is_resent_within_max_unconfirmed(
 def test_body_over_max_body_raises_source_failed_error() -> None:
     with pytest.raises(SourceFailedError) as caught:
         produce(lambda: ["\u00e9" * 51], max_body=100)
-    told = "the body has 102 bytes; expected at most 100 (MQ_MAX_BODY)"
-    assert str(caught.value) == f"message 1: {told}"
+    expected = "the body has 102 bytes; expected at most 100 (MQ_MAX_BODY)"
+    assert str(caught.value) == f"message 1: {expected}"

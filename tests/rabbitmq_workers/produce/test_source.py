@@ -1,4 +1,4 @@
-"""Where a producer's messages come from, and what a bad name of a source is told."""
+"""Loading sources, and the errors for invalid ones."""
 
 from __future__ import annotations
 
@@ -11,39 +11,39 @@ import pytest
 from rabbitmq_workers import Publishing
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.produce import source
-from tests.rabbitmq_workers.places import told
+from tests.rabbitmq_workers.places import with_source_line
 
 LARGEST = 100
 
 
-def give(spec: str, start: int = 1, count: int = 3) -> list[object]:
+def read(spec: str, start: int = 1, count: int = 3) -> list[object]:
     return list(islice(source.load(spec, LARGEST).open(start), count))
 
 
 def test_counter_source_counts_from_start_position() -> None:
-    assert give("counter", count=2) == [b"Hello World 1!", b"Hello World 2!"]
-    assert give("counter", start=7, count=1) == [b"Hello World 7!"]
+    assert read("counter", count=2) == [b"Hello World 1!", b"Hello World 2!"]
+    assert read("counter", start=7, count=1) == [b"Hello World 7!"]
 
 
 def test_each_line_of_a_file_is_a_message_without_its_line_break(tmp_path: Path) -> None:
     file = tmp_path / "lines"
     file.write_bytes(b"one\n\nthree\r\nno break")
-    assert give(f"lines:{file}", count=9) == [b"one", b"", b"three\r", b"no break"]
-    assert give(f"lines:{file}", start=3, count=9) == [b"three\r", b"no break"]
-    assert give(f"lines:{file}", start=5) == []
+    assert read(f"lines:{file}", count=9) == [b"one", b"", b"three\r", b"no break"]
+    assert read(f"lines:{file}", start=3, count=9) == [b"three\r", b"no break"]
+    assert read(f"lines:{file}", start=5) == []
 
 
 def test_resuming_past_end_of_truncated_file_raises_config_error(tmp_path: Path) -> None:
     file = tmp_path / "lines"
     file.write_bytes(b"one\n")
     with pytest.raises(ConfigError, match="it has 1 lines, and 5 were published before"):
-        give(f"lines:{file}", start=6)
+        read(f"lines:{file}", start=6)
 
 
 def test_overlong_line_is_read_only_just_past_size_limit(tmp_path: Path) -> None:
     file = tmp_path / "lines"
     file.write_bytes(b"x" * 10_000)
-    [first] = give(f"lines:{file}", count=1)
+    [first] = read(f"lines:{file}", count=1)
     assert isinstance(first, bytes)
     assert LARGEST < len(first) <= LARGEST + 2
 
@@ -60,7 +60,7 @@ def test_only_regular_file_source_is_resumable(tmp_path: Path) -> None:
 
 
 def test_generator_source_yields_messages_and_is_not_resumable() -> None:
-    assert give("sources:three") == ["one", b"two", Publishing("three", id="own-3")]
+    assert read("sources:three") == ["one", b"two", Publishing("three", id="own-3")]
     assert not source.load("sources:three", LARGEST).has_position
 
 
@@ -69,12 +69,12 @@ def test_source_without_signature_is_called_without_arguments() -> None:
 
 
 def test_function_source_with_start_parameter_is_resumable() -> None:
-    assert give("sources:numbers", start=41, count=2) == ["41", "42"]
+    assert read("sources:numbers", start=41, count=2) == ["41", "42"]
     assert source.load("sources:numbers", LARGEST).has_position
 
 
 @pytest.mark.parametrize(
-    ("spec", "fault"),
+    ("spec", "problem"),
     [
         ("conter", "there is no such source; did you mean counter?"),
         (
@@ -114,10 +114,10 @@ def test_function_source_with_start_parameter_is_resumable() -> None:
         ),
     ],
 )
-def test_invalid_source_spec_raises_descriptive_config_error(spec: str, fault: str) -> None:
+def test_invalid_source_spec_raises_descriptive_config_error(spec: str, problem: str) -> None:
     with pytest.raises(ConfigError) as caught:
-        give(spec)
-    assert told(caught.value) == f"MQ_SOURCE={spec}: {fault}"
+        read(spec)
+    assert with_source_line(caught.value) == f"MQ_SOURCE={spec}: {problem}"
 
 
 def test_file_deleted_before_open_raises_config_error(tmp_path: Path) -> None:

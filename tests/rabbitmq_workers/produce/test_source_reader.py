@@ -15,7 +15,7 @@ from rabbitmq_workers.message import Outgoing
 from rabbitmq_workers.produce.source import SourceReader
 from tests.support.waiting import wait_until
 
-PATIENCE = 60.0
+TIMEOUT_SECONDS = 60.0
 
 
 def made(given: object, number: int) -> Outgoing:
@@ -32,7 +32,7 @@ def take_all(source: SourceReader, at_once: int = 9) -> list[bytes]:
 
     def take() -> bool:
         taken.extend(message.body for message in source.take(at_once))
-        return source.over
+        return source.is_exhausted
 
     wait_until(take, every_s=0.001)
     return taken
@@ -56,13 +56,13 @@ def test_sequence_numbers_continue_from_resume_position() -> None:
 
 def test_reader_resumed_at_limit_yields_nothing() -> None:
     source = reader(counted([]), limit=9, after=9)
-    assert source.over
+    assert source.is_exhausted
     assert take_all(source) == []
 
 
 def test_resumable_source_messages_do_not_count_as_buffered() -> None:
     source = SourceReader(["a"], made, ahead=5, has_position=True)
-    wait_until(lambda: source.take(0) == [] and not source.over)
+    wait_until(lambda: source.take(0) == [] and not source.is_exhausted)
     assert source.buffered == 0
     assert take_all(source) == [b"a"]
 
@@ -102,7 +102,7 @@ def test_reader_stops_at_limit_and_closes_source() -> None:
             closed.set()
 
     assert take_all(reader(source(), ahead=2, limit=3)) == [b"0", b"1", b"2"]
-    assert closed.wait(PATIENCE)
+    assert closed.wait(TIMEOUT_SECONDS)
 
 
 def noting(*lists: list[str], noted: list[int]) -> Iterator[list[str]]:
@@ -125,7 +125,7 @@ def test_source_resumes_only_after_whole_batch_is_confirmed() -> None:
     assert noted == [2]
     source.take(1)
     source.confirm()
-    wait_until(lambda: source.over)
+    wait_until(lambda: source.is_exhausted)
     assert noted == [2, 1]
 
 
@@ -149,7 +149,7 @@ def test_listener_is_notified_when_empty_reader_gets_message() -> None:
     source.set_callback(news.set)
     assert source.take(5) == []
     go.set()
-    assert news.wait(PATIENCE)
+    assert news.wait(TIMEOUT_SECONDS)
     assert take_all(source) == [b"late"]
 
 
@@ -173,7 +173,7 @@ def test_stop_keeps_buffered_messages_and_reads_no_more() -> None:
     source = reader(counted(seen), ahead=3)
     wait_until(lambda: source.buffered == 3)
     source.stop()
-    assert not source.over
+    assert not source.is_exhausted
     assert take_all(source) == [b"0", b"1", b"2"]
     source.close()
     assert len(seen) == 3
@@ -188,18 +188,20 @@ def test_batch_read_during_stop_is_still_delivered() -> None:
         return made(given, number)
 
     source = SourceReader([["a", "b"], ["c"]], make, ahead=5)
-    assert begun.wait(PATIENCE)
+    assert begun.wait(TIMEOUT_SECONDS)
     stop = Thread(target=source.stop)
     stop.start()
     stop.join(0.05)
-    assert not source.over
+    assert not source.is_exhausted
     go.set()
     stop.join()
     assert take_all(source) == [b"a", b"b"]
     source.close()
 
 
-@pytest.mark.parametrize(("takes_s", "allowed_s"), [(0.02, PATIENCE), (PATIENCE, 0.02)])
+@pytest.mark.parametrize(
+    ("takes_s", "allowed_s"), [(0.02, TIMEOUT_SECONDS), (TIMEOUT_SECONDS, 0.02)]
+)
 def test_close_waits_for_source_only_until_timeout(
     takes_s: float, allowed_s: float, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -244,7 +246,7 @@ def test_source_exception_ends_reader_after_buffered_messages(
 ) -> None:
     source = reader(fails_after("a", error=error))
     wait_until(lambda: source.failure)
-    assert not source.over
+    assert not source.is_exhausted
     assert take_all(source) == [b"a"]
     expected = f"the source raised {type(error).__name__}: bad row ("
     assert failure(source, caplog).startswith(expected)

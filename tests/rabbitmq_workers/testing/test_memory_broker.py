@@ -13,8 +13,8 @@ import pytest
 
 import rabbitmq_workers
 from rabbitmq_workers import App, LifespanError, Message, UnroutableError
-from rabbitmq_workers.testing import MemoryBroker, consume, produce
-from rabbitmq_workers.testing.app import topic_matches
+from rabbitmq_workers.testing import MemoryBroker, produce
+from rabbitmq_workers.testing.broker import topic_matches
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
 if TYPE_CHECKING:
@@ -51,7 +51,7 @@ def app(log: list[str]) -> App:
     return app
 
 
-def test_messages_flow_between_handlers_within_the_lifespan_twice(app: App, log: list[str]) -> None:
+def test_messages_flow_between_handlers_within_each_lifespan(app: App, log: list[str]) -> None:
     for _ in range(2):
         with MemoryBroker(app) as broker:
             broker.publish(Order(2), "orders")
@@ -99,7 +99,7 @@ def test_failing_lifespan_raises_with_its_cause_and_ends_the_capture() -> None:
 def test_endless_retries_and_cycles_raise_instead_of_hanging(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("rabbitmq_workers.testing.app.MOST_ROUNDS", 5)
+    monkeypatch.setattr("rabbitmq_workers.testing.broker.MAX_ROUNDS", 5)
     app = App()
     app.consumer("forever", retries=-1)(lambda _: 1 / 0)
     app.consumer("echo")(lambda message: rabbitmq_workers.publish(message, "echo"))
@@ -129,10 +129,12 @@ def test_nothing_reaches_the_broker_in_mq_url_until_the_test_ends(
         publish()
         return []
 
-    assert len(consume(publish, ["one"]).published) == 1
+    with MemoryBroker({"in": publish}) as memory:
+        memory.deliver("in", ["one"])
+    assert len(memory.published()) == 1
     produce(feed)
-    with pytest.raises(TimeoutError):
-        consume(outlive, ["one"], timeout=0.05)
+    with pytest.raises(TimeoutError), MemoryBroker({"in": outlive}, timeout=0.2) as memory:
+        memory.deliver("in", ["one"])
     released.set()
     late.result(30)
     assert broker.depth(harness.queue) == 0

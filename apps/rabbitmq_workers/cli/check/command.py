@@ -76,7 +76,7 @@ def _try_consumer(
     }
     if takes_batches(spec.handler):
         options["batch"] = len(messages)
-    alone = FunctionApp(spec.handler, [])
+    alone = FunctionApp({})
     if app.lifespan is not None:
         alone.lifespan = partial(ManagerFactory(app.lifespan), app)
     alone.consumers[spec.queue] = ConsumerSpec(spec.queue, spec.handler, options, spec.context)

@@ -10,7 +10,7 @@ from time import monotonic
 
 from rabbitmq_workers import dedup as deduplication
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.runners.base import Job, Runner, stuck
+from rabbitmq_workers.consume.runners.base import Job, Runner, describe_stuck
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.settings import Settings
@@ -20,7 +20,7 @@ CANCEL_WITHIN = 1.0
 
 
 class AsyncRunner(Runner):
-    """A task for each running job. Waiting jobs have none, so a drain can take them back."""
+    """A task for message running job. Waiting jobs have none, so a drain can take them back."""
 
     def __init__(
         self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
@@ -41,7 +41,7 @@ class AsyncRunner(Runner):
 
     def enforce_deadlines(self) -> str | None:
         """Return a reason if a handler ignores its cancellation or blocks the loop."""
-        return stuck(self._awaiter.stuck_for(monotonic()))
+        return describe_stuck(self._awaiter.stuck_for(monotonic()))
 
     def close(self) -> None:
         """Cancel the handlers that are still running. The broker redelivers their messages."""
@@ -66,6 +66,7 @@ class AsyncRunner(Runner):
                 job = self._waiting.get_nowait()
             except Empty:
                 return
+
             task = asyncio.create_task(self._run_job(job))
             self._tasks.add(task)
             self._unstarted.add(task)
@@ -82,13 +83,15 @@ class AsyncRunner(Runner):
         self._unstarted.discard(asyncio.current_task())
         started = monotonic()
         fresh = [delivery.message for delivery in job]
+
         try:
             if self._dedup is not None:  # The store may block.
-                fresh = await asyncio.to_thread(deduplication.unseen, self._dedup, fresh)
+                fresh = await asyncio.to_thread(deduplication.drop_duplicates, self._dedup, fresh)
             failures = await self._invocation.run_async(fresh) if fresh else {}
             if self._dedup is not None:
-                handled = [each for each in fresh if each not in failures]
+                handled = [message for message in fresh if message not in failures]
                 await asyncio.to_thread(deduplication.record, self._dedup, handled)
         except BaseException as error:
             failures = self._invocation.reporter.report(fresh, error)
+
         self._finish(job, fresh, failures, started)

@@ -28,14 +28,16 @@ class Runner(ABC):
     def __init__(
         self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
     ) -> None:
-        self.limits = Limits.of(settings, spec.handler)
+        self.limits = Limits.for_handler(settings, spec.handler)
         self.in_flight = 0
         """Deliveries whose outcome has not been collected."""
+
         self._settings = settings
         self._loop = loop
         self._awaiter = Awaiter(loop, settings.handler_timeout)
         self._invocation = Invocation(settings, spec, self._awaiter)
         self._dedup = dedup
+
         self._jobs: dict[int, Job] = {}
         """All jobs in flight, by identity."""
         self._waiting: SimpleQueue[Job] = SimpleQueue()
@@ -80,6 +82,7 @@ class Runner(ABC):
     def collect(self) -> list[Outcome]:
         """Remove and return the finished outcomes."""
         self._announced = False  # First, so that an outcome added meanwhile is announced.
+
         collected: list[Outcome] = []
         while self._finished:
             job, outcomes = self._finished.popleft()
@@ -118,13 +121,14 @@ class Runner(ABC):
                 result = Result.DUPLICATE
             outcomes.append(Outcome(delivery, result, seconds, failure))
         self._finished.append((job, outcomes))
+
         is_due = self._waiting.empty() or len(self._finished) >= self._enough
         if is_due and not self._announced:
             self._announced = True
             self._on_finished()
 
 
-def stuck(seconds: float | None) -> str | None:
+def describe_stuck(seconds: float | None) -> str | None:
     """Return the reason for a restart if a handler has been stuck for `seconds`."""
     if seconds is None:
         return None

@@ -12,15 +12,17 @@ from rabbitmq_workers.errors import HandlerTimeout
 
 Argument = TypeVar("Argument")
 
-TURNS = 100
+SPIN_ITERATIONS = 100
 """Loop iterations that give Python the chance to raise a pending exception."""
-RAISE: Any = ctypes.pythonapi.PyThreadState_SetAsyncExc
+raise_in_thread: Any = ctypes.pythonapi.PyThreadState_SetAsyncExc
 
 
-def too_late(seconds: float | None, interrupt: BaseException | None = None) -> HandlerTimeout:
+def timeout_error(seconds: float | None, interrupt: BaseException | None = None) -> HandlerTimeout:
     """Return the error for a handler that exceeded `seconds`, with the place of the `interrupt`."""
     error = HandlerTimeout(f"the handler ran longer than {seconds:g} s")
-    return error if interrupt is None else error.with_traceback(interrupt.__traceback__)
+    if interrupt is not None:
+        error.__traceback__ = interrupt.__traceback__
+    return error
 
 
 class Deadline:
@@ -30,7 +32,7 @@ class Deadline:
         self._seconds = seconds
         self._lock = Lock()
         self._thread_id = 0
-        self._until: float | None = None
+        self._expires_at: float | None = None
         self._interrupted = False
 
     def limit(self, handler: Callable[[Argument], object]) -> Callable[[Argument], object]:
@@ -50,7 +52,7 @@ class Deadline:
                 # The timeout may have interrupted the `finally` block.
                 self._finish()
                 if not returned:
-                    raise too_late(self._seconds, interrupt) from None
+                    raise timeout_error(self._seconds, interrupt) from None
             return result
 
         return limited
@@ -61,19 +63,21 @@ class Deadline:
         Returns its run time in seconds if it is still running after twice its timeout.
         """
         with self._lock:
-            if self._until is None or now < self._until:
+            if self._expires_at is None or now < self._expires_at:
                 return None
+
             if not self._interrupted:
                 self._interrupted = True
-                RAISE(ctypes.c_ulong(self._thread_id), ctypes.py_object(HandlerTimeout))
-            overdue = now - self._until
+                raise_in_thread(ctypes.c_ulong(self._thread_id), ctypes.py_object(HandlerTimeout))
+
+            overdue = now - self._expires_at
             return self._seconds + overdue if overdue >= self._seconds else None
 
     def _begin(self) -> None:
         with self._lock:
             self._thread_id = get_ident()
             self._interrupted = False
-            self._until = monotonic() + self._seconds
+            self._expires_at = monotonic() + self._seconds
 
     def _finish(self) -> None:
         """Absorb a pending interrupt, so that it can't hit the runner's own code.
@@ -81,11 +85,11 @@ class Deadline:
         Cancelling it instead slows Python 3.11 down, and hangs it under a debugger or coverage.
         """
         with self._lock:
-            self._until = None
+            self._expires_at = None
             if self._interrupted:
                 self._interrupted = False
                 try:
-                    for _ in range(TURNS):
+                    for _ in range(SPIN_ITERATIONS):
                         pass
                 except HandlerTimeout:
                     pass

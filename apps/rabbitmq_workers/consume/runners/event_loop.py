@@ -14,38 +14,39 @@ from time import monotonic
 from types import AsyncGeneratorType, GeneratorType
 from typing import Any
 
-from rabbitmq_workers.consume.runners.deadline import too_late
+from rabbitmq_workers.consume.runners.deadline import timeout_error
 
-MANY = (list, tuple, set)
-IDLE = (GeneratorType, AsyncGeneratorType, map, filter, starmap)
+COLLECTIONS = (list, tuple, set)
+LAZY_ITERATORS = (GeneratorType, AsyncGeneratorType, map, filter, starmap)
 """Lazy iterators, which do nothing until they are consumed."""
 
 
-def _is_open(returned: object) -> bool:
+def _is_pending(returned: object) -> bool:
     """Return True if there is something to await. Raises TypeError for a lazy iterator."""
-    if isinstance(returned, IDLE):
+    if isinstance(returned, LAZY_ITERATORS):
         kind = type(returned).__name__
         raise TypeError(f"the handler returned a {kind}, which does nothing by itself")
-    if isinstance(returned, MANY):
-        return any(map(_is_open, returned))
+    if isinstance(returned, COLLECTIONS):
+        return any(map(_is_pending, returned))
     return inspect.isawaitable(returned) or isinstance(returned, Future | AsyncResult)
 
 
-async def completed(returned: Any) -> Any:
+async def await_all(returned: Any) -> Any:
     """Await everything in a handler's return value, recursively."""
     if inspect.iscoroutine(returned):  # The usual case, without the checks below.
         returned = await returned
-    while returned is not None and _is_open(
-        returned
-    ):  # An `async def` may have left out an `await`.
-        if isinstance(returned, MANY):
-            returned = await asyncio.gather(*map(completed, returned))
+
+    # An `async def` may have left out an `await`.
+    while returned is not None and _is_pending(returned):
+        if isinstance(returned, COLLECTIONS):
+            returned = await asyncio.gather(*map(await_all, returned))
         elif isinstance(returned, AsyncResult):
             returned = await asyncio.to_thread(returned.get)
+        elif isinstance(returned, Future):
+            returned = await asyncio.wrap_future(returned)
         else:
-            returned = await (
-                asyncio.wrap_future(returned) if isinstance(returned, Future) else returned
-            )
+            returned = await returned
+
     return returned
 
 
@@ -59,7 +60,7 @@ class EventLoop:
 
     def call_soon(self, callback: Callable[[], None]) -> None:
         """Run a callback on the loop. Thread-safe."""
-        self._running().call_soon_threadsafe(callback)
+        self._ensure_running().call_soon_threadsafe(callback)
 
     def run(self, work: Awaitable[object], seconds: float | None = None) -> None:
         """Await something on the loop and block. Raises its error, or TimeoutError."""
@@ -71,7 +72,7 @@ class EventLoop:
                 return error
             return None
 
-        error = asyncio.run_coroutine_threadsafe(outcome(), self._running()).result(seconds)
+        error = asyncio.run_coroutine_threadsafe(outcome(), self._ensure_running()).result(seconds)
         if error is not None:
             raise error
 
@@ -82,7 +83,7 @@ class EventLoop:
             with suppress(RuntimeError):  # It has just seen `_closed`.
                 self._loop.call_soon_threadsafe(self._loop.stop)
 
-    def _running(self) -> asyncio.AbstractEventLoop:
+    def _ensure_running(self) -> asyncio.AbstractEventLoop:
         with self._lock:
             if self._loop is None:
                 self._loop = asyncio.new_event_loop()
@@ -107,27 +108,33 @@ class Awaiter:
 
     def complete(self, returned: object) -> Awaitable[object]:
         """Await a handler's return value. Raises its error, or HandlerTimeout."""
-        return completed(returned) if self._timeout is None else self._complete_in_time(returned)
+        if self._timeout is None:
+            return await_all(returned)
+        return self._complete_in_time(returned)
 
     def wait_for(self, returned: object) -> None:
         """Like `complete`, but block the calling thread."""
-        if returned is not None and _is_open(returned):
+        if returned is not None and _is_pending(returned):
             self._loop.run(self.complete(returned))
 
     def stuck_for(self, now: float) -> float | None:
         """Return the run time in seconds of work that ignored its cancellation, if any."""
+        if self._timeout is None:
+            return None
+
         seconds = now - min(self._started_at.copy().values(), default=now)
-        return seconds if self._timeout is not None and seconds >= 2 * self._timeout else None
+        return seconds if seconds >= 2 * self._timeout else None
 
     async def _complete_in_time(self, returned: object) -> None:
         limit = asyncio.timeout(self._timeout)
         self._started_at[limit] = monotonic()
+
         try:
             async with limit:
-                await completed(returned)
+                await await_all(returned)
         except BaseException as error:
             if limit.expired():
-                raise too_late(self._timeout, error.__cause__ or error) from None
+                raise timeout_error(self._timeout, error.__cause__ or error) from None
             raise
         finally:
             del self._started_at[limit]

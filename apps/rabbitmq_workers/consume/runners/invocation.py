@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failures
-from rabbitmq_workers.consume.runners.event_loop import Awaiter, completed
+from rabbitmq_workers.consume.runners.event_loop import Awaiter, await_all
 from rabbitmq_workers.handlers import Signature, is_async
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime.contexts import ManagerFactory
@@ -75,18 +75,20 @@ class Invocation:
         """Call the handler in its message context. Returns what is left to await."""
         if self._context is None:
             return self._call_handler(call)
+
         manager = self._context(self._one_or_all(call.messages))
         if self._is_async:
-            return self._within_async(manager, call)
+            return self._call_in_context_async(manager, call)
         if not isinstance(manager, AbstractContextManager):
             raise TypeError("the message context is async, but the handler is not")
-        return self._within(manager, call)
+        return self._call_in_context(manager, call)
 
     def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
         """Fail the messages whose bodies don't fit, so that the rest of a batch goes on."""
         decode = self._signature.decode
         if decode is None:
             return Call(messages, messages), {}
+
         call = Call([], [])
         failures: Failures = {}
         for message in messages:
@@ -123,28 +125,30 @@ class Invocation:
         acknowledged yet. Hiding the exception from it wouldn't help: PostgreSQL turns the commit of
         a failed transaction into a silent rollback.
         """
-        own = self.reporter.report(call.messages, error)
+        failed = self.reporter.report(call.messages, error)
+        if self._context is not None and not failed:
+            reason = "PartialBatchFailure names no message, but ended the message context"
+            failed = self.reporter.report(call.messages, ValueError(reason))
+        failures |= failed
+
         rest = Call([], [])
-        if self._context is not None and not own:
-            empty = ValueError(
-                "PartialBatchFailure names no message, but ended the message context"
-            )
-            own = self.reporter.report(call.messages, empty)
-        failures |= own
-        for message, payload in zip(*call, strict=True):
-            if self._context is not None and message not in own:
+        if self._context is None:
+            return rest
+
+        for message, payload in zip(call.messages, call.payloads, strict=True):
+            if message not in failed:
                 rest.messages.append(message)
                 rest.payloads.append(payload)
         return rest
 
-    def _within(self, manager: AbstractContextManager[object], call: Call) -> object:
+    def _call_in_context(self, manager: AbstractContextManager[object], call: Call) -> object:
         guard = _ErrorGuard()
         with manager, guard:
             self._awaiter.wait_for(self._call_handler(call))
         guard.raise_error()
         return None
 
-    async def _within_async(self, manager: Any, call: Call) -> None:
+    async def _call_in_context_async(self, manager: Any, call: Call) -> None:
         guard = _ErrorGuard()
         async with AsyncExitStack() as stack:
             if isinstance(manager, AbstractAsyncContextManager):
@@ -152,7 +156,7 @@ class Invocation:
             else:
                 stack.enter_context(manager)
             with guard:
-                await completed(self._call_handler(call))
+                await await_all(self._call_handler(call))
         guard.raise_error()
 
 

@@ -67,6 +67,7 @@ class RunningLifespan:
             self._started.set_result(None)
             self._stopping.result()
             return
+
         manager = ManagerFactory(self._app.lifespan)(self._app)
         if isinstance(manager, AbstractAsyncContextManager):
             self._loop.run(self._hold_async(manager))
@@ -74,6 +75,7 @@ class RunningLifespan:
             with manager:
                 self._started.set_result(None)
                 self._stopping.result()
+
         if not self._stopping.done():
             raise RuntimeError("it was cancelled before the worker stopped")
 
@@ -85,16 +87,22 @@ class RunningLifespan:
     def _fail(self, cause: BaseException) -> None:
         while isinstance(cause, BaseExceptionGroup) and len(cause.exceptions) == 1:
             cause = cause.exceptions[0]
-        failure = describe(cause)
-        place = f" ({failure.location})" if failure.location else ""
-        detail = URL_PASSWORD.sub(r"\1***@", failure.detail)
-        stage = "start"
-        if self._started.done():
-            stage = "stop" if self._stopping.done() else "keep running"
-        error = LifespanError(f"the lifespan failed to {stage}: {detail}{place}")
-        error.__cause__ = cause
-        if stage == "start":
+
+        if not self._started.done():
+            error = _lifespan_error("start", cause)
             self._ended.set_result(None)
             self._started.set_exception(error)
+        elif self._stopping.done():
+            self._ended.set_result(_lifespan_error("stop", cause))
         else:
-            self._ended.set_result(error)
+            self._ended.set_result(_lifespan_error("keep running", cause))
+
+
+def _lifespan_error(stage: str, cause: BaseException) -> LifespanError:
+    failure = describe(cause)
+    detail = URL_PASSWORD.sub(r"\1***@", failure.detail)
+    place = f" ({failure.location})" if failure.location else ""
+
+    error = LifespanError(f"the lifespan failed to {stage}: {detail}{place}")
+    error.__cause__ = cause
+    return error

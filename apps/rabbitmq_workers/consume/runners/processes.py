@@ -19,7 +19,7 @@ from rabbitmq_workers.amqp.forks import hide_from_forks
 from rabbitmq_workers.app import load_app
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failure, Failures
-from rabbitmq_workers.consume.runners.deadline import too_late
+from rabbitmq_workers.consume.runners.deadline import timeout_error
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
@@ -30,11 +30,11 @@ from rabbitmq_workers.runtime.shutdown import SIGNALS, begin_shutdown, guard_for
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
 
-END_WITHIN = 5.0
+EXIT_TIMEOUT = 5.0
 """Seconds to wait for a process to exit before killing it."""
-LEAVE_WITHIN = 0.5
+ORPHAN_TIMEOUT = 0.5
 """Seconds that a process gets to exit cleanly once its worker is gone."""
-LOOK_AGAIN_MS = 100
+POLL_INTERVAL_MS = 100
 LIFESPAN_FAILED = 70
 """A process's exit code."""
 
@@ -44,7 +44,7 @@ class ProcessCrashError(WorkersError):
 
 
 class ProcessRunner(ThreadRunner):
-    """Each thread passes its jobs to a process of its own."""
+    """Each thread passes its jobs to its own process."""
 
     @property
     def has_lost_lifespan(self) -> bool:
@@ -58,35 +58,40 @@ class ProcessRunner(ThreadRunner):
                 process.announce_shutdown()
 
     def close(self) -> None:
-        """Make each process close its lifespan and exit, even during a handler."""
+        """Make end process close its lifespan and exit, even during a handler."""
         super().close()
         for process in self._processes:
-            process.hang_up()
+            process.disconnect()
 
     def join(self, seconds: float) -> None:
         """Wait for the processes, and kill those that are late."""
         deadline = time.monotonic() + seconds
-        codes = [
-            each.wait(max(LEAVE_WITHIN, deadline - time.monotonic())) for each in self._processes
-        ]
+        was_killed = False
+        for process in self._processes:
+            remaining = max(ORPHAN_TIMEOUT, deadline - time.monotonic())
+            if process.wait(remaining) is None:
+                was_killed = True
+
         if self.has_lost_lifespan:
             raise LifespanError("the lifespan failed in a handler's process")
-        if None in codes and not self.in_flight:
+        if was_killed and not self.in_flight:
             raise TimeoutError
 
     def _create_calls(self) -> list[Handle]:
         reporter = self._invocation.reporter
         count = self.limits.concurrency
         self._processes = [Process(self._settings, reporter) for _ in range(count)]
+
         try:
             for process in self._processes:
                 process.wait_until_ready()
         except WorkersError:
             for process in self._processes:
-                process.hang_up()
+                process.disconnect()
             for process in self._processes:
-                process.wait(END_WITHIN)
+                process.wait(EXIT_TIMEOUT)
             raise
+
         return [process.handle for process in self._processes]
 
 
@@ -107,13 +112,15 @@ class Process:
     def wait_until_ready(self) -> None:
         """Wait for the handler and the lifespan. Raises ConfigError or LifespanError."""
         try:
-            fault: WorkersError | None = self._connection.recv()
+            error: WorkersError | None = self._connection.recv()
         except (EOFError, OSError):
-            raise ConfigError(f"MQ_HANDLER={self._settings.handler}: {self._end()}") from None
-        if fault:
-            self._has_lost_lifespan |= isinstance(fault, LifespanError)
-            self._end()
-            raise fault
+            raise ConfigError(f"MQ_HANDLER={self._settings.handler}: {self._clean_up()}") from None
+
+        if error:
+            self._has_lost_lifespan |= isinstance(error, LifespanError)
+            self._clean_up()
+            raise error
+
         self._is_ready = True
         if is_shutting_down():
             self.announce_shutdown()
@@ -129,24 +136,26 @@ class Process:
         Raises HandlerTimeout, ProcessCrashError, or what `wait_until_ready` does for a new child.
         """
         if self._child.poll() is not None:
-            self._end()
+            self._clean_up()
             self._start()
             self.wait_until_ready()
+
         timeout = self._settings.handler_timeout
         try:
             self._connection.send((messages, self._reporter.causes.copy()))
             if not self._connection.poll(timeout):
                 self._kill()
-                self._end()
-                raise too_late(timeout)
+                self._clean_up()
+                raise timeout_error(timeout)
             failures: dict[int, Failure] = self._connection.recv()
         except (EOFError, OSError):
-            raise ProcessCrashError(self._end()) from None
+            raise ProcessCrashError(self._clean_up()) from None
+
         for failure in failures.values():
             self._reporter.remember(failure)
         return {messages[index]: failure for index, failure in failures.items()}
 
-    def hang_up(self) -> None:
+    def disconnect(self) -> None:
         """Make the child exit soon, even during a handler. Thread-safe."""
         with suppress(OSError):
             self._socket.shutdown(socket.SHUT_RDWR)
@@ -167,30 +176,34 @@ class Process:
 
     def _start(self) -> None:
         self._is_ready = False
-        self._socket, theirs = socket.socketpair()
-        for each in (self._socket, theirs):
-            each.setblocking(True)  # even if a handler's module has set a default timeout
-        with theirs:
+        self._socket, child_socket = socket.socketpair()
+        for end in (self._socket, child_socket):
+            end.setblocking(True)  # even if a handler's module has set a default timeout
+
+        with child_socket:
             # -P keeps the working directory from hiding our modules. It follows in sys.path.
-            script = f"from {__name__} import serve; serve({theirs.fileno()})"
+            script = f"from {__name__} import serve; serve({child_socket.fileno()})"
             self._child = subprocess.Popen(
                 [sys.executable, "-P", "-c", script],
-                pass_fds=[theirs.fileno()],
+                pass_fds=[child_socket.fileno()],
                 process_group=0,
             )
+
         self._connection: Connection[Any, Any] = Connection(os.dup(self._socket.fileno()))
         self._connection.send((self._settings, sys.path))
 
-    def _end(self) -> str:
+    def _clean_up(self) -> str:
         """Clean up the child and describe its exit."""
         self._connection.close()
-        self.hang_up()
-        self.wait(END_WITHIN)
+        self.disconnect()
+        self.wait(EXIT_TIMEOUT)
         self._socket.close()
+
         code = self._child.wait()
         # The next message may replace the child before the service has seen its exit code.
         self._has_lost_lifespan |= code == LIFESPAN_FAILED
         self._kill()
+
         how = signal.Signals(-code).name if code < 0 else f"exit code {code}"
         return f"the handler's process ended with {how}"
 
@@ -200,10 +213,12 @@ def serve(descriptor: int) -> None:
     for number in SIGNALS:
         # The parent lets the handler finish. Not SIG_IGN, which its programs would inherit.
         signal.signal(number, lambda *_: begin_shutdown())
+
     # A grandchild that kept the connection would hide this process's exit.
     os.set_inheritable(descriptor, False)
     hide_from_forks(descriptor)
     guard_forks()
+
     child = Child(Connection(descriptor))
     Thread(target=child.end_with_worker, daemon=True).start()
     with suppress(EOFError, OSError):
@@ -225,6 +240,7 @@ class Child:
         settings, sys.path[:] = self._connection.recv()
         self._shutdown_timeout = settings.shutdown_timeout
         logs.set_up(settings.log_level, settings.log_format)
+
         loop = EventLoop()
         try:
             app = load_app(handlers.VARIABLE, settings.handler, [settings.queue])
@@ -233,14 +249,19 @@ class Child:
         except WorkersError as error:
             self._connection.send(error)
             return
+
         invocation = Invocation(settings, app.consumers[settings.queue], Awaiter(loop, None))
         self._connection.send(None)
         while True:
-            # All children share what is known, or each would log a retry's traceback again.
+            # All children share what is known, or end would log a retry's traceback again.
             messages, invocation.reporter.causes = self._connection.recv()
             failures = invocation.run(invocation.invoke, messages)
+
             # The worker may not be able to unpickle an exception's class.
-            by_index = {messages.index(it): failures[it]._replace(error=None) for it in failures}
+            by_index = {
+                messages.index(message): failure._replace(error=None)
+                for message, failure in failures.items()
+            }
             self._connection.send(by_index)
 
     def close_lifespan(self) -> None:
@@ -257,9 +278,10 @@ class Child:
         """Close the lifespan and kill this process group, once the worker or lifespan is gone."""
         watch = select.poll()
         watch.register(self._connection, 0)  # only report a hangup
-        while not watch.poll(LOOK_AGAIN_MS):
+        while not watch.poll(POLL_INTERVAL_MS):
             if self._lifespan and self._lifespan.has_crashed:
                 break
+
         self.close_lifespan()
-        time.sleep(LEAVE_WITHIN)
+        time.sleep(ORPHAN_TIMEOUT)
         os.killpg(0, signal.SIGKILL)

@@ -11,10 +11,9 @@ from time import monotonic
 from rabbitmq_workers import dedup as deduplication
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.results import Failures
-from rabbitmq_workers.consume.runners.base import Job, Runner, stuck
+from rabbitmq_workers.consume.runners.base import Job, Runner, describe_stuck
 from rabbitmq_workers.consume.runners.deadline import Deadline
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.consume.runners.invocation import Call
 from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.settings import Settings
@@ -31,6 +30,7 @@ class ThreadRunner(Runner):
         super().__init__(settings, spec, dedup, loop)
         self._deadlines: list[Deadline] = []
         self._closed = False
+
         self._threads = [
             Thread(
                 target=copy_context().run,
@@ -45,11 +45,13 @@ class ThreadRunner(Runner):
 
     def enforce_deadlines(self) -> str | None:
         """Interrupt overdue handlers. Returns a reason if the worker needs a restart."""
-        if not self._closed and not all(each.is_alive() for each in self._threads):
+        if not self._closed and not all(thread.is_alive() for thread in self._threads):
             return "a thread that runs handlers has ended"
+
         now = monotonic()
-        overdue = [self._awaiter.stuck_for(now), *(each.enforce(now) for each in self._deadlines)]
-        return stuck(max(filter(None, overdue), default=None))
+        stuck_for = [deadline.enforce(now) for deadline in self._deadlines]
+        stuck_for.append(self._awaiter.stuck_for(now))
+        return describe_stuck(max(filter(None, stuck_for), default=None))
 
     def close(self) -> None:
         """Stop the threads once they are idle."""
@@ -58,13 +60,14 @@ class ThreadRunner(Runner):
             self._waiting.put([])
 
     def _create_calls(self) -> list[Handle]:
-        """Return each thread's way to call the handler."""
-        invoke = self._invocation.invoke
-        ways: list[Callable[[Call], object]] = [invoke] * self.limits.concurrency
-        if (timeout := self._settings.handler_timeout) is not None:
-            self._deadlines = [Deadline(timeout) for _ in ways]
-            ways = [each.limit(invoke) for each in self._deadlines]
-        return [partial(self._invocation.run, each) for each in ways]
+        """Return the function with which each thread calls the handler."""
+        run, invoke = self._invocation.run, self._invocation.invoke
+        timeout = self._settings.handler_timeout
+        if timeout is None:
+            return [partial(run, invoke)] * self.limits.concurrency
+
+        self._deadlines = [Deadline(timeout) for _ in range(self.limits.concurrency)]
+        return [partial(run, deadline.limit(invoke)) for deadline in self._deadlines]
 
     def _run(self, call: Handle) -> None:
         while job := self._waiting.get():
@@ -73,12 +76,15 @@ class ThreadRunner(Runner):
     def _run_job(self, call: Handle, job: Job) -> None:
         started = monotonic()
         fresh = [delivery.message for delivery in job]
+
         try:
             if self._dedup is not None:
-                fresh = deduplication.unseen(self._dedup, fresh)
+                fresh = deduplication.drop_duplicates(self._dedup, fresh)
             failures = call(fresh) if fresh else {}
             if self._dedup is not None:
-                deduplication.record(self._dedup, [it for it in fresh if it not in failures])
+                handled = [message for message in fresh if message not in failures]
+                deduplication.record(self._dedup, handled)
         except BaseException as error:  # Even sys.exit() in the store must not end this thread.
             failures = self._invocation.reporter.report(fresh, error)
+
         self._finish(job, fresh, failures, started)

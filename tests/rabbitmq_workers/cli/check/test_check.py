@@ -9,7 +9,7 @@ import pytest
 
 from rabbitmq_workers.cli.check.command import kind_of
 from tests.rabbitmq_workers import program
-from tests.rabbitmq_workers.places import told
+from tests.rabbitmq_workers.places import with_source_line
 
 
 class Checked:
@@ -18,8 +18,8 @@ class Checked:
     def __init__(self, *arguments: str) -> None:
         done = program.run("check", *arguments)
         self.code = done.returncode
-        self.lines = told(done.stdout).splitlines()
-        self.errors = told(done.stderr)
+        self.lines = with_source_line(done.stdout).splitlines()
+        self.errors = with_source_line(done.stderr)
 
 
 @pytest.mark.parametrize(

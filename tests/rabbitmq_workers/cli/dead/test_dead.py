@@ -18,7 +18,7 @@ from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.cli.test_scan import scanning
 from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.consume.test_handling import Odd, nested
+from tests.rabbitmq_workers.raw_headers import RawHeaders, nested
 from tests.rabbitmq_workers.worker_process import WORKERS
 from tests.support.waiting import wait_until
 
@@ -109,7 +109,9 @@ def test_letter_that_the_broker_made_goes_back_with_its_origin(harness: WorkerHa
 
 def test_odd_letters_are_skipped_and_the_rest_moves(harness: WorkerHarness) -> None:
     forged = {"x-death": [{"queue": 7, "reason": 3}], "x-redrives": "many"}
-    plant_raw(harness, Odd(nested(40)), BasicProperties(message_id="a\x1b[2J", headers=forged))
+    plant_raw(
+        harness, RawHeaders(nested(40)), BasicProperties(message_id="a\x1b[2J", headers=forged)
+    )
     plant(harness, ["lost"], x_failed_queue="missing")
     plant(harness, ["fine"])
     assert "\x1b" not in dead(harness, "list", "--each").stdout

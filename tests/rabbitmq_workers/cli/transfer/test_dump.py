@@ -24,8 +24,8 @@ from rabbitmq_workers.cli.transfer.dump_file import BadFileError, Reader, Record
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
-from tests.rabbitmq_workers.consume.test_handling import Odd, nested
 from tests.rabbitmq_workers.management import serving
+from tests.rabbitmq_workers.raw_headers import RawHeaders, nested
 from tests.rabbitmq_workers.worker_process import WORKERS
 from tests.support.waiting import wait_until
 
@@ -108,7 +108,7 @@ def test_quorum_queue_dumped_twice_and_loaded_keeps_bytes_and_order(
         user_id="guest",
         app_id="a",
     )
-    small_numbers = Odd(b"\x01ab\x07\x01bs\x00\x07\x01cf\x3f\x80\x00\x00" + nested(40))
+    small_numbers = RawHeaders(b"\x01ab\x07\x01bs\x00\x07\x01cf\x3f\x80\x00\x00" + nested(40))
     sent = [(everything, bytes(range(256)) * 1000), (small_numbers, b"")]
     sent += [(BasicProperties(), body) for body in numbered(2 * BATCH)]
     with harness.broker.channel() as channel:
@@ -234,7 +234,7 @@ def test_interrupted_dump_keeps_the_queue_in_order(harness: WorkerHarness, how: 
                 records(start + output.buffer.read())
         output.close()
         logged = errors.read()
-    process.join(program.PATIENCE)
+    process.join(program.TIMEOUT_SECONDS)
     assert process.exitcode == Exit.FAILED
     assert "Traceback" not in logged
     left = harness.fetch(harness.queue)

@@ -1,4 +1,4 @@
-"""What a handler returns is awaited, or told as a mistake."""
+"""Async handlers, and awaitables that handlers return."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ import pytest
 from rabbitmq_workers import HandlerTimeout, Message, PartialBatchFailure, Reject
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.dedup import Recent
-from rabbitmq_workers.testing import consume
 from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.in_memory import consume
 from tests.support.waiting import wait_until
 
 ran: list[bytes] = []
@@ -151,7 +151,7 @@ def test_async_handler_is_cancelled_on_timeout() -> None:
         finally:
             ended.append(True)
 
-    [history] = consume(forever, ["x"], retries=0, handler_timeout=0.1).results
+    [history] = consume(forever, ["x"], retries=0, timeout=0.1).results
     assert isinstance(history.attempts[0].error, HandlerTimeout)
     assert ended == [True]
 
@@ -190,7 +190,7 @@ def test_async_handlers_run_as_tasks_without_a_thread_each() -> None:
         counts.append(threading.active_count())
 
     assert len(consume(meet, ["x"] * 100).acked) == 100
-    assert max(counts) <= before + 1
+    assert max(counts) <= before + 2  # the event loop and the lifespan
 
 
 def test_plain_handler_that_returns_an_awaitable_keeps_its_concurrency() -> None:
@@ -238,7 +238,7 @@ def test_handler_returning_lazy_iterator_fails_message(handler: Any, kind: str) 
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("pool", ["threads", "processes"])
-def test_a_worker_awaits_its_handler(harness: WorkerHarness, pool: str) -> None:
+def test_async_handler_is_awaited_in_each_pool(harness: WorkerHarness, pool: str) -> None:
     produced = harness.produce(60)
     consumer = harness.start("run", handler="trial:asleep", seconds=0.1, count=60, pool=pool)
     assert consumer.exit_code() == 0

@@ -8,7 +8,7 @@ import pytest
 
 from rabbitmq_workers import Message
 from rabbitmq_workers.consume.reports import Reporter
-from rabbitmq_workers.consume.runners.processes import END_WITHIN, Process, ProcessCrashError
+from rabbitmq_workers.consume.runners.processes import EXIT_TIMEOUT, Process, ProcessCrashError
 from rabbitmq_workers.settings import load_settings
 
 APP = """\
@@ -52,5 +52,5 @@ def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(
         assert process.handle([Message(b"good")]) == {}
         assert process.has_lost_lifespan
     finally:
-        process.hang_up()
-        process.wait(END_WITHIN)
+        process.disconnect()
+        process.wait(EXIT_TIMEOUT)

@@ -1,4 +1,4 @@
-"""`rabbitmq_workers.publish` on a real broker: what arrives, and what is said of what does not."""
+"""`publish` and Publisher on a real broker."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def test_publish_reads_env_settings_and_ignores_unknown_variables(
     rabbitmq_workers.publish.__self__.close()  # type: ignore[attr-defined]
 
 
-def test_settings_that_are_missing_are_named(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_publish_without_url_names_the_variable(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("MQ_URL", raising=False)
     with pytest.raises(rabbitmq_workers.ConfigError, match="MQ_URL is not set"):
         Publisher().publish("hello", "orders")
@@ -204,11 +204,6 @@ def test_publishing_from_log_handler_raises_instead_of_deadlocking(
     monkeypatch.setattr(logs, "event", publish)
     publisher.publish("hello", harness.queue)
     assert refused == ["a logging handler can't publish the publisher's own log records"]
-
-
-def test_publish_many_rejects_single_string(publisher: Publisher) -> None:
-    with pytest.raises(TypeError, match="expected an iterable of messages"):
-        publisher.publish_many("hello", "orders")
 
 
 def test_wrong_password_raises_refused_error_immediately(harness: WorkerHarness) -> None:

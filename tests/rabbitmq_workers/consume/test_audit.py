@@ -1,4 +1,4 @@
-"""The audit lines that a proof is built on."""
+"""The audit lines of MQ_AUDIT."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from rabbitmq_workers.consume.acks import audit_handled, ranges
+from rabbitmq_workers.consume.acks import audit_handled, compress_ids
 from rabbitmq_workers.message import Message
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
@@ -21,18 +21,20 @@ def message(id_: str | None, redelivered: bool = False) -> Message:
 
 @given(st.lists(st.integers(1, 20), max_size=60))
 def test_ranges_cover_each_sequence_number_once_per_occurrence(sequences: list[int]) -> None:
-    runs = ranges(message(f"5f0c-{each}") for each in sequences).get("5f0c", [])
+    runs = compress_ids(message(f"5f0c-{each}") for each in sequences).get("5f0c", [])
     named = Counter(each for first, last in runs for each in range(first, last + 1))
     assert named == Counter(sequences)
     if len(set(sequences)) == len(sequences):
         assert all(before[1] + 1 < after[0] for before, after in pairwise(runs)), "not the longest"
 
 
-def test_ids_of_other_publishers_are_left_out() -> None:
-    assert ranges(map(message, ["a-1", "7d9b2c", "a-", "-3", "x-y", "a-2"])) == {"a": [[1, 2]]}
+def test_audit_ignores_ids_without_sequence_number() -> None:
+    assert compress_ids(map(message, ["a-1", "7d9b2c", "a-", "-3", "x-y", "a-2"])) == {
+        "a": [[1, 2]]
+    }
 
 
-def test_a_handled_line_marks_possible_duplicates(
+def test_audit_line_marks_possible_duplicates(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     republished = Message(b"", "a-2", headers={"x-republished": True})
@@ -49,7 +51,9 @@ def test_a_handled_line_marks_possible_duplicates(
 
 
 def test_message_with_custom_id_is_audited_by_audit_id_header() -> None:
-    assert ranges([Message(b"", "order-5512", headers={"x-audit-id": "a-3"})]) == {"a": [[3, 3]]}
+    assert compress_ids([Message(b"", "order-5512", headers={"x-audit-id": "a-3"})]) == {
+        "a": [[3, 3]]
+    }
 
 
 @pytest.mark.needs("broker")

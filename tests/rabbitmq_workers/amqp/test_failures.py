@@ -1,4 +1,4 @@
-"""What the end of a session means for the next one."""
+"""How connection errors are classified."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ LOST = repr(exceptions.StreamLostError("Stream connection lost: reset by peer"))
 
 
 @pytest.mark.parametrize(
-    ("error", "fault"),
+    ("error", "failure"),
     [
         (
             exceptions.ChannelClosedByBroker(403, "ACCESS_REFUSED - no write permission"),
@@ -74,9 +74,9 @@ LOST = repr(exceptions.StreamLostError("Stream connection lost: reset by peer"))
     ],
 )
 def test_error_is_classified_by_reason_and_retryability(
-    error: Exception, fault: ConnectionFailure
+    error: Exception, failure: ConnectionFailure
 ) -> None:
-    assert classify(error) == fault
+    assert classify(error) == failure
 
 
 def test_pika_wrapper_exceptions_are_unwrapped() -> None:

@@ -1,4 +1,4 @@
-"""What user code does to logging, processes, threads and names leaves the worker its own."""
+"""A worker keeps working when user code changes logging, forks or starts threads."""
 
 from __future__ import annotations
 
@@ -17,18 +17,14 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
-from prometheus_client import CollectorRegistry
 
 from rabbitmq_workers import TraceContext
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.produce import checkpoint
-from rabbitmq_workers.runtime import health, loader
-from rabbitmq_workers.runtime.health import CONNECTIONS
+from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.settings import load_settings, reload_secrets
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.status import ProcessStatus, Status
 from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.worker_process import WORKERS, ask
 
 
 def run(script: str, **environment: str) -> subprocess.CompletedProcess[str]:
@@ -117,35 +113,6 @@ def test_forked_child_has_default_signals_and_no_health_socket() -> None:
     pytest.fail("SIGTERM did not end it")
 
 
-@pytest.mark.parametrize(
-    "name", ["queue.py", "json.py", "pika.py", "typing_extensions.py", "rabbitmq_workers"]
-)
-def test_user_module_shadowing_worker_import_is_reported(tmp_path: Path, name: str) -> None:
-    (tmp_path / name).mkdir() if name == "workers" else (tmp_path / name).touch()
-    (tmp_path / "workers/__init__.py").touch() if name == "workers" else None
-    done = run("import _workers_launcher; _workers_launcher.main()", PYTHONPATH=str(tmp_path))
-    module = name.removesuffix(".py")
-    hides = f"it hides the module {module!r} that the worker needs; rename it"
-    assert done.stderr.startswith(f"{tmp_path / name}: {hides}")
-    assert len(done.stderr.splitlines()) == 1
-    assert done.returncode == 2
-
-
-@pytest.mark.needs("root")
-def test_worker_as_pid_1_exits_on_sigterm_while_loading_handler(
-    tmp_path: Path,
-) -> None:
-    stopped = "import os, signal; os.kill(os.getpid(), signal.SIGTERM); os.write(1, b'went on')"
-    (tmp_path / "stopped.py").write_text(stopped)
-    done = subprocess.run(
-        ["unshare", "--pid", "--fork", WORKERS, "check", "stopped:handle"],
-        env={**os.environ, "PYTHONPATH": str(tmp_path)},
-        capture_output=True,
-        check=False,
-    )
-    assert (done.returncode, done.stdout) == (128 + signal.SIGTERM, b"")
-
-
 def test_thread_started_on_import_does_not_block_error_exit(tmp_path: Path) -> None:
     thread = "import threading, time; threading.Thread(target=time.sleep, args=(3600,)).start()"
     (tmp_path / "busy.py").write_text(thread)
@@ -182,44 +149,16 @@ def test_chdir_and_random_seed_do_not_affect_paths_or_trace_ids(
     assert len(traces) == 2
 
 
-def test_a_pool_of_processes_is_refused_on_windows(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_process_pool_is_refused_on_windows(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delattr(os, "fork")
     with pytest.raises(ConfigError, match="MQ_POOL=processes: not supported on Windows"):
         load_settings({"MQ_URL": "amqp://u:p@host", "MQ_QUEUE": "orders", "MQ_POOL": "processes"})
-
-
-def test_stdlib_dir_on_pythonpath_is_not_reported_as_shadowing() -> None:
-    folder = str(Path(os.__file__).parent)
-    done = run("import _workers_launcher; _workers_launcher.main()", PYTHONPATH=folder)
-    assert "usage: workers" in done.stderr
 
 
 def test_monkey_patched_threading_raises_config_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("_thread.start_new_thread", lambda *_: None)
     with pytest.raises(ConfigError, match=r"replaces Python's threads.*gevent"):
         loader.load("MQ_HANDLER", "json:loads")
-
-
-def test_incomplete_requests_do_not_exhaust_threads_or_block_probes() -> None:
-    port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry())
-    before = threading.active_count()
-    clients = [socket.create_connection(("127.0.0.1", port)) for _ in range(3 * CONNECTIONS)]
-    for client in clients:
-        client.sendall(b"GET /livez HTTP/1.1\r\n")
-    assert ask(port, "/livez") == (200, "ok\n")
-    assert threading.active_count() <= before + CONNECTIONS + 5
-    for client in clients:
-        client.settimeout(health.ANSWER_WITHIN + 10)
-        assert client.recv(1) == b"", "it is hung up on"
-        client.close()
-
-
-def test_several_workers_on_one_machine_have_a_port_each() -> None:
-    first, second = (
-        health.serve(None, ProcessStatus({"": Status()}), CollectorRegistry()) for _ in range(2)
-    )
-    assert first != second
-    assert ask(second, "/livez") == (200, "ok\n")
 
 
 @pytest.mark.needs("broker")

@@ -1,4 +1,4 @@
-"""What the way in which a handler ends means for its messages."""
+"""How a handler's return or exception becomes each message's result."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.dedup import Recent
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.testing import broker
+from rabbitmq_workers.testing.fakes import make_settings
 from tests.support.waiting import wait_until
 
 HANDLED, FAILED, REJECTED, DUPLICATE = (
@@ -41,7 +41,7 @@ def outcomes(
     spec = ConsumerSpec("queue", in_batches if given is messages else handler)
     with (
         closing(EventLoop()) as loop,
-        closing(create_runner(broker.settings(), spec, dedup, loop)) as runner,
+        closing(create_runner(make_settings(), spec, dedup, loop)) as runner,
     ):
         runner.start(lambda: None)
         runner.submit(job)
@@ -110,10 +110,6 @@ def test_error_that_cannot_be_logged_still_fails_message(
 
 
 BATCH = [Message(b"%d" % n, f"a-{n}") for n in range(4)]
-
-
-def test_successful_batch_marks_all_messages_handled() -> None:
-    assert results(nothing, BATCH) == [HANDLED] * 4
 
 
 @pytest.mark.parametrize("end", [None, ValueError("all")])

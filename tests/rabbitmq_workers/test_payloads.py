@@ -22,7 +22,8 @@ from rabbitmq_workers import (
     Publishing,
     Reject,
 )
-from rabbitmq_workers.testing import MemoryBroker, consume
+from rabbitmq_workers.testing import MemoryBroker
+from tests.rabbitmq_workers.in_memory import consume
 
 if TYPE_CHECKING:
     from fractions import Fraction
@@ -135,13 +136,13 @@ def test_union_without_a_type_takes_the_member_that_fits() -> None:
         ),
     ],
 )
-def test_misfit_is_dead_lettered_at_once_with_its_field(
+def test_invalid_payload_is_dead_lettered_at_once_naming_its_field(
     annotation: Any, body: Any, cause: str
 ) -> None:
     assert str(received(annotation, body)).startswith(cause)
 
 
-def test_dead_letter_of_a_misfit_does_not_quote_the_body() -> None:
+def test_dead_letter_of_invalid_payload_does_not_quote_body() -> None:
     def handle(_order: Order) -> None: ...
 
     [result] = consume(handle, ['{"id": "s3cret"}']).results
@@ -171,7 +172,7 @@ def test_validator_that_crashes_is_retried() -> None:
     assert len(consume(handle, [{"id": 1}], retries=2).results[0].attempts) == 3
 
 
-def test_batch_drops_only_its_misfits_and_gets_matching_messages() -> None:
+def test_batch_drops_invalid_payloads_and_gets_matching_messages() -> None:
     def store(orders: list[Order], messages: list[Message]) -> None:
         pairs = zip(orders, messages, strict=True)
         raise PartialBatchFailure({it: Reject("odd") for order, it in pairs if order.id % 2})
@@ -232,12 +233,12 @@ def test_publish_sets_content_type_and_type(
 
 
 @pytest.mark.parametrize("payload", [7, None, Placed, {"a": Connection()}, Publishing("one")])
-def test_publish_refuses_what_is_no_payload(payload: Any) -> None:
+def test_publish_refuses_unsupported_payload_type(payload: Any) -> None:
     with MemoryBroker(), pytest.raises(BadMessageError):
         rabbitmq_workers.publish(payload, "orders")
 
 
-@pytest.mark.parametrize("payload", [ORDER, {"id": 1}])
+@pytest.mark.parametrize("payload", [ORDER, {"id": 1}, "hello"])
 def test_publish_many_refuses_a_single_iterable_payload(payload: Any) -> None:
     with MemoryBroker(), pytest.raises(TypeError, match="use publish"):
         rabbitmq_workers.publish_many(payload, "orders")

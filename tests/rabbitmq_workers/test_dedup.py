@@ -1,4 +1,4 @@
-"""Knowing messages again by their ids."""
+"""Deduplication stores."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from rabbitmq_workers import Message, dedup
 from rabbitmq_workers.dedup import ForQueue, Recent
 from rabbitmq_workers.errors import ConfigError
-from tests.rabbitmq_workers.places import told
+from tests.rabbitmq_workers.places import with_source_line
 
 
 @given(added=st.lists(st.sampled_from("abcdefgh")), size=st.integers(1, 5))
@@ -41,7 +41,7 @@ def test_dedup_store_is_instantiated_from_spec() -> None:
 
 
 @pytest.mark.parametrize(
-    ("spec", "fault"),
+    ("spec", "problem"),
     [
         ("rabbitmq_workers.dedup", "expected module:function or module:app"),
         (
@@ -69,21 +69,21 @@ def test_dedup_store_is_instantiated_from_spec() -> None:
         ),
     ],
 )
-def test_invalid_dedup_spec_raises_descriptive_config_error(spec: str, fault: str) -> None:
+def test_invalid_dedup_spec_raises_descriptive_config_error(spec: str, problem: str) -> None:
     with pytest.raises(ConfigError) as caught:
         dedup.load(spec)
-    assert told(caught.value) == f"MQ_DEDUP={spec}: {fault}"
+    assert with_source_line(caught.value) == f"MQ_DEDUP={spec}: {problem}"
 
 
 def test_only_repeated_messages_with_a_recorded_id_are_skipped() -> None:
     store = Recent()
     first, again, anonymous = Message(b"", "a"), Message(b"", "a", True), Message(b"", None, True)
     dedup.record(store, [first, anonymous])
-    assert dedup.unseen(store, [first, again, anonymous]) == [first, anonymous]
+    assert dedup.drop_duplicates(store, [first, again, anonymous]) == [first, anonymous]
 
 
 @pytest.mark.parametrize("answer", [lambda _id: asyncio.sleep(0), lambda _id: Future()])
-def test_store_that_answers_later_is_refused(answer: Any) -> None:
+def test_store_returning_awaitable_is_refused(answer: Any) -> None:
     store: Any = Recent()
     store.add = answer
     with pytest.raises(TypeError, match="expected a plain result"):

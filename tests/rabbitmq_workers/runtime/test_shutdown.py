@@ -7,13 +7,13 @@ import time
 
 import pytest
 
-from rabbitmq_workers.runtime.shutdown import ECHO
+from rabbitmq_workers.runtime.shutdown import DUPLICATE_SIGNAL_SECONDS
 from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
 
 pytestmark = pytest.mark.needs("broker")
 
 
-def test_a_producer_waits_for_its_confirms(harness: WorkerHarness) -> None:
+def test_stopped_producer_waits_for_its_confirms(harness: WorkerHarness) -> None:
     producer = harness.start("produce")
     producer.wait_for("confirmed")
     assert producer.stop() == 0
@@ -62,11 +62,11 @@ def test_later_second_signal_forces_immediate_exit(harness: WorkerHarness) -> No
     consumer.until(lambda: consumer.metric("in_flight") == 1, "a handler at work")
     consumer.signal(signal.SIGTERM)
     consumer.until(lambda: consumer.ask("/readyz") == (503, "draining\n"), "draining")
-    time.sleep(ECHO)
+    time.sleep(DUPLICATE_SIGNAL_SECONDS)
     assert consumer.stop() == 4
 
 
-def test_a_worker_that_never_got_a_connection_has_nothing_to_drain(harness: WorkerHarness) -> None:
+def test_worker_stopped_while_disconnected_exits_with_0(harness: WorkerHarness) -> None:
     producer = harness.start("produce", url="amqp://u:p@127.0.0.1:1")
     producer.wait_for("disconnected", reason="unreachable")
     assert producer.stop() == 0

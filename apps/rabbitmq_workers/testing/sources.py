@@ -15,9 +15,9 @@ from rabbitmq_workers.produce import source
 from rabbitmq_workers.produce.producer import create_producer
 from rabbitmq_workers.produce.source import LoadedSource, PositionedSource, Source
 from rabbitmq_workers.telemetry.metrics import ProducerMetrics
-from rabbitmq_workers.testing import broker
-from rabbitmq_workers.testing.broker import NAME, FakeChannel
+from rabbitmq_workers.testing import fakes
 from rabbitmq_workers.testing.capture import Capture
+from rabbitmq_workers.testing.fakes import QUEUE, FakeChannel
 
 
 class SourceFailedError(WorkersError):
@@ -62,35 +62,47 @@ def produce(
     the environment is ignored.
 
     Raises ConfigError, or SourceFailedError if the source fails or blocks for `timeout` seconds.
+
+    Example:
+        ```python
+        from rabbitmq_workers.testing import produce
+
+        def greetings():
+            yield "hello"
+
+        assert produce(greetings).bodies == [b"hello"]
+        ```
     """
-    settings = broker.settings(
+    settings = fakes.make_settings(
         rate=0, count=count, max_unconfirmed=max_unconfirmed, max_body=max_body
     )
     exchange = Exchange(nack, unroutable, lose_connection_after)
+
     with (
         Capture(),
-        create_producer(settings, ProducerMetrics(), _origin(given, settings.max_body)) as producer,
+        create_producer(settings, ProducerMetrics(), _load(given, settings.max_body)) as producer,
     ):
         try:
-            broker.serve(producer, exchange, timeout)
+            fakes.serve(producer, exchange, timeout)
             failure = producer.failure
         except TimeoutError:
             number = len(exchange.published) + 1
             failure = f"message {number}: the source timed out after {timeout:g} s"
+
     produced = Produced(tuple(exchange.published), tuple(exchange.taken))
     if failure:
         raise SourceFailedError(failure, produced)
     return produced
 
 
-def _origin(given: Source | PositionedSource | str, max_body: int) -> LoadedSource:
+def _load(given: Source | PositionedSource | str, max_body: int) -> LoadedSource:
     if isinstance(given, str):
         return source.load(given, max_body)
     return source.from_function(given, f"{getattr(given, '__name__', given)}")
 
 
 class Exchange(FakeChannel):
-    """Confirms what is published, with the faults that `produce` describes."""
+    """Confirms what is published, with the failures that `produce` describes."""
 
     def __init__(
         self, nack: Iterable[int], unroutable: Iterable[int], lose_after: int | None
@@ -99,7 +111,7 @@ class Exchange(FakeChannel):
         self.published: list[Message] = []
         self.taken: list[Message] = []
         self._nack = set(nack)
-        self._give_back = set(unroutable)
+        self._unroutable = set(unroutable)
         self._lose_after = lose_after
         self._numbers: dict[str | None, int] = {}
         """Message numbers by id, so that a resent message keeps its number."""
@@ -132,7 +144,7 @@ class Exchange(FakeChannel):
         """Record a message and schedule its confirm."""
         self._last_tag += 1
         tag = self._last_tag
-        method = spec.Basic.Deliver(redelivered=False, exchange="", routing_key=NAME)
+        method = spec.Basic.Deliver(redelivered=False, exchange="", routing_key=QUEUE)
         message = Message.delivered(method, properties, body)
         self.published.append(message)
 
@@ -148,14 +160,17 @@ class Exchange(FakeChannel):
     def take(self, message: Message) -> bool | None:
         """Return True to ack a message, False to nack it, or None if the connection is lost."""
         number = self._numbers.setdefault(message.id, len(self._numbers) + 1)
+
         if number in self._nack:
             self._nack.remove(number)
             return False
-        if number in self._give_back:
-            self._give_back.remove(number)
-            method = spec.Basic.Return(exchange="", routing_key=NAME)
+
+        if number in self._unroutable:
+            self._unroutable.remove(number)
+            method = spec.Basic.Return(exchange="", routing_key=QUEUE)
             self._on_return(self, method, message.properties, message.body)
             return True
+
         self.taken.append(message)
         self.session.lost = len(self.taken) == self._lose_after
         return None if self.session.lost else True

@@ -1,4 +1,4 @@
-"""Every fault of the settings is one line that names the variable and shows no password."""
+"""Settings. Each error is one line that names the variable and shows no password."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def plain_environment(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MQ_QUEUE", "test")
 
 
-FAULTS = [
+INVALID_VALUES = [
     ("MQ_RATE", "fast", "it should be a valid number, unable to parse string as a number"),
     ("MQ_RATE", "-1", "it should be greater than or equal to 0"),
     ("MQ_RATE", "nan", "it should be a finite number"),
@@ -59,7 +59,7 @@ FAULTS = [
     ("MQ_LOG_LEVEL", "inof", "it should be 'debug', 'info', 'warning' or 'error'"),
 ]
 ESCAPED = f"in a password write / ? # @ as %2F %3F %23 %40; {SHAPE}"
-URL_FAULTS = [
+INVALID_URLS = [
     (f"anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
     (f"http://anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
     ("amqp:///shop", f"the host is missing; {SHAPE}"),
@@ -85,15 +85,15 @@ URL_FAULTS = [
     (f"amqp://:{PASSWORD}@broker", f"it has no username; {SHAPE}, or MQ_USERNAME"),
     ("amqp://anna@broker", f"it has no password; {SHAPE}, or MQ_PASSWORD"),
 ]
-NAME_FAULTS = [
+INVALID_NAMES = [
     ("MQ_QUEUE", "", "MQ_QUEUE is not set; expected the queue's name"),
     ("MQ_URL", "", f"MQ_URL is not set; {URL_WORDS}"),
     ("MQ_PREFECH", "5", "MQ_PREFECH: there is no such variable; did you mean MQ_PREFETCH?"),
 ]
 LINES = [
-    *((name, value, f"{name}={value}: {fault}") for name, value, fault in FAULTS),
-    *(("MQ_URL", url, f"MQ_URL: {fault}") for url, fault in URL_FAULTS),
-    *NAME_FAULTS,
+    *((name, value, f"{name}={value}: {problem}") for name, value, problem in INVALID_VALUES),
+    *(("MQ_URL", url, f"MQ_URL: {problem}") for url, problem in INVALID_URLS),
+    *INVALID_NAMES,
 ]
 
 
@@ -144,7 +144,7 @@ def test_batch_larger_than_prefetch_is_refused() -> None:
         load_settings({**os.environ, "MQ_BATCH": "11", "MQ_PREFETCH": "10"})
 
 
-def test_the_settings_show_no_password() -> None:
+def test_settings_repr_hides_password() -> None:
     settings = load_settings()
     assert PASSWORD not in repr(settings)
     assert PASSWORD not in repr(settings.broker)
@@ -241,20 +241,20 @@ def test_settings_reload_rereads_only_secret_files(
 
 
 @pytest.mark.parametrize(
-    ("content", "fault"),
+    ("content", "problem"),
     [
         (b"amqp://anna:s3cret@broker/a/b", "MQ_URL: the virtual host contains a slash"),
         (b"amqp://\xff", "MQ_URL: it is not UTF-8"),
     ],
 )
 def test_invalid_secret_file_is_config_error_without_its_content(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, content: bytes, fault: str
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, content: bytes, problem: str
 ) -> None:
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
     (tmp_path / "MQ_URL").write_bytes(content)
     with pytest.raises(ConfigError) as caught:
         load_settings()
-    assert fault in str(caught.value)
+    assert problem in str(caught.value)
     assert PASSWORD not in str(caught.value)
 
 
@@ -279,7 +279,7 @@ def authority(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Authority:
     return Authority(tmp_path)
 
 
-def tls_faults(monkeypatch: pytest.MonkeyPatch, **files: Path) -> list[str]:
+def tls_errors(monkeypatch: pytest.MonkeyPatch, **files: Path) -> list[str]:
     """Return the lines about files given as MQ_TLS_ variables."""
     for name, path in files.items():
         monkeypatch.setenv(f"MQ_TLS_{name.upper()}", str(path))
@@ -304,14 +304,14 @@ def test_invalid_tls_files_are_named_in_config_error(
     gone = authority.folder / "gone"
     certificate, key = authority.issue("worker")
     other = authority.issue("other")[1]
-    assert tls_faults(monkeypatch, ca=gone) == [f"MQ_TLS_CA={gone}: No such file or directory"]
-    assert tls_faults(monkeypatch, ca=key) == [
+    assert tls_errors(monkeypatch, ca=gone) == [f"MQ_TLS_CA={gone}: No such file or directory"]
+    assert tls_errors(monkeypatch, ca=key) == [
         f"MQ_TLS_CA={key}: not a PEM certificate; expected -----BEGIN CERTIFICATE-----"
     ]
-    assert tls_faults(monkeypatch, ca=authority.ca, key=key) == [
+    assert tls_errors(monkeypatch, ca=authority.ca, key=key) == [
         f"MQ_TLS_KEY={key}: it needs MQ_TLS_CERT, the matching certificate"
     ]
-    assert tls_faults(monkeypatch, cert=certificate, key=other) == [
+    assert tls_errors(monkeypatch, cert=certificate, key=other) == [
         f"MQ_TLS_CERT={certificate}: not a PEM certificate, or it doesn't match the private key"
     ]
 
@@ -319,7 +319,7 @@ def test_invalid_tls_files_are_named_in_config_error(
 def test_tls_settings_with_plaintext_url_are_config_error(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    assert tls_faults(monkeypatch, ca=tmp_path, server_name=Path("broker")) == [
+    assert tls_errors(monkeypatch, ca=tmp_path, server_name=Path("broker")) == [
         "MQ_TLS_CA and MQ_TLS_SERVER_NAME: unused, since MQ_URL has no TLS; "
         "expected one that begins with amqps://"
     ]

@@ -1,7 +1,9 @@
-"""Liveness is the I/O loop's own; readiness is whether messages move."""
+"""The liveness and readiness probes."""
 
 from __future__ import annotations
 
+import socket
+import threading
 from contextlib import closing
 from http.client import HTTPConnection
 from time import monotonic
@@ -10,6 +12,7 @@ import pytest
 from prometheus_client import CollectorRegistry
 
 from rabbitmq_workers.runtime import health
+from rabbitmq_workers.runtime.health import MAX_CONNECTIONS
 from rabbitmq_workers.telemetry.status import LIVE_WITHIN, ProcessStatus, Status
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import ask
@@ -46,8 +49,8 @@ def test_stalled_io_loop_fails_liveness(status: Status) -> None:
 
 
 def test_uninterruptible_handler_fails_liveness(status: Status) -> None:
-    status.wedged = "a handler has run for 60 s and cannot be interrupted"
-    assert status.stuck == status.wedged
+    status.handler_problem = "a handler has run for 60 s and cannot be interrupted"
+    assert status.stuck == status.handler_problem
 
 
 def test_health_endpoints_reflect_status(status: Status) -> None:
@@ -71,3 +74,28 @@ def test_health_port_in_use_exits_with_2(harness: WorkerHarness) -> None:
     assert [line["line"] for line in second.lines] == [
         f"MQ_HEALTH_PORT={port}: Address already in use; unset it or use 0 for a free port"
     ]
+
+
+def test_incomplete_requests_do_not_exhaust_threads_or_block_probes(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(health, "IDLE_TIMEOUT", 2.0)
+    port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry())
+    before = threading.active_count()
+    clients = [socket.create_connection(("127.0.0.1", port)) for _ in range(3 * MAX_CONNECTIONS)]
+    for client in clients:
+        client.sendall(b"GET /livez HTTP/1.1\r\n")
+    assert ask(port, "/livez") == (200, "ok\n")
+    assert threading.active_count() <= before + MAX_CONNECTIONS + 5
+    for client in clients:
+        client.settimeout(health.IDLE_TIMEOUT + 10)
+        assert client.recv(1) == b"", "it is hung up on"
+        client.close()
+
+
+def test_default_health_port_in_use_falls_back_to_free_port() -> None:
+    first, second = (
+        health.serve(None, ProcessStatus({"": Status()}), CollectorRegistry()) for _ in range(2)
+    )
+    assert first != second
+    assert ask(second, "/livez") == (200, "ok\n")

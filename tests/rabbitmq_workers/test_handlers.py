@@ -13,7 +13,7 @@ from rabbitmq_workers import Message, handlers
 from rabbitmq_workers.app import load_app
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import loader
-from tests.rabbitmq_workers.places import told
+from tests.rabbitmq_workers.places import with_source_line
 
 INSTALLED = "is it installed, in this folder or on PYTHONPATH?"
 SHAPE = "expected a payload, and optionally message: Message"
@@ -24,12 +24,12 @@ def load(name: str) -> object:
     return load_app("MQ_HANDLER", name, ["queue"]).consumers["queue"].handler
 
 
-def test_a_function_is_found_by_module_and_name() -> None:
+def test_handler_is_loaded_by_module_and_name() -> None:
     assert getattr(load("trial:nothing"), "__name__", None) == "nothing"
 
 
 @pytest.mark.parametrize(
-    ("spec", "fault"),
+    ("spec", "problem"),
     [
         ("trial", "expected module:function or module:app"),
         (":nothing", "expected module:function or module:app"),
@@ -77,10 +77,10 @@ def test_a_function_is_found_by_module_and_name() -> None:
         ),
     ],
 )
-def test_invalid_handler_spec_error_gives_cause_and_location(spec: str, fault: str) -> None:
+def test_invalid_handler_spec_error_gives_cause_and_location(spec: str, problem: str) -> None:
     with pytest.raises(ConfigError) as caught:
         load(spec)
-    assert told(caught.value) == f"MQ_HANDLER={spec}: {fault}"
+    assert with_source_line(caught.value) == f"MQ_HANDLER={spec}: {problem}"
 
 
 def test_module_syntax_error_is_reported_with_location(
@@ -90,7 +90,9 @@ def test_module_syntax_error_is_reported_with_location(
     monkeypatch.syspath_prepend(tmp_path)
     with pytest.raises(ConfigError) as caught:
         load("unreadable:f")
-    assert told(caught.value).endswith("SyntaxError: '(' was never closed (unreadable.py: x = ()")
+    assert with_source_line(caught.value).endswith(
+        "SyntaxError: '(' was never closed (unreadable.py: x = ()"
+    )
 
 
 def test_system_exit_on_import_becomes_config_error(
@@ -140,7 +142,7 @@ def test_any_callable_taking_one_message_is_accepted(handler: Any) -> None:
 
 def test_the_default_handler_logs_the_body(caplog: pytest.LogCaptureFixture) -> None:
     message = Message(b"Hello World 7! \xff", "a-7", False, None, {})
-    with caplog.at_level(logging.INFO, logger="workers"):
+    with caplog.at_level(logging.INFO, logger="rabbitmq_workers"):
         handlers.log_message(message)
     [record] = caplog.records
     assert vars(record)["fields"] == {
@@ -195,7 +197,7 @@ def test_batch_handler_is_detected_from_type_annotation(handler: Any, batches: b
 
 
 def test_callable_object_location_is_its_class_definition() -> None:
-    assert told(loader.defined_at(Counting())) == " (test_handlers.py: class Counting:)"
+    assert with_source_line(loader.defined_at(Counting())) == " (test_handlers.py: class Counting:)"
 
 
 def test_object_without_source_file_has_empty_location() -> None:

@@ -1,4 +1,4 @@
-"""What a producer publishes from its source, through a real broker, and where it goes on."""
+"""`workers produce` on a real broker."""
 
 from __future__ import annotations
 
@@ -44,8 +44,8 @@ def test_file_lines_are_published_in_order(harness: WorkerHarness, tmp_path: Pat
 def test_stdin_lines_are_published_without_waiting_for_eof(
     harness: WorkerHarness,
 ) -> None:
-    told = {"MQ_URL": harness.broker.url(), "MQ_QUEUE": harness.queue, "MQ_SOURCE": "lines:-"}
-    environment = program.environment(**told, MQ_RATE=0, MQ_HEALTH_PORT=0)
+    variables = {"MQ_URL": harness.broker.url(), "MQ_QUEUE": harness.queue, "MQ_SOURCE": "lines:-"}
+    environment = program.environment(**variables, MQ_RATE=0, MQ_HEALTH_PORT=0)
     given = "".join(f"{number}\n" for number in range(300)).encode()
     pipe = subprocess.PIPE
     with subprocess.Popen([WORKERS, "produce"], env=environment, stdin=pipe, stdout=pipe) as ours:
@@ -161,13 +161,17 @@ def test_killed_producer_resumes_from_last_confirmed_message(
     harness: WorkerHarness, tmp_path: Path
 ) -> None:
     source = f"lines:{lines_file(tmp_path, LINES)}"
-    told: dict[str, Any] = {"source": source, "checkpoint_file": tmp_path / "mark", "count": LINES}
+    variables: dict[str, Any] = {
+        "source": source,
+        "checkpoint_file": tmp_path / "mark",
+        "count": LINES,
+    }
     for _ in range(3):
-        producer = harness.start("produce", rate=400, **told)
+        producer = harness.start("produce", rate=400, **variables)
         producer.wait_for("confirmed")
         producer.signal(signal.SIGKILL)
         producer.exit_code()
-    last = harness.start("produce", **told)
+    last = harness.start("produce", **variables)
     assert last.exit_code() == 0
     fetched = harness.fetch(harness.queue)
     mark = json.loads((tmp_path / "mark").read_text())

@@ -172,7 +172,7 @@ print("went on")
 """
 
 
-def test_a_process_that_has_interrupted_a_handler_can_be_traced() -> None:
+def test_debugger_works_after_handler_timeout() -> None:
     """Python 3.11 looks for ever for an exception that was raised in a thread and taken back."""
     done = subprocess.run(
         [sys.executable, "-c", TRACED], capture_output=True, text=True, timeout=20, check=False

@@ -7,7 +7,7 @@ import signal
 import pytest
 
 from rabbitmq_workers.runtime.shutdown import Exit
-from tests.rabbitmq_workers.app.conftest import AppHarness, events
+from tests.rabbitmq_workers.consume.conftest import AppHarness, events
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -74,7 +74,9 @@ def test_async_lifespan_shares_the_loop_of_all_async_handlers(shop: AppHarness, 
 
 
 @POOLS
-def test_failing_start_is_one_line_and_takes_no_message(shop: AppHarness, pool: str) -> None:
+def test_lifespan_failing_to_open_logs_one_line_and_takes_no_message(
+    shop: AppHarness, pool: str
+) -> None:
     shop.first.publish(b"one")
     worker = shop.run(app(opening="raise OSError('no database')"), pool=pool)
     assert worker.exit_code() == Exit.FAILED
@@ -84,7 +86,7 @@ def test_failing_start_is_one_line_and_takes_no_message(shop: AppHarness, pool: 
 
 
 @POOLS
-def test_failing_end_exits_with_1_after_the_acks(shop: AppHarness, pool: str) -> None:
+def test_lifespan_failing_to_close_exits_with_1_after_acks(shop: AppHarness, pool: str) -> None:
     shop.first.publish(b"one")
     worker = shop.run(app(closing="raise OSError('not flushed')"), pool=pool, count=1)
     assert worker.exit_code() == Exit.FAILED
@@ -93,7 +95,7 @@ def test_failing_end_exits_with_1_after_the_acks(shop: AppHarness, pool: str) ->
 
 
 @POOLS
-def test_hanging_end_stops_at_the_shutdown_timeout(shop: AppHarness, pool: str) -> None:
+def test_lifespan_hanging_on_close_ends_at_shutdown_timeout(shop: AppHarness, pool: str) -> None:
     worker = shop.run(app(closing="time.sleep(600)"), pool=pool, shutdown_timeout=1)
     worker.wait_for("connected")
     assert worker.stop() == Exit.UNDRAINED

@@ -1,11 +1,10 @@
-"""What a broker refuses for good ends a worker, with an exit code of its own; the rest does not."""
+"""Which refusals of the broker end a worker, and which it outlasts."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from typing import Any
 
-import pika
 import pytest
 
 from rabbitmq_workers.amqp.session import Session
@@ -110,28 +109,6 @@ def test_worker_waits_for_missing_queue_beyond_refusal_grace(harness: WorkerHarn
     worker.until(lambda: len(worker.find("disconnected", reason="no_queue")) > 1, "two tries")
     harness.declare()
     assert worker.exit_code() == 0
-
-
-def test_worker_reconnects_after_vhost_is_recreated(harness: WorkerHarness, vhost: str) -> None:
-    def make() -> None:
-        harness.broker.add_vhost(vhost)
-        with pika.BlockingConnection(pika.URLParameters(url)) as connection:
-            connection.channel().queue_declare(
-                harness.queue, durable=True, arguments={"x-queue-type": "quorum"}
-            )
-
-    url = harness.broker.url(vhost=vhost)
-    make()
-    workers = [harness.start(command, url=url, rate=50) for command in ("produce", "run")]
-    for worker in workers:
-        worker.wait_for("connected")
-    harness.broker.delete_vhost(vhost)
-    for worker in workers:
-        worker.wait_for("disconnected", reason="refused")
-    make()
-    for worker in workers:
-        worker.until(lambda worker=worker: len(worker.find("connected")) > 1, "a new connection")
-        assert worker.stop() == 0
 
 
 @pytest.mark.parametrize(

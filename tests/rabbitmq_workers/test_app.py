@@ -181,7 +181,7 @@ def test_message_context_cannot_suppress_a_failure() -> None:
     assert seen == [1, 2]
 
 
-def test_plain_handler_in_async_context_needs_its_own() -> None:
+def test_sync_handler_with_async_message_context_is_refused() -> None:
     app = App(message_context=Database().async_transaction)
     app.consumer("fine", message_context=nullcontext)(book)
     MemoryBroker(app)

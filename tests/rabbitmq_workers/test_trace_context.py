@@ -14,8 +14,8 @@ from rabbitmq_workers.amqp.encoding import encode_message as made
 from rabbitmq_workers.message import Outgoing, Publishing
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.tracing import Spans
-from rabbitmq_workers.testing import consume
 from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.in_memory import consume
 
 TRACE_ID, SPAN_ID = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 PARENT = f"00-{TRACE_ID}-{SPAN_ID}-01"
@@ -51,7 +51,7 @@ def test_new_trace_context_is_unique_and_sampled() -> None:
         f"cc-{TRACE_ID}-{SPAN_ID}-01-what-the-future-will-be-like",
     ],
 )
-def test_a_valid_parent_is_read(parent: str) -> None:
+def test_valid_traceparent_is_parsed(parent: str) -> None:
     context = TraceContext.from_headers({"traceparent": parent})
     assert context is not None
     assert (context.trace_id, context.span_id) == (TRACE_ID, SPAN_ID)

@@ -8,7 +8,7 @@ import pytest
 from pika import BasicProperties
 
 from rabbitmq_workers.runtime.shutdown import Exit
-from tests.rabbitmq_workers.app.conftest import AppHarness
+from tests.rabbitmq_workers.consume.conftest import AppHarness
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -155,3 +155,33 @@ def test_invalid_selection_is_one_line_and_exits_with_2(
     assert worker.exit_code() == Exit.MISCONFIGURED
     [line] = worker.lines
     assert line["line"].startswith(error)
+
+
+OWN_PACKAGE = """
+import logging
+from rabbitmq_workers import App
+
+app = App()
+
+@app.consumer({queue!r})
+def handle(body: str) -> None:
+    logging.getLogger(__name__).info("got", extra=dict(body=body))
+"""
+
+
+@pytest.mark.parametrize("pool", ["threads", "processes"])
+def test_app_in_users_own_workers_package_runs(shop: AppHarness, pool: str) -> None:
+    package = shop.folder / "workers"
+    package.mkdir()
+    # Its logger has the package's name, and must not be the worker's.
+    (package / "__init__.py").write_text(
+        "import logging\nlogging.getLogger(__name__).addFilter(lambda record: print('filtered'))"
+    )
+    (package / "app.py").write_text(OWN_PACKAGE.format(queue=shop.first.queue))
+    shop.first.publish(b"one")
+
+    worker = shop.run("from workers.app import app", pool=pool, count=1)
+
+    assert worker.exit_code() == 0
+    assert worker.find("got", body="one", logger="workers.app")
+    assert not worker.find("not JSON")

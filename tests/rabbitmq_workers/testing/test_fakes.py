@@ -1,4 +1,4 @@
-"""What `testing` says of a handler or a source is what a real broker would do."""
+"""MemoryBroker and `produce` give the same results as a real broker."""
 
 from __future__ import annotations
 
@@ -15,13 +15,15 @@ from typing import Any
 import pytest
 from pika import BasicProperties
 
-from rabbitmq_workers import Message, Publishing, Reject
+from rabbitmq_workers import Message, Publisher, Publishing, Reject
+from rabbitmq_workers.app import OPTION_NAMES
 from rabbitmq_workers.dedup import Recent
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.testing import SourceFailedError, consume, produce
+from rabbitmq_workers.testing import MemoryBroker, SourceFailedError, produce
 from tests.rabbitmq_workers.conftest import DELIVERY_LIMIT, WorkerHarness
 from tests.rabbitmq_workers.handlers import faithful
+from tests.rabbitmq_workers.in_memory import consume
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
 DONE = ("ok", "fail once", "fail twice", "reject", "fail", "exit")
@@ -55,7 +57,7 @@ class Scenario:
 
 
 @dataclass
-class Course:
+class History:
     """What became of the messages, in words that both kinds of broker share."""
 
     seen: dict[str, list[dict[str, Any]]]
@@ -85,24 +87,25 @@ SCENARIOS = {
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("scenario", SCENARIOS.values(), ids=list(SCENARIOS))
-def test_the_fake_and_a_broker_agree(
+def test_memory_broker_matches_real_broker(
     scenario: Scenario, harness: WorkerHarness, caplog: pytest.LogCaptureFixture
 ) -> None:
-    expected = by_the_fake(scenario, caplog)
-    assert by_a_broker(scenario, harness, expected) == expected
+    expected = run_in_memory(scenario, caplog)
+    assert run_on_broker(scenario, harness, expected) == expected
 
 
-def by_the_fake(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> Course:
-    with caplog.at_level(logging.INFO, logger="workers"):
+def run_in_memory(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> History:
+    options = {OPTION_NAMES.get(name, name): value for name, value in scenario.settings.items()}
+    with caplog.at_level(logging.INFO, logger="rabbitmq_workers"):
         consumed = consume(
             getattr(faithful, scenario.handler),
             scenario.messages,
             retries=scenario.retries,
             dedup=Recent() if scenario.dedup else None,
-            **scenario.settings,
+            **options,
         )
     lines = fields_of(caplog, "seen")
-    course = Course(by_id(lines), defaultdict(int), {}, defaultdict(int))
+    course = History(by_id(lines), defaultdict(int), {}, defaultdict(int))
     for history in consumed.results:
         id_ = str(history.message.id)
         course.handled[id_] += history.results.count(HANDLED)
@@ -116,7 +119,7 @@ def fields_of(caplog: pytest.LogCaptureFixture, event: str) -> list[dict[str, An
     return [vars(it)["fields"] for it in caplog.records if vars(it).get("event") == event]
 
 
-def by_a_broker(scenario: Scenario, harness: WorkerHarness, expected: Course) -> Course:
+def run_on_broker(scenario: Scenario, harness: WorkerHarness, expected: History) -> History:
     harness.redeclare(delivery_limit=scenario.retries + 5)
     dedup: dict[str, Any] = {"dedup": "rabbitmq_workers.dedup:Recent"} if scenario.dedup else {}
     publish(harness, scenario.messages)
@@ -126,7 +129,6 @@ def by_a_broker(scenario: Scenario, harness: WorkerHarness, expected: Course) ->
         retries=scenario.retries,
         dead_letter_routing_key=harness.dead,
         throttle_rate=0,  # It would break batches up.
-        name="test",
         **dedup,
         **scenario.settings,
     )
@@ -138,7 +140,7 @@ def by_a_broker(scenario: Scenario, harness: WorkerHarness, expected: Course) ->
     handled = consumer.find("taken")
     seen = consumer.find("seen")
     dead = {str(each.message_id): plain(each.headers) for each, _ in harness.fetch(harness.dead)}
-    return Course(
+    return History(
         by_id(seen, harness.queue),
         {id_: sum(line["id"] == id_ for line in handled) for id_ in expected.handled},
         {id_: renamed(headers, harness.queue) for id_, headers in dead.items()},
@@ -155,8 +157,8 @@ def by_id(lines: list[dict[str, Any]], queue: str = "queue") -> dict[str, list[d
     """Sort what a handler saw; of messages that are the same nobody knows which came first."""
     found: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
     for line in lines:
-        told = {name: line[name] for name in line if name not in ("time", "level", "event", "id")}
-        found[line["id"]].append(renamed(told, queue))
+        fields = {name: line[name] for name in line if name not in ("time", "level", "event", "id")}
+        found[line["id"]].append(renamed(fields, queue))
     in_order = partial(json.dumps, sort_keys=True)
     return {id_: sorted(each, key=in_order) for id_, each in found.items()}
 
@@ -164,14 +166,14 @@ def by_id(lines: list[dict[str, Any]], queue: str = "queue") -> dict[str, list[d
 def plain(headers: Any) -> dict[str, Any]:
     """Return headers without the times in them."""
     # A timeout can interrupt a loop in either of its lines.
-    told = {name: value for name, value in headers.items() if name != "x-exception-stacktrace"}
-    told["x-exception-location"] = told["x-exception-location"].partition(":")[0]
-    text = json.dumps(told, default=lambda _time: "a time")
+    fields = {name: value for name, value in headers.items() if name != "x-exception-stacktrace"}
+    fields["x-exception-location"] = fields["x-exception-location"].partition(":")[0]
+    text = json.dumps(fields, default=lambda _time: "a time")
     return json.loads(text)  # type: ignore[no-any-return]
 
 
-def renamed(told: dict[str, Any], queue: str) -> dict[str, Any]:
-    return json.loads(json.dumps(told).replace(queue, "queue"))  # type: ignore[no-any-return]
+def renamed(fields: dict[str, Any], queue: str) -> dict[str, Any]:
+    return json.loads(json.dumps(fields).replace(queue, "queue"))  # type: ignore[no-any-return]
 
 
 def publish(harness: WorkerHarness, messages: list[Message]) -> None:
@@ -181,11 +183,11 @@ def publish(harness: WorkerHarness, messages: list[Message]) -> None:
 
 
 @pytest.mark.needs("broker")
-def test_after_a_lost_connection_the_fake_delivers_again_as_a_broker_does(
+def test_memory_broker_redelivers_after_lost_connection_like_real_broker(
     harness: WorkerHarness, caplog: pytest.LogCaptureFixture
 ) -> None:
     scenario = Scenario(("linger",))
-    with caplog.at_level(logging.INFO, logger="workers"):
+    with caplog.at_level(logging.INFO, logger="rabbitmq_workers"):
         [history] = consume(faithful.single, scenario.messages, lose_connection_after=1).results
     expected = by_id(fields_of(caplog, "seen"))
     assert history.results == [HANDLED, HANDLED]
@@ -206,10 +208,10 @@ def test_fake_produce_matches_real_producer(harness: WorkerHarness) -> None:
     real = harness.fetch(harness.queue)
     assert [body for _, body in real] == [message.body for message in faked]
     for (properties, _), message in zip(real, faked, strict=True):
-        assert told(properties) == told(message.properties)
+        assert comparable(properties) == comparable(message.properties)
 
 
-def told(properties: BasicProperties) -> dict[str, Any]:
+def comparable(properties: BasicProperties) -> dict[str, Any]:
     """Return all properties; those of the run are only known by their kind."""
     kinds = {"message_id": str, "timestamp": int}
     return {
@@ -232,7 +234,7 @@ def handle(message: Message) -> None:
         raise ValueError("bad order")
 
 
-def test_consume_returns_result_per_message_in_input_order() -> None:
+def test_deliver_returns_result_per_message_in_input_order() -> None:
     consumed = consume(handle, ["good", b"", "bad", Message(b"good", "own")], retries=2)
     assert [history.acked for history in consumed.results] == [True, False, False, True]
     assert [history.reason for history in consumed.results] == [
@@ -253,7 +255,7 @@ def test_consume_returns_result_per_message_in_input_order() -> None:
     ]
 
 
-def test_dead_letter_of_the_fake_carries_its_cause() -> None:
+def test_dead_letter_in_memory_carries_its_cause() -> None:
     [history] = consume(handle, ["bad"], retries=2).results
     assert [attempt.message.attempt for attempt in history.attempts] == [1, 2, 3]
     assert history.dead is not None
@@ -281,33 +283,50 @@ def test_dedup_skips_handler_for_redelivered_messages(prefetch: int) -> None:
     assert [history.results[-1] for history in consumed.results] == [Result.DUPLICATE] * 2
 
 
-def test_consume_ignores_environment_variables(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_memory_broker_ignores_environment_variables(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MQ_RETRIES", "nonsense")
     monkeypatch.setenv("MQ_HANDLER_TIMEOUT", "0.001")
     assert consume(handle, ["good"]).acked
 
 
-def test_consume_does_not_leak_threads() -> None:
+def test_memory_broker_does_not_leak_threads() -> None:
     before = active_count()
     for _ in range(5):
         consume(handle, ["good"] * 10, concurrency=4)
     assert active_count() < before + 4 * 5
 
 
-def test_invalid_settings_handler_or_source_raise_config_error() -> None:
-    with pytest.raises(ConfigError, match=r"^MQ_PREFETCH=0: it should be greater than or equal"):
-        consume(handle, ["good"], prefetch=0)
-    with pytest.raises(ConfigError, match=r"^MQ_BATCH=5: unused"):
-        consume(handle, ["good"], batch=5)
-    with pytest.raises(ConfigError, match=r"MQ_HANDLER=breaks: it is a generator"):
-        consume(breaks, ["good"])
+def test_invalid_function_or_source_raises_config_error() -> None:
+    with pytest.raises(ConfigError, match=r"^MemoryBroker: breaks: it is a generator"):
+        MemoryBroker({"orders": breaks})
     with pytest.raises(ConfigError, match="MQ_SOURCE=handle: it takes"):
         produce(handle)  # type: ignore[arg-type]
 
 
+@pytest.mark.parametrize("app", [handle, {"orders": "orders:handle"}, {}])
+def test_memory_broker_without_functions_by_queue_shows_what_it_expects(app: Any) -> None:
+    with pytest.raises(ConfigError, match=r'expected an App, or functions by queue: {"orders": '):
+        MemoryBroker(app)
+
+
+def test_plain_functions_consume_their_queues_with_the_charts_retries() -> None:
+    def forward(anything) -> None:  # type: ignore[no-untyped-def]
+        Publisher().publish(anything, "second")
+
+    with MemoryBroker({"first": forward, "second": handle}) as broker:
+        assert broker.deliver("first", ["bad"]).acked
+
+    [history] = broker.consumed("second").results
+    assert (history.reason, len(history.attempts)) == ("delivery_limit", 21)
+
+
 def test_hanging_handler_raises_timeout_error() -> None:
-    with pytest.raises(TimeoutError, match=r"no handler has returned for 0\.2 s"):
-        consume(lambda _message: faithful.act(Message(b"linger")), ["x"], timeout=0.2)
+    functions = {"queue": lambda _message: faithful.act(Message(b"linger"))}
+    with (
+        MemoryBroker(functions, timeout=0.2) as broker,
+        pytest.raises(TimeoutError, match=r"no handler has returned for 0\.2 s"),
+    ):
+        broker.deliver("queue", ["x"])
 
 
 def endless(start: int) -> Iterator[str]:
