@@ -44,9 +44,9 @@ class Reader:
                 patch.setenv(name, text)
             outcomes = list(follow(page, self.folder, os.pathsep.join(map(str, programs))))
         for outcome in outcomes:
-            told = f"$ {outcome.command.words}\n{outcome.printed}"
-            assert outcome.code == code, told
-            assert not outcome.missing, told
+            transcript = f"$ {outcome.command.words}\n{outcome.printed}"
+            assert outcome.code == code, transcript
+            assert not outcome.missing, transcript
         return outcomes
 
     def runs(self, command: str, code: int = 0) -> str:

@@ -148,7 +148,7 @@ def wait_for_consumers(watch: Watch, count: int) -> None:
     wait_for(lambda: len(watch.pods(consumers)) == sizes(watch)["consumer"] == count)
 
 
-def test_consumers_come_with_a_backlog_and_go_after_it_also_under_another_password(
+def test_keda_scales_consumers_with_the_backlog_also_after_a_password_change(
     target: Target,
 ) -> None:
     watch = Watch(target)

@@ -115,8 +115,8 @@ def issued(watch: Watch) -> str:
 def served(watch: Watch) -> str:
     """Return the certificate that the broker shows to a consumer who verifies it, as PEM."""
     consumer = watch.pods("app.kubernetes.io/component=consumer")[0]
-    said = Pod(dict(consumer), api=watch.api).exec(["python", "-c", ASK], container="consumer")
-    return str(said.stdout.decode())
+    result = Pod(dict(consumer), api=watch.api).exec(["python", "-c", ASK], container="consumer")
+    return str(result.stdout.decode())
 
 
 def test_the_certificates_are_ready_and_for_the_names_that_clients_use(target: Target) -> None:

@@ -65,7 +65,7 @@ def upgraded(
 
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
 @pytest.mark.parametrize("name", REFUSED)
-def test_what_diff_says_fails_is_refused(
+def test_upgrade_that_diff_rejects_is_refused_by_the_api_server(
     tool: Program, cluster: NodeCluster, name: str, tmp_path: Path
 ) -> None:
     assert planted(name).compare(tmp_path / "judged").is_refused
@@ -76,7 +76,7 @@ def test_what_diff_says_fails_is_refused(
 
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
 @pytest.mark.parametrize("name", TAKEN)
-def test_what_diff_says_works_is_taken(
+def test_upgrade_that_diff_accepts_is_accepted_by_the_api_server(
     tool: Program, cluster: NodeCluster, name: str, tmp_path: Path
 ) -> None:
     assert not planted(name).compare(tmp_path / "judged").is_refused
@@ -85,7 +85,7 @@ def test_what_diff_says_works_is_taken(
 
 
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
-def test_one_pod_is_left_where_their_number_is_no_longer_given(
+def test_upgrade_that_removes_replicas_leaves_one_pod(
     tool: Program, cluster: NodeCluster, tmp_path: Path
 ) -> None:
     with upgraded(tool, cluster, "autoscaler-comes", tmp_path) as (done, target):

@@ -82,8 +82,8 @@ def known(values: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, A
 
 def test_the_brokers_have_the_plugins_and_settings_of_the_values(upgraded: Target) -> None:
     watch = Watch(upgraded)
-    said = rabbitmqctl(watch, "eval", "application:get_env(rabbit, tcp_listen_options).")
-    assert "{backlog,4096}" in said
+    output = rabbitmqctl(watch, "eval", "application:get_env(rabbit, tcp_listen_options).")
+    assert "{backlog,4096}" in output
     plugins = rabbitmqctl(watch, "eval", "rabbit_plugins:active().")
     assert "rabbitmq_shovel" in plugins
     assert "rabbitmq_mqtt" in plugins
@@ -92,8 +92,8 @@ def test_the_brokers_have_the_plugins_and_settings_of_the_values(upgraded: Targe
 
 
 def test_helm_test_passes(upgraded: Target) -> None:
-    said = helm(HELM3, upgraded.cluster, EVERYTHING, "test", EVERYTHING, "--logs")
-    assert "Succeeded" in said
+    output = helm(HELM3, upgraded.cluster, EVERYTHING, "test", EVERYTHING, "--logs")
+    assert "Succeeded" in output
     # Helm 3's --logs leaves out init containers.
     watch = Watch(upgraded)
     pods = watch.pods("app.kubernetes.io/component=test")

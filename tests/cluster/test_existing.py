@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 CHART = REPOSITORY / "chart"
 
 
-def test_volumes_of_more_brokers_than_asked_for_are_refused_before_anything_is_installed(
+def test_install_over_the_volumes_of_more_brokers_is_refused(
     cluster: NodeCluster,
 ) -> None:
     target = namespace_of(cluster, "twice")

@@ -84,7 +84,7 @@ spec:
 VALUES = "auth.username=user,replicaCount=1,resources.requests.cpu=100m,clustering.forceBoot=false"
 
 
-def test_messages_queues_and_users_come_along_in_order(
+def test_migration_keeps_queues_users_and_the_order_of_messages(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
     one = reader(cluster, NAMESPACE, tmp_path)

@@ -85,5 +85,5 @@ def test_the_web_chart_serves_its_page_at_the_port_that_its_notes_name(installed
     (port,) = free_ports(1)
     forward = typed_in(installed.runs("helm get notes shop")).replace(" 8080:", f" {port}:")
     ask = f"{BUSYBOX.path()} wget -q -O - http://127.0.0.1:{port}/"
-    said = installed.runs(f"{forward} & until {ask}; do sleep 0.2; done; kill $!")
-    assert GREETING.decode() in said
+    output = installed.runs(f"{forward} & until {ask}; do sleep 0.2; done; kill $!")
+    assert GREETING.decode() in output

@@ -128,7 +128,7 @@ def test_three_nodes_are_ready(api: kr8s.Api) -> None:
     assert ready_nodes(api) == {"node1", "node2", "node3"}
 
 
-def test_the_version_is_the_pinned_one(api: kr8s.Api) -> None:
+def test_cluster_runs_the_pinned_kubernetes_version(api: kr8s.Api) -> None:
     assert api.version()["gitVersion"] == f"v{requested_version() or DEFAULT_KUBERNETES}"
 
 
@@ -141,11 +141,11 @@ def test_a_pod_reaches_itself_through_its_service(web: Pod) -> None:
     wait_for(lambda: python(web, fetch("http://site")) == "200\n")
 
 
-def test_nothing_outside_is_in_reach(client: Pod) -> None:
+def test_pod_cannot_reach_outside_networks(client: Pod) -> None:
     assert "No route to host" in python(client, fetch("http://192.0.2.1"))
 
 
-def test_the_kubelet_refuses_whoever_it_does_not_know(client: Pod) -> None:
+def test_kubelet_refuses_anonymous_requests(client: Pod) -> None:
     program = (
         "import ssl, urllib.request as r\n"
         "r.urlopen('https://10.89.0.1:10250/pods', context=ssl._create_unverified_context())"
@@ -209,9 +209,9 @@ def test_volume_is_writable_by_the_pods_group_and_goes_with_its_claim(api: kr8s.
         securityContext={"runAsUser": 1000, "runAsGroup": 1000, "fsGroup": 2000},
     )
 
-    said = pod.exec(["sh", "-c", "echo 1 >/data/message; stat -c %u:%g /data/message"])
+    result = pod.exec(["sh", "-c", "echo 1 >/data/message; stat -c %u:%g /data/message"])
 
-    assert said.stdout.decode() == "1000:2000\n"
+    assert result.stdout.decode() == "1000:2000\n"
     volumes = cluster_layout().volumes
     assert [file.name for file in volumes.glob("*/*")] == ["message"]
 
@@ -222,9 +222,7 @@ def test_volume_is_writable_by_the_pods_group_and_goes_with_its_claim(api: kr8s.
     assert list(volumes.iterdir()) == []
 
 
-def test_a_cut_cable_parts_a_node_from_the_others_until_it_is_plugged_in(
-    web: Pod, client: Pod
-) -> None:
+def test_node_is_partitioned_until_its_link_is_up_again(web: Pod, client: Pod) -> None:
     address = f"http://{web.status.podIP}:8000"
     wait_for(lambda: python(client, fetch(address)) == "200\n")
 
@@ -240,9 +238,7 @@ def test_a_cut_cable_parts_a_node_from_the_others_until_it_is_plugged_in(
 
 @pytest.mark.usefixtures("web")
 @pytest.mark.parametrize("number", [2, 1])
-def test_a_node_that_was_killed_comes_back_with_what_it_had(
-    cluster: NodeCluster, client: Pod, number: int
-) -> None:
+def test_killed_node_restarts_with_its_data(cluster: NodeCluster, client: Pod, number: int) -> None:
     node = cluster_layout().node(number)
     killed = init_pid(node)
     assert killed

@@ -9,7 +9,7 @@ from devcluster.node.layout import cluster_layout
 
 
 @pytest.mark.needs("root")
-def test_a_cable_that_was_taken_away_can_be_laid_again_at_once(
+def test_disconnected_node_can_be_connected_again_at_once(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("DEVCLUSTER_NAME", "node-cable")

@@ -90,15 +90,17 @@ def assert_readme_service_runs_without_an_image(cluster: NodeCluster, folder: Pa
         end(user.target)
 
 
-def test_values_that_do_not_go_together_are_refused_with_what_readme_shows(demo: Reader) -> None:
+def test_conflicting_values_are_refused_as_the_readme_shows(demo: Reader) -> None:
     refusal = section(page("README.md"), INSTALL).partition(REFUSED)[2]
     (refused,) = demo.types(refusal, code=1)
     assert refused.command.shows
 
 
 def test_a_worker_starts_without_compiling_anything(demo: Reader) -> None:
-    said = demo.runs(f"kubectl exec {CONSUMER} -- python -v -c 'import rabbitmq_workers.cli.main'")
-    loaded = re.findall(r"^# code object from '?([^'\n]+)", said, re.M)
+    output = demo.runs(
+        f"kubectl exec {CONSUMER} -- python -v -c 'import rabbitmq_workers.cli.main'"
+    )
+    loaded = re.findall(r"^# code object from '?([^'\n]+)", output, re.M)
     assert {Path(file).suffix for file in loaded} == {".pyc"}
 
 
@@ -153,7 +155,7 @@ def restarts(demo: Reader) -> int:
     return int(pod["status"]["containerStatuses"][0]["restartCount"])
 
 
-def test_dead_letters_are_moved_back_once_the_handler_is_mended(demo: Reader) -> None:
+def test_dead_letters_are_redriven_once_the_handler_is_fixed(demo: Reader) -> None:
     (demo.folder / "orders.py").write_text(PICKY)
     (given,) = re.findall(r"^\| in the values \| `(.*)` \|$", page("docs/chart/guide.md"), re.M)
     upgrade = f"helm upgrade {RELEASE} chart --reset-then-reuse-values --wait"
@@ -192,7 +194,7 @@ def test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated(
 
 
 @pytest.mark.needs("registry")
-def test_the_charts_own_page_leads_from_a_registry_to_nothing_left(
+def test_chart_readme_installs_from_a_registry_and_uninstalls_everything(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
     one = reader(cluster, "chart-page", tmp_path)

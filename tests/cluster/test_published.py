@@ -67,7 +67,7 @@ def consumer_log(namespace: str) -> str:
     return run([KUBECTL.path(), *command]).stdout
 
 
-def test_the_pages_install_and_upgrade_work(
+def test_publishing_guide_installs_and_upgrades_a_chart(
     cluster: NodeCluster,
     archives: Sequence[Path],
     key: Key,

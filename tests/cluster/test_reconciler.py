@@ -30,8 +30,8 @@ NO_WORKERS = "producer.enabled=false,consumer.enabled=false"
 FIRST = "users.app.password=one,queues.audit.messageTtl=3000"
 POLICIES = "networkPolicy.enabled=true"
 BAD_POLICY = "policies.bad.pattern=^x,policies.bad.definition.bogus=1"
-# The reconciler's own client, so that a look costs far less than one by rabbitmqctl.
-LOOK = """
+# The reconciler's own client, which costs far less than rabbitmqctl.
+READ_DEFINITIONS = """
 import json, os
 from admin.management import log_in
 from admin.settings import Login, Settings
@@ -62,7 +62,7 @@ class Operator(operators.Operator):
 
     def broker(self) -> Any:
         """Return the broker's users, with the passwords that we know, and its policies."""
-        return json.loads(self.in_reconciler("-c", LOOK)[1])
+        return json.loads(self.in_reconciler("-c", READ_DEFINITIONS)[1])
 
 
 @pytest.fixture(scope="module")
@@ -172,7 +172,7 @@ def test_kubectl_apply_delivers_every_change_and_refills_an_emptied_broker(
         operator.kubectl("apply", "--filename=-", text=manifests)
 
     def has_password(password: str) -> bool:
-        code, output = operator.in_reconciler("-c", LOOK)
+        code, output = operator.in_reconciler("-c", READ_DEFINITIONS)
         return code == 0 and json.loads(output)["users"].get("app") == [password]
 
     keys = ("password", "worker-password", "erlang-cookie")

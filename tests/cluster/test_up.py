@@ -125,7 +125,7 @@ def test_status_shows_every_pod_ready(demo: Target) -> None:
         assert pod.name in status
 
 
-def test_make_up_upgrades_what_is_there(demo: Target) -> None:
+def test_second_make_up_upgrades_the_release(demo: Target) -> None:
     assert rates(demo) == {"100"}
     again = output(make("up", f"ARGS={shlex.join(GENTLE)}"))
     for step in ("upgrade the release", "run helm test", ", 0 lost"):
@@ -148,7 +148,7 @@ def rates(target: Target) -> set[str]:
 
 
 @pytest.mark.slow
-def test_up_restarts_a_killed_cluster_explains_a_failed_rollout_and_mends_it(
+def test_up_restarts_a_killed_cluster_and_explains_and_repairs_a_failed_rollout(
     demo: Target, layout: ClusterLayout, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     for node in layout.nodes():  # As if the machine was switched off.

@@ -80,8 +80,8 @@ def missing_node() -> str | None:
     """Return why npm packages cannot run here, or None."""
     if not (shutil.which("node") and shutil.which("npm")):
         return "it needs Node.js with npm"
-    said = subprocess.run(["node", "--version"], capture_output=True, text=True, check=False)
-    version = said.stdout.strip()
+    result = subprocess.run(["node", "--version"], capture_output=True, text=True, check=False)
+    version = result.stdout.strip()
     is_new = int(version.lstrip("v").partition(".")[0] or 0) >= OLDEST_NODE
     return None if is_new else f"it needs Node.js {OLDEST_NODE} or newer, this is {version}"
 

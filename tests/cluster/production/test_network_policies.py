@@ -32,20 +32,20 @@ def scraper(cluster: NodeCluster) -> Pod:
     return visitor(cluster, SCRAPERS, "scraper")
 
 
-def test_a_command_line_tool_lists_what_all_brokers_have(closed: Target) -> None:
+def test_every_broker_lists_all_queues_behind_network_policies(closed: Target) -> None:
     watch = Watch(closed)
     for broker in watch.pods(BROKERS):
         assert "test\trunning" in ask_broker(watch, broker, *LISTED)
 
 
-def test_a_neighbour_reaches_nothing_of_the_release(closed: Target, neighbour: Pod) -> None:
+def test_pod_outside_the_release_reaches_none_of_its_ports(closed: Target, neighbour: Pod) -> None:
     service = {f"{BROKER}:{port}" for port in (AMQP, MANAGEMENT, METRICS)}
     brokers = addresses(closed, "broker", *BROKER_PORTS)
     workers = addresses(closed, "consumer", WORKER_METRICS)
     assert reached(neighbour, *service, *brokers, *workers) == set()
 
 
-def test_who_may_read_metrics_reaches_those_and_nothing_else(closed: Target, scraper: Pod) -> None:
+def test_metrics_scraper_reaches_only_the_metrics_ports(closed: Target, scraper: Pod) -> None:
     metrics = addresses(closed, "broker", METRICS) | addresses(closed, "consumer", WORKER_METRICS)
     asked = metrics | addresses(closed, "broker", *BROKER_PORTS)
     assert reached(scraper, *asked) == metrics

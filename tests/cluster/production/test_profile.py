@@ -62,7 +62,7 @@ def test_an_upgrade_rotates_passwords_and_keeps_pods_and_certificates(
     assert "failed to authenticate" in old
 
 
-def test_helm_3_tests_it_behind_policies_and_kubectl_has_the_lines(closed: Target) -> None:
+def test_helm_3_test_passes_behind_policies_and_kubectl_shows_its_logs(closed: Target) -> None:
     where: Words = ["--kubeconfig", closed.cluster.kubeconfig, "--namespace", NAMESPACE]
     command: Words = [HELM3.path(), "test", RELEASE, "--logs", *where]
     tested = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -73,7 +73,7 @@ def test_helm_3_tests_it_behind_policies_and_kubectl_has_the_lines(closed: Targe
     assert len(re.findall(r"-broker-\d +4\.3\.6 +3/3 +none +\d+ days left", lines)) == 3
 
 
-def test_a_client_verifies_the_broker_and_takes_no_other_authority(closed: Target) -> None:
+def test_client_verifies_the_broker_and_refuses_another_ca(closed: Target) -> None:
     watch = Watch(closed)
     client = ("python", "-c", SHAKE_HANDS, f"{BROKER}.{NAMESPACE}.svc:5671")
     (authority,) = re.findall("^MQ_TLS_CA=(.+)$", consumer(watch, "env"), re.MULTILINE)
@@ -81,12 +81,12 @@ def test_a_client_verifies_the_broker_and_takes_no_other_authority(closed: Targe
     assert "self-signed certificate" in consumer(watch, *client, "")
 
 
-def test_no_broker_listens_in_the_clear(closed: Target) -> None:
+def test_brokers_listen_only_with_tls(closed: Target) -> None:
     watch = Watch(closed)
     # That this works at all shows that the command line speaks TLS to its broker.
     asked = ("rabbitmq-diagnostics", "-q", "listeners")
-    said = ask_broker(watch, watch.pods(BROKERS)[0], *asked)
-    assert dict(re.findall(r"port: (\d+), protocol: (\S+),", said)) == {
+    output = ask_broker(watch, watch.pods(BROKERS)[0], *asked)
+    assert dict(re.findall(r"port: (\d+), protocol: (\S+),", output)) == {
         "5671": "amqp/ssl",
         "15671": "https",
         "15691": "https/prometheus",
@@ -94,7 +94,7 @@ def test_no_broker_listens_in_the_clear(closed: Target) -> None:
     }
 
 
-def test_an_upgrade_that_would_part_the_brokers_is_refused_with_the_way_out(closed: Target) -> None:
+def test_upgrade_that_would_partition_the_brokers_is_refused_with_advice(closed: Target) -> None:
     words: Words = [HELM4.path(), "upgrade", RELEASE, CHART, "--reuse-values"]
     words += ["--set", "broker.tls.enabled=false"]
     where: Words = ["--kubeconfig", closed.cluster.kubeconfig, "--namespace", NAMESPACE]

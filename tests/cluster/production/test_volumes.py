@@ -17,9 +17,7 @@ from tests.support.tools import HELM4
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 
-def test_a_release_over_the_three_volumes_of_the_last_has_its_messages(
-    typist: Reader, target: Target
-) -> None:
+def test_reinstall_over_existing_volumes_keeps_the_messages(typist: Reader, target: Target) -> None:
     watch = Watch(target)
     # The chaos test's plain client goes too: the next release lacks its user.
     values = {"consumer": {"enabled": False}, "producer": {"extraContainers": []}}
