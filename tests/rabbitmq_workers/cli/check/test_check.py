@@ -1,4 +1,4 @@
-"""`workers check` says of what users wrote whether it can be used, with no broker."""
+"""`workers check` tells without a broker whether user code is usable."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from rabbitmq_workers.cli.check.command import kind_of
+from rabbitmq_workers.cli.check.command import guess_kind
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.places import with_source_line
 
@@ -23,7 +23,7 @@ class Checked:
 
 
 @pytest.mark.parametrize(
-    ("name", "said"),
+    ("name", "expected"),
     [
         (
             "trial:nothing",
@@ -52,15 +52,15 @@ class Checked:
         ),
     ],
 )
-def test_check_prints_kind_and_variable_of_target(name: str, said: str) -> None:
+def test_check_prints_kind_and_variable_of_target(name: str, expected: str) -> None:
     checked = Checked(name)
     [line] = checked.lines
-    assert line.startswith(said)
+    assert line.startswith(expected)
     assert (checked.code, checked.errors) == (0, "")
 
 
 @pytest.mark.parametrize(
-    ("arguments", "fault"),
+    ("arguments", "error"),
     [
         (["trial:nothin"], "trial:nothin: module 'trial' has no 'nothin'; did you mean 'nothing'?"),
         (["trial:generated"], "MQ_HANDLER=trial:generated: it is a generator, so its body would"),
@@ -89,9 +89,9 @@ def test_check_prints_kind_and_variable_of_target(name: str, said: str) -> None:
         ),
     ],
 )
-def test_unusable_target_exits_with_2_and_prints_reason(arguments: list[str], fault: str) -> None:
+def test_unusable_target_exits_with_2_and_prints_reason(arguments: list[str], error: str) -> None:
     checked = Checked(*arguments)
-    assert checked.errors.startswith(fault)
+    assert checked.errors.startswith(error)
     assert "Traceback" not in checked.errors
     assert (checked.code, checked.lines) == (2, [])
 
@@ -160,8 +160,8 @@ def test_uninterruptible_handler_is_reported_and_abandoned() -> None:
 
 
 def test_options_set_message_id_headers_and_redelivered_flag() -> None:
-    asked = ["--id", "a-7", "--header", "kind=x=y", "--header", "n=1", "--redelivered"]
-    checked = Checked("trial:tell", "--body", "hello", *asked)
+    options = ["--id", "a-7", "--header", "kind=x=y", "--header", "n=1", "--redelivered"]
+    checked = Checked("trial:tell", "--body", "hello", *options)
     assert checked.lines[1] == "a-7 {'kind': 'x=y', 'n': '1'} True"
 
 
@@ -176,7 +176,7 @@ def test_a_source_shows_its_first_messages() -> None:
 
 def test_source_is_read_only_up_to_count() -> None:
     assert len(Checked("sources:numbers", "--count", "7").lines) == 1 + 7
-    # It is not asked for another list, which would tell it of confirms.
+    # It is not options for another list, which would tell it of confirms.
     assert Checked("sources:outbox", "--count", "101").lines[-1] == "it ended after 100 messages"
 
 
@@ -187,7 +187,7 @@ def test_long_body_is_truncated_in_output(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "shown", "fault"),
+    ("name", "shown", "error"),
     [
         ("sources:gives_a_number", 2, "message 3: int is not a message; expected a pydantic model"),
         ("sources:breaks_later", 1, "message 2: the source raised ValueError: row 2 is spoilt ("),
@@ -195,12 +195,12 @@ def test_long_body_is_truncated_in_output(tmp_path: Path) -> None:
         ("sources:large", 1, "message 2: the body has 17000000 bytes; expected at most 16777216"),
     ],
 )
-def test_source_failure_is_reported_with_message_number(name: str, shown: int, fault: str) -> None:
+def test_source_failure_is_reported_with_message_number(name: str, shown: int, error: str) -> None:
     checked = Checked(name, "--count", "5", "--timeout", "1.5")
     assert [line.split("  ")[0] for line in checked.lines[1:-1]] == [
         f"message {number}" for number in range(1, shown + 1)
     ]
-    assert checked.lines[-1].startswith(fault)
+    assert checked.lines[-1].startswith(error)
     assert checked.code == 1
 
 
@@ -235,7 +235,7 @@ def yields_for(message):  # type: ignore[no-untyped-def]
     yield message
 
 
-def can_be_told_a_table(table: str = "orders") -> Iterator[str]:
+def reads_a_table(table: str = "orders") -> Iterator[str]:
     yield table
 
 
@@ -243,7 +243,7 @@ def does_nothing() -> None:
     """Take nothing and give nothing."""
 
 
-FOUND: list[tuple[object, str]] = [
+KINDS: list[tuple[object, str]] = [
     (makes_a_store, "dedup"),
     (Store, "dedup"),
     (takes_whatever, "handler"),
@@ -251,13 +251,13 @@ FOUND: list[tuple[object, str]] = [
     (max, "handler"),
     (counts, "source"),
     (collects, "source"),
-    (can_be_told_a_table, "source"),
+    (reads_a_table, "source"),
     (answers, "handler"),
     (yields_for, "handler"),
     (does_nothing, "handler"),
 ]
 
 
-@pytest.mark.parametrize(("found", "kind"), FOUND)
-def test_target_kind_is_inferred_from_its_definition(found: object, kind: str) -> None:
-    assert kind_of(found) is kind  # type: ignore[arg-type]
+@pytest.mark.parametrize(("target", "kind"), KINDS)
+def test_target_kind_is_inferred_from_its_definition(target: object, kind: str) -> None:
+    assert guess_kind(target) == kind  # type: ignore[arg-type]
