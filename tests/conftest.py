@@ -42,16 +42,16 @@ def pytest_configure() -> None:
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
     """Skip, or under CHARTPROOF_REQUIRE=all fail, a test whose needs are not met."""
-    for what in needs.of(item):
-        if fault := needs.fault(what):
+    for what in needs.requirements(item):
+        if reason := needs.missing_reason(what):
             if needs.all_required():
-                pytest.fail(f"{what} is required by {needs.REQUIRE}=all: {fault}", pytrace=False)
-            pytest.skip(f"{what}: {fault}")
+                pytest.fail(f"{what} is required by {needs.REQUIRE}=all: {reason}", pytrace=False)
+            pytest.skip(f"{what}: {reason}")
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Give a test its tier, and the group that it shares a process with."""
-    if needs.BUILT.intersection(needs.of(item)):
+    if needs.BUILT.intersection(needs.requirements(item)):
         item.add_marker("slow")
     if not item.get_closest_marker("xdist_group"):
         item.add_marker(pytest.mark.xdist_group(schedule.group(item)))
@@ -59,7 +59,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Order the tests; `--failed-first` then moves what failed last to the front."""
-    items.sort(key=schedule.turn)
+    items.sort(key=schedule.sort_key)
 
 
 @pytest.hookimpl(wrapper=True)

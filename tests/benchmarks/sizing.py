@@ -25,8 +25,8 @@ from devcluster.watch import COMPONENT, Watch, name
 from tests.cluster import addons
 from tests.cluster.node_logs import following
 from tests.cluster.nodes import private_cluster
-from tests.cluster.operators import PATIENT, Operator
-from tests.cluster.releases import namespace_of, sizes, wait_for, worker_image
+from tests.cluster.operators import WAIT_OPTIONS, Operator
+from tests.cluster.releases import create_target, sizes, wait_for, worker_image
 
 NAME = "sizing"
 WINDOW_S = 15
@@ -78,7 +78,7 @@ class Bench:
         """Install or upgrade to BASE and these values."""
         image = f"--values={worker_image(self.operator.target.cluster)}"
         given = f"--set-json={json.dumps(merge(BASE, values))}"
-        self.operator.helm("upgrade", CHART, "--install", image, given, *PATIENT)
+        self.operator.helm("upgrade", CHART, "--install", image, given, *WAIT_OPTIONS)
 
     def backlog(self) -> int:
         """Return how many confirmed messages are not handled yet."""
@@ -185,7 +185,7 @@ def main() -> None:
     """Measure everything on a cluster of its own."""
     figures: dict[str, Any] = {"cores": os.cpu_count(), "throughput": []}
     with private_cluster(NAME) as cluster:
-        bench = Bench(Operator(namespace_of(cluster, NAME)))
+        bench = Bench(Operator(create_target(cluster, NAME)))
         with following(cluster.layout, NAME, ["producer*", "consumer*"], bench.record):
             figures["shares"] = measure_shares(bench)
             figures["consumers"] = measure_consumers(bench)

@@ -27,12 +27,12 @@ CLUSTER_NAME = os.environ.get("TEST_CLUSTER", "tests")
 USERS = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
 TURN = USERS.with_suffix(".turn")
 # With an empty cache, a module's first test waits for KEDA or another add-on to build.
-BUILDING_S = 3600
+BUILD_TIMEOUT_SECONDS = 3600
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Give the tests of this folder time to build what they need."""
-    item.add_marker(pytest.mark.timeout(BUILDING_S))
+    item.add_marker(pytest.mark.timeout(BUILD_TIMEOUT_SECONDS))
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -27,11 +27,11 @@ from devcluster.node.volumes import SELECTED_NODE
 from devcluster.programs import Program
 from devcluster.watch import COMPONENT, name
 from tests.cluster.nodes import private_cluster
-from tests.cluster.operators import PATIENT, Operator
+from tests.cluster.operators import WAIT_OPTIONS, Operator
 from tests.cluster.reader import FULLNAME, Reader, reader
 from tests.cluster.releases import (
     BROKERS,
-    PATIENCE_S,
+    TIMEOUT_SECONDS,
     end,
     kill_pod,
     loses_nothing,
@@ -50,7 +50,7 @@ BACKLOG = (
     "consumer.enabled=false,producer.rate=20,queues.events.type=stream,"
     "workers.streamer.role=producer,workers.streamer.queue=events,workers.streamer.rate=20"
 )
-SCALE_DOWN = (CHART, "--reuse-values", "--set=broker.replicas=1", *PATIENT)
+SCALE_DOWN = (CHART, "--reuse-values", "--set=broker.replicas=1", *WAIT_OPTIONS)
 OLD_RABBITMQ = Program("rabbitmq-server", "rabbitmq-server", "4.2.5")
 
 
@@ -68,7 +68,7 @@ class OnCall:
         """Install the chart."""
         values = (f"--values={worker_image(self.cluster)}", f"--set=broker.replicas={brokers}")
         chart = self.reader.folder / "chart"
-        self.operator.helm("install", chart, *values, f"--set={sets}", *options, *PATIENT)
+        self.operator.helm("install", chart, *values, f"--set={sets}", *options, *WAIT_OPTIONS)
 
     def types(self, page: str, heading: str) -> Iterator[str]:
         """Type a section's commands. Yields each one before it is typed."""
@@ -111,7 +111,7 @@ class OnCall:
         wait_for(lambda: min(self.depths().values()) > 100)
         no_producers = "--set=producer.enabled=false,workers.streamer.enabled=false"
         chart = self.reader.folder / "chart"
-        self.operator.helm("upgrade", chart, "--reuse-values", no_producers, *PATIENT)
+        self.operator.helm("upgrade", chart, "--reuse-values", no_producers, *WAIT_OPTIONS)
         wait_for(lambda: self.depths() == self.depths() == self.depths())
         return self.depths()
 
@@ -204,7 +204,7 @@ def kill_scale_down(on_call: OnCall, ordinal: int) -> str:
     leaving = sorted(watch.pods(BROKERS), key=name)[ordinal]
     with ThreadPoolExecutor() as pool:
         upgrade = pool.submit(on_call.operator.helm, "upgrade", *SCALE_DOWN, code=1)
-        log = watch.log(leaving, "broker", follow=True, tail_lines=0, timeout=PATIENCE_S)
+        log = watch.log(leaving, "broker", follow=True, tail_lines=0, timeout=TIMEOUT_SECONDS)
         assert any("RabbitMQ is asked to stop" in line for line in log), upgrade.result()
         (hook,) = watch.pods(f"{COMPONENT}=upgrade-guard")
         kill_pod(on_call.target, hook)
@@ -253,7 +253,7 @@ def test_rabbitmq_4_2_with_mnesia_is_upgraded_under_traffic(
     refusal = on_call.operator.helm("upgrade", tmp_path / "chart", *too_early, code=1)
     assert "khepri_db" in refusal
     assert "runbooks.md#upgrade-from-rabbitmq-42" in refusal
-    on_call.operator.helm("rollback", "1", *PATIENT)
+    on_call.operator.helm("rollback", "1", *WAIT_OPTIONS)
     with loses_nothing(on_call.target):
         on_call.types_runbook("Upgrade from RabbitMQ 4.2")
     assert {broker["version"] for broker in on_call.operator.doctor()["brokers"]} == {"4.3.6"}

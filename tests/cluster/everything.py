@@ -27,7 +27,7 @@ from devcluster.node.machine import ctr
 from devcluster.node.volumes import PROVISIONER
 from devcluster.watch import connect
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import image_of_workers
+from tests.cluster.releases import worker_image_name
 from tests.support.custom_resources import definition
 
 CHART = REPOSITORY / "chart"
@@ -50,10 +50,10 @@ StorageClass = new_class(
 SIZES = {"broker": 1, "reconciler": 1, "producer": 2, "consumer": 2}
 
 
-def lay_out(cluster: NodeCluster, namespace: str) -> list[Path]:
+def set_up_case(cluster: NodeCluster, namespace: str) -> list[Path]:
     """Give the cluster and a namespace what the case names; return its values files for here."""
     prepare(cluster)
-    furnish(cluster, namespace)
+    prepare_namespace(cluster, namespace)
     digests = cluster.kubeconfig.with_name(f"digests-{namespace}.yaml")
     digests.write_text(yaml.safe_dump(tag_images(cluster)))
     return [CASE, HERE, digests]
@@ -71,7 +71,7 @@ def prepare(cluster: NodeCluster) -> None:
         Node.get(f"node{number}", api=api).label({"disk": disk})
 
 
-def furnish(cluster: NodeCluster, namespace: str) -> None:
+def prepare_namespace(cluster: NodeCluster, namespace: str) -> None:
     """Make a namespace that enforces `restricted`, with what the case takes as given in it."""
     api = connect(cluster.kubeconfig, None)
     ensure_namespace(api, namespace)
@@ -85,7 +85,7 @@ def furnish(cluster: NodeCluster, namespace: str) -> None:
 
 def tag_images(cluster: NodeCluster) -> dict[str, Any]:
     """Give the nodes' images the names that the case has; return the values of their digests."""
-    broker, worker = BROKER_IMAGE, image_of_workers(cluster)
+    broker, worker = BROKER_IMAGE, worker_image_name(cluster)
     digests = {image: digest_of(cluster, image) for image in (broker, worker)}
     for source, name in (
         (broker, f"registry.example.com/mirror/rabbitmq@{digests[broker]}"),

@@ -19,7 +19,7 @@ from typing import BinaryIO
 from devcluster.logs import Line
 from devcluster.node.layout import ClusterLayout
 
-POLL_S = 0.2
+POLL_SECONDS = 0.2
 
 Emit = Callable[[float, Line], None]
 """Takes the Unix time of a line, and the line."""
@@ -71,7 +71,7 @@ def following(
                     logs[inode] = LogFile(source, files.enter_context(path.open("rb")), whole)
 
     def follow() -> None:
-        while not stop.wait(POLL_S):
+        while not stop.wait(POLL_SECONDS):
             open_new(whole=True)
             for log in logs.values():
                 for at, text in log.read():

@@ -15,7 +15,7 @@ from devcluster.watch import Watch, name, pod_status
 from tests.cluster.releases import BROKERS
 from tests.support.tools import HELM4, KUBECTL
 
-PATIENT = ("--wait", "--timeout=15m")
+WAIT_OPTIONS = ("--wait", "--timeout=15m")
 
 
 @dataclass(frozen=True)

@@ -12,8 +12,8 @@ from chartproof.shell import run
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import connect
-from tests.cluster.releases import PATIENCE_S, image_of_workers
-from tests.cluster.visitors import RESTRICTED, SOMEBODY
+from tests.cluster.releases import TIMEOUT_SECONDS, worker_image_name
+from tests.cluster.visitors import NON_ROOT_USER, RESTRICTED
 from tests.support.tools import KUBECTL
 from tests.support.wheels import index_folder
 
@@ -46,7 +46,7 @@ def _start(cluster: NodeCluster) -> None:
     metadata = {"name": NAME, "namespace": NAME, "labels": {"app": NAME}}
     container = {
         "name": NAME,
-        "image": image_of_workers(cluster),
+        "image": worker_image_name(cluster),
         "imagePullPolicy": "Never",
         "command": ["python", "-m", "http.server", str(PORT)],
         "workingDir": "/wheels",
@@ -54,10 +54,14 @@ def _start(cluster: NodeCluster) -> None:
         "readinessProbe": {"tcpSocket": {"port": PORT}, "periodSeconds": 2},
         "securityContext": RESTRICTED,
     }
-    spec = {"containers": [container], "volumes": [{"name": "wheels", "emptyDir": {}}], **SOMEBODY}
+    spec = {
+        "containers": [container],
+        "volumes": [{"name": "wheels", "emptyDir": {}}],
+        **NON_ROOT_USER,
+    }
     pod = Pod({"metadata": metadata, "spec": spec}, api=api)
     ports = {"selector": {"app": NAME}, "ports": [{"port": PORT}]}
     for each in (Service({"metadata": metadata, "spec": ports}, api=api), pod):
         if not each.exists():
             each.create()
-    pod.wait("condition=Ready", timeout=PATIENCE_S)
+    pod.wait("condition=Ready", timeout=TIMEOUT_SECONDS)

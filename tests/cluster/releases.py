@@ -26,15 +26,15 @@ from devcluster.watch import Watch, connect, container_statuses
 from tests.cluster.node_logs import following
 
 # Far more than anything takes, also where other tests share the processors.
-PATIENCE_S = 300
+TIMEOUT_SECONDS = 300
 # Messages a second. Each costs a disk write on every broker, and a log line.
 GENTLE_RATE = 2
 # kr8s ignores 0, and the pod would get its whole grace period.
-SHORTEST_GRACE_S = 1
+SHORTEST_GRACE_SECONDS = 1
 BROKERS = "app.kubernetes.io/component=broker"
 (PREVIOUS,) = (Path(__file__).parent / "previous").glob("*.tgz")
 # What RabbitMQ's tools exit with when their node is out of reach, or slower than they wait.
-UNREACHED = {69, 75}
+UNREACHABLE_CODES = {69, 75}
 
 Audit = Callable[[Target], AbstractContextManager[Ledger]]
 
@@ -52,7 +52,7 @@ def worker_image(cluster: Cluster) -> Path:
     return cluster.kubeconfig.with_name("image-values.yaml")
 
 
-def image_of_workers(cluster: Cluster) -> str:
+def worker_image_name(cluster: Cluster) -> str:
     """Return the name under which the nodes have the worker image."""
     image = yaml.safe_load(worker_image(cluster).read_text())["workerDefaults"]["image"]
     return f"{image['registry']}/{image['repository']}:{image['tag']}"
@@ -65,12 +65,12 @@ def sizes(watch: Watch) -> Counter[str]:
 
 def wait_for(condition: Callable[[], bool]) -> None:
     """Wait until a condition holds; fail when it does not for a long time."""
-    end = time.monotonic() + PATIENCE_S
+    end = time.monotonic() + TIMEOUT_SECONDS
     while True:
         begun = time.monotonic()
         if condition():
             return
-        assert time.monotonic() < end, f"not within {PATIENCE_S} s"
+        assert time.monotonic() < end, f"not within {TIMEOUT_SECONDS} s"
         # A look by rabbitmqctl takes seconds of the processor, which what is awaited needs.
         time.sleep(max(1.0, 2 * (time.monotonic() - begun)))
 
@@ -99,7 +99,7 @@ def loses_nothing(target: Target, audit: Audit = auditing_on_nodes) -> Iterator[
         _flows(ledger)
         yield
         _flows(ledger)
-        result = ledger.settle(PATIENCE_S)
+        result = ledger.settle(TIMEOUT_SECONDS)
     assert result.lost_lines() == []
 
 
@@ -118,11 +118,11 @@ def kill_pod(target: Target, pod: Mapping[str, Any]) -> None:
             continue
         container = status["containerID"].removeprefix("containerd://")
         shell.run([*ctr(node), "tasks", "kill", "--signal=SIGKILL", container])
-    Pod(dict(pod), api=watch.api).delete(grace_period=SHORTEST_GRACE_S)
+    Pod(dict(pod), api=watch.api).delete(grace_period=SHORTEST_GRACE_SECONDS)
     wait_for(lambda: watch.find(pod) is None)
 
 
-def namespace_of(cluster: Cluster, namespace: str) -> Target:
+def create_target(cluster: Cluster, namespace: str) -> Target:
     """Make a namespace that enforces `restricted`, and name the release in it like it."""
     ensure_namespace(connect(cluster.kubeconfig, None), namespace)
     return Target(cluster, namespace, namespace)
@@ -135,7 +135,7 @@ def end(target: Target) -> None:
     namespace.delete()  # from now on no pod can follow another
     for pod in Pod.list(namespace=target.namespace, api=api):
         with suppress(kr8s.NotFoundError):
-            pod.delete(grace_period=SHORTEST_GRACE_S)
+            pod.delete(grace_period=SHORTEST_GRACE_SECONDS)
 
 
 def rabbitmqctl(watch: Watch, *words: str) -> str:
@@ -152,7 +152,7 @@ def ask_broker(watch: Watch, broker: Mapping[str, Any], *command: str) -> str:
 
     def answered() -> bool:
         answers.append(pod.exec(list(command), container="broker", check=False))
-        return answers[-1].returncode not in UNREACHED
+        return answers[-1].returncode not in UNREACHABLE_CODES
 
     wait_for(answered)
     return str((answers[-1].stdout or answers[-1].stderr).decode())

@@ -13,8 +13,8 @@ import pika
 from pika.exceptions import AMQPError
 
 STREAM = "numbers"
-PAUSE_S = 0.2
-SILENCE_S = 30
+PAUSE_SECONDS = 0.2
+SILENCE_SECONDS = 30
 
 
 def connect(host: str = "") -> pika.BlockingConnection:
@@ -36,7 +36,7 @@ def publish() -> None:
                 channel.basic_publish("", STREAM, str(number).encode())
                 print(number, flush=True)
                 number += 1
-                time.sleep(PAUSE_S)
+                time.sleep(PAUSE_SECONDS)
         time.sleep(1)
 
 
@@ -48,7 +48,7 @@ def print_missing(host: str, last: int) -> None:
         channel.basic_qos(prefetch_count=1000)
         from_first = {"x-stream-offset": "first"}
         for method, _, body in channel.consume(
-            STREAM, arguments=from_first, inactivity_timeout=SILENCE_S
+            STREAM, arguments=from_first, inactivity_timeout=SILENCE_SECONDS
         ):
             if method is None or body is None or int(body) > last:
                 break

@@ -16,11 +16,11 @@ from devcluster.watch import Watch
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import (
-    PATIENCE_S,
+    TIMEOUT_SECONDS,
     auditing_on_nodes,
+    create_target,
     end,
     helm,
-    namespace_of,
     rabbitmqctl,
     sizes,
     wait_for,
@@ -35,7 +35,7 @@ CHART = REPOSITORY / "chart"
 ScaledObject = new_class("ScaledObject", "keda.sh/v1alpha1", namespaced=True)
 CONSUMER, BUSY = "scaled-rabbitmq-workers-consumer", "scaled-rabbitmq-workers-busy"
 KEDA_HPA = f"keda-hpa-{CONSUMER}"
-MOST = 3
+MAX_REPLICAS = 3
 SECOND = "s/e:c@n%d?#"  # no address could hold it as it is
 # A consumer handles two messages a second, and all of them little more than come: the backlog stays
 # for as long as the producer does.
@@ -51,7 +51,7 @@ def handle(message):
     while time.thread_time() < end:
         hashlib.sha256(message.body).digest()
 """
-MOST_BUSY = 2
+MAX_BUSY_REPLICAS = 2
 TARGET_CPU = 80  # percent of what a pod asks for, by default
 SCALE_DOWN_AT_ONCE = {"scaleDown": {"stabilizationWindowSeconds": 0}}
 VALUES = {
@@ -65,7 +65,7 @@ VALUES = {
         "autoscaling": {
             "type": "keda",
             "minReplicas": 0,
-            "maxReplicas": MOST,
+            "maxReplicas": MAX_REPLICAS,
             "behavior": SCALE_DOWN_AT_ONCE,
             "keda": {"value": 5, "pollingInterval": 2, "cooldownPeriod": 5},
         },
@@ -78,7 +78,7 @@ VALUES = {
             "autoscaling": {
                 "type": "hpa",
                 "minReplicas": 1,
-                "maxReplicas": MOST_BUSY,
+                "maxReplicas": MAX_BUSY_REPLICAS,
                 "behavior": SCALE_DOWN_AT_ONCE,
             },
         }
@@ -89,7 +89,7 @@ VALUES = {
 @pytest.fixture(scope="module")
 def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Target]:
     """Install KEDA, metrics-server, and a release whose consumers have nothing to do yet."""
-    target = namespace_of(cluster, "scaled")
+    target = create_target(cluster, "scaled")
     values = tmp_path_factory.mktemp("keda") / "values.yaml"
     values.write_text(yaml.safe_dump(VALUES))
     addons.keda(cluster)
@@ -161,7 +161,7 @@ def test_keda_scales_consumers_with_the_backlog_also_after_a_password_change(
         wait_for(lambda: "Success" in rabbitmqctl(watch, *login, SECOND))
         assert "failed to authenticate" in rabbitmqctl(watch, *login, "first")
 
-        wait_for_consumers(watch, MOST)
+        wait_for_consumers(watch, MAX_REPLICAS)
         working = {"Ready": "True", "Active": "True", "Fallback": "False"}
         wait_for(lambda: scaled_object(watch).items() >= working.items())
         wait_for(
@@ -171,7 +171,7 @@ def test_keda_scales_consumers_with_the_backlog_also_after_a_password_change(
 
         # KEDA needs the new password to see that the queue is empty.
         change(target, "producer.enabled=false")
-        result = ledger.settle(PATIENCE_S)
+        result = ledger.settle(TIMEOUT_SECONDS)
         wait_for_consumers(watch, 0)
     assert result.lost_lines() == []
     assert result.confirmed > 50
@@ -187,4 +187,4 @@ def test_hpa_adds_a_consumer_when_cpu_usage_passes_its_target(target: Target) ->
     watch = Watch(target)
     wait_for(lambda: is_at_rest(watch))  # A consumer's start looks like work.
     change(target, "producer.enabled=true,producer.queue=work")
-    wait_for(lambda: sizes(watch)["busy"] == MOST_BUSY)
+    wait_for(lambda: sizes(watch)["busy"] == MAX_BUSY_REPLICAS)

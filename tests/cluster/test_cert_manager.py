@@ -15,7 +15,7 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch, connect
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import GENTLE_RATE, end, helm, namespace_of, wait_for, worker_image
+from tests.cluster.releases import GENTLE_RATE, create_target, end, helm, wait_for, worker_image
 from tests.cluster.rotation import rotates_without_loss
 from tests.support.tools import HELM4
 
@@ -68,7 +68,7 @@ VALUES = {
     },
 }
 # Shows the certificate of a broker, to a client that trusts one authority and has a certificate.
-ASK = f"""\
+PRINT_CERTIFICATE = f"""\
 import socket, ssl
 host = "{FULLNAME}-broker"
 context = ssl.create_default_context(cafile="{MOUNTED}/ca.crt")
@@ -82,7 +82,7 @@ with socket.create_connection((host, 5671), 10) as plain:
 @pytest.fixture(scope="module")
 def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Target]:
     """Install an authority, and a release that has it sign for brokers and workers."""
-    target = namespace_of(cluster, NAMESPACE)
+    target = create_target(cluster, NAMESPACE)
     values = tmp_path_factory.mktemp("certified") / "values.yaml"
     values.write_text(yaml.safe_dump(VALUES))
     api = connect(cluster.kubeconfig, None)
@@ -115,7 +115,9 @@ def issued(watch: Watch) -> str:
 def served(watch: Watch) -> str:
     """Return the certificate that the broker shows to a consumer who verifies it, as PEM."""
     consumer = watch.pods("app.kubernetes.io/component=consumer")[0]
-    result = Pod(dict(consumer), api=watch.api).exec(["python", "-c", ASK], container="consumer")
+    result = Pod(dict(consumer), api=watch.api).exec(
+        ["python", "-c", PRINT_CERTIFICATE], container="consumer"
+    )
     return str(result.stdout.decode())
 
 

@@ -15,7 +15,7 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.programs import Program
 from devcluster.watch import connect
 from tests.chartproof.diff.planted import planted
-from tests.cluster.releases import namespace_of
+from tests.cluster.releases import create_target
 from tests.support.inline import write_chart
 from tests.support.tools import HELM3, HELM4
 from tests.support.words import Words
@@ -23,13 +23,13 @@ from tests.support.words import Words
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
 
 HELMS = (HELM3, HELM4)
-WORDS = ("immutable", "forbidden", "may not change", "cannot change")
+REFUSAL_WORDS = ("immutable", "forbidden", "may not change", "cannot change")
 REFUSED = (
     *("immutable-selector", "immutable-claim-templates", "immutable-service-name"),
     *("immutable-role", "immutable-job", "immutable-storage-class", "sealed-secret"),
     *("volume-shrinks", "service-gets-an-address"),
 )
-TAKEN = (
+ACCEPTED = (
     *("renamed-statefulset", "deployment-becomes-statefulset", "statefulset-on-delete"),
     *("lost-addresses", "scaled-down-volumes", "what-is-filled-in"),
 )
@@ -43,7 +43,7 @@ def upgraded(
     tool: Program, cluster: NodeCluster, name: str, folder: Path
 ) -> Iterator[tuple[Done, Target]]:
     """Install the old chart of a planted upgrade and upgrade it; take the release away at last."""
-    target = namespace_of(cluster, f"diff-{name}-{tool.version[0]}")
+    target = create_target(cluster, f"diff-{name}-{tool.version[0]}")
     upgrade = planted(name)
     where: Words = ["--kubeconfig", cluster.kubeconfig]
     where += ["--namespace", target.namespace]
@@ -71,11 +71,11 @@ def test_upgrade_that_diff_rejects_is_refused_by_the_api_server(
     assert planted(name).compare(tmp_path / "judged").is_refused
     with upgraded(tool, cluster, name, tmp_path) as (done, _):
         assert done.returncode != 0
-        assert any(word in done.stderr.lower() for word in WORDS), done.stderr
+        assert any(word in done.stderr.lower() for word in REFUSAL_WORDS), done.stderr
 
 
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
-@pytest.mark.parametrize("name", TAKEN)
+@pytest.mark.parametrize("name", ACCEPTED)
 def test_upgrade_that_diff_accepts_is_accepted_by_the_api_server(
     tool: Program, cluster: NodeCluster, name: str, tmp_path: Path
 ) -> None:

@@ -33,7 +33,7 @@ from tests.support.tools import HELM3
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3")]
 
 EVERYTHING = "everything"
-PATIENT = ("--wait", "--timeout", "15m")
+WAIT_OPTIONS = ("--wait", "--timeout", "15m")
 OTHERWISE = {
     # Cannot be changed under messages: nobody would read those that are left in the old queue.
     "producer": {"queue": ""},
@@ -44,7 +44,7 @@ OTHERWISE = {
 @pytest.fixture(scope="module")
 def wanted(cluster: NodeCluster) -> dict[str, Any]:
     """Give the values of the case, but for what an upgrade cannot change."""
-    values = merge(load_values(everything.lay_out(cluster, EVERYTHING)), OTHERWISE)
+    values = merge(load_values(everything.set_up_case(cluster, EVERYTHING)), OTHERWISE)
     for fixed in ("labels", "annotations"):  # of the claims, as Kubernetes keeps them
         del values["broker"]["persistence"][fixed]
     return values
@@ -62,9 +62,13 @@ def upgraded(
     after.write_text(yaml.safe_dump(wanted))
     target = Target(cluster, EVERYTHING, EVERYTHING)
     try:
-        helm(HELM3, cluster, EVERYTHING, "install", EVERYTHING, PREVIOUS, "-f", before, *PATIENT)
+        helm(
+            HELM3, cluster, EVERYTHING, "install", EVERYTHING, PREVIOUS, "-f", before, *WAIT_OPTIONS
+        )
         with loses_nothing(target):
-            helm(HELM3, cluster, EVERYTHING, "upgrade", EVERYTHING, CHART, "-f", after, *PATIENT)
+            helm(
+                HELM3, cluster, EVERYTHING, "upgrade", EVERYTHING, CHART, "-f", after, *WAIT_OPTIONS
+            )
             wait_for(lambda: sizes(Watch(target)) == SIZES)
         yield target
     finally:

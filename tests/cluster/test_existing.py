@@ -10,7 +10,7 @@ from kr8s.objects import PersistentVolumeClaim
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import namespace_of
+from tests.cluster.releases import create_target
 from tests.support.tools import HELM4
 from tests.support.words import Words
 
@@ -22,7 +22,7 @@ CHART = REPOSITORY / "chart"
 def test_install_over_the_volumes_of_more_brokers_is_refused(
     cluster: NodeCluster,
 ) -> None:
-    target = namespace_of(cluster, "twice")
+    target = create_target(cluster, "twice")
     claim = {
         "metadata": {"name": "data-twice-rabbitmq-workers-broker-1", "namespace": "twice"},
         "spec": {

@@ -27,7 +27,7 @@ from tests.cluster import migrating_clients as clients
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, QUEUES, Arrival
 from tests.cluster.reader import Reader, reader
-from tests.cluster.releases import PATIENCE_S, end, helm, image_of_workers, wait_for
+from tests.cluster.releases import TIMEOUT_SECONDS, end, helm, wait_for, worker_image_name
 from tests.cluster.visitors import reached, visitor
 from tests.docs.guide import section
 from tests.support.inline import write_chart
@@ -38,7 +38,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 PAGE = REPOSITORY / "docs/chart/from-bitnami.md"
 NAMESPACE = "moving"
 MESSAGES = int(os.environ.get("MIGRATION_MESSAGES", "4500"))
-EACH = math.ceil(MESSAGES / len(QUEUES))
+MESSAGES_PER_QUEUE = math.ceil(MESSAGES / len(QUEUES))
 KILLS = math.ceil(MESSAGES / 10_000)
 # Names, labels, ports, keys and the user are those of a release `old` of bitnami/rabbitmq.
 MANIFESTS = """
@@ -94,13 +94,13 @@ def test_migration_keeps_queues_users_and_the_order_of_messages(
     client = visitor(cluster, NAMESPACE, "client")
     run = partial(run_in, client)
     page = PAGE.read_text("utf-8")
-    page = page.replace("REGISTRY/rabbitmq-workers:TAG", image_of_workers(cluster))
+    page = page.replace("REGISTRY/rabbitmq-workers:TAG", worker_image_name(cluster))
     step = partial(follow_step, one, page)
-    run(clients.fill, OLD, QUEUES, EACH)
+    run(clients.fill, OLD, QUEUES, MESSAGES_PER_QUEUE)
 
     with ThreadPool(1) as pool:  # Unlike an executor, it doesn't wait for the traffic on failure.
         try:
-            traffic = pool.apply_async(run, (clients.traffic, EACH))
+            traffic = pool.apply_async(run, (clients.traffic, MESSAGES_PER_QUEUE))
             step("1. Convert the values and definitions")
             step("2. Install the new broker")
             run(clients.signal, "switch")
@@ -118,11 +118,11 @@ def test_migration_keeps_queues_users_and_the_order_of_messages(
             assert reached(client, f"{OLD}:15672")
             step("6. Wait for the last messages")
             run(clients.signal, "stop")
-            total, arrived = traffic.get(PATIENCE_S)
+            total, arrived = traffic.get(TIMEOUT_SECONDS)
             assert len({connection for _, connection, _ in arrived}) == 2
             check(LIVE, arrived, total)
             for queue in IDLE:
-                check(queue, run(clients.take, NEW, queue), EACH)
+                check(queue, run(clients.take, NEW, queue), MESSAGES_PER_QUEUE)
 
             run(clients.fill, NEW, [LIVE], 10)
             step("Go back", lambda: run(clients.waiting, HEADLESS) == 10)

@@ -65,7 +65,7 @@ def load(cluster: NodeCluster, reference: str, folder: Path) -> None:
     cluster.load([Image(repository, tag, archive)])
 
 
-def the_pod(one: Reader) -> Pod | None:
+def ready_pod(one: Reader) -> Pod | None:
     """Return the release's one pod, once it is ready."""
     pods: list[Any] = list(Pod.list(namespace=one.target.namespace, api=one.watch.api))
     if not pods:  # Helm can return before the controller has created it.
@@ -74,16 +74,16 @@ def the_pod(one: Reader) -> Pod | None:
     return pod if pod.ready() else None
 
 
-def typed_in(notes: str) -> str:
+def command_in_notes(notes: str) -> str:
     """Return the command that a chart's notes show."""
     (found,) = re.findall(r"^  (kubectl .*)$", notes, re.M)
     return str(found)
 
 
 def test_the_web_chart_serves_its_page_at_the_port_that_its_notes_name(installed: Reader) -> None:
-    wait_for(lambda: the_pod(installed) is not None)
+    wait_for(lambda: ready_pod(installed) is not None)
     (port,) = free_ports(1)
-    forward = typed_in(installed.runs("helm get notes shop")).replace(" 8080:", f" {port}:")
+    forward = command_in_notes(installed.runs("helm get notes shop")).replace(" 8080:", f" {port}:")
     ask = f"{BUSYBOX.path()} wget -q -O - http://127.0.0.1:{port}/"
     output = installed.runs(f"{forward} & until {ask}; do sleep 0.2; done; kill $!")
     assert GREETING.decode() in output

@@ -29,8 +29,8 @@ from devcluster.progress import Progress
 from devcluster.watch import connect
 from tests.cluster.conftest import CLUSTER_NAME, traces
 from tests.cluster.nodes import named
-from tests.cluster.releases import PATIENCE_S, wait_for
-from tests.cluster.visitors import RESTRICTED, SOMEBODY
+from tests.cluster.releases import TIMEOUT_SECONDS, wait_for
+from tests.cluster.visitors import NON_ROOT_USER, RESTRICTED
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster")]
 
@@ -73,13 +73,13 @@ def start_pod(
                 "containers": [container],
                 "terminationGracePeriodSeconds": 0,
             }
-            | SOMEBODY
+            | NON_ROOT_USER
             | spec,
         },
         api=api,
     )
     pod.create()
-    pod.wait("condition=Ready", timeout=PATIENCE_S)
+    pod.wait("condition=Ready", timeout=TIMEOUT_SECONDS)
     return pod
 
 

@@ -26,14 +26,14 @@ REFUSED = "many mistakes"
 SIZES = {"broker": 1, "reconciler": 1, "producer": 1, "consumer": 1}
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"
 # Rejects what the producer of the chart's defaults sends, until it is mended.
-PICKY = """\
+REJECTING_HANDLER = """\
 from rabbitmq_workers import Message, Reject
 
 
 def handle(message: Message) -> None:
     raise Reject("this is no order")
 """
-MENDED = "rabbitmq_workers.handlers:log_message"
+FIXED_HANDLER = "rabbitmq_workers.handlers:log_message"
 
 
 def page(name: str) -> str:
@@ -136,12 +136,12 @@ def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reade
         "kubectl describe pod": f"kubectl describe pod {BROKER}",
         "kubectl logs --previous": f"kubectl logs --previous {CONSUMER} -c consumer",
     }
-    begin_anew(demo)
+    restart_consumer(demo)
     for command in sorted(it for it in typed if it.startswith("kubectl") and it != within):
         assert demo.runs(filled.get(command, command.replace("<fullname>", FULLNAME))), command
 
 
-def begin_anew(demo: Reader) -> None:
+def restart_consumer(demo: Reader) -> None:
     """Have the consumer's container end and begin again, so that there is one before it."""
     (pod,) = demo.watch.pods("app.kubernetes.io/component=consumer")
     end = "import os, signal; os.kill(1, signal.SIGTERM)"
@@ -156,12 +156,12 @@ def restarts(demo: Reader) -> int:
 
 
 def test_dead_letters_are_redriven_once_the_handler_is_fixed(demo: Reader) -> None:
-    (demo.folder / "orders.py").write_text(PICKY)
+    (demo.folder / "orders.py").write_text(REJECTING_HANDLER)
     (given,) = re.findall(r"^\| in the values \| `(.*)` \|$", page("docs/chart/guide.md"), re.M)
     upgrade = f"helm upgrade {RELEASE} chart --reset-then-reuse-values --wait"
     demo.runs(f"{upgrade} {given}")
     wait_for(lambda: depth(demo, "test.dead") > 0)
-    mended = f"--set consumer.handler={MENDED}"
+    mended = f"--set consumer.handler={FIXED_HANDLER}"
     demo.runs(f"{upgrade} {mended} --set producer.enabled=false")
     wait_for(lambda: depth(demo, "test") == 0)
     waiting = depth(demo, "test.dead")

@@ -15,9 +15,9 @@ from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import (
     BROKERS,
     GENTLE_RATE,
+    create_target,
     end,
     loses_nothing,
-    namespace_of,
     wait_for,
     worker_image,
 )
@@ -68,7 +68,7 @@ class Operator(operators.Operator):
 @pytest.fixture(scope="module")
 def operator(cluster: NodeCluster) -> Iterator[Operator]:
     """Install a release with traffic. Its first revision claims to have an older RabbitMQ."""
-    operator = Operator(namespace_of(cluster, "sequence"))
+    operator = Operator(create_target(cluster, "sequence"))
     flowing = f"audit=true,producer.rate={GENTLE_RATE}"
     operator.upgrade(f"{NO_WORKERS},{POLICIES},broker.upgradeGuard.version=4.2.0")
     operator.upgrade(f"{flowing},{POLICIES},{FIRST}", "--reset-values")
@@ -86,7 +86,7 @@ def without_workers(operator: Operator) -> Operator:
 @pytest.fixture
 def newcomer(cluster: NodeCluster) -> Iterator[Operator]:
     """Provide an empty namespace."""
-    target = namespace_of(cluster, "applied")
+    target = create_target(cluster, "applied")
     yield Operator(target)
     end(target)
 

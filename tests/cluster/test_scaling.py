@@ -21,17 +21,17 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.node.volumes import SELECTED_NODE
 from devcluster.watch import Watch, name, pod_status
 from tests.cluster import operators
-from tests.cluster.operators import PATIENT
+from tests.cluster.operators import WAIT_OPTIONS
 from tests.cluster.releases import (
     BROKERS,
     GENTLE_RATE,
+    create_target,
     end,
-    image_of_workers,
     loses_nothing,
-    namespace_of,
     sizes,
     wait_for,
     worker_image,
+    worker_image_name,
 )
 from tests.cluster.visitors import RESTRICTED
 from tests.support.tools import HELM4, KUBECTL
@@ -59,7 +59,7 @@ class Operator(operators.Operator):
 
     def scale(self, size: int, code: int = 0) -> str:
         values = ("--reuse-values", f"--set=broker.replicas={size}")
-        return self.helm("upgrade", CHART, *values, *PATIENT, code=code)
+        return self.helm("upgrade", CHART, *values, *WAIT_OPTIONS, code=code)
 
     def assert_whole(self, size: int) -> None:
         """Wait until doctor passes, with `size` members and every replica online."""
@@ -102,15 +102,15 @@ def operator(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> 
     """Install one broker with a quorum queue, a stream and a classic queue."""
     client = {
         "name": "numbers",
-        "image": image_of_workers(cluster),
+        "image": worker_image_name(cluster),
         "command": ["python", "-Wignore", "-c", CLIENT],
         "env": [{"name": "URL", "value": "amqp://admin:pw@mq-broker/%2F?heartbeat=20"}],
         "securityContext": RESTRICTED,
     }
     values = tmp_path_factory.mktemp("scaling") / "values.yaml"
     values.write_text(yaml.safe_dump(merge(VALUES, {"producer": {"extraContainers": [client]}})))
-    operator = Operator(namespace_of(cluster, "scaling"))
-    operator.helm("install", CHART, "-f", worker_image(cluster), "-f", values, *PATIENT)
+    operator = Operator(create_target(cluster, "scaling"))
+    operator.helm("install", CHART, "-f", worker_image(cluster), "-f", values, *WAIT_OPTIONS)
     yield operator
     end(operator.target)
 
@@ -168,7 +168,7 @@ def on_last_broker(operator: Operator, statement: str) -> None:
 
 def test_rollback_to_one_broker_shrinks_the_cluster(operator: Operator) -> None:
     with operator.losing_nothing("rollback from 3 to 1 broker"):
-        operator.helm("rollback", "1", *PATIENT)
+        operator.helm("rollback", "1", *WAIT_OPTIONS)
     operator.assert_whole(1)
 
 
@@ -205,7 +205,7 @@ def test_broker_with_a_large_backlog_is_restored_from_a_cloned_claim_under_its_m
     source = {"kind": "PersistentVolumeClaim", "name": "backup-0"}
     restore = {"broker": {"persistence": {"restoreFrom": [source]}}}
     (tmp_path / "values.yaml").write_text(yaml.safe_dump(merge(values, restore)))
-    operator.helm("install", CHART, "-f", tmp_path / "values.yaml", *PATIENT)
+    operator.helm("install", CHART, "-f", tmp_path / "values.yaml", *WAIT_OPTIONS)
 
     assert [restarts for _, restarts in operator.broker_pods().values()] == [0]
     depths = operator.kubectl("exec", "mq-broker-0", "--", "rabbitmqctl", "list_queues", "--quiet")

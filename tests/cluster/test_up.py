@@ -72,32 +72,32 @@ def layout() -> Iterator[ClusterLayout]:
 
 
 @pytest.fixture(scope="module")
-def brought(layout: ClusterLayout) -> str:
+def up_output(layout: ClusterLayout) -> str:
     """Bring the chart up on one node, and return the output."""
     assert not layout.folder.exists()
     return output(make("up", "ARGS=--engine node", HELM_KUBEAPISERVER=ANOTHER_CLUSTER))
 
 
 @pytest.fixture
-def demo(layout: ClusterLayout, brought: str) -> Target:
+def demo(layout: ClusterLayout, up_output: str) -> Target:
     """Give the release that came up."""
-    assert brought
+    assert up_output
     return Target(NodeCluster(layout), "rabbitmq-workers", "demo")
 
 
-def test_up_ends_in_messages_flowing_and_none_lost(brought: str) -> None:
-    assert re.search(r"^Messages: ([1-9][\d,]*) confirmed, \1 handled, .* 0 lost$", brought, re.M)
+def test_up_ends_in_messages_flowing_and_none_lost(up_output: str) -> None:
+    assert re.search(r"^Messages: ([1-9][\d,]*) confirmed, \1 handled, .* 0 lost$", up_output, re.M)
 
 
-def test_up_output_fits_one_screen(brought: str) -> None:
+def test_up_output_fits_one_screen(up_output: str) -> None:
     # Without a terminal, a step on a busy machine also reports once a minute.
-    lines = [line for line in brought.splitlines() if not re.match(r"  [\w ]+: ", line)]
+    lines = [line for line in up_output.splitlines() if not re.match(r"  [\w ]+: ", line)]
     assert len(lines) <= 24
     assert max(map(len, lines)) <= 80
 
 
-def test_next_commands_work_as_printed(brought: str, tmp_path: Path) -> None:
-    logs, status, down = brought.partition("Try next:\n")[2].splitlines()
+def test_next_commands_work_as_printed(up_output: str, tmp_path: Path) -> None:
+    logs, status, down = up_output.partition("Try next:\n")[2].splitlines()
     without_clients = {
         "PATH": os.devnull,
         "HOME": str(tmp_path),
@@ -111,7 +111,7 @@ def test_next_commands_work_as_printed(brought: str, tmp_path: Path) -> None:
     assert down.startswith(f"  make down DEVCLUSTER_NAME={CLUSTER_NAME}-up ")
 
 
-@pytest.mark.usefixtures("brought")
+@pytest.mark.usefixtures("up_output")
 def test_up_without_root_beside_a_running_cluster_says_what_would_help(
     layout: ClusterLayout,
 ) -> None:

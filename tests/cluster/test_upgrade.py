@@ -24,10 +24,10 @@ from tests.cluster.releases import (
     NO_OLD_NAMES,
     PREVIOUS,
     certificate,
+    create_target,
     end,
     helm,
     loses_nothing,
-    namespace_of,
     rabbitmqctl,
     sizes,
     wait_for,
@@ -101,7 +101,7 @@ def helm_test(target: Target) -> str:
 @pytest.fixture(scope="module")
 def production(cluster: NodeCluster) -> Iterator[Target]:
     """Install the chart before this one with three brokers."""
-    target = namespace_of(cluster, "production")
+    target = create_target(cluster, "production")
     install_previous(target, "--set=broker.replicas=3,consumer.replicas=2,users.app.password=kept")
     yield target
     end(target)
@@ -119,7 +119,7 @@ def upgraded(production: Target) -> Target:
 @pytest.fixture
 def external(cluster: NodeCluster, upgraded: Target) -> Iterator[Target]:
     """Install its workers alone, on their own queue of the upgraded release's brokers."""
-    target = namespace_of(cluster, "external")
+    target = create_target(cluster, "external")
     host = f"production-rabbitmq-workers-broker.{upgraded.namespace}.svc.cluster.local"
     url = f"externalBroker.url=amqp://remote:remote@{host}:5672/"
     install_previous(target, f"--set=broker.enabled=false,queue.name=remote,{url}")
@@ -159,8 +159,8 @@ def test_one_upgrade_to_one_broker_and_tls_alone_loses_nothing(
 def test_an_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) -> None:
     watch = Watch(upgraded)
     before = [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)]
-    said = refused(upgraded, "broker.image.tag=4.2.10-management")
-    assert "4.2.10 is older than the running 4.3.6: RabbitMQ can't be downgraded" in said
+    output = refused(upgraded, "broker.image.tag=4.2.10-management")
+    assert "4.2.10 is older than the running 4.3.6: RabbitMQ can't be downgraded" in output
     assert [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)] == before
     assert "RabbitMQ can't be downgraded" in logs_of_the_guard(upgraded)
 

@@ -7,10 +7,10 @@ from kr8s.objects import Pod
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import connect
-from tests.cluster.releases import PATIENCE_S, image_of_workers
+from tests.cluster.releases import TIMEOUT_SECONDS, worker_image_name
 
 # Connects to each HOST:PORT it is given and prints those that answer.
-KNOCK = """
+PRINT_REACHABLE = """
 import socket, sys
 for address in sys.argv[1:]:
     host, _, port = address.rpartition(":")
@@ -27,8 +27,8 @@ RESTRICTED = {
     "runAsNonRoot": True,
     "seccompProfile": {"type": "RuntimeDefault"},
 }
-"""What a container says so that PodSecurity `restricted` admits it, in a pod of SOMEBODY."""
-SOMEBODY = {"securityContext": {"runAsUser": 10001}}
+"""What a container says so that PodSecurity `restricted` admits it, in a pod of NON_ROOT_USER."""
+NON_ROOT_USER = {"securityContext": {"runAsUser": 10001}}
 
 
 def visitor(cluster: NodeCluster, namespace: str, name: str) -> Pod:
@@ -37,20 +37,22 @@ def visitor(cluster: NodeCluster, namespace: str, name: str) -> Pod:
     ensure_namespace(api, namespace)
     container = {
         "name": "visitor",
-        "image": image_of_workers(cluster),
+        "image": worker_image_name(cluster),
         "imagePullPolicy": "Never",
         "command": ["python", "-m", "http.server", "8000", "--directory", "/etc"],
         "securityContext": RESTRICTED,
     }
     metadata = {"name": name, "namespace": namespace}
-    spec = {"containers": [container], **SOMEBODY, "terminationGracePeriodSeconds": 0}
+    spec = {"containers": [container], **NON_ROOT_USER, "terminationGracePeriodSeconds": 0}
     pod = Pod({"metadata": metadata, "spec": spec}, api=api)
     pod.create()
-    pod.wait("condition=Ready", timeout=PATIENCE_S)
+    pod.wait("condition=Ready", timeout=TIMEOUT_SECONDS)
     return pod
 
 
 def reached(pod: Pod, *addresses: str) -> set[str]:
     """Return those of the addresses, HOST:PORT each, that a pod with Python can connect to."""
-    done = pod.exec(["python", "-c", KNOCK, *addresses], container=pod.spec.containers[0].name)
+    done = pod.exec(
+        ["python", "-c", PRINT_REACHABLE, *addresses], container=pod.spec.containers[0].name
+    )
     return set(done.stdout.decode().split())

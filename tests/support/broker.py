@@ -28,12 +28,12 @@ from devcluster.processes.images import broker_image
 from tests.support.certificates import Authority
 
 LOGIN = "guest"
-START_S = 180
-STOP_S = 30
+START_TIMEOUT_SECONDS = 180
+STOP_TIMEOUT_SECONDS = 30
 # RabbitMQ 4.3 saves new quorum queues to disk with a delay. A queue declared less than a second
 # before a kill comes back empty, even if its messages were confirmed.
-REGISTERED_S = 1.5
-LOOK_S = 0.1
+REGISTERED_SECONDS = 1.5
+POLL_SECONDS = 0.1
 LAST_LINES = 30
 SETTINGS = "/run/settings"
 SERVER_NAME = "broker.example"
@@ -135,14 +135,18 @@ class Broker:
         assert self._process is None, "the broker is already running"
         with self.log.open("ab") as log:
             self._process = container.start(self._container(*self.command), log)
-        end = time.monotonic() + START_S
+        end = time.monotonic() + START_TIMEOUT_SECONDS
         while not self.serves():
             code = self._process.poll()
             if code is not None or time.monotonic() > end:
-                why = f"exit code {code}" if code is not None else f"no answer in {START_S} s"
+                why = (
+                    f"exit code {code}"
+                    if code is not None
+                    else f"no answer in {START_TIMEOUT_SECONDS} s"
+                )
                 lines = self.log.read_text(errors="replace").splitlines()[-LAST_LINES:]
                 raise AssertionError("\n".join([f"the broker did not start: {why}", *lines]))
-            time.sleep(LOOK_S)
+            time.sleep(POLL_SECONDS)
 
     def serves(self) -> bool:
         """Return whether the broker reports that it is ready for clients."""
@@ -205,7 +209,7 @@ class Broker:
 
     def kill(self) -> None:
         """Kill all the broker's processes and keep its data."""
-        time.sleep(max(0, self._declared_at + REGISTERED_S - time.monotonic()))
+        time.sleep(max(0, self._declared_at + REGISTERED_SECONDS - time.monotonic()))
         self._end(container.KILL)
 
     @property
@@ -241,7 +245,7 @@ class Broker:
         with self._process as process:
             self._process = None
             process.send_signal(signal_number)
-            process.wait(STOP_S)
+            process.wait(STOP_TIMEOUT_SECONDS)
 
     def _container(self, *command: str) -> Container:
         own = [

@@ -104,15 +104,15 @@ def missing_containers() -> str | None:
     return container_error() if sys.platform == "linux" else f"it needs Linux, not {sys.platform}"
 
 
-def first(*checks: Callable[[], str | None]) -> Callable[[], str | None]:
+def first_missing(*checks: Callable[[], str | None]) -> Callable[[], str | None]:
     """Combine checks into one that returns the first failure."""
-    return lambda: next((fault for check in checks if (fault := check())), None)
+    return lambda: next((reason for check in checks if (reason := check())), None)
 
 
 NEEDS: Mapping[str, Callable[[], str | None]] = {
     "root": missing_root,
-    "broker": first(missing_debian, missing_containers),
-    "cluster": first(missing_root, missing_debian),
+    "broker": first_missing(missing_debian, missing_containers),
+    "cluster": first_missing(missing_root, missing_debian),
     "helm3": lambda: None,  # prebuilt for every platform
     "helm4": lambda: None,
     "cosign": lambda: None,
@@ -151,12 +151,12 @@ BUILT = frozenset(
 """Third-party programs, built or fetched on first use. Their tests run only in `make test-all`."""
 
 
-def of(item: pytest.Item) -> list[str]:
+def requirements(item: pytest.Item) -> list[str]:
     """Return a test's requirements."""
     return [what for marker in item.iter_markers("needs") for what in marker.args]
 
 
-def fault(what: str) -> str | None:
+def missing_reason(what: str) -> str | None:
     """Return why `what` is unavailable, or None.
 
     Raises ValueError for an unknown requirement, so that a typo cannot pass.

@@ -57,7 +57,7 @@ def cert_manager() -> Path:
 
 def build() -> None:
     """Build them all. Raises ChartproofError."""
-    if needs.fault("cluster"):
+    if needs.missing_reason("cluster"):
         return  # The cluster tests report the reason.
     for program in (network_policies, keda, metrics_server, cert_manager):
         program()

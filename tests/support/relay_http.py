@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 Act = Callable[[str], None]
 """Called with `before GET /path` and `after GET /path`. Raising closes the connection."""
 
-_OWN = {"connection", "transfer-encoding", "content-length", "keep-alive"}
+_HOP_BY_HOP = {"connection", "transfer-encoding", "content-length", "keep-alive"}
 
 
 @contextmanager
@@ -33,14 +33,14 @@ def relay(host: str, act: Act) -> Iterator[str]:
             what = f"{self.command} {self.path}"
             act(f"before {what}")
             connection = HTTPConnection(host, timeout=30)
-            kept = {key: it for key, it in self.headers.items() if key.lower() not in _OWN}
+            kept = {key: it for key, it in self.headers.items() if key.lower() not in _HOP_BY_HOP}
             connection.request(self.command, self.path, body=content, headers=kept)
             answer = connection.getresponse()
             body = answer.read()
             act(f"after {what}")
             self.send_response(answer.status)
             for key, value in answer.getheaders():
-                if key.lower() not in _OWN:
+                if key.lower() not in _HOP_BY_HOP:
                     self.send_header(key, value)
             length = answer.getheader("Content-Length") if self.command == "HEAD" else None
             self.send_header("Content-Length", length or str(len(body)))

@@ -53,7 +53,7 @@ def group(item: pytest.Item) -> str:
     return item.path.stem
 
 
-def turn(item: pytest.Item) -> tuple[int, bool, bool]:
+def sort_key(item: pytest.Item) -> tuple[int, bool, bool]:
     """Return a test's sort key: quick ones first, after the longest groups of a parallel run."""
     marker = item.get_closest_marker("xdist_group")
     name = marker.args[0] if marker else ""  # The chart's cases are outside of tests/.

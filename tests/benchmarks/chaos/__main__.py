@@ -24,7 +24,7 @@ from tests.benchmarks.chaos.timeline import Timeline
 from tests.cluster.node_logs import log_files
 from tests.cluster.nodes import private_cluster
 from tests.cluster.operators import Operator
-from tests.cluster.releases import namespace_of
+from tests.cluster.releases import create_target
 
 NAME = "chaos"
 RATE = 800
@@ -41,7 +41,7 @@ def main() -> int:
     OUTPUT.mkdir(parents=True, exist_ok=True)
     has_recovered = True
     with private_cluster(NAME) as cluster:
-        release = Release(cluster, Operator(namespace_of(cluster, NAME)))
+        release = Release(cluster, Operator(create_target(cluster, NAME)))
         release.install(RATE)
         experiment = Experiment(release, random)
         with experiment.observing():

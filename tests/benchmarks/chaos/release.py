@@ -8,8 +8,8 @@ from pathlib import Path
 
 from devcluster import CHART
 from devcluster.node.cluster import NodeCluster
-from tests.cluster.operators import PATIENT, Operator
-from tests.cluster.releases import image_of_workers, wait_for, worker_image
+from tests.cluster.operators import WAIT_OPTIONS, Operator
+from tests.cluster.releases import wait_for, worker_image, worker_image_name
 from tests.cluster.visitors import RESTRICTED
 
 BROKERS = 3
@@ -60,7 +60,7 @@ class Release:
         """Install it, or add the traffic to an installed one. `rate` is messages a second."""
         plain_client = {
             "name": "plain",
-            "image": image_of_workers(self.cluster),
+            "image": worker_image_name(self.cluster),
             "command": ["python", "-u", "-Wignore", "-c", _plain_client()],
             "env": [{"name": "URL", "value": self._plain_url()}],
             "volumeMounts": [{"name": "broker-tls", "mountPath": "/tls"}],
@@ -85,11 +85,13 @@ class Release:
 
     def upgrade(self, *options: str) -> None:
         """Upgrade it, and keep its other values."""
-        self.operator.helm("upgrade", CHART, "--reuse-values", EVERY_REVISION, *PATIENT, *options)
+        self.operator.helm(
+            "upgrade", CHART, "--reuse-values", EVERY_REVISION, *WAIT_OPTIONS, *options
+        )
 
     def roll_back(self, revision: int) -> None:
         """Go back to a revision."""
-        self.operator.helm("rollback", str(revision), EVERY_REVISION, *PATIENT)
+        self.operator.helm("rollback", str(revision), EVERY_REVISION, *WAIT_OPTIONS)
 
     def recover(self) -> None:
         """Wait until all pods are ready, doctor passes, and every replica has caught up."""

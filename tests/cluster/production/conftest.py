@@ -57,7 +57,7 @@ CHANGES = {
 
 
 @dataclass(frozen=True)
-class Lasting:
+class PreservedState:
     """What an upgrade must preserve: the broker pods' uids and two certificates."""
 
     pods: dict[str, str]
@@ -65,26 +65,26 @@ class Lasting:
     authority: str
 
     @classmethod
-    def of(cls, target: Target) -> Lasting:
+    def read(cls, target: Target) -> PreservedState:
         """Read the current state."""
         pods = {name(pod): pod["metadata"]["uid"] for pod in Watch(target).pods(BROKERS)}
         return cls(pods, certificate(target, "tls"), certificate(target, "ca"))
 
 
 @pytest.fixture(scope="package")
-def typist(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Reader:
+def guide_reader(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Reader:
     """Provide a reader who follows docs/chart/guide.md, with messages flowing."""
-    typist = reader(cluster, NAMESPACE, tmp_path_factory.mktemp("profile"))
+    guide_reader = reader(cluster, NAMESPACE, tmp_path_factory.mktemp("profile"))
     values = merge(yaml.safe_load(worker_image(cluster).read_text()), FLOWING)
-    (typist.folder / "my-values.yaml").write_text(yaml.safe_dump(values))
-    return typist
+    (guide_reader.folder / "my-values.yaml").write_text(yaml.safe_dump(values))
+    return guide_reader
 
 
 @pytest.fixture(scope="package")
-def target(typist: Reader) -> Iterator[Target]:
+def target(guide_reader: Reader) -> Iterator[Target]:
     """Install the profile as docs/chart/guide.md says."""
-    target = typist.target
-    install(typist)
+    target = guide_reader.target
+    install(guide_reader)
     yield target
     end(target)
 
@@ -96,16 +96,16 @@ def neighbour(cluster: NodeCluster, target: Target) -> Pod:
 
 
 @pytest.fixture(scope="package")
-def installed(target: Target) -> Lasting:
+def installed(target: Target) -> PreservedState:
     """Record the state before the first upgrade."""
-    return Lasting.of(target)
+    return PreservedState.read(target)
 
 
 @pytest.fixture(scope="package")
 def closed(
     target: Target,
     neighbour: Pod,
-    installed: Lasting,
+    installed: PreservedState,
     tmp_path_factory: pytest.TempPathFactory,
 ) -> Target:
     """Enable network policies and rotate passwords while messages flow."""
@@ -120,10 +120,10 @@ def closed(
     return target
 
 
-def install(typist: Reader) -> None:
+def install(guide_reader: Reader) -> None:
     """Install the profile with a newly generated admin password and certificates."""
-    typist.types(section((REPOSITORY / "docs/chart/guide.md").read_text("utf-8"), "Profiles"))
-    wait_for(lambda: sizes(typist.watch) == SIZES)
+    guide_reader.types(section((REPOSITORY / "docs/chart/guide.md").read_text("utf-8"), "Profiles"))
+    wait_for(lambda: sizes(guide_reader.watch) == SIZES)
 
 
 def addresses(target: Target, component: str, *ports: int) -> set[str]:

@@ -23,7 +23,7 @@ from tests.cluster.visitors import reached, visitor
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 WORKER_METRICS = 8080
-LISTED = ("rabbitmqctl", "--quiet", "list_queues", "name", "state")
+LIST_QUEUES = ("rabbitmqctl", "--quiet", "list_queues", "name", "state")
 
 
 @pytest.fixture(scope="module")
@@ -35,7 +35,7 @@ def scraper(cluster: NodeCluster) -> Pod:
 def test_every_broker_lists_all_queues_behind_network_policies(closed: Target) -> None:
     watch = Watch(closed)
     for broker in watch.pods(BROKERS):
-        assert "test\trunning" in ask_broker(watch, broker, *LISTED)
+        assert "test\trunning" in ask_broker(watch, broker, *LIST_QUEUES)
 
 
 def test_pod_outside_the_release_reaches_none_of_its_ports(closed: Target, neighbour: Pod) -> None:

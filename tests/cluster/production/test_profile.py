@@ -16,7 +16,7 @@ from devcluster.watch import Watch, name
 from tests.benchmarks.chaos.experiment import Experiment
 from tests.benchmarks.chaos.release import Release
 from tests.cluster.operators import Operator
-from tests.cluster.production.conftest import BROKER, CHART, NAMESPACE, SIZES, Lasting
+from tests.cluster.production.conftest import BROKER, CHART, NAMESPACE, SIZES, PreservedState
 from tests.cluster.reader import RELEASE
 from tests.cluster.releases import BROKERS, ask_broker, rabbitmqctl, sizes
 from tests.support.tools import HELM3, HELM4, KUBECTL
@@ -25,7 +25,7 @@ from tests.support.words import Words
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4", "helm3")]
 
 # Shakes hands with HOST:PORT as the workers do, trusting one authority; prints what came of it.
-SHAKE_HANDS = """
+TLS_HANDSHAKE = """
 import socket, ssl, sys
 address, authority = sys.argv[1:]
 host, _, port = address.rpartition(":")
@@ -53,10 +53,10 @@ def test_each_broker_is_on_a_node_of_its_own(target: Target) -> None:
 
 
 def test_an_upgrade_rotates_passwords_and_keeps_pods_and_certificates(
-    installed: Lasting, closed: Target
+    installed: PreservedState, closed: Target
 ) -> None:
     watch = Watch(closed)
-    assert Lasting.of(closed) == installed
+    assert PreservedState.read(closed) == installed
     assert "Success" in rabbitmqctl(watch, "authenticate_user", "admin", "second-too")
     old = rabbitmqctl(watch, "authenticate_user", "worker", "first")
     assert "failed to authenticate" in old
@@ -75,7 +75,7 @@ def test_helm_3_test_passes_behind_policies_and_kubectl_shows_its_logs(closed: T
 
 def test_client_verifies_the_broker_and_refuses_another_ca(closed: Target) -> None:
     watch = Watch(closed)
-    client = ("python", "-c", SHAKE_HANDS, f"{BROKER}.{NAMESPACE}.svc:5671")
+    client = ("python", "-c", TLS_HANDSHAKE, f"{BROKER}.{NAMESPACE}.svc:5671")
     (authority,) = re.findall("^MQ_TLS_CA=(.+)$", consumer(watch, "env"), re.MULTILINE)
     assert consumer(watch, *client, authority) == "TLSv1.3\n"
     assert "self-signed certificate" in consumer(watch, *client, "")

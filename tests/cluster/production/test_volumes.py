@@ -17,7 +17,9 @@ from tests.support.tools import HELM4
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 
-def test_reinstall_over_existing_volumes_keeps_the_messages(typist: Reader, target: Target) -> None:
+def test_reinstall_over_existing_volumes_keeps_the_messages(
+    guide_reader: Reader, target: Target
+) -> None:
     watch = Watch(target)
     # The chaos test's plain client goes too: the next release lacks its user.
     values = {"consumer": {"enabled": False}, "producer": {"extraContainers": []}}
@@ -27,11 +29,11 @@ def test_reinstall_over_existing_volumes_keeps_the_messages(typist: Reader, targ
         helm(HELM4, target.cluster, NAMESPACE, "uninstall", RELEASE, "--cascade", "foreground")
         # A StatefulSet that finds its predecessor's pods backs off for up to 1000 s. Helm 4.3's
         # --wait can't prevent that: on a busy cluster it returns or fails while they still stop.
-        typist.runs(f"kubectl wait --for=delete statefulset/{BROKER} --timeout=10m")
+        guide_reader.runs(f"kubectl wait --for=delete statefulset/{BROKER} --timeout=10m")
         claims = PersistentVolumeClaim.list(namespace=NAMESPACE, api=watch.api)
         names = sorted(claim.name for claim in claims)
         assert names == [f"data-{BROKER}-{ordinal}" for ordinal in range(3)]
-        install(typist)
+        install(guide_reader)
     assert len(online(watch)) == SIZES["broker"]
 
 

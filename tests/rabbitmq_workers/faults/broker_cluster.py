@@ -14,7 +14,7 @@ from urllib.parse import quote
 
 from devcluster.processes.container import Container, Mount
 from tests.rabbitmq_workers.faults.network_namespaces import NetworkNamespaces, inside
-from tests.support.broker import LOGIN, SETTINGS, START_S, Broker
+from tests.support.broker import LOGIN, SETTINGS, START_TIMEOUT_SECONDS, Broker
 from tests.support.waiting import wait_until
 
 NAMES = ("a", "b", "c")
@@ -108,7 +108,7 @@ class BrokerCluster:
         with ThreadPoolExecutor(len(members)) as starts:
             for start in [starts.submit(member.start) for member in members]:
                 start.result()
-        wait_until(self._is_whole, START_S, LOOK_S)
+        wait_until(self._is_whole, START_TIMEOUT_SECONDS, LOOK_S)
 
     @property
     def network(self) -> Path:
@@ -128,13 +128,17 @@ class BrokerCluster:
 
     def leader(self, queue: str) -> Member:
         """Return the member that leads a queue."""
-        node = wait_until(lambda: self.members[0].leader(queue), START_S, LOOK_S)
+        node = wait_until(lambda: self.members[0].leader(queue), START_TIMEOUT_SECONDS, LOOK_S)
         (member,) = (each for each in self.members if each.node == node)
         return member
 
     def settle(self) -> None:
         """Wait until each of the three may end without a queue losing its majority."""
-        wait_until(lambda: all(member.is_dispensable() for member in self.members), START_S, LOOK_S)
+        wait_until(
+            lambda: all(member.is_dispensable() for member in self.members),
+            START_TIMEOUT_SECONDS,
+            LOOK_S,
+        )
 
     def _is_whole(self) -> bool:
         return all(
