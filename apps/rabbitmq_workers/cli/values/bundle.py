@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import glob
+import math
 import os
 import re
 import shutil
@@ -57,14 +58,17 @@ class Bundle:
         used = {folder for path in self.files for folder in PurePosixPath(path).parents}
         lines = set()
         for path, reason in self.left_out.items():
+            name = path
             unused = [folder for folder in PurePosixPath(path).parents[:-1] if folder not in used]
-            name = f"{unused[-1]}/" if unused and reason in ("", IGNORED) else path
+            if unused and reason in ("", IGNORED):
+                name = f"{unused[-1]}/"
             lines.add(f"  {name}: {reason}" if reason else f"  {name}")
+
         yield "Leaving out (--include adds what the app needs):"
         yield from sorted(lines)
 
 
-class _UnfitError(Exception):
+class _CannotShipError(Exception):
     """A file can't be bundled. The message says why."""
 
 
@@ -93,11 +97,13 @@ def collect(
     selected = {path for path in candidates if path.endswith(".py")} | included | lists.keys()
 
     for path in (visible | skipped) - selected:
-        bundle.left_out[path] = "" if path in candidates or path in skipped else IGNORED
+        is_ignored = path not in candidates and path not in skipped
+        bundle.left_out[path] = IGNORED if is_ignored else ""
+
     for path in sorted(selected):
         try:
             bundle.files[path] = lists.get(path) or _read(folder, path, selected, outputs)
-        except _UnfitError as error:
+        except _CannotShipError as error:
             bundle.left_out[path] = str(error)
             if path.endswith(".py"):
                 bundle.warnings.append(f"pods can't import {path}: {error}")
@@ -107,6 +113,7 @@ def collect(
     for path, text in bundle.files.items():
         if path in lists or is_dependency_list(path):
             refuse_credentials(path, text)
+
     if (folder / "pyproject.toml").exists() and REQUIREMENTS not in bundle.files:
         bundle.warnings.append("pods install requirements.txt, not pyproject.toml's dependencies")
     bundle.warnings.extend(_check_size(bundle.files))
@@ -122,8 +129,8 @@ def _matching(folder: Path, pattern: str, candidates: set[str]) -> set[str]:
         return {relative.as_posix()}
 
     # Path.glob would match only folders with a final **.
-    found = set(map(Path, glob.glob(str(relative), root_dir=folder, recursive=True)))  # noqa: PTH207
-    return {path for path in candidates if found & {Path(path), *Path(path).parents}}
+    matches = set(map(Path, glob.glob(str(relative), root_dir=folder, recursive=True)))  # noqa: PTH207
+    return {path for path in candidates if matches & {Path(path), *Path(path).parents}}
 
 
 def _check_included(pattern: str, paths: set[str], bundle: Bundle) -> None:
@@ -149,11 +156,12 @@ def _read_requirements(folder: Path, allowed: set[str]) -> dict[str, str]:
                 f"the requirements refer to {path}, which is missing, hidden, ignored or outside"
                 " this folder; correct that line, or name the file with --include"
             )
+
         try:
             texts[path] = _read(folder, path, allowed)
-        except _UnfitError as error:
+        except _CannotShipError as error:
             raise ConfigError(f"{path}: {error}; expected a text file for pip") from None
-        pending += [each for each in referenced_files(path, texts[path]) if each not in texts]
+        pending += [other for other in referenced_files(path, texts[path]) if other not in texts]
     return texts
 
 
@@ -183,66 +191,70 @@ def _is_tool_folder(folder: Path) -> bool:
 def _not_ignored(folder: Path, paths: set[str]) -> set[str]:
     """Return the paths that git tracks, or would add. A nested repository has its own rules."""
     command = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"]
-    if any((each / ".git").exists() for each in (folder, *folder.parents)):
+    if any((parent / ".git").exists() for parent in (folder, *folder.parents)):
         output = _git(folder, *command)
     else:
         with tempfile.TemporaryDirectory() as empty:  # A .gitignore counts before `git init` too.
             _git(folder, f"--git-dir={empty}", "--work-tree=.", "init")
             output = _git(folder, f"--git-dir={empty}", "--work-tree=.", *command)
+
     listed = {entry.rstrip("/") for entry in output.split("\0") if entry}
     kept = paths & listed
     for entry in listed - paths:
-        inner = {it.removeprefix(f"{entry}/") for it in paths if it.startswith(f"{entry}/")}
+        prefix = f"{entry}/"
+        inner = {path.removeprefix(prefix) for path in paths if path.startswith(prefix)}
         if inner:
             kept |= {f"{entry}/{path}" for path in _not_ignored(folder / entry, inner)}
     return kept
 
 
 def _git(folder: Path, *arguments: str) -> str:
-    done = subprocess.run(["git", *arguments], cwd=folder, capture_output=True, check=False)
-    if done.returncode:
-        reason = os.fsdecode(done.stderr).partition("\n")[0]
+    result = subprocess.run(["git", *arguments], cwd=folder, capture_output=True, check=False)
+    if result.returncode:
+        reason = os.fsdecode(result.stderr).partition("\n")[0]
         raise ConfigError(f"git can't list the files of {folder}: {reason}; or pass --no-code")
-    return os.fsdecode(done.stdout)
+    return os.fsdecode(result.stdout)
 
 
 def _read(
     folder: Path, path: str, link_targets: set[str], outputs: Collection[os.stat_result] = ()
 ) -> str:
-    """Return a file's text. Raises _UnfitError."""
+    """Return a file's text. Raises _CannotShipError."""
     if "\\" in path or not path.isprintable():
-        raise _UnfitError("its path has a backslash or an unprintable character")
+        raise _CannotShipError("its path has a backslash or an unprintable character")
+
     file = Path(os.path.realpath(folder / path))
     if not file.is_relative_to(folder):
-        raise _UnfitError("it is a link that leaves the folder")
+        raise _CannotShipError("it is a link that leaves the folder")
     if file.relative_to(folder).as_posix() not in link_targets:
-        raise _UnfitError("it is a link to a folder, or to a file that is left out")
+        raise _CannotShipError("it is a link to a folder, or to a file that is left out")
 
     try:
         status = file.stat()
-        text = _text(file, status)
+        text = _read_text(file, status)
     except OSError as error:
-        raise _UnfitError(error.strerror) from None
+        raise _CannotShipError(error.strerror) from None
 
-    if text.startswith(HEADER) or any(os.path.samestat(status, each) for each in outputs):
-        raise _UnfitError("it is this command's output")
+    if text.startswith(HEADER) or any(os.path.samestat(status, output) for output in outputs):
+        raise _CannotShipError("it is this command's output")
     if PRIVATE_KEY.search(text):
-        raise _UnfitError("it holds a private key, which belongs in a Secret")
+        raise _CannotShipError("it holds a private key, which belongs in a Secret")
     return text
 
 
-def _text(file: Path, status: os.stat_result) -> str:
+def _read_text(file: Path, status: os.stat_result) -> str:
     if not stat.S_ISREG(status.st_mode):
-        raise _UnfitError("it is not a regular file")
+        raise _CannotShipError("it is not a regular file")
     if status.st_size > CONFIG_MAP_LIMIT:
-        raise _UnfitError("it is larger than the 1 MiB that a ConfigMap holds")
+        raise _CannotShipError("it is larger than the 1 MiB that a ConfigMap holds")
+
     content = file.read_bytes()
     if b"\0" in content:
-        raise _UnfitError("it is binary")
+        raise _CannotShipError("it is binary")
     try:
         return content.decode()
     except UnicodeDecodeError:
-        raise _UnfitError("it is not UTF-8 text") from None
+        raise _CannotShipError("it is not UTF-8 text") from None
 
 
 def _check_size(files: dict[str, str]) -> list[str]:
@@ -251,6 +263,7 @@ def _check_size(files: dict[str, str]) -> list[str]:
     total = sum(sizes.values())
     if total <= WARN_ABOVE:
         return []
+
     largest = sorted(sizes, key=lambda path: -sizes[path])[:3]
     listed = ", ".join(f"{path} ({_kib(sizes[path])})" for path in largest)
     advice = f"The largest files: {listed}. To shrink it, {USE_AN_IMAGE}"
@@ -261,4 +274,4 @@ def _check_size(files: dict[str, str]) -> list[str]:
 
 
 def _kib(size: int) -> str:
-    return f"{-(-size // KIB)} KiB"
+    return f"{math.ceil(size / KIB)} KiB"

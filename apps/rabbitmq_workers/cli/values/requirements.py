@@ -54,9 +54,9 @@ def referenced_files(path: str, text: str) -> list[str]:
     """Return the paths after `-r` and `-c` in a requirements file, joined to its folder."""
     paths = []
     for line in _logical_lines(text).values():
-        found = REFERENCE.match(line)
-        if found and "://" not in found[1]:
-            joined = posixpath.join(posixpath.dirname(path), found[1].strip("\"'"))
+        reference = REFERENCE.match(line)
+        if reference and "://" not in reference[1]:
+            joined = posixpath.join(posixpath.dirname(path), reference[1].strip("\"'"))
             paths.append(posixpath.normpath(joined))
     return paths
 

@@ -42,12 +42,14 @@ def read(file: Path) -> Values:
     import yaml
 
     try:
-        found = yaml.safe_load(file.read_bytes())
+        values = yaml.safe_load(file.read_bytes())
     except OSError as error:
         raise ConfigError(f"--check {file}: {error.strerror}") from None
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
-        raise ConfigError(f"{file}:{mark.line + 1 if mark else 1}: it is not valid YAML") from None
-    if not isinstance(found, dict):
+        line = mark.line + 1 if mark else 1
+        raise ConfigError(f"{file}:{line}: it is not valid YAML") from None
+
+    if not isinstance(values, dict):
         raise ConfigError(f"--check {file}: it has no values; expected a map")
-    return found
+    return values
