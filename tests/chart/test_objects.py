@@ -33,7 +33,7 @@ def test_kubernetes_knows_every_field(release: Release, version: str) -> None:
         if not custom_resources.is_custom(manifest):
             api_version = manifest.body["apiVersion"]
             assert api_version in schemas.api_versions_of(manifest.kind)
-            assert schemas.faults(api_version, manifest.kind, manifest.body) == []
+            assert schemas.validate(api_version, manifest.kind, manifest.body) == []
 
 
 @pytest.mark.needs("go")
@@ -43,7 +43,9 @@ def test_custom_resources_have_no_field_that_their_definitions_lack(release: Rel
 
 
 def test_pods_meet_pod_security_restricted(release: Release) -> None:
-    assert [(name, fault) for name, pod in pod_specs(release) for fault in violations(pod)] == []
+    assert [
+        (name, violation) for name, pod in pod_specs(release) for violation in violations(pod)
+    ] == []
 
 
 def test_no_pod_gets_a_token_or_a_root_file_system_to_write_on(release: Release) -> None:

@@ -16,7 +16,7 @@ from chartproof.cli.main import app
 from chartproof.cli.scaffold import create
 from chartproof.docs import document
 from chartproof.errors import InputError
-from chartproof.kubernetes.pod_security import obstacles
+from chartproof.kubernetes.pod_security import security_violations
 from chartproof.kubernetes.pods import pods
 from chartproof.lint.run import lint_with_waivers
 from chartproof.publish.package import package
@@ -50,7 +50,7 @@ def test_new_chart_passes_every_check_in_every_case(project: Path) -> None:
     for case in rendering_cases(chart.path):
         of_case = pods(render(chart, case.values))
         assert of_case
-        assert [obstacle for pod in of_case for obstacle in obstacles(pod)] == []
+        assert [obstacle for pod in of_case for obstacle in security_violations(pod)] == []
     texts = "".join(file.read_text() for file in project.rglob("*") if file.is_file())
     for placeholder in ("chart-name", "app-version", "chartproof-requirement"):
         assert placeholder not in texts

@@ -8,20 +8,20 @@ import pytest
 
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes import schemas
-from chartproof.kubernetes.schemas import Fault, schemas_for, versions
+from chartproof.kubernetes.schemas import Violation, schemas_for, versions
 
 NEWEST = versions()[-1]
 
 
-def faults_of_port(value: Any) -> list[Fault]:
+def faults_of_port(value: Any) -> list[Violation]:
     body = {"apiVersion": "v1", "kind": "Service", "spec": {"healthCheckNodePort": value}}
-    return schemas_for(NEWEST).faults("v1", "Service", body)
+    return schemas_for(NEWEST).validate("v1", "Service", body)
 
 
 @pytest.mark.parametrize("value", [math.nan, math.inf, 1.5, True, "1", b"1", ("a", 1)])
 def test_what_is_no_integer_is_none_however_near(value: Any) -> None:
-    (fault,) = faults_of_port(value)
-    assert fault.path == ("spec", "healthCheckNodePort")
+    (violation,) = faults_of_port(value)
+    assert violation.path == ("spec", "healthCheckNodePort")
 
 
 @pytest.mark.parametrize("value", [80, 80.0, -0.0, 2**63, 2**200, 1e300])
@@ -31,8 +31,8 @@ def test_a_number_without_fraction_is_an_integer_of_any_size(value: Any) -> None
 
 def test_a_pair_of_yaml_is_no_list() -> None:
     body = {"apiVersion": "v1", "kind": "Service", "spec": {"externalIPs": ("a", "b")}}
-    (fault,) = schemas_for(NEWEST).faults("v1", "Service", body)
-    assert fault.path == ("spec", "externalIPs")
+    (violation,) = schemas_for(NEWEST).validate("v1", "Service", body)
+    assert violation.path == ("spec", "externalIPs")
 
 
 def test_every_version_has_a_folder_of_its_own() -> None:
@@ -51,5 +51,5 @@ def test_schemas_that_are_not_installed_are_asked_for(
 
 
 def test_a_key_of_digits_is_not_mistaken_for_an_index() -> None:
-    (fault,) = schemas_for(NEWEST).faults("v1", "ConfigMap", {"data": {"8080": 1}})
-    assert fault.path == ("data", "8080")
+    (violation,) = schemas_for(NEWEST).validate("v1", "ConfigMap", {"data": {"8080": 1}})
+    assert violation.path == ("data", "8080")

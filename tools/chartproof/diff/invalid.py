@@ -7,7 +7,7 @@ from chartproof.chart.release import Release
 from chartproof.diff.change import Change, Level
 from chartproof.diff.upgrade import UPGRADE_EVENTS, Upgrade
 from chartproof.kubernetes.hooks import events
-from chartproof.kubernetes.served import faults_of, schemas_of
+from chartproof.kubernetes.served import schema_violations, schemas_of
 from chartproof.kubernetes.validation import networking, objects, pods, resources, workloads
 from chartproof.kubernetes.validation.nodes import validate
 
@@ -37,10 +37,10 @@ def new_faults(before: Release, after: Release) -> Iterator[tuple[str, str, str]
 
 def _faults(manifest: Manifest, release: Release) -> Iterator[tuple[str, str]]:
     version = schemas_of(release)[0].version
-    for fault in faults_of(manifest, version):
+    for violation in schema_violations(manifest, version):
         # Only a wrong type is certain to fail. The API server may drop an unknown field.
-        if " is expected" in fault.problem:
-            yield manifest.field_name(fault.path), f"the value {fault.problem}"
+        if " is expected" in violation.problem:
+            yield manifest.field_name(violation.path), f"the value {violation.problem}"
     for checks in _TABLES:
-        for fault in validate(manifest, version, checks):
-            yield manifest.field_name(fault.path), fault.problem
+        for violation in validate(manifest, version, checks):
+            yield manifest.field_name(violation.path), violation.problem

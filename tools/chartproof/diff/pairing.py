@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 from chartproof import yamlio
 from chartproof.chart.manifest import Manifest
 from chartproof.comparison import FieldChange, field_changes
-from chartproof.kubernetes.defaults import is_filled_in
+from chartproof.kubernetes.defaults import only_changes_default
 from chartproof.kubernetes.quantities import quantity
-from chartproof.kubernetes.scope import api_group, place_of
+from chartproof.kubernetes.scope import api_group, namespace_of
 from chartproof.paths import fields
 
 RENAME_SIMILARITY = 0.75
@@ -57,7 +57,9 @@ class Resource:
 
     @cached_property
     def key(self) -> Key:
-        return Key(api_group(self.manifest), self.kind, place_of(self.manifest), self.manifest.name)
+        return Key(
+            api_group(self.manifest), self.kind, namespace_of(self.manifest), self.manifest.name
+        )
 
 
 @dataclass(frozen=True)
@@ -78,7 +80,7 @@ class Pair:
         return tuple(
             change
             for change in field_changes(self.old.body, self.new.body)
-            if not (is_filled_in(self.old.manifest, change) or _is_same_quantity(change))
+            if not (only_changes_default(self.old.manifest, change) or _is_same_quantity(change))
         )
 
     @cached_property

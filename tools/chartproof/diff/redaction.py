@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from chartproof.comparison import FieldChange
-from chartproof.kubernetes.exposed_secrets import SECRET_NAME, exposed
+from chartproof.kubernetes.exposed_secrets import SECRET_NAME, find_secrets
 from chartproof.paths import FieldPath, Item
 
 HIDDEN, OTHER = "(hidden)", "(hidden, changed)"
@@ -68,7 +68,7 @@ def _may_be_secret(name: str, value: str) -> bool:
 
 
 def _clean_text(text: str, key: str) -> str:
-    found = dict(exposed(key, text, _may_be_secret))
+    found = dict(find_secrets(key, text, _may_be_secret))
     if not found:
         return text
     lines = text.splitlines()

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release, cached_per_release
-from chartproof.kubernetes.texts import name_of, text_at, texts, without_comments, words_of
+from chartproof.kubernetes.texts import name_of, text_at, texts, without_blobs, without_comments
 from chartproof.paths import FieldPath, each, fields
 
 _HOST = r"[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?"
@@ -15,7 +15,7 @@ _URL = re.compile(
     rf"(?<![a-z0-9+])[0-9+]*(?P<scheme>[a-z][a-z0-9+]*+)://(?:[^\s/@]*@)?"
     rf"(?P<host>{_HOST})(?::(?P<port>\d+))?(?=[/?#\s\"',;)\]]|$)"
 )
-_PAIR = re.compile(rf"(?<![\w.:/@$%-])(?P<host>{_HOST}):(?P<port>\d{{2,5}})(?![\w.:-])")
+_HOST_AND_PORT = re.compile(rf"(?<![\w.:/@$%-])(?P<host>{_HOST}):(?P<port>\d{{2,5}})(?![\w.:-])")
 _QUALIFIED = re.compile(
     rf"(?<![\w.:/@$%-])(?P<host>{_HOST}\.svc(?>(?:\.[a-z0-9.-]*[a-z0-9])?))(?!\w|:\d)"
 )
@@ -26,14 +26,14 @@ _SETTING = re.compile(
 )
 _UPSTREAM = re.compile(r"^[ \t]*upstream\s+(?P<name>[\w.-]+)\s*\{", re.MULTILINE)
 """An nginx upstream, whose name looks like a host in `proxy_pass`."""
-_SHELL = re.compile(
+_SHELL_CALL = re.compile(
     rf"(?:\b(?:nc|ncat|netcat|telnet)(?:\s+-\w+(?:[ =]\d+(?=\s+-|\s+[a-z]))?)*"
     rf"\s+(?P<host>{_HOST})\s+"
     rf"|/dev/tcp/(?P<device>{_HOST})/"
     rf"|(?:-h|--host)[= ]+(?P<option>{_HOST})\s+(?:-p|-P|--port)[= ]+)(?P<port>\d{{2,5}})\b"
 )
-_VARIABLE = re.compile(r"(?P<what>.*_)(?:HOST|ADDR|ADDRESS)")
-_PORTS = {
+_HOST_VARIABLE = re.compile(r"(?P<prefix>.*_)(?:HOST|ADDR|ADDRESS)")
+_DEFAULT_PORTS = {
     "amqp": 5672,
     "amqps": 5671,
     "http": 80,
@@ -51,7 +51,7 @@ _PORTS = {
     "rediss": 6379,
 }
 _SCHEMES = {
-    *_PORTS,
+    *_DEFAULT_PORTS,
     "cassandra",
     "clickhouse",
     "etcd",
@@ -111,57 +111,76 @@ class Address:
 def addresses(release: Release) -> Iterator[Address]:
     """Yield the release's URLs, `host:port` pairs, and settings such as DB_HOST."""
     for manifest, path in texts(release):
-        text = words_of(without_comments(text_at(manifest, path)))
-        upstreams = set(_UPSTREAM.findall(text))
-        for url in _URL.finditer(text):
-            if url["host"] in upstreams:
-                continue
-            is_whole = text[url.end() : url.end() + 1] != ";"  # nginx may append the port elsewhere
-            implied = _PORTS.get(url["scheme"]) if is_whole else None
-            port = int(url["port"]) if url["port"] else implied
-            is_certain = url["scheme"].partition("+")[0] in _SCHEMES
-            label = f"{url['scheme']}://"
-            yield Address(manifest, path, label, url["host"], port, is_certain)
-        rest = _URL.sub(" ", text)
-        name = name_of(manifest, path)
-        variable = _VARIABLE.fullmatch(name)
-        for pair in _PAIR.finditer(rest):
-            port, is_certain = int(pair["port"]), variable is not None
-            if port >= _MIN_PORT:
-                yield Address(manifest, path, pair[0], pair["host"], port, is_certain)
-        if variable and re.fullmatch(_HOST, text):
-            sibling_port = _sibling_port(manifest, path, f"{variable['what']}PORT")
-            yield Address(manifest, path, name, text, sibling_port, True)
+        text = without_blobs(without_comments(text_at(manifest, path)))
+        yield from _urls(manifest, path, text)
+        yield from _bare_hosts(manifest, path, text)
+
+
+def _urls(manifest: Manifest, path: FieldPath, text: str) -> Iterator[Address]:
+    upstreams = set(_UPSTREAM.findall(text))
+    for url in _URL.finditer(text):
+        if url["host"] in upstreams:
             continue
-        for call in _SHELL.finditer(rest):
-            host = call["host"] or call["device"] or call["option"]
-            yield Address(manifest, path, "it", host, int(call["port"]), False)
-        for qualified in _QUALIFIED.finditer(rest):
-            yield Address(manifest, path, "it", qualified["host"], None, False)
-        for setting in _SETTING.finditer(rest):
-            yield Address(
-                manifest, path, "it", setting["host"], _adjacent_port(rest, setting), False
-            )
+
+        if url["port"]:
+            port = int(url["port"])
+        elif text.startswith(";", url.end()):
+            port = None  # nginx may append the port elsewhere
+        else:
+            port = _DEFAULT_PORTS.get(url["scheme"])
+
+        is_certain = url["scheme"].partition("+")[0] in _SCHEMES
+        yield Address(manifest, path, f"{url['scheme']}://", url["host"], port, is_certain)
 
 
-def is_own(release: Release, name: str) -> bool:
+def _bare_hosts(manifest: Manifest, path: FieldPath, text: str) -> Iterator[Address]:
+    """Yield the addresses that aren't part of a URL."""
+    rest = _URL.sub(" ", text)
+    name = name_of(manifest, path)
+    variable = _HOST_VARIABLE.fullmatch(name)
+
+    for pair in _HOST_AND_PORT.finditer(rest):
+        port = int(pair["port"])
+        if port >= _MIN_PORT:
+            yield Address(manifest, path, pair[0], pair["host"], port, is_certain=bool(variable))
+
+    if variable and re.fullmatch(_HOST, text):
+        sibling_port = _sibling_port(manifest, path, f"{variable['prefix']}PORT")
+        yield Address(manifest, path, name, text, sibling_port, is_certain=True)
+        return
+
+    for call in _SHELL_CALL.finditer(rest):
+        host = call["host"] or call["device"] or call["option"]
+        yield Address(manifest, path, "it", host, int(call["port"]), is_certain=False)
+    for qualified in _QUALIFIED.finditer(rest):
+        yield Address(manifest, path, "it", qualified["host"], None, is_certain=False)
+    for setting in _SETTING.finditer(rest):
+        adjacent_port = _adjacent_port(rest, setting)
+        yield Address(manifest, path, "it", setting["host"], adjacent_port, is_certain=False)
+
+
+def has_release_prefix(release: Release, name: str) -> bool:
     """Return whether `name` starts with the release name."""
     return f"{name}-".startswith(f"{release.options.release}-")
 
 
 def service_of(release: Release, address: Address) -> tuple[str, str] | None:
     """Return the (namespace, name) of the host's Service, or None for an external host."""
-    here, parts = address.manifest.namespace, address.host.split(".")
+    namespace = address.manifest.namespace
+    if address.host == "localhost" or address.host.isdecimal():
+        return None
+
+    parts = address.host.split(".")
     if len(parts) == 1:
-        is_other = address.host == "localhost" or address.host.isdecimal()
-        return None if is_other else (here, address.host)
-    if len(parts) == 2 and is_own(release, parts[1]):
-        return here, parts[1]  # a pod of a headless Service: pod.service
+        return namespace, address.host
+    if len(parts) == 2 and has_release_prefix(release, parts[1]):
+        return namespace, parts[1]  # a pod of a headless Service: pod.service
     if len(parts) > 3 and parts[3] == "svc":
         parts = parts[1:]  # the same: pod.service.namespace.svc
-    namespaces = {service.namespace for service in release.of_kind("Service")} | {here}
-    is_near = parts[1] in namespaces or is_own(release, parts[0])
-    if is_near and (len(parts) == 2 or parts[2] == "svc"):
+
+    namespaces = {service.namespace for service in release.of_kind("Service")} | {namespace}
+    is_in_release = parts[1] in namespaces or has_release_prefix(release, parts[0])
+    if is_in_release and (len(parts) == 2 or parts[2] == "svc"):
         return parts[1], parts[0]
     return None
 
@@ -175,9 +194,10 @@ def _adjacent_port(text: str, setting: re.Match[str]) -> int | None:
         rf"\s*[:=]\s*[\"']?(?P<port>\d+)[\"']?,?\s*$",
         re.IGNORECASE,
     )
-    before, after = text[: setting.start("indent")], text[setting.end() :]
-    nearby = (*before.rstrip().splitlines()[-1:], *after.lstrip("\n").splitlines()[:1])
-    ports = [int(match["port"]) for match in map(line.match, nearby) if match]
+
+    line_before = text[: setting.start("indent")].rstrip().splitlines()[-1:]
+    line_after = text[setting.end() :].lstrip("\n").splitlines()[:1]
+    ports = [int(match["port"]) for match in map(line.match, line_before + line_after) if match]
     return ports[-1] if ports else None
 
 
@@ -188,5 +208,6 @@ def _sibling_port(manifest: Manifest, path: FieldPath, name: str) -> int | None:
         siblings = [(*at, "value") for at, variable in variables if variable.get("name") == name]
     else:
         siblings = [(*path[:-1], key) for key in fields(manifest.body, *path[:-1]) if key == name]
+
     text = text_at(manifest, siblings[0]) if siblings else ""
     return int(text) if text.isdecimal() else None

@@ -24,7 +24,7 @@ from chartproof import shell
 from chartproof.errors import ChartproofError, InputError
 from chartproof.paths import each, fields
 
-_TIMEOUT_S = 30
+_TIMEOUT_SECONDS = 30
 _DRY_RUN = {"dryRun": "All", "fieldValidation": "Strict", "fieldManager": "chartproof"}
 _JSON = {"Content-Type": "application/json"}
 
@@ -93,10 +93,12 @@ class ApiServer:
                 response = self._client.post(path, params=_DRY_RUN, content=content, headers=_JSON)
         except httpx.HTTPError as error:
             raise _unreachable(self.context, str(error)) from error
+
         try:
             parsed = fields(response.json())
         except ValueError:
             parsed = {}
+
         is_from_proxy = response.is_server_error and not parsed
         if response.status_code == HTTPStatus.UNAUTHORIZED or (is_from_proxy and body):
             raise _unreachable(self.context, f"HTTP status {response.status_code}")
@@ -108,8 +110,10 @@ def connect(context: str) -> Iterator[ApiServer]:
     """Connect to a context's API server. Raises InputError if kubectl is missing or fails."""
     if not context:  # kubectl would use the current context
         raise InputError("--server: expected the name of a kubeconfig context, found none")
+
     kubectl = ["kubectl", f"--context={context}"]
     _check_reachable(kubectl, context)
+
     with TemporaryDirectory() as folder:
         socket = Path(folder, "api")
         command = [*kubectl, "proxy", f"--unix-socket={socket}", "--append-server-path"]
@@ -122,7 +126,7 @@ def connect(context: str) -> Iterator[ApiServer]:
                 with httpx.Client(
                     base_url="http://localhost",
                     transport=httpx.HTTPTransport(uds=str(socket)),
-                    timeout=_TIMEOUT_S,
+                    timeout=_TIMEOUT_SECONDS,
                     trust_env=False,
                 ) as client:
                     yield ApiServer(context, client)
@@ -131,14 +135,15 @@ def connect(context: str) -> Iterator[ApiServer]:
 
 
 def _check_reachable(kubectl: list[str], context: str) -> None:
-    command = [*kubectl, "get", "--raw=/api", f"--request-timeout={_TIMEOUT_S}s"]
+    command = [*kubectl, "get", "--raw=/api", f"--request-timeout={_TIMEOUT_SECONDS}s"]
     try:
-        done = shell.run(command, check=False, timeout=2 * _TIMEOUT_S)
+        result = shell.run(command, check=False, timeout=2 * _TIMEOUT_SECONDS)
     except ChartproofError as error:
         raise InputError(f"--server {context}: {error}") from error
-    if done.returncode != 0:
+
+    if result.returncode != 0:
         # Earlier lines may come from a credential plugin.
-        raise _unreachable(context, done.stderr.strip().rpartition("\n")[2])
+        raise _unreachable(context, result.stderr.strip().rpartition("\n")[2])
 
 
 def _unreachable(context: str, reason: str) -> InputError:

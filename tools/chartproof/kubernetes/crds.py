@@ -7,9 +7,9 @@ from typing import Any
 from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.schemas import Fault, group_of
+from chartproof.kubernetes.schemas import Schemas, Violation, group_of
 from chartproof.kubernetes.served import schemas_of
-from chartproof.kubernetes.structural import structural_faults
+from chartproof.kubernetes.structural import validate_structural
 from chartproof.paths import dig, each, fields
 
 CRD = "CustomResourceDefinition"
@@ -20,8 +20,12 @@ Definition = dict[str, Any]
 def custom_resources(release: Release) -> list[Manifest]:
     """Return the objects whose API group isn't built in. Custom groups always contain a dot."""
     schemas, _ = schemas_of(release)
-    groups = ((manifest, group_of(manifest.api_version)) for manifest in release.manifests)
-    return [it for it, group in groups if it.kind and "." in group and group not in schemas.groups]
+    return [manifest for manifest in release.manifests if _is_custom(manifest, schemas)]
+
+
+def _is_custom(manifest: Manifest, schemas: Schemas) -> bool:
+    group = group_of(manifest.api_version)
+    return bool(manifest.kind) and "." in group and group not in schemas.groups
 
 
 def definition_in(documents: Iterable[Manifest], resource: Manifest) -> Definition | None:
@@ -47,27 +51,34 @@ def definition_of(release: Release, resource: Manifest) -> Definition | None:
 def _definitions(document: Manifest) -> list[Definition]:
     """Parse a document's CRDs. Cached, because each case has its own copy of crds/."""
     try:
-        bodies = [it.body for it in document.objects() if it.kind == CRD]
+        bodies = [manifest.body for manifest in document.objects() if manifest.kind == CRD]
     except ManifestError:
         return []  # its kinds are reported as unchecked
     current = (body for body in bodies if body.get("apiVersion") == "apiextensions.k8s.io/v1")
     return [fields(body, "spec") for body in current]
 
 
-def resource_faults(definition: Definition, resource: Manifest) -> Iterator[Fault]:
+def validate_resource(definition: Definition, resource: Manifest) -> Iterator[Violation]:
     """Validate a custom resource against its CRD."""
     name = resource.api_version.rpartition("/")[2]
-    served = {str(it.get("name")): it for _, it in each(definition, "versions") if it.get("served")}
+    served = {
+        str(version.get("name")): version
+        for _, version in each(definition, "versions")
+        if version.get("served")
+    }
     if name not in served:
         problem = f"is {resource.api_version}, but the CRD serves {', '.join(served) or 'nothing'}"
-        yield Fault(("apiVersion",), problem, nearest(name, served))
+        yield Violation(("apiVersion",), problem, nearest(name, served))
         return
+
     version = served[name]
     # With this subresource, the API server discards a new object's status.
     drops_status = dig(version, "subresources", "status") is not None
-    for fault in structural_faults(fields(version, "schema", "openAPIV3Schema"), resource.body):
-        if not (drops_status and fault.path[:1] == ("status",)):
-            yield fault
+    for violation in validate_structural(
+        fields(version, "schema", "openAPIV3Schema"), resource.body
+    ):
+        if not (drops_status and violation.path[:1] == ("status",)):
+            yield violation
 
 
 def unchecked_kinds(release: Release) -> set[str]:

@@ -29,8 +29,10 @@ class _Field(NamedTuple):
         if has_step and not (_NUMBER.fullmatch(step) and int(step) > 0):
             return False
         start, has_end, end = span.partition("-")
+
         if start in ("*", "?"):
             return True
+
         first = self.number(start)
         last = self.number(end) if has_end else first
         return first is not None and last is not None and self.low <= first <= last <= self.high
@@ -51,6 +53,7 @@ def schedule_problem(schedule: str) -> str | None:
         return "put the time zone in timeZone"
     if schedule in _MACROS or _EVERY.fullmatch(schedule):
         return None
+
     parts = schedule.split()
     if len(parts) != len(_FIELDS):
         return "expected five fields, or a macro such as @daily"

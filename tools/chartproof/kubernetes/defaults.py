@@ -44,13 +44,13 @@ _POD = {
         for field, value in _CONTAINER.items()
     },
 }
-_OF_PODS: Mapping[str, Mapping[str, Any]] = {
+_POD_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
     kind: {".".join(map(str, (*path, "spec", field))): value for field, value in _POD.items()}
     for kind, path in TEMPLATE.items()
 }
 _ROLE = {"roleRef.apiGroup": "rbac.authorization.k8s.io"}
 _VOLUME_MODE = "Filesystem"
-_OF_OBJECTS: Mapping[tuple[str, str], Mapping[str, Any]] = {
+_OBJECT_DEFAULTS: Mapping[tuple[str, str], Mapping[str, Any]] = {
     ("apps", "StatefulSet"): {
         "spec.podManagementPolicy": "OrderedReady",
         "spec.serviceName": "",
@@ -73,14 +73,15 @@ _OF_OBJECTS: Mapping[tuple[str, str], Mapping[str, Any]] = {
 """By API group and kind; in the paths, `*` is an item of a list."""
 
 
-def is_filled_in(manifest: Manifest, change: FieldChange) -> bool:
+def only_changes_default(manifest: Manifest, change: FieldChange) -> bool:
     """Return whether a change only adds or removes a default value."""
     if MISSING not in (change.old, change.new):
         return False
-    given = change.new if change.old is MISSING else change.old
+
+    value = change.new if change.old is MISSING else change.old
     path = pattern(change.path)
     tables = (
-        _OF_PODS.get(manifest.kind, {}),
-        _OF_OBJECTS.get((api_group(manifest), manifest.kind), {}),
+        _POD_DEFAULTS.get(manifest.kind, {}),
+        _OBJECT_DEFAULTS.get((api_group(manifest), manifest.kind), {}),
     )
-    return any(table.get(path, MISSING) == given for table in tables)
+    return any(table.get(path, MISSING) == value for table in tables)

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable, Iterator
 
-from chartproof.kubernetes.texts import without_comments, words_of
+from chartproof.kubernetes.texts import without_blobs, without_comments
 
 SECRET_NAME = re.compile(
     r"(?:password|passwd|passphrase|secret|token|(?:api|private|access)[_-]?key)$", re.IGNORECASE
@@ -37,6 +37,7 @@ _REFERENCE = re.compile(
 def _is_secret(name: str, value: str) -> bool:
     if not value or not SECRET_NAME.search(name):
         return False
+
     repeats_name = value.lower() in (name.lower(), name.lower().rpartition(".")[2])
     return not (repeats_name or _KEYWORD.fullmatch(value) or _REFERENCE.fullmatch(value))
 
@@ -55,7 +56,7 @@ def is_source_code(key: str, text: str) -> bool:
     return key.endswith(_CODE_SUFFIXES) or _CODE_START.search(text) is not None
 
 
-def exposed(
+def find_secrets(
     key: str, text: str, is_secret: Callable[[str, str], bool] = _is_secret, is_code: bool = False
 ) -> Iterator[tuple[int, str]]:
     """Yield the 0-based line and the name of each secret. A URL's password is named `URL`.
@@ -68,10 +69,13 @@ def exposed(
     if "\n" not in text.strip() and is_secret(key, text.strip()):
         yield 0, key
         return
+
     for number, line in enumerate(without_comments(text).splitlines()):
-        setting, login = _SETTING.match(line), _LOGIN.search(words_of(line))
+        setting = _SETTING.match(line)
+        login = _LOGIN.search(without_blobs(line))
         if setting and is_code and not setting["quote"]:
             setting = None
+
         if setting and is_secret(setting["name"], setting["value"]):
             yield number, setting["name"]
         elif login and is_secret("url-password", login["password"]):

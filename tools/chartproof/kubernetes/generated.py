@@ -15,7 +15,11 @@ Target = tuple[str, str, str]
 
 _WORD = re.compile(r"[a-z0-9][a-z0-9.-]*")
 _RESOURCES = (("secrets", SECRET), ("configmaps", CONFIG_MAP))
-_ISSUED = ("cert-manager.io/issuer", "cert-manager.io/cluster-issuer", "kubernetes.io/tls-acme")
+_CERT_MANAGER_ANNOTATIONS = (
+    "cert-manager.io/issuer",
+    "cert-manager.io/cluster-issuer",
+    "kubernetes.io/tls-acme",
+)
 
 
 def generated_objects(release: Release) -> Iterator[Target]:
@@ -25,29 +29,48 @@ def generated_objects(release: Release) -> Iterator[Target]:
     ConfigMaps also count if a Job's arguments name them, or if a role can create them and the role
     or the release's configuration names them.
     """
-    yield from _by_roles(release)
+    yield from _named_in_roles(release)
     for resource, kind in _RESOURCES:
         if may_create(release, resource):
-            yield from _by_programs(release, kind)
+            yield from _named_in_configuration(release, kind)
+
+    yield from _named_in_jobs(release)
+    yield from _operator_secrets(release)
+    yield from _stateful_set_claims(release)
+
+
+def _named_in_jobs(release: Release) -> Iterator[Target]:
+    """Treat each word in a Job's command as a possible object name."""
     for pod in pods(release):
-        if pod.owner.kind == "Job":
-            for _, container in pod.containers():
-                words = f"{container.get('command', '')} {container.get('args', '')}"
-                for word in _WORD.findall(words):
-                    yield SECRET, pod.owner.namespace, word
-                    yield CONFIG_MAP, pod.owner.namespace, word
+        if pod.owner.kind != "Job":
+            continue
+        for _, container in pod.containers():
+            command = f"{container.get('command', '')} {container.get('args', '')}"
+            for word in _WORD.findall(command):
+                yield SECRET, pod.owner.namespace, word
+                yield CONFIG_MAP, pod.owner.namespace, word
+
+
+def _operator_secrets(release: Release) -> Iterator[Target]:
+
     for certificate in release.of_kind("Certificate"):
         name = dig(certificate.body, "spec", "secretName")
         yield SECRET, certificate.namespace, str(name)
+
     for external in release.of_kind("ExternalSecret"):
         name = dig(external.body, "spec", "target", "name") or external.name
         yield SECRET, external.namespace, str(name)
+
     for sealed in release.of_kind("SealedSecret"):
         yield SECRET, sealed.namespace, sealed.name
+
     for ingress in release.of_kind("Ingress"):
-        if any(key in ingress.annotations for key in _ISSUED):
+        if any(key in ingress.annotations for key in _CERT_MANAGER_ANNOTATIONS):
             for _, tls in each(ingress.body, "spec", "tls"):
                 yield SECRET, ingress.namespace, str(tls.get("secretName"))
+
+
+def _stateful_set_claims(release: Release) -> Iterator[Target]:
     for workload in release.of_kind("StatefulSet"):
         for at, _ in each(workload.body, "spec", "volumeClaimTemplates"):
             claim = dig(workload.body, *at, "metadata", "name")
@@ -57,20 +80,21 @@ def generated_objects(release: Release) -> Iterator[Target]:
                 yield "PersistentVolumeClaim", workload.namespace, name
 
 
-def _by_programs(release: Release, kind: str) -> Iterator[Target]:
+def _named_in_configuration(release: Release, kind: str) -> Iterator[Target]:
     """Treat each word in the release's configuration as a possible object name."""
     for manifest, path in texts(release):
         for word in _WORD.findall(text_at(manifest, path)):
             yield kind, manifest.namespace, word
 
 
-def _by_roles(release: Release) -> Iterator[Target]:
+def _named_in_roles(release: Release) -> Iterator[Target]:
     """Yield the Secrets and ConfigMaps that a Role names and is allowed to create."""
     for role in release.of_kind("Role"):
         rules = [rule for _, rule in each(role.body, "rules")]
         for resource, kind in _RESOURCES:
-            about = [rule for rule in rules if resource in str(rule.get("resources"))]
-            if any("create" in str(rule.get("verbs")) for rule in about):
-                for rule in about:
-                    for name in _WORD.findall(str(rule.get("resourceNames", ""))):
-                        yield kind, role.namespace, name
+            matching = [rule for rule in rules if resource in str(rule.get("resources"))]
+            if not any("create" in str(rule.get("verbs")) for rule in matching):
+                continue
+            for rule in matching:
+                for name in _WORD.findall(str(rule.get("resourceNames", ""))):
+                    yield kind, role.namespace, name

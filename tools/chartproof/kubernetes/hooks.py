@@ -10,7 +10,7 @@ from chartproof.chart.render import INSTALL_ORDER
 INSTALL = "install"
 """The event at which regular objects are created."""
 
-_BEFORE = {
+_EARLIER_EVENTS = {
     "pre-install": (),
     INSTALL: ("pre-install",),
     "post-install": ("pre-install", INSTALL),
@@ -44,11 +44,13 @@ def unavailable_reason(needed: Manifest, manifest: Manifest, event: str) -> str 
         if event == INSTALL or _run_order(needed) < _run_order(manifest):
             return None
         return f"Helm creates it later at {event}: hooks run by weight, then by name"
-    before = created_at & set(_BEFORE.get(event, ()))
+
+    before = created_at & set(_EARLIER_EVENTS.get(event, ()))
     if before and is_deleted(needed):
         return f"Helm deletes it after {' and '.join(sorted(before))}: hook-succeeded"
     if before or _is_kept(needed):
         return None
+
     if event == "post-delete":
         return "Helm has deleted it by then"
     return f"Helm creates it at {' and '.join(sorted(created_at))}"
@@ -60,6 +62,7 @@ def _run_order(manifest: Manifest) -> tuple[int, str, int]:
         weight = int(str(manifest.annotations.get("helm.sh/hook-weight", 0)))
     except ValueError:
         weight = 0
+
     is_known = manifest.kind in INSTALL_ORDER
     rank = INSTALL_ORDER.index(manifest.kind) if is_known else len(INSTALL_ORDER)
     return weight, manifest.name, rank

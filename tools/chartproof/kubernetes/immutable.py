@@ -15,26 +15,26 @@ from chartproof.paths import dig, pattern
 
 
 @dataclass(frozen=True)
-class Fixed:
+class Immutable:
     """An immutable part of an object.
 
-    `but` lists its mutable fields, relative to `within`, with `*` for any list item.
+    `mutable` lists the exceptions, relative to `within`, with `*` for any list item.
     """
 
     within: tuple[str, ...]
-    but: tuple[str, ...] = ()
+    mutable: tuple[str, ...] = ()
 
 
-_SELECTOR = Fixed(("spec", "selector"))
-_ROLE = Fixed(("roleRef",))
-_FIXED: Mapping[tuple[str, str], tuple[Fixed, ...]] = {
-    **dict.fromkeys(
-        (("apps", kind) for kind in ("Deployment", "DaemonSet", "ReplicaSet")), (_SELECTOR,)
-    ),
+_SELECTOR = Immutable(("spec", "selector"))
+_ROLE = Immutable(("roleRef",))
+_IMMUTABLE: Mapping[tuple[str, str], tuple[Immutable, ...]] = {
+    ("apps", "Deployment"): (_SELECTOR,),
+    ("apps", "DaemonSet"): (_SELECTOR,),
+    ("apps", "ReplicaSet"): (_SELECTOR,),
     ("apps", "StatefulSet"): (
-        Fixed(
+        Immutable(
             ("spec",),
-            but=(
+            mutable=(
                 "replicas",
                 "ordinals",
                 "template",
@@ -47,18 +47,18 @@ _FIXED: Mapping[tuple[str, str], tuple[Fixed, ...]] = {
     ),
     ("batch", "Job"): (
         _SELECTOR,
-        Fixed(("spec", "template")),
-        Fixed(("spec", "completions")),
-        Fixed(("spec", "completionMode")),
-        Fixed(("spec", "podFailurePolicy")),
-        Fixed(("spec", "successPolicy")),
-        Fixed(("spec", "backoffLimitPerIndex")),
-        Fixed(("spec", "managedBy")),
+        Immutable(("spec", "template")),
+        Immutable(("spec", "completions")),
+        Immutable(("spec", "completionMode")),
+        Immutable(("spec", "podFailurePolicy")),
+        Immutable(("spec", "successPolicy")),
+        Immutable(("spec", "backoffLimitPerIndex")),
+        Immutable(("spec", "managedBy")),
     ),
     ("", "Pod"): (
-        Fixed(
+        Immutable(
             ("spec",),
-            but=(
+            mutable=(
                 "containers.*.image",
                 "initContainers.*.image",
                 "activeDeadlineSeconds",
@@ -68,15 +68,15 @@ _FIXED: Mapping[tuple[str, str], tuple[Fixed, ...]] = {
         ),
     ),
     ("", "PersistentVolumeClaim"): (
-        Fixed(
+        Immutable(
             ("spec",),
-            but=("resources", "volumeAttributesClassName"),
+            mutable=("resources", "volumeAttributesClassName"),
         ),
     ),
     ("", "PersistentVolume"): (
-        Fixed(
+        Immutable(
             ("spec",),
-            but=(
+            mutable=(
                 "accessModes",
                 "capacity",
                 "claimRef",
@@ -88,40 +88,40 @@ _FIXED: Mapping[tuple[str, str], tuple[Fixed, ...]] = {
             ),
         ),
     ),
-    ("", "Secret"): (Fixed(("type",)),),
+    ("", "Secret"): (Immutable(("type",)),),
     ("rbac.authorization.k8s.io", "RoleBinding"): (_ROLE,),
     ("rbac.authorization.k8s.io", "ClusterRoleBinding"): (_ROLE,),
     ("storage.k8s.io", "StorageClass"): (
-        Fixed(("provisioner",)),
-        Fixed(("parameters",)),
-        Fixed(("reclaimPolicy",)),
-        Fixed(("volumeBindingMode",)),
+        Immutable(("provisioner",)),
+        Immutable(("parameters",)),
+        Immutable(("reclaimPolicy",)),
+        Immutable(("volumeBindingMode",)),
     ),
     ("scheduling.k8s.io", "PriorityClass"): (
-        Fixed(("value",)),
-        Fixed(("preemptionPolicy",)),
+        Immutable(("value",)),
+        Immutable(("preemptionPolicy",)),
     ),
-    ("networking.k8s.io", "IngressClass"): (Fixed(("spec", "controller")),),
-    ("node.k8s.io", "RuntimeClass"): (Fixed(("handler",)),),
+    ("networking.k8s.io", "IngressClass"): (Immutable(("spec", "controller")),),
+    ("node.k8s.io", "RuntimeClass"): (Immutable(("handler",)),),
     ("apiextensions.k8s.io", "CustomResourceDefinition"): (
-        Fixed(("spec", "scope")),
-        Fixed(("spec", "group")),
-        Fixed(("spec", "names", "kind")),
-        Fixed(("spec", "names", "plural")),
+        Immutable(("spec", "scope")),
+        Immutable(("spec", "group")),
+        Immutable(("spec", "names", "kind")),
+        Immutable(("spec", "names", "plural")),
     ),
 }
 """Parts by API group and kind."""
-KINDS = frozenset(kind for _, kind in _FIXED)
+KINDS = frozenset(kind for _, kind in _IMMUTABLE)
 """The kinds with such fields."""
 
 
 def is_immutable(manifest: Manifest, change: FieldChange) -> bool:
     """Return whether Kubernetes refuses such a change of an object."""
-    for fixed in _FIXED.get((api_group(manifest), manifest.kind), ()):
-        depth = len(fixed.within)
-        if change.path[:depth] == fixed.within:
+    for part in _IMMUTABLE.get((api_group(manifest), manifest.kind), ()):
+        depth = len(part.within)
+        if change.path[:depth] == part.within:
             below = pattern(change.path[depth:])
-            return not any(f"{below}.".startswith(f"{path}.") for path in fixed.but)
+            return not any(f"{below}.".startswith(f"{path}.") for path in part.mutable)
     return False
 
 

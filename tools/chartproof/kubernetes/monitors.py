@@ -17,17 +17,17 @@ ENDPOINTS = {"ServiceMonitor": "endpoints", "PodMonitor": "podMetricsEndpoints"}
 
 @dataclass(frozen=True)
 class Target:
-    """A Service or workload that a monitor can scrape. `behind` lists its pods' ports."""
+    """A Service or workload that a monitor can scrape."""
 
     manifest: Manifest
     labels: dict[str, Any]
     ports: Sequence[Any]
-    behind: Sequence[Any]
+    pod_ports: Sequence[Any]
 
 
 def watched_targets(release: Release, monitor: Manifest) -> list[Target]:
     """Return the Services or pods in the namespaces that a monitor watches."""
-    return [one for one in _targets(release, monitor.kind) if _watches(monitor, one)]
+    return [target for target in _targets(release, monitor.kind) if _watches(monitor, target)]
 
 
 def selected_targets(monitor: Manifest, targets: Sequence[Target]) -> list[Target]:
@@ -42,19 +42,23 @@ def _targets(release: Release, kind: str) -> Iterator[Target]:
             names = [port.get("name") for port in pod.ports()]
             yield Target(pod.owner, pod.labels, names, names)
         return
+
     for service in release.of_kind("Service"):
-        behind = [port for pod in selected(release, service) for port in pod.ports()]
+        pod_ports = [port for pod in selected(release, service) for port in pod.ports()]
         yield Target(
             service,
             fields(service.metadata, "labels"),
             [port.get("name") for port in ports(service)],
-            [port.get(field) for port in behind for field in ("name", "containerPort")],
+            [port.get(field) for port in pod_ports for field in ("name", "containerPort")],
         )
 
 
 def _watches(monitor: Manifest, target: Target) -> bool:
     namespace_selector = fields(monitor.body, "spec", "namespaceSelector")
+    if namespace_selector.get("any") is True:
+        return True
+
     names = namespace_selector.get("matchNames")
-    own = target.manifest.namespace == monitor.namespace
-    is_named = target.manifest.namespace in names if isinstance(names, list) and names else own
-    return namespace_selector.get("any") is True or is_named
+    if isinstance(names, list) and names:
+        return target.manifest.namespace in names
+    return target.manifest.namespace == monitor.namespace

@@ -13,115 +13,121 @@ from chartproof.chart.manifest import Manifest
 from chartproof.kubernetes.pods import Pod
 from chartproof.paths import FieldPath, each, fields
 
-Fault = tuple[FieldPath, str]
+InvalidName = tuple[FieldPath, str]
 """The path of an invalid name, and the problem."""
 
 _WORD = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?"
 
 
 @dataclass(frozen=True)
-class _Form:
+class _NameFormat:
     """A name format and its description."""
 
     pattern: re.Pattern[str]
-    longest: int
+    max_length: int
     description: str
 
-    def fault(self, what: str, name: str) -> str | None:
-        """Say what is wrong with a name, or None."""
-        if len(name) > self.longest:
-            return f"{what} {name!r} has {len(name)} characters, {self.longest} are allowed"
-        if not self.pattern.fullmatch(name):
-            return f"{what} {name!r} must consist of {self.description}"
-        return None
+    def check(self, path: FieldPath, subject: str, name: str) -> Iterator[InvalidName]:
+        """Yield the problem with a name, if it has one."""
+        if len(name) > self.max_length:
+            allowed = f"{self.max_length} are allowed"
+            yield path, f"{subject} {name!r} has {len(name)} characters, {allowed}"
+        elif not self.pattern.fullmatch(name):
+            yield path, f"{subject} {name!r} must consist of {self.description}"
 
 
-def _label(longest: int = 63) -> _Form:
+def _dns_label(max_length: int = 63) -> _NameFormat:
     description = "lower case letters, digits and '-', with a letter or digit at both ends"
-    return _Form(re.compile(_WORD), longest, description)
+    return _NameFormat(re.compile(_WORD), max_length, description)
 
 
-def _subdomain(longest: int = 253) -> _Form:
+def _dns_subdomain(max_length: int = 253) -> _NameFormat:
     description = "lower case letters, digits, '-' and '.', with a letter or digit at both ends"
-    return _Form(re.compile(rf"{_WORD}(?:\.{_WORD})*"), longest, description)
+    return _NameFormat(re.compile(rf"{_WORD}(?:\.{_WORD})*"), max_length, description)
 
 
-_SERVICE = _Form(
+_SERVICE = _NameFormat(
     re.compile(r"[a-z](?:[-a-z0-9]*[a-z0-9])?"),
     63,
     "lower case letters, digits and '-', with a letter first and no '-' last",
 )
-_WORDS = "letters, digits, '-', '_' and '.', with a letter or digit at both ends"
-_LABEL_NAME = _Form(re.compile(r"[A-Za-z0-9](?:[-.\w]*[A-Za-z0-9])?", re.ASCII), 63, _WORDS)
-_LABEL_VALUE = _Form(re.compile(rf"(?:{_LABEL_NAME.pattern.pattern})?", re.ASCII), 63, _WORDS)
-_DATA_KEY = _Form(
+_LABEL_CHARACTERS = "letters, digits, '-', '_' and '.', with a letter or digit at both ends"
+_LABEL_NAME = _NameFormat(
+    re.compile(r"[A-Za-z0-9](?:[-.\w]*[A-Za-z0-9])?", re.ASCII), 63, _LABEL_CHARACTERS
+)
+_LABEL_VALUE = _NameFormat(
+    re.compile(rf"(?:{_LABEL_NAME.pattern.pattern})?", re.ASCII), 63, _LABEL_CHARACTERS
+)
+_DATA_KEY = _NameFormat(
     re.compile(r"(?!\.\.|\.$)[-.\w]+", re.ASCII),
     253,
     "letters, digits, '-', '_' and '.'",
 )
-_PORT_NAME = _label(15)
+_PORT_NAME = _dns_label(15)
 
 # StatefulSets append a hash to their name for a label, and CronJobs append a timestamp.
-_OF_KIND = {
+_FORMAT_BY_KIND = {
     "Service": _SERVICE,
-    "Namespace": _label(),
-    "StatefulSet": _subdomain(52),
-    "CronJob": _subdomain(52),
-    "Job": _subdomain(63),
+    "Namespace": _dns_label(),
+    "StatefulSet": _dns_subdomain(52),
+    "CronJob": _dns_subdomain(52),
+    "Job": _dns_subdomain(63),
 }
-_FREE = {"Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"}
+_KINDS_WITH_ANY_NAME = {"Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"}
 
 
-def faults(manifest: Manifest) -> Iterator[Fault]:
+def invalid_names(manifest: Manifest) -> Iterator[InvalidName]:
     """Yield an object's invalid names, labels and keys."""
-    if manifest.name and manifest.kind not in _FREE:
-        form = _OF_KIND.get(manifest.kind, _subdomain())
-        yield from _fault_at(("metadata", "name"), form.fault("the name", manifest.name))
-    yield from _of_metadata(manifest, ("metadata",))
+    if manifest.name and manifest.kind not in _KINDS_WITH_ANY_NAME:
+        name_format = _FORMAT_BY_KIND.get(manifest.kind, _dns_subdomain())
+        yield from name_format.check(("metadata", "name"), "the name", manifest.name)
+
+    yield from _check_metadata(manifest, ("metadata",))
+
     if manifest.kind in ("ConfigMap", "Secret"):
         for field in ("data", "stringData", "binaryData"):
             for key in fields(manifest.body, field):
-                yield from _fault_at((field, key), _DATA_KEY.fault("the key", str(key)))
+                yield from _DATA_KEY.check((field, key), "the key", str(key))
 
 
-def faults_of_pod(pod: Pod) -> Iterator[Fault]:
+def invalid_pod_names(pod: Pod) -> Iterator[InvalidName]:
     """Yield a pod's invalid labels and container, port and volume names."""
     if pod.path:
-        yield from _of_metadata(pod.owner, (*pod.path, "metadata"))
+        yield from _check_metadata(pod.owner, (*pod.path, "metadata"))
+
     for path, container in pod.containers():
-        yield from _named(path, container, "the container", _label())
+        yield from _check_item_name(path, container, "the container", _dns_label())
         for at, port in each(pod.owner.body, *path, "ports"):
             if port.get("name") not in (None, ""):  # a port needs no name
-                yield from _named(at, port, "the port", _PORT_NAME)
+                yield from _check_item_name(at, port, "the port", _PORT_NAME)
+
     for key in fields(pod.owner.body, *pod.spec, "nodeSelector"):
-        yield from _of_key((*pod.spec, "nodeSelector", key), str(key))
+        yield from _check_key((*pod.spec, "nodeSelector", key), str(key))
+
     for at, volume in each(pod.owner.body, *pod.spec, "volumes"):
-        yield from _named(at, volume, "the volume", _label())
+        yield from _check_item_name(at, volume, "the volume", _dns_label())
 
 
-def _of_metadata(manifest: Manifest, path: FieldPath) -> Iterator[Fault]:
+def _check_metadata(manifest: Manifest, path: FieldPath) -> Iterator[InvalidName]:
     for field in ("labels", "annotations"):
         for key, value in fields(manifest.body, *path, field).items():
             at = (*path, field, key)
             # The API server lowercases annotation keys before validating them.
             text = str(key).lower() if field == "annotations" else str(key)
-            yield from _of_key(at, text)
+            yield from _check_key(at, text)
             if field == "labels" and isinstance(value, str):
-                yield from _fault_at(at, _LABEL_VALUE.fault("the label", value))
+                yield from _LABEL_VALUE.check(at, "the label", value)
 
 
-def _of_key(path: FieldPath, key: str) -> Iterator[Fault]:
+def _check_key(path: FieldPath, key: str) -> Iterator[InvalidName]:
     prefix, _, name = key.rpartition("/")
-    yield from _fault_at(path, _LABEL_NAME.fault("the key", name))
+    yield from _LABEL_NAME.check(path, "the key", name)
     if prefix:
-        yield from _fault_at(path, _subdomain().fault("the prefix", prefix))
+        yield from _dns_subdomain().check(path, "the prefix", prefix)
 
 
-def _named(path: FieldPath, item: dict[str, Any], what: str, form: _Form) -> Iterator[Fault]:
+def _check_item_name(
+    path: FieldPath, item: dict[str, Any], subject: str, name_format: _NameFormat
+) -> Iterator[InvalidName]:
     if "name" in item:
-        yield from _fault_at((*path, "name"), form.fault(what, str(item["name"])))
-
-
-def _fault_at(path: FieldPath, fault: str | None) -> Iterator[Fault]:
-    if fault:
-        yield path, fault
+        yield from name_format.check((*path, "name"), subject, str(item["name"]))

@@ -2,9 +2,9 @@
 
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
+from chartproof.kubernetes.crds import custom_resources
 from chartproof.kubernetes.reference_fields import SECRET
 from chartproof.kubernetes.schemas import group_of
-from chartproof.kubernetes.served import schemas_of
 from chartproof.paths import leaves
 
 _PASSIVE_GROUPS = (
@@ -23,9 +23,9 @@ _PASSIVE_GROUPS = (
 )
 """API groups whose operators create nothing, or only what `generated` covers.
 
-The kinds in `_PROGRAMS` are exceptions.
+The kinds in `_ACTIVE_KINDS` are exceptions.
 """
-_PROGRAMS = {"Alertmanager", "Prometheus", "PrometheusAgent", "ThanosRuler"}
+_ACTIVE_KINDS = {"Alertmanager", "Prometheus", "PrometheusAgent", "ThanosRuler"}
 
 
 def operator_resource_for(release: Release, name: str, *kinds: str) -> Manifest | None:
@@ -34,13 +34,11 @@ def operator_resource_for(release: Release, name: str, *kinds: str) -> Manifest 
     Operators derive names from the resource, such as `db-rw` for the Cluster `db`. A Secret may
     also be named in the spec, like a VaultStaticSecret's `destination.name`.
     """
-    built_in, _ = schemas_of(release)
-    for manifest in release.manifests:
-        group = group_of(manifest.api_version)
-        is_custom = "." in group and group not in built_in.groups
-        creates_objects = manifest.kind in _PROGRAMS or not group.endswith(_PASSIVE_GROUPS)
-        if not (is_custom and creates_objects):
+    for manifest in custom_resources(release):
+        is_passive = group_of(manifest.api_version).endswith(_PASSIVE_GROUPS)
+        if is_passive and manifest.kind not in _ACTIVE_KINDS:
             continue
+
         if manifest.name and name.startswith(manifest.name):
             return manifest
         if SECRET in kinds and any(text == name for _, text in leaves(manifest.body.get("spec"))):

@@ -28,7 +28,7 @@ HANDLERS = (
 )
 """The paths of a container's probes and lifecycle handlers."""
 # "Well-Known Labels, Annotations and Taints" of the Kubernetes documentation; `*` is the owner.
-_ADDED = {
+_CONTROLLER_LABELS = {
     "StatefulSet": {
         "apps.kubernetes.io/pod-index": r"\d+",
         "controller-revision-hash": ".+",
@@ -78,34 +78,40 @@ class Pod:
         return [label for label in missed if not self._may_carry(label, str(selector[label]))]
 
     def _may_carry(self, label: str, value: str) -> bool:
-        form = _ADDED.get(self.owner.kind, {}).get(label)
-        name = re.escape(self.owner.name)
-        return form is not None and bool(re.fullmatch(form.replace("*", name), value))
+        pattern = _CONTROLLER_LABELS.get(self.owner.kind, {}).get(label)
+        if pattern is None:
+            return False
+        return bool(re.fullmatch(pattern.replace("*", re.escape(self.owner.name)), value))
 
 
 @cached_per_release
 def pods(release: Release) -> list[Pod]:
     """Return all pods and pod templates, including those in custom resources."""
     found = [Pod(manifest, TEMPLATE[manifest.kind]) for manifest in release.of_kind(*TEMPLATE)]
-    usual = TEMPLATE["Deployment"]
-    others = (
-        it for it in release.manifests if it.kind not in TEMPLATE and "containers:" in it.text
-    )
-    return found + [
-        Pod(it, usual) for it in others if any(each(it.body, *usual, "spec", "containers"))
-    ]
+
+    # Custom workloads, such as Argo's Rollout, keep their template where a Deployment does.
+    path = TEMPLATE["Deployment"]
+    for manifest in release.manifests:
+        if manifest.kind in TEMPLATE or "containers:" not in manifest.text:
+            continue
+        if any(each(manifest.body, *path, "spec", "containers")):
+            found.append(Pod(manifest, path))
+    return found
+
+
+def pods_in(release: Release, namespace: str) -> list[Pod]:
+    """Return the pods and pod templates in a namespace."""
+    return [pod for pod in pods(release) if pod.owner.namespace == namespace]
 
 
 def unmatched(selector: Mapping[str, Any], labels: Mapping[str, Any]) -> list[str]:
     """Return the keys of `selector` that are missing or different in `labels`."""
-    return [label for label, required in selector.items() if labels.get(label) != required]
+    return [label for label, wanted in selector.items() if labels.get(label) != wanted]
 
 
 def selected(release: Release, service: Manifest) -> list[Pod]:
     """Return the pods that a Service sends traffic to."""
-    required = fields(service.body, "spec", "selector")
-    return [
-        pod
-        for pod in pods(release)
-        if required and pod.owner.namespace == service.namespace and not pod.lacks(required)
-    ]
+    selector = fields(service.body, "spec", "selector")
+    if not selector:
+        return []
+    return [pod for pod in pods_in(release, service.namespace) if not pod.lacks(selector)]

@@ -20,7 +20,10 @@ def is_configured(release: Release, port: int, under: str) -> bool:
     `under`, such as `livenessProbe.httpGet.port`.
     """
     number = re.compile(rf"(?<![\d.]){port}(?![\d.])")
-    return any(number.search(text_at(*place)) for place in texts(release)) or any(
+    if any(number.search(text_at(*place)) for place in texts(release)):
+        return True
+
+    return any(
         str(value) == str(port) and any(under in str(step).lower() for step in path)
         for path, value in leaves(release.all_values)
     )

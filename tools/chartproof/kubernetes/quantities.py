@@ -18,13 +18,14 @@ _QUANTITY = re.compile(
 
 def quantity(text: Any) -> Decimal | None:
     """Parse a quantity from a string or number, or return None."""
-    found = _QUANTITY.fullmatch(str(text).strip())
-    if found is None:
+    match = _QUANTITY.fullmatch(str(text).strip())
+    if match is None:
         return None
-    number = Decimal(found["number"])
-    if found["exponent"]:
-        return number.scaleb(int(found["exponent"]))
-    factor = _SUFFIXES.get(found["suffix"])
+
+    number = Decimal(match["number"])
+    if match["exponent"]:
+        return number.scaleb(int(match["exponent"]))
+    factor = _SUFFIXES.get(match["suffix"])
     return None if factor is None else number * factor
 
 
@@ -36,10 +37,11 @@ def is_quantity(text: str) -> bool:
 
 def corrected_quantity(text: str) -> str | None:
     """Suggest a valid spelling, such as 128Mi for 128MiB, or return None."""
-    found = re.fullmatch(r"([\d.]+) ?([KMGTPE])(I?)B?", text.strip().upper())
-    if found is None:
+    match = re.fullmatch(r"([\d.]+) ?([KMGTPE])(I?)B?", text.strip().upper())
+    if match is None:
         return None
-    number, letter, binary = found.groups()
+
+    number, letter, binary = match.groups()
     if binary:
         return f"{number}{letter}i"
     return number + letter.replace("K", "k")

@@ -46,13 +46,13 @@ def may_create(release: Release, *resources: str) -> bool:
     """Return whether a role of the release lets its holder create one of these resources."""
     accepted = {"*", *resources}
     return any(
-        _CREATE & _words(rule.get("verbs")) and accepted & _words(rule.get("resources"))
+        _CREATE & _string_set(rule.get("verbs")) and accepted & _string_set(rule.get("resources"))
         for role in release.of_kind("Role", "ClusterRole")
         for _, rule in each(role.body, "rules")
     )
 
 
-def _words(listed: object) -> set[str]:
+def _string_set(listed: object) -> set[str]:
     return set(map(str, listed)) if isinstance(listed, list) else set()
 
 
@@ -61,8 +61,8 @@ def kinds_of(rule: Mapping[str, Any]) -> dict[str, str]:
 
     Return {} if it also covers an unknown resource, which its `resourceNames` may refer to.
     """
-    groups = _words(rule.get("apiGroups"))
-    resources = {resource.partition("/")[0] for resource in _words(rule.get("resources"))}
+    groups = _string_set(rule.get("apiGroups"))
+    resources = {resource.partition("/")[0] for resource in _string_set(rule.get("resources"))}
     known = {
         kind: resource
         for (group, resource), kind in _KINDS.items()

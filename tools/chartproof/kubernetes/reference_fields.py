@@ -14,46 +14,46 @@ CONFIG_MAP, SECRET, SERVICE = "ConfigMap", "Secret", "Service"
 
 
 @dataclass(frozen=True)
-class Place:
+class ReferenceField:
     """A field that refers to an object of `kind`, unless a sibling `kind` field overrides it.
 
     `within` is the path of a mapping, with `*` for every list item. `name` and `key` are fields of
-    that mapping. `needs` lists keys that the target must always have. `may_be_empty` allows an
-    empty name, and `is_vital` means that a missing target is fatal.
+    that mapping. `required_keys` lists keys that the target must always have. `may_be_empty` allows an
+    empty name, and `is_essential` means that a missing target is fatal.
     """
 
     kind: str
     within: str
     name: str = "name"
     key: str | None = None
-    needs: tuple[str, ...] = ()
+    required_keys: tuple[str, ...] = ()
     may_be_empty: bool = False
-    is_vital: bool = True
+    is_essential: bool = True
 
-    def asking(self, body: Any) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
+    def find_in(self, body: Any) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
         """Yield (path, mapping) for each match of `within`."""
-        return spread(body, self.within.split(".") if self.within else ())
+        return mappings_at(body, self.within.split(".") if self.within else ())
 
 
-def spread(
-    body: Any, path: Sequence[str], above: FieldPath = ()
+def mappings_at(
+    body: Any, path: Sequence[str], prefix: FieldPath = ()
 ) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
     """Yield the path and body of every mapping at `path`, in which `*` is every item of a list."""
     if not path:
         if isinstance(body, dict):
-            yield above, body
+            yield prefix, body
     elif path[0] == "*":
         for index, item in enumerate(body if isinstance(body, list) else []):
-            yield from spread(item, path[1:], (*above, index))
+            yield from mappings_at(item, path[1:], (*prefix, index))
     elif body is not None:
-        yield from spread(dig(body, path[0]), path[1:], (*above, path[0]))
+        yield from mappings_at(dig(body, path[0]), path[1:], (*prefix, path[0]))
 
 
-def _optional_field(kind: str, field: str, within: str = "") -> Place:
-    return Place(kind, within, field, may_be_empty=True)
+def _optional_field(kind: str, field: str, within: str = "") -> ReferenceField:
+    return ReferenceField(kind, within, field, may_be_empty=True)
 
 
-def _of_monitor(endpoint: str) -> tuple[Place, ...]:
+def _monitor_fields(endpoint: str) -> tuple[ReferenceField, ...]:
     secrets = (
         "basicAuth.username",
         "basicAuth.password",
@@ -62,95 +62,103 @@ def _of_monitor(endpoint: str) -> tuple[Place, ...]:
         "tlsConfig.ca.secret",
         "tlsConfig.cert.secret",
     )
-    configured = ("tlsConfig.ca.configMap", "tlsConfig.cert.configMap")
+    config_maps = ("tlsConfig.ca.configMap", "tlsConfig.cert.configMap")
     return (
-        *(Place(SECRET, f"{endpoint}.{field}", key="key") for field in secrets),
-        *(Place(CONFIG_MAP, f"{endpoint}.{field}", key="key") for field in configured),
+        *(ReferenceField(SECRET, f"{endpoint}.{field}", key="key") for field in secrets),
+        *(ReferenceField(CONFIG_MAP, f"{endpoint}.{field}", key="key") for field in config_maps),
     )
 
 
 IN_PODS = (
     *(
-        place
+        field
         for containers in ("initContainers.*", "containers.*")
-        for place in (
-            Place(CONFIG_MAP, f"{containers}.envFrom.*.configMapRef"),
-            Place(SECRET, f"{containers}.envFrom.*.secretRef"),
-            Place(CONFIG_MAP, f"{containers}.env.*.valueFrom.configMapKeyRef", key="key"),
-            Place(SECRET, f"{containers}.env.*.valueFrom.secretKeyRef", key="key"),
+        for field in (
+            ReferenceField(CONFIG_MAP, f"{containers}.envFrom.*.configMapRef"),
+            ReferenceField(SECRET, f"{containers}.envFrom.*.secretRef"),
+            ReferenceField(CONFIG_MAP, f"{containers}.env.*.valueFrom.configMapKeyRef", key="key"),
+            ReferenceField(SECRET, f"{containers}.env.*.valueFrom.secretKeyRef", key="key"),
         )
     ),
-    Place(CONFIG_MAP, "volumes.*.configMap"),
-    Place(SECRET, "volumes.*.secret", name="secretName"),
-    Place(CONFIG_MAP, "volumes.*.projected.sources.*.configMap"),
-    Place(SECRET, "volumes.*.projected.sources.*.secret"),
-    Place(SECRET, "volumes.*.csi.nodePublishSecretRef"),
-    Place("PersistentVolumeClaim", "volumes.*.persistentVolumeClaim", name="claimName"),
-    Place(SECRET, "imagePullSecrets.*"),
+    ReferenceField(CONFIG_MAP, "volumes.*.configMap"),
+    ReferenceField(SECRET, "volumes.*.secret", name="secretName"),
+    ReferenceField(CONFIG_MAP, "volumes.*.projected.sources.*.configMap"),
+    ReferenceField(SECRET, "volumes.*.projected.sources.*.secret"),
+    ReferenceField(SECRET, "volumes.*.csi.nodePublishSecretRef"),
+    ReferenceField("PersistentVolumeClaim", "volumes.*.persistentVolumeClaim", name="claimName"),
+    ReferenceField(SECRET, "imagePullSecrets.*"),
     _optional_field("ServiceAccount", "serviceAccountName"),
     _optional_field("PriorityClass", "priorityClassName"),
     _optional_field("RuntimeClass", "runtimeClassName"),
 )
-"""Places in a pod's spec."""
+"""References in a pod's spec."""
 
 BACKENDS = {
     "Ingress": (
-        Place(SERVICE, "spec.defaultBackend.service"),
-        Place(SERVICE, "spec.rules.*.http.paths.*.backend.service"),
+        ReferenceField(SERVICE, "spec.defaultBackend.service"),
+        ReferenceField(SERVICE, "spec.rules.*.http.paths.*.backend.service"),
     ),
     **dict.fromkeys(
         ("HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"),
         (
-            Place(SERVICE, "spec.rules.*.backendRefs.*"),
-            Place(SERVICE, "spec.rules.*.filters.*.requestMirror.backendRef"),
+            ReferenceField(SERVICE, "spec.rules.*.backendRefs.*"),
+            ReferenceField(SERVICE, "spec.rules.*.filters.*.requestMirror.backendRef"),
         ),
     ),
     **dict.fromkeys(
         ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"),
-        (Place(SERVICE, "webhooks.*.clientConfig.service"),),
+        (ReferenceField(SERVICE, "webhooks.*.clientConfig.service"),),
     ),
-    "APIService": (Place(SERVICE, "spec.service"),),
+    "APIService": (ReferenceField(SERVICE, "spec.service"),),
 }
 """References to backend Services, by kind. Most include a port."""
 
-_ROLE = (Place("Role", "roleRef"), Place("ServiceAccount", "subjects.*"))
-_TRIGGERS = Place("TriggerAuthentication", "spec.triggers.*.authenticationRef")
+_ROLE = (ReferenceField("Role", "roleRef"), ReferenceField("ServiceAccount", "subjects.*"))
+_TRIGGERS = ReferenceField("TriggerAuthentication", "spec.triggers.*.authenticationRef")
 
 IN_OBJECTS = {
     "ServiceAccount": (
-        Place(SECRET, "imagePullSecrets.*"),
-        Place(SECRET, "secrets.*", is_vital=False),
+        ReferenceField(SECRET, "imagePullSecrets.*"),
+        ReferenceField(SECRET, "secrets.*", is_essential=False),
     ),
     "RoleBinding": _ROLE,
     "ClusterRoleBinding": _ROLE,
     "Ingress": (
         *BACKENDS["Ingress"],
-        Place(SECRET, "spec.tls.*", "secretName", needs=("tls.crt", "tls.key"), may_be_empty=True),
+        ReferenceField(
+            SECRET,
+            "spec.tls.*",
+            "secretName",
+            required_keys=("tls.crt", "tls.key"),
+            may_be_empty=True,
+        ),
         _optional_field("IngressClass", "ingressClassName", "spec"),
     ),
     "Gateway": (
-        Place(SECRET, "spec.listeners.*.tls.certificateRefs.*", needs=("tls.crt", "tls.key")),
+        ReferenceField(
+            SECRET, "spec.listeners.*.tls.certificateRefs.*", required_keys=("tls.crt", "tls.key")
+        ),
     ),
     "StatefulSet": (
-        Place(SERVICE, "spec", "serviceName", may_be_empty=True, is_vital=False),
+        ReferenceField(SERVICE, "spec", "serviceName", may_be_empty=True, is_essential=False),
         _optional_field("StorageClass", "storageClassName", "spec.volumeClaimTemplates.*.spec"),
     ),
     "PersistentVolumeClaim": (_optional_field("StorageClass", "storageClassName", "spec"),),
-    "HorizontalPodAutoscaler": (Place("Deployment", "spec.scaleTargetRef"),),
-    "VerticalPodAutoscaler": (Place("Deployment", "spec.targetRef"),),
-    "ScaledObject": (Place("Deployment", "spec.scaleTargetRef"), _TRIGGERS),
+    "HorizontalPodAutoscaler": (ReferenceField("Deployment", "spec.scaleTargetRef"),),
+    "VerticalPodAutoscaler": (ReferenceField("Deployment", "spec.targetRef"),),
+    "ScaledObject": (ReferenceField("Deployment", "spec.scaleTargetRef"), _TRIGGERS),
     "ScaledJob": (_TRIGGERS,),
     "TriggerAuthentication": (
-        Place(SECRET, "spec.secretTargetRef.*", key="key"),
-        Place(CONFIG_MAP, "spec.configMapTargetRef.*", key="key"),
+        ReferenceField(SECRET, "spec.secretTargetRef.*", key="key"),
+        ReferenceField(CONFIG_MAP, "spec.configMapTargetRef.*", key="key"),
     ),
-    "ServiceMonitor": _of_monitor("spec.endpoints.*"),
-    "PodMonitor": _of_monitor("spec.podMetricsEndpoints.*"),
-    "Certificate": (Place("Issuer", "spec.issuerRef"),),
-    **{kind: places for kind, places in BACKENDS.items() if kind != "Ingress"},
+    "ServiceMonitor": _monitor_fields("spec.endpoints.*"),
+    "PodMonitor": _monitor_fields("spec.podMetricsEndpoints.*"),
+    "Certificate": (ReferenceField("Issuer", "spec.issuerRef"),),
+    **{kind: fields for kind, fields in BACKENDS.items() if kind != "Ingress"},
     **{
-        kind: (Place("Gateway", "spec.parentRefs.*"), *places)
-        for kind, places in BACKENDS.items()
+        kind: (ReferenceField("Gateway", "spec.parentRefs.*"), *fields)
+        for kind, fields in BACKENDS.items()
         if kind.endswith("Route")
     },
 }

@@ -15,13 +15,13 @@ from chartproof.kubernetes.reference_fields import (
     IN_PODS,
     SECRET,
     SERVICE,
-    Place,
+    ReferenceField,
 )
-from chartproof.kubernetes.scope import place_of
+from chartproof.kubernetes.scope import namespace_of
 from chartproof.paths import FieldPath, dig, each
 
-_PEOPLE = {"User", "Group"}
-_HTTPS = 443
+_NOT_OBJECTS = {"User", "Group"}
+_DEFAULT_WEBHOOK_PORT = 443
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,7 @@ class Reference:
 
     `path` and `key_path` locate the name and the key in `manifest`. `namespace` is empty for
     cluster-scoped targets. A missing target is fine if `optional`, and otherwise fatal if
-    `is_vital`.
+    `is_essential`.
     """
 
     manifest: Manifest
@@ -41,7 +41,7 @@ class Reference:
     key: str | None = None
     key_path: FieldPath = ()
     optional: bool = False
-    is_vital: bool = True
+    is_essential: bool = True
 
     @property
     def target(self) -> tuple[str, str, str]:
@@ -53,17 +53,17 @@ class Reference:
 def references(release: Release) -> Iterator[Reference]:
     """Yield all references of the release."""
     for pod in pods(release):
-        for place in IN_PODS:
-            yield from _at(pod.owner, place, pod.spec)
+        for field in IN_PODS:
+            yield from _references_in(pod.owner, field, pod.spec)
     for manifest in release.of_kind(*IN_OBJECTS):
-        for place in IN_OBJECTS[manifest.kind]:
-            yield from _at(manifest, place)
+        for field in IN_OBJECTS[manifest.kind]:
+            yield from _references_in(manifest, field)
 
 
 def find(release: Release, reference: Reference) -> Manifest | None:
     """Return the object that a reference names, or None."""
     for manifest in release.of_kind(reference.kind):
-        if (manifest.name, place_of(manifest)) == (reference.name, reference.namespace):
+        if (manifest.name, namespace_of(manifest)) == (reference.name, reference.namespace):
             return manifest
     return None
 
@@ -81,27 +81,32 @@ def backend_port(reference: Reference) -> tuple[FieldPath, Any]:
         field = "name" if "name" in port else "number"
         return (*backend, "port", field), port.get(field)
     if port is None and reference.manifest.kind.endswith(("WebhookConfiguration", "APIService")):
-        return reference.path, _HTTPS
+        return reference.path, _DEFAULT_WEBHOOK_PORT
     return (*backend, "port"), port
 
 
-def _at(manifest: Manifest, place: Place, above: FieldPath = ()) -> Iterator[Reference]:
-    """Yield the references at `place`, relative to the path `above`."""
-    for below, source in place.asking(dig(manifest.body, *above)):
-        path = (*above, *below)
-        kind, name = str(source.get("kind") or place.kind), _text(source.get(place.name))
-        if kind in _PEOPLE or (place.may_be_empty and not name):
+def _references_in(
+    manifest: Manifest, field: ReferenceField, prefix: FieldPath = ()
+) -> Iterator[Reference]:
+    """Yield the references at `field`, relative to the path `prefix`."""
+    for relative_path, source in field.find_in(dig(manifest.body, *prefix)):
+        path = (*prefix, *relative_path)
+        kind = str(source.get("kind") or field.kind)
+        name = _text(source.get(field.name))
+        if kind in _NOT_OBJECTS or (field.may_be_empty and not name):
             continue
+
         namespace = effective_namespace(kind, _text(source.get("namespace")) or manifest.namespace)
         optional = source.get("optional") is True
-        arguments = (manifest, kind, name, namespace, (*path, place.name))
-        if place.key is None:
-            yield Reference(*arguments, optional=optional, is_vital=place.is_vital)
+        arguments = (manifest, kind, name, namespace, (*path, field.name))
+        if field.key is None:
+            yield Reference(*arguments, optional=optional, is_essential=field.is_essential)
         else:
-            key = _text(source.get(place.key))
-            yield Reference(*arguments, key, (*path, place.key), optional)
-        for key in place.needs:
-            yield Reference(*arguments, key, (*path, place.name), optional)
+            key = _text(source.get(field.key))
+            yield Reference(*arguments, key, (*path, field.key), optional)
+
+        for key in field.required_keys:
+            yield Reference(*arguments, key, (*path, field.name), optional)
         if kind in (CONFIG_MAP, SECRET):
             for item, picked in each(manifest.body, *path, "items"):
                 yield Reference(*arguments, _text(picked.get("key")), (*item, "key"), optional)

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from jsonschema_rs import Draft202012, Draft202012Validator, Registry, ValidationError
 
+from chartproof.chart.manifest import Manifest
 from chartproof.errors import ChartproofError, nearest
 from chartproof.paths import FieldPath, dig, fields
 
@@ -23,15 +24,27 @@ Version = tuple[int, int]
 
 _ROOT = "https://kubernetes.io/api/_definitions.json"
 _SCALARS = (bool, int, float)
-_NAMES = {bool: "a boolean", int: "a number", float: "a number", str: "a string", list: "a list"}
+_TYPE_NAMES = {
+    bool: "a boolean",
+    int: "a number",
+    float: "a number",
+    str: "a string",
+    list: "a list",
+}
 
 
-class Fault(NamedTuple):
+class Violation(NamedTuple):
     """A schema violation, with an optional suggestion."""
 
     path: FieldPath
     problem: str
     hint: str | None = None
+
+    def describe(self, manifest: Manifest) -> str:
+        """Return the problem as a sentence that names the field."""
+        if self.problem.startswith("unknown"):
+            return self.problem
+        return f"{manifest.field_name(self.path) or manifest.kind} {self.problem}"
 
 
 @dataclass(frozen=True)
@@ -59,14 +72,17 @@ class Schemas:
         """List the API versions that serve a kind."""
         return [api_version for api_version, served in self.kinds if served == kind]
 
-    def faults(self, api_version: str, kind: str, body: Any) -> list[Fault]:
+    def validate(self, api_version: str, kind: str, body: Any) -> list[Violation]:
         """Validate an object. Unknown kinds always pass."""
         definition = self.kinds.get((api_version, kind))
         if definition is None:
             return []
-        given = _as_json(body)
-        errors = self._validator_of(definition).iter_errors(given)
-        return list(dict.fromkeys(it for error in errors for it in self._explain(error, given)))
+
+        instance = _as_json(body)
+        violations: list[Violation] = []
+        for error in self._validator_of(definition).iter_errors(instance):
+            violations += self._explain(error, instance)
+        return list(dict.fromkeys(violations))
 
     @cached_property
     def _validator_of(self) -> Callable[[str], Draft202012Validator]:
@@ -79,27 +95,29 @@ class Schemas:
 
         return validator_of
 
-    def _explain(self, error: ValidationError, body: Any) -> Iterator[Fault]:
+    def _explain(self, error: ValidationError, body: Any) -> Iterator[Violation]:
         """Describe a validation error without showing the value, which may be secret."""
         *location, keyword = error.schema_path
         schema = fields({"$defs": self.definitions}, *location)
+
         path: FieldPath = ()
         for step in error.instance_path:  # it has numeric keys as integers
             path += (step if isinstance(dig(body, *path), list) else str(step),)
+
         found = error.instance
         if keyword == "additionalProperties":
             known = fields(schema, "properties")
             for key in sorted(fields(found).keys() - known.keys()):
-                yield Fault((*path, key), f"unknown field {key!r}", nearest(key, known))
+                yield Violation((*path, key), f"unknown field {key!r}", nearest(key, known))
         elif keyword == "required":
             missing = [key for key in schema["required"] if key not in fields(found)]
-            yield Fault(path, f"lacks {', '.join(missing)}")
+            yield Violation(path, f"lacks {', '.join(missing)}")
         else:
             alternatives = schema.get("oneOf", [schema])
             types = [kind for one in alternatives for kind in _types(one) if kind != "null"]
             quote = ": quote it" if types == ["string"] and type(found) in _SCALARS else ""
-            is_a = _NAMES.get(type(found), "a map")
-            yield Fault(path, f"is {is_a} where {' or '.join(types)} is expected{quote}")
+            actual = _TYPE_NAMES.get(type(found), "a map")
+            yield Violation(path, f"is {actual} where {' or '.join(types)} is expected{quote}")
 
 
 def group_of(api_version: str) -> str:

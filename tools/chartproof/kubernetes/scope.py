@@ -40,7 +40,7 @@ def api_group(manifest: Manifest) -> str:
     return _MOVED.get(manifest.kind, group) if group == "extensions" else group
 
 
-def place_of(manifest: Manifest) -> str:
+def namespace_of(manifest: Manifest) -> str:
     """Return an object's namespace, or "" if it is cluster-scoped."""
     return effective_namespace(manifest.kind, manifest.namespace)
 
@@ -50,7 +50,7 @@ def selects_cluster_component(labels: Mapping[str, Any]) -> bool:
     return any(labels.get(key) in names for key, names in _CLUSTER_COMPONENTS.items())
 
 
-def is_everywhere(kind: str, namespace: str, name: str) -> bool:
+def exists_in_every_cluster(kind: str, namespace: str, name: str) -> bool:
     """Return whether every cluster has that object."""
     if (kind, namespace, name) == ("Service", "default", "kubernetes"):
         return True

@@ -5,7 +5,7 @@ from typing import Any
 
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
-from chartproof.kubernetes.pods import Pod, pods, unmatched
+from chartproof.kubernetes.pods import Pod, pods_in, unmatched
 from chartproof.paths import FieldPath, each, fields
 
 Labels = Mapping[str, Any]
@@ -16,10 +16,10 @@ POLICIES = {"PodDisruptionBudget": "selector", "NetworkPolicy": "podSelector"}
 
 def matches(selector: Labels, labels: Labels) -> bool:
     """Return whether labels satisfy a selector's matchLabels and matchExpressions."""
-    expressions = (expression for _, expression in each(selector, "matchExpressions"))
-    return not unmatched(fields(selector, "matchLabels"), labels) and all(
-        _satisfies(expression, labels) for expression in expressions
-    )
+    if unmatched(fields(selector, "matchLabels"), labels):
+        return False
+    expressions = each(selector, "matchExpressions")
+    return all(_satisfies(expression, labels) for _, expression in expressions)
 
 
 def selects(selector: Labels, pod: Pod) -> bool:
@@ -45,8 +45,7 @@ def is_empty(selector: Labels) -> bool:
 def policy_pods(release: Release, policy: Manifest) -> list[Pod]:
     """Return the pods that a PodDisruptionBudget or NetworkPolicy selects."""
     selector = fields(policy.body, "spec", POLICIES[policy.kind])
-    local_pods = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
-    return [pod for pod in local_pods if selects(selector, pod)]
+    return [pod for pod in pods_in(release, policy.namespace) if selects(selector, pod)]
 
 
 def _satisfies(expression: Labels, labels: Labels) -> bool:

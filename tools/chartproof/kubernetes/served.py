@@ -7,9 +7,9 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.kubernetes.keyed_lists import Duplicate, duplicates
 from chartproof.kubernetes.schemas import (
-    Fault,
     Schemas,
     Version,
+    Violation,
     parse_version,
     schemas_for,
     versions,
@@ -26,17 +26,18 @@ def schemas_of(release: Release) -> tuple[Schemas, str | None]:
     closest = min(max(requested, available[0]), available[-1])
     if closest == requested:
         return schemas_for(closest), None
-    reservation = (
+
+    note = (
         f"there are no schemas for Kubernetes {format_version(requested)}: "
         f"validated objects against {format_version(closest)}"
     )
-    return schemas_for(closest), reservation
+    return schemas_for(closest), note
 
 
 @lru_cache(maxsize=1024)
-def faults_of(manifest: Manifest, version: Version) -> list[Fault]:
+def schema_violations(manifest: Manifest, version: Version) -> list[Violation]:
     """Validate an object. Cached, because cases render mostly the same documents."""
-    return schemas_for(version).faults(manifest.api_version, manifest.kind, manifest.body)
+    return schemas_for(version).validate(manifest.api_version, manifest.kind, manifest.body)
 
 
 @lru_cache(maxsize=1024)
@@ -46,6 +47,6 @@ def duplicates_of(manifest: Manifest, version: Version) -> list[Duplicate]:
     return list(found)
 
 
-def format_version(version: tuple[int, int]) -> str:
+def format_version(version: Version) -> str:
     """Write a version as `1.36`."""
     return "{}.{}".format(*version)

@@ -29,6 +29,7 @@ def needs_pod_dns(release: Release, stateful_set: Manifest) -> bool:
     """Return whether a StatefulSet has several pods, or the release uses the DNS name of one."""
     if dig(stateful_set.body, "spec", "replicas") not in (None, 0, 1):
         return True
+
     service = dig(stateful_set.body, "spec", "serviceName")
     pod_name = re.compile(
         rf"{re.escape(stateful_set.name)}-0\.|[\w)}}]\.{re.escape(str(service))}\b"

@@ -25,17 +25,21 @@ def causes(status: Mapping[str, Any], body: Mapping[str, Any]) -> Iterator[tuple
     """
     listed = [cause for _, cause in each(status, "details", "causes")]
     for cause in listed:
-        field, text = str(cause.get("field") or ""), _without_value(str(cause.get("message")))
-        yield _path(field, body), f"{field}: {text}" if field else text
+        field = str(cause.get("field") or "")
+        text = _without_value(str(cause.get("message")))
+        yield _parse_field(field, body), f"{field}: {text}" if field else text
     if listed:
         return
+
+    # Decoding errors have no causes: their fields are only in the message.
     message = str(status.get("message"))
     unknown = _UNKNOWN_FIELD.findall(message)
     for field in unknown:
-        yield _path(field, body), f"unknown field {field}"
+        yield _parse_field(field, body), f"unknown field {field}"
     if not unknown:
         mistyped = _MISTYPED_FIELD.search(message)
-        yield _path(mistyped[1], body) if mistyped else (), message
+        path = _parse_field(mistyped[1], body) if mistyped else ()
+        yield path, message
 
 
 def without_secrets(text: str, release: Release) -> str:
@@ -48,6 +52,7 @@ def without_secrets(text: str, release: Release) -> str:
             secrets.add(value)
             with suppress(ValueError):
                 secrets.add(base64.b64decode(value).decode())
+
     for value in sorted(secrets, key=len, reverse=True):
         if len(value) >= _SHORTEST_SECRET:
             text = text.replace(value, "***")
@@ -59,7 +64,9 @@ def _without_value(message: str) -> str:
     start = _BEFORE_VALUE.match(message)
     if start is None:
         return message
-    label, depth = start[0].removesuffix(": "), 0
+
+    label = start[0].removesuffix(": ")
+    depth = 0
     for token in _TOKEN.finditer(message, start.end()):
         if token[0] in ("{", "[", "("):
             depth += 1
@@ -67,12 +74,13 @@ def _without_value(message: str) -> str:
             depth -= 1
         elif token[0] == ": " and depth == 0:
             return f"{label}: {message[token.end() :]}"
+
     # Without a reason after it, a word is the reason, and anything else is the value.
     rest = message[start.end() :]
     return message if re.match(r"[A-Za-z]+ ", rest) else label
 
 
-def _path(field: str, body: Mapping[str, Any]) -> FieldPath:
+def _parse_field(field: str, body: Mapping[str, Any]) -> FieldPath:
     """Convert a field such as `spec.ports[0].name`, as far as it exists in `body`."""
     path: FieldPath = ()
     for bracketed, plain in _STEP.findall(field):

@@ -13,16 +13,16 @@ from typing import Any
 from jsonschema_rs import Draft202012Validator, RegexOptions
 
 from chartproof.errors import nearest
-from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.schemas import Violation
 from chartproof.paths import FieldPath, each, fields
 
 Schema = Mapping[str, Any]
 
 _PRESERVE = "x-kubernetes-preserve-unknown-fields"
 _EMBEDDED = "x-kubernetes-embedded-resource"
-_OF_EVERY_OBJECT = ("apiVersion", "kind", "metadata")
+_COMMON_FIELDS = ("apiVersion", "kind", "metadata")
 _TYPES = {bool: "boolean", int: "integer", float: "number", list: "array", dict: "object"}
-_NAMES = {"array": "a list", "object": "a map", "integer": "an integer", "null": "null"}
+_TYPE_NAMES = {"array": "a list", "object": "a map", "integer": "an integer", "null": "null"}
 _SIZES: dict[type, tuple[str, str]] = {
     str: ("Length", "characters"),
     list: ("Items", "items"),
@@ -30,11 +30,11 @@ _SIZES: dict[type, tuple[str, str]] = {
 }
 
 
-def structural_faults(schema: Schema, body: Mapping[str, Any]) -> list[Fault]:
+def validate_structural(schema: Schema, body: Mapping[str, Any]) -> list[Violation]:
     """Validate an object against the `openAPIV3Schema` of its version."""
     schema = {**schema, _EMBEDDED: True}
     stored = _with_defaults(schema, body)
-    return [*_unknown_fields(schema, body, ()), *_faults(schema, stored, ())]
+    return [*_unknown_fields(schema, body, ()), *_validate(schema, stored, ())]
 
 
 def _field_schema(schema: Schema, key: str) -> Schema:
@@ -54,77 +54,86 @@ def _with_defaults(schema: Schema, value: Any) -> Any:
         return [_with_defaults(fields(schema, "items"), item) for item in value]
     if not isinstance(value, dict):
         return value
+
     defaults = {
-        key: inner["default"]
-        for key, inner in fields(schema, "properties").items()
-        if "default" in fields(inner)
+        key: field_schema["default"]
+        for key, field_schema in fields(schema, "properties").items()
+        if "default" in fields(field_schema)
     }
+
     stored = {}
     for key, item in (defaults | value).items():
-        inner = _field_schema(schema, str(key))
-        filled = _with_defaults(inner, item)
-        if filled is not None or inner.get("nullable"):
+        field_schema = _field_schema(schema, str(key))
+        filled = _with_defaults(field_schema, item)
+        if filled is not None or field_schema.get("nullable"):
             stored[str(key)] = filled
     return stored
 
 
-def _unknown_fields(schema: Schema, value: Any, path: FieldPath) -> Iterator[Fault]:
+def _unknown_fields(schema: Schema, value: Any, path: FieldPath) -> Iterator[Violation]:
     if isinstance(value, list) and schema.get("type") == "array":
         items = fields(schema, "items")
         if schema.get(_PRESERVE):
             items = {**items, _PRESERVE: True}
         for index, item in enumerate(value):
             yield from _unknown_fields(items, item, (*path, index))
+
     if not isinstance(value, dict) or schema.get("type") != "object":
         return
+
     known = list(map(str, fields(schema, "properties")))
     allows_others = schema.get(_PRESERVE) or schema.get("additionalProperties")
+
     for key, item in value.items():
         name = str(key)
-        if item is None or (schema.get(_EMBEDDED) and name in _OF_EVERY_OBJECT):
+        if item is None or (schema.get(_EMBEDDED) and name in _COMMON_FIELDS):
             continue
         if name in known or allows_others:
             yield from _unknown_fields(_field_schema(schema, name), item, (*path, name))
         else:
-            yield Fault((*path, name), f"unknown field {name!r}", nearest(name, known))
+            yield Violation((*path, name), f"unknown field {name!r}", nearest(name, known))
 
 
-def _faults(schema: Schema, value: Any, path: FieldPath) -> Iterator[Fault]:
+def _validate(schema: Schema, value: Any, path: FieldPath) -> Iterator[Violation]:
     if value is None and schema.get("nullable"):
         return
     if problem := _type_problem(schema, value):
-        yield Fault(path, problem)
+        yield Violation(path, problem)
         return
+
     allowed = _list(schema, "enum")
     if allowed and value not in allowed:
         names = list(map(str, allowed))
-        yield Fault(path, f"must be one of {', '.join(names)}", nearest(str(value), names))
+        yield Violation(path, f"must be one of {', '.join(names)}", nearest(str(value), names))
     for problem in (*_range_problems(schema, value), *_size_problems(schema, value)):
-        yield Fault(path, problem)
+        yield Violation(path, problem)
     pattern = schema.get("pattern")
     if isinstance(value, str) and isinstance(pattern, str) and not _matches(pattern, value):
-        yield Fault(path, f"must match {pattern}")
+        yield Violation(path, f"must match {pattern}")
+
     if isinstance(value, dict):
-        yield from _faults_of_map(schema, value, path)
+        yield from _validate_map(schema, value, path)
     if isinstance(value, list):
-        yield from _faults_of_list(schema, value, path)
-    yield from _faults_of_alternatives(schema, value, path)
+        yield from _validate_list(schema, value, path)
+    yield from _validate_alternatives(schema, value, path)
 
 
 def _type_problem(schema: Schema, value: Any) -> str | None:
     found = "null" if value is None else _TYPES.get(type(value), "string")
     if isinstance(value, float) and value.is_integer():
         found = "integer"
+
     if schema.get("x-kubernetes-int-or-string"):
         expected = ["integer", "string"]
     elif schema.get("type"):
         expected = [str(schema["type"])]
     else:
         return None
+
     if found in expected or (found == "integer" and expected == ["number"]):
         return None
     advice = ": quote it" if expected == ["string"] and isinstance(value, int | float) else ""
-    return f"is {_NAMES.get(found, f'a {found}')} where {' or '.join(expected)} is expected{advice}"
+    return f"is {_TYPE_NAMES.get(found, f'a {found}')} where {' or '.join(expected)} is expected{advice}"
 
 
 def _range_problems(schema: Schema, value: Any) -> Iterator[str]:
@@ -167,45 +176,48 @@ def _pattern_validator(pattern: str) -> Draft202012Validator:
     return Draft202012Validator({"pattern": pattern}, pattern_options=RegexOptions())
 
 
-def _faults_of_map(schema: Schema, value: dict[str, Any], path: FieldPath) -> Iterator[Fault]:
-    needed = [str(key) for key in _list(schema, "required")]
+def _validate_map(schema: Schema, value: dict[str, Any], path: FieldPath) -> Iterator[Violation]:
+    required_keys = [str(key) for key in _list(schema, "required")]
     if schema.get(_EMBEDDED):
-        needed += ["apiVersion", "kind"]
-    if missing := [key for key in dict.fromkeys(needed) if key not in value]:
-        yield Fault(path, f"lacks {', '.join(missing)}")
+        required_keys += ["apiVersion", "kind"]
+    if missing := [key for key in dict.fromkeys(required_keys) if key not in value]:
+        yield Violation(path, f"lacks {', '.join(missing)}")
+
     for key, item in value.items():
-        if inner := _field_schema(schema, key):
-            yield from _faults(inner, item, (*path, key))
+        if field_schema := _field_schema(schema, key):
+            yield from _validate(field_schema, item, (*path, key))
 
 
-def _faults_of_list(schema: Schema, value: list[Any], path: FieldPath) -> Iterator[Fault]:
+def _validate_list(schema: Schema, value: list[Any], path: FieldPath) -> Iterator[Violation]:
     list_type = schema.get("x-kubernetes-list-type")
     keys = [str(key) for key in _list(schema, "x-kubernetes-list-map-keys")]
     seen = set()
     for index, item in enumerate(value):
-        yield from _faults(fields(schema, "items"), item, (*path, index))
+        yield from _validate(fields(schema, "items"), item, (*path, index))
         if list_type not in ("set", "map"):
             continue
+
         identity = [fields(item).get(key) for key in keys] if keys else item
         text = json.dumps(identity, sort_keys=True, default=str)
         if text in seen:
             what = " and ".join(keys) or "value"
-            yield Fault((*path, index), f"has the same {what} as an earlier item")
+            yield Violation((*path, index), f"has the same {what} as an earlier item")
         seen.add(text)
 
 
-def _faults_of_alternatives(schema: Schema, value: Any, path: FieldPath) -> Iterator[Fault]:
+def _validate_alternatives(schema: Schema, value: Any, path: FieldPath) -> Iterator[Violation]:
     """Check allOf, anyOf and oneOf.
 
     Branches may differ in a format, which isn't checked. So `not` is skipped, and matching several
     of oneOf counts only for branches that just require fields.
     """
     for _, part in each(schema, "allOf"):
-        yield from _faults(part, value, path)
+        yield from _validate(part, value, path)
+
     for keyword in ("anyOf", "oneOf"):
         branches = [branch for _, branch in each(schema, keyword)]
-        fitting = [branch for branch in branches if not any(_faults(branch, value, path))]
-        if branches and not fitting:
-            yield Fault(path, f"matches none of the alternatives in the CRD's {keyword}")
-        elif keyword == "oneOf" and sum(set(branch) == {"required"} for branch in fitting) > 1:
-            yield Fault(path, "has fields of several alternatives in the CRD's oneOf; keep one")
+        matching = [branch for branch in branches if not any(_validate(branch, value, path))]
+        if branches and not matching:
+            yield Violation(path, f"matches none of the alternatives in the CRD's {keyword}")
+        elif keyword == "oneOf" and sum(set(branch) == {"required"} for branch in matching) > 1:
+            yield Violation(path, "has fields of several alternatives in the CRD's oneOf; keep one")

@@ -1,7 +1,6 @@
 """Strings that programs read: environment variables, arguments and configuration data."""
 
 import base64
-import binascii
 import re
 from collections.abc import Iterator
 
@@ -10,7 +9,7 @@ from chartproof.chart.release import Release
 from chartproof.kubernetes.pods import HANDLERS, Pod, pods
 from chartproof.paths import FieldPath, dig, each, fields
 
-_DATA = re.compile(r"(?<!\S)\S{2000,}")
+_BLOB = re.compile(r"(?<!\S)\S{2000,}")
 _HANDLER_COMMANDS = [(*handler, "exec", "command") for handler in HANDLERS]
 _COMMANDS = [("command",), ("args",), *_HANDLER_COMMANDS]
 
@@ -23,14 +22,17 @@ def texts(release: Release) -> Iterator[tuple[Manifest, FieldPath]]:
     for pod in pods(release):
         for container, _ in pod.containers():
             yield from texts_of(pod, container)
+
     for manifest in release.of_kind("ConfigMap", "Secret"):
         for field in ("data", "stringData"):
             for key in fields(manifest.body, field):
                 yield manifest, (field, key)
+
     for scaler in release.of_kind("ScaledObject", "ScaledJob"):
         for at, _ in each(scaler.body, "spec", "triggers"):
             for key in fields(scaler.body, *at, "metadata"):
                 yield scaler, (*at, "metadata", key)
+
     for service in release.of_kind("Service"):
         yield service, ("spec", "externalName")
 
@@ -52,15 +54,16 @@ def text_at(manifest: Manifest, path: FieldPath) -> str:
     text = "" if value is None else str(value)
     if manifest.kind != "Secret" or path[0] != "data":
         return text
+
     try:
         return base64.b64decode(text, validate=True).decode()
-    except (binascii.Error, UnicodeDecodeError, ValueError):
+    except ValueError:  # not base64, or not text
         return ""
 
 
-def words_of(text: str) -> str:
+def without_blobs(text: str) -> str:
     """Remove long blobs, which contain no names and are slow to search."""
-    return _DATA.sub(" ", text)
+    return _BLOB.sub(" ", text)
 
 
 def name_of(manifest: Manifest, path: FieldPath) -> str:

@@ -13,11 +13,11 @@ from chartproof.paths import FieldPath, dig, each, fields
 def volumes(pod: Pod) -> dict[str, dict[str, Any]]:
     """Return the pod's volumes by name; a StatefulSet's claims are volumes too."""
     body = pod.owner.body
-    claims = (dig(body, *at, "metadata") for at, _ in each(body, "spec", "volumeClaimTemplates"))
-    by_name: dict[str, dict[str, Any]] = {str(dig(claim, "name")): {} for claim in claims}
-    by_name.update(
-        (str(volume.get("name")), volume) for _, volume in each(body, *pod.spec, "volumes")
-    )
+    by_name: dict[str, dict[str, Any]] = {}
+    for _, claim in each(body, "spec", "volumeClaimTemplates"):
+        by_name[str(dig(claim, "metadata", "name"))] = {}
+    for _, volume in each(body, *pod.spec, "volumes"):
+        by_name[str(volume.get("name"))] = volume
     return by_name
 
 
@@ -30,8 +30,13 @@ def mounts(pod: Pod) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
 def files(release: Release, pod: Pod, volume: dict[str, Any]) -> set[str] | None:
     """Return the paths of the files in a volume, or None if they are unknown."""
     sources = [source for _, source in each(volume, "projected", "sources")]
-    found = [_files(release, pod, source) for source in sources or [volume]]
-    return None if None in found else {path for paths in found for path in paths or ()}
+    all_paths = set()
+    for source in sources or [volume]:
+        paths = _source_files(release, pod, source)
+        if paths is None:
+            return None
+        all_paths |= paths
+    return all_paths
 
 
 def has_path(paths: set[str], relative_path: str) -> bool:
@@ -39,16 +44,21 @@ def has_path(paths: set[str], relative_path: str) -> bool:
     return any(path == relative_path or path.startswith(f"{relative_path}/") for path in paths)
 
 
-def _files(release: Release, pod: Pod, source: dict[str, Any]) -> set[str] | None:
+def _source_files(release: Release, pod: Pod, source: dict[str, Any]) -> set[str] | None:
     for kind, field in ((CONFIG_MAP, "configMap"), (SECRET, "secret")):
-        if picked := fields(source, field):
-            items = [str(item.get("path")) for _, item in each(picked, "items")]
-            if items:
-                return set(items)
-            name = picked.get("name") or picked.get("secretName")
-            for manifest in release.of_kind(kind):
-                if (manifest.name, manifest.namespace) == (name, pod.owner.namespace):
-                    return set(keys_of(manifest))
+        reference = fields(source, field)
+        if not reference:
+            continue
+
+        items = {str(item.get("path")) for _, item in each(reference, "items")}
+        if items:
+            return items
+
+        name = reference.get("name") or reference.get("secretName")
+        for manifest in release.of_kind(kind):
+            if (manifest.name, manifest.namespace) == (name, pod.owner.namespace):
+                return set(keys_of(manifest))
+
     for field in ("serviceAccountToken", "clusterTrustBundle"):
         if field in source:
             return {str(dig(source, field, "path"))}

@@ -13,5 +13,5 @@ def findings_of(release: Release, *tables: Checks) -> Iterator[Finding]:
     schemas, _ = schemas_of(release)
     for manifest in release.manifests:
         for checks in tables:
-            for fault in validate(manifest, schemas.version, checks):
-                yield Finding.at(manifest, fault.path, fault.problem, hint=fault.hint)
+            for violation in validate(manifest, schemas.version, checks):
+                yield Finding.at(manifest, violation.path, violation.problem, hint=violation.hint)

@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from chartproof.kubernetes.exposed_secrets import exposed
+from chartproof.kubernetes.exposed_secrets import find_secrets
 from tests.support.findings import found
 from tests.support.inline import found_in, messages
 
@@ -334,7 +334,7 @@ def test_host_setting_is_found_among_many_blank_lines(between: int, after: int) 
 def test_an_address_and_its_login_are_found_whatever_is_before_them(before: str) -> None:
     text = f"{before}http://me:s3cretly@release-name-wbe/"
     assert len(of_address(text)) == 1
-    assert list(exposed("text", text)) == [(0, "URL")]
+    assert list(find_secrets("text", text)) == [(0, "URL")]
 
 
 def test_a_host_in_a_secret_is_found_encoded_or_not() -> None:
@@ -467,4 +467,4 @@ def test_long_blob_is_not_searched(rule: str) -> None:
 
 def test_only_a_quoted_value_is_a_secret_in_python_code() -> None:
     code = 'password: str\ntoken = settings.token_value\nsecret = "hidden"\n'
-    assert list(exposed("app.py", code, is_code=True)) == [(2, "secret")]
+    assert list(find_secrets("app.py", code, is_code=True)) == [(2, "secret")]

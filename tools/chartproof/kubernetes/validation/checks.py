@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from chartproof.errors import nearest
-from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.schemas import Violation
 from chartproof.kubernetes.validation.nodes import Check, Node
 from chartproof.paths import fields
 
@@ -27,13 +27,13 @@ def is_integer(value: Any) -> bool:
 def one_of(field: str, *allowed: str) -> Check:
     """The field, or each item of it, is unset or has one of these values."""
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         found = node.get(field)
         for value in found if isinstance(found, list) else [found]:
             if isinstance(value, str) and value and value not in allowed:
-                same_letters = (it for it in allowed if it.lower() == value.lower())
+                same_letters = (name for name in allowed if name.lower() == value.lower())
                 hint = next(same_letters, None) or nearest(value, allowed)
-                yield node.fault(field, f"is {value!r}; expected {' or '.join(allowed)}", hint)
+                yield node.violation(field, f"is {value!r}; expected {' or '.join(allowed)}", hint)
 
     return check
 
@@ -42,12 +42,12 @@ def between(field: str, low: int, high: int = MAX_INT32, *, zero_is_unset: bool 
     """The field is unset or in this range."""
     expected = f"at least {low}" if high == MAX_INT32 else f"{low} to {high}"
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         value = node.get(field)
         if not is_integer(value) or (zero_is_unset and value == 0):
             return
         if value < low or (value > high and high != MAX_INT32):
-            yield node.fault(field, f"is {value}; expected {expected}")
+            yield node.violation(field, f"is {value}; expected {expected}")
 
     return check
 
@@ -70,15 +70,17 @@ def port_or_name(field: str, *, zero_is_unset: bool = False) -> Check:
 def port_name(field: str) -> Check:
     """If the field is a string, it is a valid name for a container's port."""
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         value = node.get(field)
         if not isinstance(value, str) or not value or _PORT_NAME.fullmatch(value):
             return
         if value.isdecimal():
-            yield node.fault(field, f"is the string {value!r}, but a port's name needs a letter")
+            yield node.violation(
+                field, f"is the string {value!r}, but a port's name needs a letter"
+            )
         else:
-            expected = "at most 15 lower case letters, digits and single '-'"
-            yield node.fault(field, f"is {value!r}; expected a port's name of {expected}")
+            expected = "at maximum 15 lower case letters, digits and single '-'"
+            yield node.violation(field, f"is {value!r}; expected a port's name of {expected}")
 
     return check
 
@@ -86,11 +88,11 @@ def port_name(field: str) -> Check:
 def matches(field: str, pattern: str, expected: str) -> Check:
     """The field, or each item of it, is unset or matches the pattern."""
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         found = node.get(field)
         for value in found if isinstance(found, list) else [found]:
             if isinstance(value, str) and value and not re.fullmatch(pattern, value, re.DOTALL):
-                yield node.fault(field, f"is {value!r}; expected {expected}")
+                yield node.violation(field, f"is {value!r}; expected {expected}")
 
     return check
 
@@ -98,11 +100,13 @@ def matches(field: str, pattern: str, expected: str) -> Check:
 def label_values(field: str) -> Check:
     """The field is a map whose values are valid in labels."""
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         for key, value in fields(node.value, field).items():
             if isinstance(value, str) and not _LABEL_VALUE.fullmatch(value):
-                expected = "at most 63 letters, digits, '-', '_' and '.'"
-                yield Fault((*node.path, field, key), f"{key} is {value!r}; expected {expected}")
+                expected = "at maximum 63 letters, digits, '-', '_' and '.'"
+                yield Violation(
+                    (*node.path, field, key), f"{key} is {value!r}; expected {expected}"
+                )
 
     return check
 
@@ -110,12 +114,16 @@ def label_values(field: str) -> Check:
 def required(*names: str) -> Check:
     """Each field is set and not empty."""
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         for name in names:
             is_missing = node.get(name) is None
-            if node.has(name) or (is_missing and name in node.schema.get("required", ())):
-                continue  # the schema reports the second
-            yield node.fault(name, f"is {'missing' if is_missing else 'empty'}, but is required")
+            if node.has(name):
+                continue
+            if is_missing and name in node.schema.get("required", ()):
+                continue  # the schema already reports it
+            yield node.violation(
+                name, f"is {'missing' if is_missing else 'empty'}, but is required"
+            )
 
     return check
 
@@ -123,9 +131,9 @@ def required(*names: str) -> Check:
 def forbidden(field: str, reason: str) -> Check:
     """The field is unset. Use it with `when`."""
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         if node.has(field):
-            yield node.fault(field, f"is not allowed {reason}; remove it")
+            yield node.violation(field, f"is not allowed {reason}; remove it")
 
     return check
 
@@ -133,10 +141,12 @@ def forbidden(field: str, reason: str) -> Check:
 def at_most_one(*names: str) -> Check:
     """No two of these fields are set."""
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         given = [name for name in fields(node.value) if name in names and node.has(name)]
         if len(given) > 1:
-            yield node.fault(given[1], f"is not allowed together with {given[0]}; keep only one")
+            yield node.violation(
+                given[1], f"is not allowed together with {given[0]}; keep only one"
+            )
 
     return check
 
@@ -144,9 +154,9 @@ def at_most_one(*names: str) -> Check:
 def exactly_one(*names: str) -> Check:
     """One of these fields is set."""
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         if not any(map(node.has, names)):
-            yield node.fault("", f"needs one of {', '.join(names)}")
+            yield node.violation("", f"needs one of {', '.join(names)}")
 
     return all_of(check, at_most_one(*names))
 
@@ -154,7 +164,7 @@ def exactly_one(*names: str) -> Check:
 def one_source(*, besides: tuple[str, ...] = (), is_required: bool = True) -> Check:
     """One field of a union is set. The schema lists them, because new versions add more."""
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         sources = [name for name in node.schema["properties"] if name not in besides]
         build = exactly_one if is_required else at_most_one
         return build(*sources)(node)
@@ -165,10 +175,12 @@ def one_source(*, besides: tuple[str, ...] = (), is_required: bool = True) -> Ch
 def not_above(field: str, limit: str) -> Check:
     """One integer field doesn't exceed another."""
 
-    def check(node: Node) -> Iterator[Fault]:
-        value, most = node.get(field), node.get(limit)
-        if is_integer(value) and is_integer(most) and value > most:
-            yield node.fault(field, f"is {value}; expected at most {limit}, which is {most}")
+    def check(node: Node) -> Iterator[Violation]:
+        value, maximum = node.get(field), node.get(limit)
+        if is_integer(value) and is_integer(maximum) and value > maximum:
+            yield node.violation(
+                field, f"is {value}; expected at maximum {limit}, which is {maximum}"
+            )
 
     return check
 
@@ -186,7 +198,7 @@ def when(field: str, values: tuple[Any, ...], *checks: Check) -> Check:
     """Run the checks if the field has one of these values. None stands for unset."""
     combined = all_of(*checks)
 
-    def check(node: Node) -> Iterator[Fault]:
+    def check(node: Node) -> Iterator[Violation]:
         value = node.get(field) if node.has(field) else None
         if value in values:
             yield from combined(node)
@@ -197,8 +209,8 @@ def when(field: str, values: tuple[Any, ...], *checks: Check) -> Check:
 def all_of(*checks: Check) -> Check:
     """Combine checks."""
 
-    def check(node: Node) -> Iterator[Fault]:
-        for one in checks:
-            yield from one(node)
+    def check(node: Node) -> Iterator[Violation]:
+        for part in checks:
+            yield from part(node)
 
     return check

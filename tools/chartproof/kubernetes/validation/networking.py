@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.schemas import Violation
 from chartproof.kubernetes.validation.checks import (
     DNS_LABEL,
     DNS_SUBDOMAIN,
@@ -30,56 +30,60 @@ _HOST_NAME = "a DNS name in lower case, without scheme, port or path"
 _CIDR = rf"{IP}/\d+"
 
 
-def _has_ports(node: Node) -> Iterator[Fault]:
+def _has_ports(node: Node) -> Iterator[Violation]:
     is_headless = node.get("clusterIP") == "None" or node.get("clusterIPs") == ["None"]
     if not (is_headless or node.get("type") == "ExternalName" or node.has("ports")):
-        yield node.fault("ports", "is empty; only a headless or ExternalName Service needs none")
+        yield node.violation(
+            "ports", "is empty; only a headless or ExternalName Service needs none"
+        )
 
 
-def _has_no_node_ports(node: Node) -> Iterator[Fault]:
+def _has_no_node_ports(node: Node) -> Iterator[Violation]:
     for path, declared in each(node.value, "ports"):
         if declared.get("nodePort"):
             problem = "nodePort is not allowed with type: ClusterIP; remove it or change the type"
-            yield Fault((*node.path, *path, "nodePort"), problem)
+            yield Violation((*node.path, *path, "nodePort"), problem)
 
 
-def _node_ports_differ(node: Node) -> Iterator[Fault]:
+def _node_ports_differ(node: Node) -> Iterator[Violation]:
     seen = []
     for path, declared in each(node.value, "ports"):
         number = declared.get("nodePort")
         key = number, declared.get("protocol") or "TCP"
         if number and key in seen:
-            yield Fault((*node.path, *path, "nodePort"), f"another port has nodePort {number} too")
+            yield Violation(
+                (*node.path, *path, "nodePort"), f"another port has nodePort {number} too"
+            )
         seen.append(key)
 
 
-def _has_one_class(node: Node) -> Iterator[Fault]:
+def _has_one_class(node: Node) -> Iterator[Violation]:
     annotated = fields(node.value, "metadata", "annotations").get(_CLASS_ANNOTATION)
     named = node.get("spec.ingressClassName")
     if annotated and named and annotated != named:
         problem = f"differs from the annotation {_CLASS_ANNOTATION}; remove the annotation"
-        yield node.fault("spec.ingressClassName", problem)
+        yield node.violation("spec.ingressClassName", problem)
 
 
-def _is_not_headless(node: Node) -> Iterator[Fault]:
+def _is_not_headless(node: Node) -> Iterator[Violation]:
     if node.get("clusterIP") == "None":
-        yield node.fault("clusterIP", f"is None, which type: {node.get('type')} doesn't allow")
+        yield node.violation("clusterIP", f"is None, which type: {node.get('type')} doesn't allow")
 
 
-def _has_rules_or_default(node: Node) -> Iterator[Fault]:
+def _has_rules_or_default(node: Node) -> Iterator[Violation]:
     if not (node.has("rules") or node.has("defaultBackend")):
-        yield node.fault("rules", "is empty, and there is no defaultBackend; add one of them")
+        yield node.violation("rules", "is empty, and there is no defaultBackend; add one of them")
 
 
-def _backend_has_one_port(node: Node) -> Iterator[Fault]:
+def _backend_has_one_port(node: Node) -> Iterator[Violation]:
     if bool(node.get("port.name")) == bool(node.get("port.number")):
-        yield node.fault("port", "needs either name or number")
+        yield node.violation("port", "needs either name or number")
 
 
-def _peer_has_one_form(node: Node) -> Iterator[Fault]:
+def _peer_has_one_form(node: Node) -> Iterator[Violation]:
     has_selector = node.has("podSelector") or node.has("namespaceSelector")
     if has_selector == node.has("ipBlock"):
-        yield node.fault("", "needs either ipBlock, or podSelector and namespaceSelector")
+        yield node.violation("", "needs either ipBlock, or podSelector and namespaceSelector")
 
 
 _ONLY_FOR_LOAD_BALANCERS = "without type: LoadBalancer"

@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Any
 
 from chartproof.chart.manifest import Manifest
-from chartproof.kubernetes.schemas import Fault, Version, schemas_for
+from chartproof.kubernetes.schemas import Version, Violation, schemas_for
 from chartproof.paths import FieldPath, dig, format_path
 
 
@@ -29,22 +29,22 @@ class Node:
         """Return whether a field is set. Go can't tell an empty string or list from none."""
         return self.get(field) not in (None, "", [])
 
-    def fault(self, field: str, problem: str, hint: str | None = None) -> Fault:
-        """Create a fault of a field, or of the node itself if `field` is empty."""
+    def violation(self, field: str, problem: str, hint: str | None = None) -> Violation:
+        """Report a problem with a field, or with the node itself if `field` is empty."""
         if field:
-            return Fault((*self.path, *field.split(".")), f"{field} {problem}", hint)
+            return Violation((*self.path, *field.split(".")), f"{field} {problem}", hint)
         steps = 2 if isinstance(self.path[-1], int) else 1
-        return Fault(self.path, f"{format_path(self.path[-steps:])} {problem}", hint)
+        return Violation(self.path, f"{format_path(self.path[-steps:])} {problem}", hint)
 
 
-Check = Callable[[Node], Iterator[Fault]]
-"""Finds faults in a node. It ignores values of the wrong type, which the schemas report."""
+Check = Callable[[Node], Iterator[Violation]]
+"""Validates a node. It ignores values of the wrong type, which the schemas report."""
 Checks = Mapping[str, Sequence[Check]]
 """Checks by API type."""
 
 
-def validate(manifest: Manifest, version: Version, checks: Checks) -> Iterator[Fault]:
-    """Run the checks on each part of a built-in object. Custom resources have no faults."""
+def validate(manifest: Manifest, version: Version, checks: Checks) -> Iterator[Violation]:
+    """Run the checks on each part of a built-in object. Custom resources always pass."""
     for node in _nodes_of(manifest, version):
         for check in checks.get(node.type, ()):
             yield from check(node)
@@ -65,6 +65,7 @@ def _walk(
 ) -> Iterator[Node]:
     if value is None or path == ("status",):  # the API server ignores a new object's status
         return
+
     if "$ref" in schema:
         name = schema["$ref"].rpartition("/")[2]
         group, _, kind = name.split(".")[-3:]
@@ -73,6 +74,7 @@ def _walk(
         schema = definitions[name]
         if isinstance(value, dict) or "properties" not in schema:
             yield Node(f"{group}.{kind}", path, value, schema)
+
     if isinstance(value, dict):
         for key, item in value.items():
             inner = schema.get("properties", {}).get(key, schema.get("additionalProperties"))

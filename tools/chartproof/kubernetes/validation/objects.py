@@ -5,7 +5,7 @@ Sources: pkg/apis/{core,rbac}/validation, and apimachinery's pkg/api/validation.
 
 from collections.abc import Iterator
 
-from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.schemas import Violation
 from chartproof.kubernetes.validation.checks import forbidden, one_of, required, when
 from chartproof.kubernetes.validation.nodes import Checks, Node
 from chartproof.paths import each, fields
@@ -29,53 +29,60 @@ def _decoded_size(text: object) -> int:
     return len("".join(text.split()).rstrip("=")) * 3 // 4 if isinstance(text, str) else 0
 
 
-def _object_has_a_name(node: Node) -> Iterator[Fault]:
+def _object_has_a_name(node: Node) -> Iterator[Violation]:
     if node.path == ("metadata",) and not node.has("generateName"):
         yield from required("name")(node)
 
 
-def _crd_is_named_after_its_resource(node: Node) -> Iterator[Fault]:
+def _crd_is_named_after_its_resource(node: Node) -> Iterator[Violation]:
     plural, group = node.get("spec.names.plural"), node.get("spec.group")
     if plural and group and node.get("metadata.name") != f"{plural}.{group}":
-        yield node.fault("metadata.name", f"must be {plural}.{group}")
+        yield node.violation("metadata.name", f"must be {plural}.{group}")
 
 
-def _keys_differ(node: Node) -> Iterator[Fault]:
+def _keys_differ(node: Node) -> Iterator[Violation]:
     for key in fields(node.value, "binaryData"):
         if key in fields(node.value, "data"):
-            yield Fault(("binaryData", key), f"data has the key {key} too; keep only one")
+            yield Violation(("binaryData", key), f"data has the key {key} too; keep only one")
 
 
-def _annotations_fit(node: Node) -> Iterator[Fault]:
-    size = sum(_size(key) + _size(it) for key, it in fields(node.value, "annotations").items())
+def _annotations_fit(node: Node) -> Iterator[Violation]:
+    annotations = fields(node.value, "annotations")
+    size = sum(_size(key) + _size(value) for key, value in annotations.items())
     if size > _MAX_ANNOTATION_BYTES:
-        yield node.fault(
+        yield node.violation(
             "annotations", f"have {size:,} bytes; {_MAX_ANNOTATION_BYTES:,} are allowed"
         )
 
 
-def _data_fits(node: Node) -> Iterator[Fault]:
-    is_secret = node.type == "core.Secret"
-    encoded, plain = ("data", "stringData") if is_secret else ("binaryData", "data")
-    sizes = {key: _decoded_size(it) for key, it in fields(node.value, encoded).items()}
-    sizes |= {key: _size(it) for key, it in fields(node.value, plain).items()}
+def _data_fits(node: Node) -> Iterator[Violation]:
+    if node.type == "core.Secret":
+        encoded, plain = "data", "stringData"
+    else:
+        encoded, plain = "binaryData", "data"
+
+    sizes = {key: _decoded_size(value) for key, value in fields(node.value, encoded).items()}
+    sizes |= {key: _size(value) for key, value in fields(node.value, plain).items()}
+
     size = sum(sizes.values())
     if size > MAX_DATA_BYTES:
         field = plain if node.get(plain) else encoded
-        yield node.fault(field, f"has {size:,} bytes; {MAX_DATA_BYTES:,} are allowed, so split it")
+        yield node.violation(
+            field, f"has {size:,} bytes; {MAX_DATA_BYTES:,} are allowed, so split it"
+        )
 
 
-def _secret_has_the_keys_of_its_type(node: Node) -> Iterator[Fault]:
+def _secret_has_the_keys_of_its_type(node: Node) -> Iterator[Violation]:
     keys = {*fields(node.value, "data"), *fields(node.value, "stringData")}
     for key in _SECRET_KEYS.get(str(node.get("type")), ()):
         if key not in keys:
-            yield node.fault("type", f"is {node.get('type')}, which needs the key {key}")
+            yield node.violation("type", f"is {node.get('type')}, which needs the key {key}")
 
 
-def _service_accounts_have_namespaces(node: Node) -> Iterator[Fault]:
+def _service_accounts_have_namespaces(node: Node) -> Iterator[Violation]:
     for path, subject in each(node.value, "subjects"):
         if subject.get("kind") == "ServiceAccount" and not subject.get("namespace"):
-            yield Fault(path, "a ServiceAccount needs its namespace in a ClusterRoleBinding")
+            yield Violation(path, "a ServiceAccount needs its namespace in a ClusterRoleBinding")
 
 
 CHECKS: Checks = {

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.schemas import Violation
 from chartproof.kubernetes.validation.checks import (
     DNS_LABEL,
     DNS_SUBDOMAIN,
@@ -34,56 +34,60 @@ _ENV_FIELDS = (
 )
 
 
-def _relative(field: str) -> Check:
+def _relative_path(field: str) -> Check:
     return matches(field, r"(?!/)(?!(.*/)?\.\.(/|\Z)).*", "a relative path without '..'")
 
 
-def _mode(field: str) -> Check:
-    def check(node: Node) -> Iterator[Fault]:
+def _file_mode(field: str) -> Check:
+    def check(node: Node) -> Iterator[Violation]:
         mode = node.get(field)
         if is_integer(mode) and not 0 <= mode <= 0o777:
-            yield node.fault(field, f"is {mode}; expected 0 to 0777 (octal needs the leading 0)")
+            yield node.violation(
+                field, f"is {mode}; expected 0 to 0777 (octal needs the leading 0)"
+            )
 
     return check
 
 
-def _init_container_has_no_probes(node: Node) -> Iterator[Fault]:
+def _init_container_has_no_probes(node: Node) -> Iterator[Violation]:
     if node.path[-2] != "initContainers" or node.has("restartPolicy"):
         return
     for field in ("livenessProbe", "readinessProbe", "startupProbe", "lifecycle"):
         yield from forbidden(field, "in an init container without restartPolicy: Always")(node)
 
 
-def _one_success_is_enough(node: Node) -> Iterator[Fault]:
+def _one_success_is_enough(node: Node) -> Iterator[Violation]:
     threshold = node.get("successThreshold")
     if node.path[-1] != "readinessProbe" and is_integer(threshold) and threshold > 1:
-        yield node.fault("successThreshold", f"is {threshold}; a {node.path[-1]} needs 1")
+        yield node.violation("successThreshold", f"is {threshold}; a {node.path[-1]} needs 1")
 
 
-def _privileged_may_escalate(node: Node) -> Iterator[Fault]:
+def _privileged_may_escalate(node: Node) -> Iterator[Violation]:
     if node.get("privileged") is True and node.get("allowPrivilegeEscalation") is False:
-        yield node.fault("allowPrivilegeEscalation", "is false, but the container is privileged")
+        yield node.violation(
+            "allowPrivilegeEscalation", "is false, but the container is privileged"
+        )
 
 
-def _host_ports_equal_container_ports(node: Node) -> Iterator[Fault]:
+def _host_ports_equal_container_ports(node: Node) -> Iterator[Violation]:
     for container, _ in each(node.value, "containers"):
         for path, declared in each(node.value, *container, "ports"):
-            host, own = declared.get("hostPort"), declared.get("containerPort")
-            if host and host != own:
-                problem = f"hostPort is {host}; with hostNetwork it must equal containerPort {own}"
-                yield Fault((*node.path, *path, "hostPort"), problem)
+            host, container_port = declared.get("hostPort"), declared.get("containerPort")
+            if host and host != container_port:
+                problem = f"hostPort is {host}; with hostNetwork it must equal containerPort {container_port}"
+                yield Violation((*node.path, *path, "hostPort"), problem)
 
 
-def _port_name_has_a_letter(node: Node) -> Iterator[Fault]:
+def _port_name_has_a_letter(node: Node) -> Iterator[Violation]:
     """Check what the rule for names doesn't, so that no name is reported twice."""
     name = str(node.get("name"))
     if name.isdecimal() or "--" in name:
         yield from port_name("name")(node)
 
 
-def _toleration_without_key_matches_all(node: Node) -> Iterator[Fault]:
+def _toleration_without_key_matches_all(node: Node) -> Iterator[Violation]:
     if not node.has("key") and node.get("operator") != "Exists":
-        yield node.fault("", "has no key, so it needs operator: Exists")
+        yield node.violation("", "has no key, so it needs operator: Exists")
 
 
 _IDS = not_negative("runAsUser", "runAsGroup", "fsGroup")
@@ -155,16 +159,16 @@ CHECKS: Checks = {
     "core.AppArmorProfile": _PROFILE,
     "core.VolumeMount": [
         required("mountPath"),
-        _relative("subPath"),
-        _relative("subPathExpr"),
+        _relative_path("subPath"),
+        _relative_path("subPathExpr"),
         at_most_one("subPath", "subPathExpr"),
         one_of("mountPropagation", "None", "HostToContainer", "Bidirectional"),
     ],
     # A volume without a source is an emptyDir.
     "core.Volume": [one_source(besides=("name",), is_required=False)],
-    "core.ConfigMapVolumeSource": [required("name"), _mode("defaultMode")],
-    "core.SecretVolumeSource": [required("secretName"), _mode("defaultMode")],
-    "core.ProjectedVolumeSource": [_mode("defaultMode")],
+    "core.ConfigMapVolumeSource": [required("name"), _file_mode("defaultMode")],
+    "core.SecretVolumeSource": [required("secretName"), _file_mode("defaultMode")],
+    "core.ProjectedVolumeSource": [_file_mode("defaultMode")],
     "core.PersistentVolumeClaimVolumeSource": [required("claimName")],
     "core.HostPathVolumeSource": [
         required("path"),
@@ -179,8 +183,11 @@ CHECKS: Checks = {
             "BlockDevice",
         ),
     ],
-    "core.KeyToPath": [required("key", "path"), _relative("path"), _mode("mode")],
-    "core.DownwardAPIVolumeFile": [_relative("path"), exactly_one("fieldRef", "resourceFieldRef")],
+    "core.KeyToPath": [required("key", "path"), _relative_path("path"), _file_mode("mode")],
+    "core.DownwardAPIVolumeFile": [
+        _relative_path("path"),
+        exactly_one("fieldRef", "resourceFieldRef"),
+    ],
     "core.ServiceAccountTokenProjection": [between("expirationSeconds", 600)],
     "core.Toleration": [
         one_of("operator", "Equal", "Exists", "Lt", "Gt"),

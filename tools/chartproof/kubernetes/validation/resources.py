@@ -7,42 +7,45 @@ from typing import Any
 
 from chartproof.errors import nearest
 from chartproof.kubernetes.quantities import corrected_quantity, is_quantity, quantity
-from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.schemas import Violation
 from chartproof.kubernetes.validation.nodes import Checks, Node
 from chartproof.paths import fields
 
 _STANDARD = ("cpu", "memory", "ephemeral-storage")
 
 
-def _parses(node: Node) -> Iterator[Fault]:
+def _parses(node: Node) -> Iterator[Violation]:
     if isinstance(node.value, str) and not is_quantity(node.value):
         problem = f"is {node.value!r}; expected a quantity such as 500m, 2 or 128Mi"
-        yield node.fault("", problem, corrected_quantity(node.value))
+        yield node.violation("", problem, corrected_quantity(node.value))
 
 
-def _names_and_signs(node: Node) -> Iterator[Fault]:
+def _names_and_signs(node: Node) -> Iterator[Violation]:
     for section in ("requests", "limits"):
         for key, value in fields(node.value, section).items():
             name, path = str(key), (*node.path, section, key)
             if name not in _STANDARD and "/" not in name and not name.startswith("hugepages-"):
                 expected = f"{', '.join(_STANDARD)}, or a name with a domain"
                 problem = f"{name!r} is no resource of a container; expected {expected}"
-                yield Fault(path, problem, nearest(name, _STANDARD))
+                yield Violation(path, problem, nearest(name, _STANDARD))
             elif (quantity(value) or 0) < 0:
-                yield Fault(path, f"{name} is {value}; expected at least 0")
+                yield Violation(path, f"{name} is {value}; expected at least 0")
 
 
-def _requests_fit_limits(node: Node) -> Iterator[Fault]:
+def _requests_fit_limits(node: Node) -> Iterator[Violation]:
     limits = fields(node.value, "limits")
     for name, request in fields(node.value, "requests").items():
         path, limit = (*node.path, "requests", name), limits.get(name)
         requested, allowed = _thousandths(request), _thousandths(limit)
+
         if requested is None:
             continue
         if _is_exclusive(str(name)) and requested != allowed:
-            yield Fault(path, f"the request for {name} is {request}; set an equal limit")
+            yield Violation(path, f"the request for {name} is {request}; set an equal limit")
         elif allowed is not None and requested > allowed:
-            yield Fault(path, f"the request for {name} is {request}, above its limit of {limit}")
+            yield Violation(
+                path, f"the request for {name} is {request}, above its limit of {limit}"
+            )
 
 
 def _is_exclusive(name: str) -> bool:
@@ -56,13 +59,13 @@ def _thousandths(value: Any) -> int | None:
     return None if parsed is None else math.ceil(parsed * Decimal(1000))
 
 
-def _storage_is_positive(node: Node) -> Iterator[Fault]:
+def _storage_is_positive(node: Node) -> Iterator[Violation]:
     field = "resources.requests.storage"
     size = quantity(node.get(field))
     if node.get(field) is None:
-        yield node.fault(field, "is missing, but is required")
+        yield node.violation(field, "is missing, but is required")
     elif size is not None and size <= 0:
-        yield node.fault(field, f"is {node.get(field)}; expected more than 0")
+        yield node.violation(field, f"is {node.get(field)}; expected more than 0")
 
 
 CHECKS: Checks = {

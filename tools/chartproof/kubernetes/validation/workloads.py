@@ -6,7 +6,7 @@ Sources: the validation packages of apps, batch, autoscaling and policy in pkg/a
 from collections.abc import Iterator
 
 from chartproof.kubernetes.cron import schedule_problem
-from chartproof.kubernetes.schemas import Fault
+from chartproof.kubernetes.schemas import Violation
 from chartproof.kubernetes.validation.checks import (
     at_most_one,
     between,
@@ -23,7 +23,7 @@ from chartproof.kubernetes.validation.nodes import Checks, Node
 
 _RESTART_POLICY = "template.spec.restartPolicy"
 _ZERO = (0, "0%")
-_DEFAULT_PROGRESS_DEADLINE_S = 600
+_DEFAULT_PROGRESS_DEADLINE_SECONDS = 600
 _METRIC_SOURCES = {
     "Resource": "resource",
     "ContainerResource": "containerResource",
@@ -33,64 +33,67 @@ _METRIC_SOURCES = {
 }
 
 
-def _pods_always_restart(node: Node) -> Iterator[Fault]:
+def _pods_always_restart(node: Node) -> Iterator[Violation]:
     policy = node.get(_RESTART_POLICY)
     if policy in ("OnFailure", "Never"):
-        yield node.fault(_RESTART_POLICY, f"is {policy!r}; expected Always, or use a Job")
+        yield node.violation(_RESTART_POLICY, f"is {policy!r}; expected Always, or use a Job")
 
 
-def _pods_can_finish(node: Node) -> Iterator[Fault]:
+def _pods_can_finish(node: Node) -> Iterator[Violation]:
     if node.get(_RESTART_POLICY) in (None, "", "Always"):
-        yield node.fault(
+        yield node.violation(
             _RESTART_POLICY, "must be OnFailure or Never in a Job; Always is the default"
         )
 
 
-def _selector_is_not_empty(node: Node) -> Iterator[Fault]:
+def _selector_is_not_empty(node: Node) -> Iterator[Violation]:
     has_terms = node.get("selector.matchLabels") or node.get("selector.matchExpressions")
     if node.has("selector") and not has_terms:
-        yield node.fault("selector", "is empty; give it the pods' labels")
+        yield node.violation("selector", "is empty; give it the pods' labels")
 
 
-def _deadline_exceeds_min_ready(node: Node) -> Iterator[Fault]:
-    deadline, ready = node.get("progressDeadlineSeconds"), node.get("minReadySeconds") or 0
+def _deadline_exceeds_min_ready(node: Node) -> Iterator[Violation]:
+    deadline = node.get("progressDeadlineSeconds")
+    ready = node.get("minReadySeconds") or 0
     if deadline is None:
-        deadline = _DEFAULT_PROGRESS_DEADLINE_S
+        deadline = _DEFAULT_PROGRESS_DEADLINE_SECONDS
     if is_integer(deadline) and is_integer(ready) and deadline <= ready:
         problem = f"is {deadline}; expected more than minReadySeconds, which is {ready}"
-        yield node.fault("progressDeadlineSeconds", problem)
+        yield node.violation("progressDeadlineSeconds", problem)
 
 
-def _deployment_can_roll(node: Node) -> Iterator[Fault]:
+def _deployment_can_roll(node: Node) -> Iterator[Violation]:
     if node.get("maxUnavailable") in _ZERO and node.get("maxSurge") in _ZERO:
-        yield node.fault("maxUnavailable", "and maxSurge are both 0; raise one of them")
+        yield node.violation("maxUnavailable", "and maxSurge are both 0; raise one of them")
 
 
-def _daemon_set_surges_or_replaces(node: Node) -> Iterator[Fault]:
+def _daemon_set_surges_or_replaces(node: Node) -> Iterator[Violation]:
     if node.get("type") == "OnDelete":
         return
     surges = node.get("rollingUpdate.maxSurge") not in (None, *_ZERO)
     replaces = node.get("rollingUpdate.maxUnavailable") not in _ZERO  # it defaults to 1
     if surges == replaces:
-        yield node.fault(
+        yield node.violation(
             "rollingUpdate", "needs exactly one of maxSurge and maxUnavailable to be 0"
         )
 
 
-def _schedule_parses(node: Node) -> Iterator[Fault]:
+def _schedule_parses(node: Node) -> Iterator[Violation]:
     schedule = node.get("schedule")
-    if isinstance(schedule, str) and (problem := schedule_problem(schedule)):
-        yield node.fault("schedule", f"is {schedule!r}; {problem}")
+    if not isinstance(schedule, str):
+        return
+    if problem := schedule_problem(schedule):
+        yield node.violation("schedule", f"is {schedule!r}; {problem}")
 
 
-def _metric_has_its_source(node: Node) -> Iterator[Fault]:
+def _metric_has_its_source(node: Node) -> Iterator[Violation]:
     if source := _METRIC_SOURCES.get(str(node.get("type"))):
         yield from required(source)(node)
 
 
-def _target_has_a_value(node: Node) -> Iterator[Fault]:
+def _target_has_a_value(node: Node) -> Iterator[Violation]:
     if not any(map(node.has, ("value", "averageValue", "averageUtilization"))):
-        yield node.fault("", "needs averageUtilization, averageValue or value")
+        yield node.violation("", "needs averageUtilization, averageValue or value")
 
 
 _CONTROLLER = [

@@ -35,12 +35,15 @@ class Rule(Documented):
     check_chart: Callable[[LintContext], Iterator[Finding]]
 
     @classmethod
-    def of(cls, module: ModuleType) -> Rule:
+    def from_module(cls, module: ModuleType) -> Rule:
         """Create a rule from its module."""
-        name = module.__name__.rpartition(".")[2].replace("_", "-")
-        checks = (getattr(module, check, _nothing) for check in ("check", "check_chart"))
-        severities = getattr(module, "SEVERITIES", (Severity.ERROR,))
-        return cls(name, (module.__doc__ or "").strip(), severities, *checks)
+        return cls(
+            id=module.__name__.rpartition(".")[2].replace("_", "-"),
+            documentation=(module.__doc__ or "").strip(),
+            severities=getattr(module, "SEVERITIES", (Severity.ERROR,)),
+            check=getattr(module, "check", _no_findings),
+            check_chart=getattr(module, "check_chart", _no_findings),
+        )
 
     def findings(self, release: Release) -> Iterator[Finding]:
         """Check a release, and tag the findings with the rule's id."""
@@ -53,10 +56,10 @@ class Rule(Documented):
             yield replace(finding, rule=self.id)
 
 
-def _nothing(_: object) -> Iterator[Finding]:
+def _no_findings(_: object) -> Iterator[Finding]:
     return iter(())
 
 
 _MODULES = (import_module(f"{__name__}.{module.name}") for module in iter_modules(__path__))
-RULES: Mapping[str, Rule] = {rule.id: rule for rule in map(Rule.of, _MODULES)}
+RULES: Mapping[str, Rule] = {rule.id: rule for rule in map(Rule.from_module, _MODULES)}
 """Every rule by id, in alphabetical order."""

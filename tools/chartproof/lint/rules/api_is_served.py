@@ -25,44 +25,48 @@ SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
 def check(release: Release) -> Iterator[Finding]:
     """Find unknown APIs, removed ones, and those that a later version removes."""
-    found = list(_check(release))
+    found = list(_check_apis(release))
     if not found:
         return
+
+    # The chart may choose another API once it sees a real cluster's capabilities.
     try:
         on_cluster = render(release.chart, release.values, _with_all_apis(release))
     except ChartproofError:
         yield from found
         return
-    cluster_findings = set(_check(on_cluster))
+
+    cluster_findings = set(_check_apis(on_cluster))
     yield from (finding for finding in found if finding in cluster_findings)
 
 
 def _with_all_apis(release: Release) -> RenderOptions:
     """Return options that list every served API and kind, as on a real cluster."""
-    now, _ = schemas_of(release)
-    served = (api for version, kind in now.kinds for api in (version, f"{version}/{kind}"))
+    current, _ = schemas_of(release)
+    served = (api for version, kind in current.kinds for api in (version, f"{version}/{kind}"))
     apis = dict.fromkeys((*release.options.api_versions, *served))
     return replace(release.options, api_versions=tuple(apis))
 
 
-def _check(release: Release) -> Iterator[Finding]:
-    now, _ = schemas_of(release)
+def _check_apis(release: Release) -> Iterator[Finding]:
+    current, _ = schemas_of(release)
     for manifest in release.manifests:
         api = manifest.api_version, manifest.kind
         if not all(api):
             missing = "apiVersion" if manifest.kind else "kind"
             yield Finding.at(manifest, ("metadata",), f"the object has no {missing}")
             continue
-        if not _is_built_in(manifest.api_version, now):
+        if not _is_built_in(manifest.api_version, current):
             continue
-        if api not in now.kinds:
-            yield _missing(manifest, now)
-        elif gone := _gone_after(api, now):
+
+        if api not in current.kinds:
+            yield _not_served(manifest, current)
+        elif removed_in := _find_removal(api, current):
             yield Finding.at(
                 manifest,
                 ("apiVersion",),
-                f"Kubernetes {format_version(gone.version)} no longer has {api[0]} {api[1]}, "
-                f"{_alternative(manifest.kind, gone)}",
+                f"Kubernetes {format_version(removed_in.version)} no longer has {api[0]} {api[1]}, "
+                f"{_alternative(manifest.kind, removed_in)}",
                 severity=Severity.WARNING,
             )
 
@@ -73,21 +77,21 @@ def _is_built_in(api_version: str, schemas: Schemas) -> bool:
     return group in schemas.groups or "." not in group
 
 
-def _gone_after(api: tuple[str, str], now: Schemas) -> Schemas | None:
+def _find_removal(api: tuple[str, str], current: Schemas) -> Schemas | None:
     """Return the schemas of the version that removes an API, or None."""
-    if now.version == versions()[-1] or api in schemas_for(versions()[-1]).kinds:
+    if current.version == versions()[-1] or api in schemas_for(versions()[-1]).kinds:
         return None
-    later = (schemas_for(version) for version in versions() if version > now.version)
+    later = (schemas_for(version) for version in versions() if version > current.version)
     return next(schemas for schemas in later if api not in schemas.kinds)
 
 
-def _missing(manifest: Manifest, now: Schemas) -> Finding:
-    kinds = {kind for api_version, kind in now.kinds if api_version == manifest.api_version}
+def _not_served(manifest: Manifest, current: Schemas) -> Finding:
+    kinds = {kind for api_version, kind in current.kinds if api_version == manifest.api_version}
     return Finding.at(
         manifest,
         ("apiVersion",),
-        f"Kubernetes {format_version(now.version)} has no {manifest.api_version} {manifest.kind}, "
-        f"{_alternative(manifest.kind, now)}",
+        f"Kubernetes {format_version(current.version)} has no {manifest.api_version} {manifest.kind}, "
+        f"{_alternative(manifest.kind, current)}",
         hint=nearest(manifest.kind, kinds),
     )
 

@@ -19,11 +19,13 @@ def check(release: Release) -> Iterator[Finding]:
     for reference in references(release):
         if not is_backend(reference):
             continue
+
         service = find(release, reference)
         path, port = backend_port(reference)
         if service is None or port is None or is_alias(service):
             continue
-        names = [str(one.get("name")) for one in ports(service)]
-        if port not in [*names, *(one.get("port") for one in ports(service))]:
+        names = [str(declared.get("name")) for declared in ports(service)]
+        numbers = [declared.get("port") for declared in ports(service)]
+        if port not in names and port not in numbers:
             message = f"Service {service.name} has no port {port!r}, it has {format_ports(service)}"
             yield Finding.at(reference.manifest, path, message, hint=nearest(str(port), names))

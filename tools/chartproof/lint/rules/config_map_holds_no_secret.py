@@ -3,17 +3,17 @@
 Anyone who can read pods or ConfigMaps can see them, and they leak into logs and backups. Move them
 to a Secret.
 
-The rule checks data, config files, arguments and variables for names that end in password,
+The rule checks data, config files, arguments and variables for secret_names that end in password,
 passphrase, secret, token or ...key, and for URLs with a password. It ignores references:
 substitutions, expressions, paths, locations in a secret store and lists of options. Because it
-relies on names, it only warns. A token of plain words is probably an identifier, and gets a note.
+relies on secret_names, it only warns. A token of plain words is probably an identifier, and gets a note.
 """
 
 from collections.abc import Iterator
 
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
-from chartproof.kubernetes.exposed_secrets import exposed, is_credential, is_source_code
+from chartproof.kubernetes.exposed_secrets import find_secrets, is_credential, is_source_code
 from chartproof.kubernetes.references import references
 from chartproof.kubernetes.texts import name_of, text_at, texts
 
@@ -22,18 +22,21 @@ SEVERITIES = (Severity.WARNING, Severity.NOTE)
 
 def check(release: Release) -> Iterator[Finding]:
     """Find plaintext secrets, without printing them."""
-    names = {manifest.name for manifest in release.of_kind("Secret")}
-    names |= {reference.name for reference in references(release) if reference.kind == "Secret"}
+    secret_names = {manifest.name for manifest in release.of_kind("Secret")}
+    secret_names |= {
+        reference.name for reference in references(release) if reference.kind == "Secret"
+    }
     for manifest, path in texts(release):
         if manifest.kind == "Secret":
             continue
         text = text_at(manifest, path)
-        if text in names:
+        if text in secret_names:
             continue
+
         key = name_of(manifest, path)
         is_code = is_source_code(key, text)
-        credentials = set(exposed(key, text, is_credential, is_code))
-        for line, name in exposed(key, text, is_code=is_code):
+        credentials = set(find_secrets(key, text, is_credential, is_code))
+        for line, name in find_secrets(key, text, is_code=is_code):
             where = f" in line {line + 1}" if "\n" in text.strip() else ""
             if (line, name) in credentials:
                 message = f"{name}{where} holds a plaintext secret: move it into a Secret"

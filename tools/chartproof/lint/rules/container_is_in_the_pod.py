@@ -13,7 +13,7 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods
-from chartproof.kubernetes.reference_fields import spread
+from chartproof.kubernetes.reference_fields import mappings_at
 from chartproof.kubernetes.references import find, references
 from chartproof.paths import FieldPath, fields
 
@@ -22,7 +22,7 @@ _CONTAINER_FIELDS = {
     "VerticalPodAutoscaler": ("spec.resourcePolicy.containerPolicies.*", "containerName"),
 }
 _VARIABLES = "env.*.valueFrom.resourceFieldRef"
-_ALL = "*"
+_ALL_CONTAINERS = "*"
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -32,21 +32,22 @@ def check(release: Release) -> Iterator[Finding]:
         target = find(release, reference)
         if reference.manifest.kind in _CONTAINER_FIELDS and id(target) in by_owner:
             within, field = _CONTAINER_FIELDS[reference.manifest.kind]
-            sources = spread(reference.manifest.body, within.split("."))
-            yield from _missing(reference.manifest, sources, field, by_owner[id(target)])
+            sources = mappings_at(reference.manifest.body, within.split("."))
+            yield from _unknown_containers(reference.manifest, sources, field, by_owner[id(target)])
+
     for pod in by_owner.values():
         for container, body in pod.containers():
-            sources = spread(body, _VARIABLES.split("."), container)
-            yield from _missing(pod.owner, sources, "containerName", pod)
+            sources = mappings_at(body, _VARIABLES.split("."), container)
+            yield from _unknown_containers(pod.owner, sources, "containerName", pod)
 
 
-def _missing(
+def _unknown_containers(
     manifest: Manifest, sources: Iterator[tuple[FieldPath, dict[str, Any]]], field: str, pod: Pod
 ) -> Iterator[Finding]:
     names = [str(fields(body).get("name")) for _, body in pod.containers()]
     for at, source in sources:
         name = source.get(field)
-        if name not in (None, _ALL, *names):
+        if name not in (None, _ALL_CONTAINERS, *names):
             yield Finding.at(
                 manifest,
                 (*at, field),

@@ -17,7 +17,7 @@ def check(release: Release) -> Iterator[Finding]:
     """Find init containers that reuse a container's name."""
     for pod in pods(release):
         body = pod.owner.body
-        taken = [one.get("name") for _, one in each(body, *pod.spec, "containers")]
+        taken = [container.get("name") for _, container in each(body, *pod.spec, "containers")]
         for at, container in each(body, *pod.spec, "initContainers"):
             name = container.get("name")
             if name and name in taken:

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from chartproof.chart.findings import Finding
 from chartproof.chart.release import Release
-from chartproof.kubernetes.crds import custom_resources, definition_of, resource_faults
+from chartproof.kubernetes.crds import custom_resources, definition_of, validate_resource
 from chartproof.kubernetes.served import schemas_of
 
 
@@ -19,11 +19,11 @@ def check(release: Release) -> Iterator[Finding]:
     schemas, _ = schemas_of(release)
     for resource in custom_resources(release):
         # All kinds share one schema for metadata, whatever their CRD says.
-        faults = schemas.faults("v1", "ConfigMap", {"metadata": resource.metadata})
+        violations = schemas.validate("v1", "ConfigMap", {"metadata": resource.metadata})
         if definition := definition_of(release, resource):
-            faults += resource_faults(definition, resource)
-        for fault in faults:
-            field = resource.field_name(fault.path) or resource.kind
-            is_whole_sentence = fault.problem.startswith("unknown")
-            message = fault.problem if is_whole_sentence else f"{field} {fault.problem}"
-            yield Finding.at(resource, fault.path, message, hint=fault.hint)
+            violations += validate_resource(definition, resource)
+
+        for violation in violations:
+            yield Finding.at(
+                resource, violation.path, violation.describe(resource), hint=violation.hint
+            )

@@ -24,6 +24,7 @@ SEVERITIES = (Severity.ERROR, Severity.WARNING)
 def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find subcharts with the wrong version, including nested ones."""
     yield from _check_lock(context.chart)
+
     files = context.chart.files
     for file, text in files.items():
         if PurePosixPath(file).name != "Chart.yaml":
@@ -44,16 +45,15 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
 
 def _check_lock(chart: Chart) -> Iterator[Finding]:
     lock = yamlio.load(chart.files.get(f"{chart.name}/Chart.lock", ""))
+    if not lock:
+        return
+
     for _, dependency in each(chart.metadata, "dependencies"):
-        locked = [
-            it for _, it in each(lock, "dependencies") if it.get("name") == dependency["name"]
-        ]
-        if lock and not any(
-            _is_allowed({"version": dependency.get("version")}, it) for it in locked
-        ):
-            message = (
-                f"Chart.lock is out of date for {dependency['name']}: run `helm dependency update`"
-            )
+        name = dependency["name"]
+        constraint = {"version": dependency.get("version")}
+        locked = [entry for _, entry in each(lock, "dependencies") if entry.get("name") == name]
+        if not any(_is_allowed(constraint, entry) for entry in locked):
+            message = f"Chart.lock is out of date for {name}: run `helm dependency update`"
             yield Finding(message, Severity.WARNING, template=str(chart.path / "Chart.lock"))
 
 

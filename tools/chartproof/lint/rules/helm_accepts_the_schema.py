@@ -32,7 +32,9 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find references that Helm can't load, and schemas that refuse `global`."""
     chart = context.chart
     for name in filter(is_schema, chart.files):
-        schema, file = fields(json.loads(chart.files[name])), str(chart.locate(name))
+        schema = fields(json.loads(chart.files[name]))
+        file = str(chart.locate(name))
+
         references = chart.external_refs.get(name, [])
         used = used_locations(schema) if references else set()
         for reference in references:
@@ -41,6 +43,7 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
                 field = format_pointer(reference.path)
                 message = f"{field} is {_without_login(reference.text)}, {problem}"
                 yield Finding(message, severity, field=field, template=file)
+
         if _refuses_global(schema):
             is_subchart = "/charts/" in name
             yield Finding(

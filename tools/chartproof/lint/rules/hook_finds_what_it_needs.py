@@ -23,9 +23,11 @@ def check(release: Release) -> Iterator[Finding]:
     """Find pods whose dependencies are created too late or deleted too early."""
     if not release.hooks:
         return
+
     owners = {id(pod.owner) for pod in pods(release)}
     all_references = list(references(release))
     reported = set()
+
     for reference in all_references:
         manifest = reference.manifest
         if id(manifest) not in owners or reference.optional:
@@ -33,7 +35,8 @@ def check(release: Release) -> Iterator[Finding]:
         for needed in _dependencies(release, all_references, reference):
             for event in sorted(events(manifest)):
                 key = (id(manifest), id(needed), event)
-                if key not in reported and (reason := unavailable_reason(needed, manifest, event)):
+                reason = unavailable_reason(needed, manifest, event)
+                if reason and key not in reported:
                     reported.add(key)
                     message = f"it needs {needed.kind} {needed.name} at {event}, but {reason}"
                     yield Finding.at(manifest, reference.path, message)
@@ -47,9 +50,14 @@ def _dependencies(
         yield needed
     if reference.kind != "ServiceAccount":
         return
-    for binding in all_references:
-        if binding.target == reference.target and "subjects" in binding.path:
-            yield binding.manifest
-            for role in all_references:
-                if role.manifest is binding.manifest and "roleRef" in role.path:
-                    yield from filter(None, [find(release, role)])
+
+    for subject in all_references:
+        if subject.target != reference.target or "subjects" not in subject.path:
+            continue
+        binding = subject.manifest
+        yield binding
+        for role_ref in all_references:
+            if role_ref.manifest is binding and "roleRef" in role_ref.path:
+                role = find(release, role_ref)
+                if role:
+                    yield role

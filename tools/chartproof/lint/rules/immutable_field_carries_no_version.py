@@ -27,29 +27,30 @@ from chartproof.chart.render import render
 from chartproof.comparison import field_changes
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.immutable import KINDS, deletes_itself, is_immutable
-from chartproof.kubernetes.scope import place_of
+from chartproof.kubernetes.scope import namespace_of
 from chartproof.paths import FieldPath, indexed
 
 _Key = tuple[str, str, str]
-_OWN = re.compile(rb"^(version|appVersion):.*$", re.MULTILINE)
-_OF_DEPENDENCY = re.compile(rb"^([ -]+version):.*$", re.MULTILINE)
+_CHART_VERSION = re.compile(rb"^(version|appVersion):.*$", re.MULTILINE)
+_DEPENDENCY_VERSION = re.compile(rb"^([ -]+version):.*$", re.MULTILINE)
 _MESSAGE = "this immutable field changes with {}, so upgrades will fail"
 
 
 def check(release: Release) -> Iterator[Finding]:
     """Find immutable fields that change in an upgrade to the next version."""
-    if not _by_key(release):
+    if not _immutable_objects(release):
         return
+
     chart = release.chart.without_schema
     options = replace(release.options, is_upgrade=True, revision=release.options.revision + 1)
     with suppress(ChartproofError):  # the chart may reject other versions
         upgrade = render(_next_version(chart), release.values, options)
         if any(_changes(release, upgrade)):
             # `release` may contain real keys, so confirm with the same fake ones on both sides.
-            yield from _findings(render(chart, release.values, release.options), upgrade)
+            yield from _explain_changes(render(chart, release.values, release.options), upgrade)
 
 
-def _findings(release: Release, upgrade: Release) -> Iterator[Finding]:
+def _explain_changes(release: Release, upgrade: Release) -> Iterator[Finding]:
     """Find each change's cause, by varying one thing at a time with the same random values."""
     installed = render_pinned(release.chart, release.values, release.options, FIXED)
     same_version = render_pinned(release.chart, release.values, upgrade.options, FIXED)
@@ -57,6 +58,7 @@ def _findings(release: Release, upgrade: Release) -> Iterator[Finding]:
     by_version = _changes(same_version, next_version)
     by_upgrade = _changes(installed, same_version)
     may_keep_values = any("lookup" in text for text in release.chart.templates.values())
+
     for key, path in _changes(release, upgrade):
         if (key, path) in by_version:
             cause = "the chart version"
@@ -66,23 +68,26 @@ def _findings(release: Release, upgrade: Release) -> Iterator[Finding]:
             cause = ".Release.IsUpgrade or .Release.Revision"
         else:
             cause = "a random value or the time"
-        yield Finding.at(_by_key(release)[key], path, _MESSAGE.format(cause))
+        yield Finding.at(_immutable_objects(release)[key], path, _MESSAGE.format(cause))
 
 
 def _changes(release: Release, upgrade: Release) -> list[tuple[_Key, FieldPath]]:
-    later = _by_key(upgrade)
+    later = _immutable_objects(upgrade)
     return [
         (key, indexed(change.path, manifest.body))
-        for key, manifest in _by_key(release).items()
+        for key, manifest in _immutable_objects(release).items()
         for change in field_changes(manifest.body, later.get(key, manifest).body)
         if is_immutable(manifest, change)
     ]
 
 
-def _by_key(release: Release) -> Mapping[_Key, Manifest]:
+def _immutable_objects(release: Release) -> Mapping[_Key, Manifest]:
     """Return the objects with immutable fields, except those that an upgrade recreates."""
-    kept = (it for it in release.of_kind(*KINDS) if not (it.is_hook or deletes_itself(it)))
-    return {(it.kind, place_of(it), it.name): it for it in kept}
+    return {
+        (manifest.kind, namespace_of(manifest), manifest.name): manifest
+        for manifest in release.of_kind(*KINDS)
+        if not (manifest.is_hook or deletes_itself(manifest))
+    }
 
 
 @lru_cache(maxsize=8)
@@ -96,4 +101,4 @@ def _with_other_versions(name: str, content: bytes) -> bytes:
     if not name.endswith("/Chart.yaml"):
         return content
     # Relax the constraints, so that the subcharts still match them.
-    return _OF_DEPENDENCY.sub(rb'\1: "*"', _OWN.sub(rb"\1: 9876.5.4", content))
+    return _DEPENDENCY_VERSION.sub(rb'\1: "*"', _CHART_VERSION.sub(rb"\1: 9876.5.4", content))

@@ -35,17 +35,19 @@ def check(release: Release) -> Iterator[Finding]:
                 f"{duplicate.list} already has an item with {duplicate.key}",
                 severity=Severity.ERROR if is_refused else Severity.WARNING,
             )
+
     for service in release.of_kind("Service"):
-        yield from _same_names(service, ("spec", "ports"))
-        yield from _without_name(service)
+        yield from _duplicate_port_names(service, ("spec", "ports"))
+        yield from _unnamed_ports(service)
+
     for pod in pods(release):
         for container, _ in pod.containers():
-            yield from _same_names(pod.owner, (*container, "ports"))
+            yield from _duplicate_port_names(pod.owner, (*container, "ports"))
         for at, volume in each(pod.owner.body, *pod.spec, "volumes"):
-            yield from _same_files(pod.owner, at, volume)
+            yield from _duplicate_files(pod.owner, at, volume)
 
 
-def _same_names(manifest: Manifest, path: FieldPath) -> Iterator[Finding]:
+def _duplicate_port_names(manifest: Manifest, path: FieldPath) -> Iterator[Finding]:
     seen = set()
     for at, port in each(manifest.body, *path):
         name = port.get("name")
@@ -54,19 +56,22 @@ def _same_names(manifest: Manifest, path: FieldPath) -> Iterator[Finding]:
         seen.add(str(name))
 
 
-def _same_files(manifest: Manifest, at: FieldPath, volume: dict[str, Any]) -> Iterator[Finding]:
+def _duplicate_files(
+    manifest: Manifest, at: FieldPath, volume: dict[str, Any]
+) -> Iterator[Finding]:
     """Find files of a projected volume that two of its sources write."""
     seen = set()
     for source, _ in each(volume, "projected", "sources"):
         for path, value in leaves(dig(volume, *source)):
-            if path[-1:] == ("path",) and str(value) in seen:
+            if path[-1:] != ("path",):
+                continue
+            if str(value) in seen:
                 message = f"another source of the volume already writes {value}"
                 yield Finding.at(manifest, (*at, *source, *path), message)
-            elif path[-1:] == ("path",):
-                seen.add(str(value))
+            seen.add(str(value))
 
 
-def _without_name(service: Manifest) -> Iterator[Finding]:
+def _unnamed_ports(service: Manifest) -> Iterator[Finding]:
     ports = list(each(service.body, "spec", "ports"))
     for at, port in ports:
         if len(ports) > 1 and not port.get("name"):

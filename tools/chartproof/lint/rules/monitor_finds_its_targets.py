@@ -22,11 +22,12 @@ def check(release: Release) -> Iterator[Finding]:
         namespace_selector = fields(monitor.body, "spec", "namespaceSelector")
         if any(str(named) in SYSTEM_NAMESPACES for _, named in leaves(namespace_selector)):
             continue
+
         candidates = watched_targets(release, monitor)
-        found = selected_targets(monitor, candidates)
+        targets = selected_targets(monitor, candidates)
         target_kind = monitor.kind.removesuffix("Monitor")
-        if found:
-            yield from _check_ports(monitor, found)
+        if targets:
+            yield from _check_ports(monitor, targets)
         elif selects_cluster_component(fields(monitor.body, "spec", "selector", "matchLabels")):
             continue
         elif candidates or not namespace_selector:
@@ -37,14 +38,14 @@ def check(release: Release) -> Iterator[Finding]:
             )
 
 
-def _check_ports(monitor: Manifest, found: Sequence[Target]) -> Iterator[Finding]:
+def _check_ports(monitor: Manifest, targets: Sequence[Target]) -> Iterator[Finding]:
     for at, endpoint in each(monitor.body, "spec", ENDPOINTS[monitor.kind]):
         field = "port" if "port" in endpoint else "targetPort"
         port_name = dig(endpoint, field)
         available = [
             port
-            for target in found
-            for port in (target.ports if field == "port" else target.behind)
+            for target in targets
+            for port in (target.ports if field == "port" else target.pod_ports)
             if port is not None
         ]
         if port_name is not None and port_name not in available:

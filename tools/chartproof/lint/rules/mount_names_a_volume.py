@@ -42,8 +42,10 @@ def _check_sub_path(
 ) -> Iterator[Finding]:
     sub_path = str(mount.get("subPath") or "").removeprefix("./").rstrip("/")
     available = files(release, pod, volume)
+
     if not sub_path or available is None or has_path(available, sub_path):
         return
+
     mount_path = str(mount.get("mountPath"))
     is_opened = any(mount_path in text_at(*place) for place in texts_of(pod, at[:-2]))
     yield Finding.at(

@@ -17,7 +17,7 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError
-from chartproof.kubernetes.names import faults, faults_of_pod
+from chartproof.kubernetes.names import invalid_names, invalid_pod_names
 from chartproof.kubernetes.pods import pods
 from chartproof.lint.context import LintContext
 from chartproof.threads import parallel_map
@@ -31,11 +31,11 @@ _MESSAGE_PREFIX = f"with a release name of {len(_LONG_RELEASE)} characters"
 def check(release: Release) -> Iterator[Finding]:
     """Find names that are too long or contain invalid characters."""
     for manifest in release.manifests:
-        for path, fault in faults(manifest):
-            yield Finding.at(manifest, path, fault)
+        for path, problem in invalid_names(manifest):
+            yield Finding.at(manifest, path, problem)
     for pod in pods(release):
-        for path, fault in faults_of_pod(pod):
-            yield Finding.at(pod.owner, path, fault)
+        for path, problem in invalid_pod_names(pod):
+            yield Finding.at(pod.owner, path, problem)
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
@@ -54,31 +54,32 @@ def _with_long_name(
         options = replace(case.options, release=_LONG_RELEASE)
         release = render(context.chart.without_schema, case.values, options)
         findings = _name_findings(release.sharing(documents))
+
         if not findings:
             return []
         original = render(context.chart.without_schema, case.values, case.options)
-        known = set(map(_place, _name_findings(original)))
+        known = set(map(_location, _name_findings(original)))
     except ChartproofError:
         return []
+
     return [
         replace(finding, message=f"{_MESSAGE_PREFIX}, {finding.message}")
         for finding in findings
-        if _place(finding) not in known
+        if _location(finding) not in known
     ]
 
 
 def _name_findings(release: Release) -> list[Finding]:
     """Find invalid and duplicate names."""
-    names = Counter((it.kind, it.namespace, it.name) for it in release.manifests)
-    same = [it for it in release.manifests if names[it.kind, it.namespace, it.name] > 1]
-    return [
-        *check(release),
-        *(
-            Finding.at(it, ("metadata", "name"), f"another {it.kind} is named {it.name!r} too")
-            for it in same
-        ),
-    ]
+    findings = list(check(release))
+
+    counts = Counter((other.kind, other.namespace, other.name) for other in release.manifests)
+    for manifest in release.manifests:
+        if counts[manifest.kind, manifest.namespace, manifest.name] > 1:
+            message = f"another {manifest.kind} is named {manifest.name!r} too"
+            findings.append(Finding.at(manifest, ("metadata", "name"), message))
+    return findings
 
 
-def _place(finding: Finding) -> tuple[str, int | None, str]:
+def _location(finding: Finding) -> tuple[str, int | None, str]:
     return finding.template, finding.line, finding.field

@@ -9,19 +9,19 @@ from collections.abc import Iterator
 
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
-from chartproof.kubernetes.served import faults_of, schemas_of
+from chartproof.kubernetes.served import schema_violations, schemas_of
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)
 
 
 def check(release: Release) -> Iterator[Finding]:
     """Find what an API server would refuse, drop or misread."""
-    schemas, reservation = schemas_of(release)
-    if reservation:
-        yield Finding(reservation, Severity.NOTE)
+    schemas, note = schemas_of(release)
+    if note:
+        yield Finding(note, Severity.NOTE)
+
     for manifest in release.manifests:
-        for fault in faults_of(manifest, schemas.version):
-            field = manifest.field_name(fault.path) or manifest.kind
-            problem = fault.problem
-            message = problem if problem.startswith("unknown") else f"{field} {problem}"
-            yield Finding.at(manifest, fault.path, message, hint=fault.hint)
+        for violation in schema_violations(manifest, schemas.version):
+            yield Finding.at(
+                manifest, violation.path, violation.describe(manifest), hint=violation.hint
+            )

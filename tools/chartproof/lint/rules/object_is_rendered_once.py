@@ -1,7 +1,7 @@
 """No object is rendered twice.
 
 Depending on its version, Helm rejects the release or overwrites the first copy. Look for a loop
-with a fixed name, or two templates that produce the same name. Hooks for different events don't
+with a fixed name, or two templates that produce the by_identity name. Hooks for different events don't
 count as duplicates. Neither does a hook that `hook-succeeded` deletes before the rest is installed.
 """
 
@@ -12,17 +12,19 @@ from chartproof.chart.findings import Finding
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.kubernetes.hooks import events, is_deleted
-from chartproof.kubernetes.scope import place_of
+from chartproof.kubernetes.schemas import group_of
+from chartproof.kubernetes.scope import namespace_of
 
 
 def check(release: Release) -> Iterator[Finding]:
     """Report each duplicated object once."""
-    same: dict[tuple[str, ...], list[Manifest]] = {}
+    by_identity: dict[tuple[str, ...], list[Manifest]] = {}
     for manifest in release.manifests:
-        group = manifest.api_version.rpartition("/")[0]
-        key = (group, manifest.kind, place_of(manifest), manifest.name)
-        same.setdefault(key, []).append(manifest)
-    for manifests in same.values():
+        group = group_of(manifest.api_version)
+        key = (group, manifest.kind, namespace_of(manifest), manifest.name)
+        by_identity.setdefault(key, []).append(manifest)
+
+    for manifests in by_identity.values():
         for first, second in combinations(manifests, 2):
             if first.name and _collide(first, second):
                 yield Finding.at(

@@ -27,12 +27,12 @@ def check(release: Release) -> Iterator[Finding]:
     for pod in pods(release):
         pod_volumes = volumes(pod)
         for container, body in pod.containers():
-            mounted = _mounted(release, pod, body, pod_volumes)
+            mounted = _mounted_files(release, pod, body, pod_volumes)
             if any(mounted.values()):
-                yield from _check(pod, container, mounted)
+                yield from _check_paths(pod, container, mounted)
 
 
-def _mounted(
+def _mounted_files(
     release: Release, pod: Pod, container: dict[str, Any], pod_volumes: dict[str, dict[str, Any]]
 ) -> dict[str, set[str] | None]:
     """Map a container's mount points to their files, or to None if those are unknown."""
@@ -45,26 +45,27 @@ def _mounted(
     return mounted
 
 
-def _check(
+def _check_paths(
     pod: Pod, container: FieldPath, mounted: dict[str, set[str] | None]
 ) -> Iterator[Finding]:
     for manifest, path in texts_of(pod, container):
         for match in _PATH.finditer(text_at(manifest, path)):
-            point = _mount_point(match["path"], mounted)
-            known = mounted.get(point)
-            relative_path = match["path"][len(point) + 1 :]
+            mount_point = _mount_point(match["path"], mounted)
+            known = mounted.get(mount_point)
+            relative_path = match["path"][len(mount_point) + 1 :]
             if not known or has_path(known, relative_path):
                 continue
+
             name = dig(pod.owner.body, *container, "name")
             yield Finding.at(
                 manifest,
                 path,
                 f"container {name} has no file {match['path']}: "
-                f"{point} contains {', '.join(sorted(known))}",
+                f"{mount_point} contains {', '.join(sorted(known))}",
                 hint=nearest(relative_path, known),
             )
 
 
 def _mount_point(path: str, mounted: dict[str, set[str] | None]) -> str:
-    """Return the innermost mount point that contains a path, or ""."""
-    return max((it for it in mounted if path.startswith(f"{it}/")), key=len, default="")
+    """Return the innermost mount mount_point that contains a path, or ""."""
+    return max((mount for mount in mounted if path.startswith(f"{mount}/")), key=len, default="")

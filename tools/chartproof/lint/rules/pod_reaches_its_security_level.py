@@ -9,7 +9,12 @@ from collections.abc import Iterator
 
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
-from chartproof.kubernetes.pod_security import LEVELS, Obstacle, level_of, obstacles
+from chartproof.kubernetes.pod_security import (
+    LEVELS,
+    SecurityViolation,
+    level_of,
+    security_violations,
+)
 from chartproof.kubernetes.pods import Pod, pods
 from chartproof.paths import dig
 
@@ -25,29 +30,31 @@ def check(release: Release) -> Iterator[Finding]:
         for namespace in release.of_kind("Namespace")
     }
     for pod in pods(release):
-        found = obstacles(pod)
+        violations = security_violations(pod)
         enforced_level = enforced.get(pod.owner.namespace)
         if enforced_level in LEVELS:
-            yield from _refused(pod, found, str(enforced_level))
-        elif found:
-            yield _noted(pod, found)
+            yield from _report_enforced(pod, violations, str(enforced_level))
+        elif violations:
+            yield _note_level(pod, violations)
 
 
-def _refused(pod: Pod, found: list[Obstacle], enforced_level: str) -> Iterator[Finding]:
-    for obstacle in found:
-        if LEVELS.index(obstacle.level) <= LEVELS.index(enforced_level):
+def _report_enforced(
+    pod: Pod, violations: list[SecurityViolation], enforced_level: str
+) -> Iterator[Finding]:
+    for violation in violations:
+        if LEVELS.index(violation.level) <= LEVELS.index(enforced_level):
             where = f"namespace {pod.owner.namespace} enforces PodSecurity {enforced_level}"
-            yield Finding.at(pod.owner, obstacle.path, f"{where}, but {obstacle.problem}")
+            yield Finding.at(pod.owner, violation.path, f"{where}, but {violation.problem}")
 
 
-def _noted(pod: Pod, found: list[Obstacle]) -> Finding:
-    reached = level_of(found)
+def _note_level(pod: Pod, violations: list[SecurityViolation]) -> Finding:
+    reached = level_of(violations)
     next_level = LEVELS[LEVELS.index(reached) + 1]
-    first = next(obstacle for obstacle in found if obstacle.level == next_level)
-    problems = dict.fromkeys(it.problem for it in found if it.level == next_level)
+    blocking = [violation for violation in violations if violation.level == next_level]
+    problems = dict.fromkeys(violation.problem for violation in blocking)
     return Finding.at(
         pod.owner,
-        first.path,
+        blocking[0].path,
         f"the pod reaches PodSecurity {reached}, not {next_level}: {', '.join(problems)}",
         severity=Severity.NOTE,
     )

@@ -16,7 +16,7 @@ from typing import Any
 
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
-from chartproof.kubernetes.pods import pods
+from chartproof.kubernetes.pods import pods_in
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
 from chartproof.kubernetes.selectors import is_empty, selects
 from chartproof.lint.nearest_pods import nearest_miss
@@ -30,7 +30,8 @@ def check(release: Release) -> Iterator[Finding]:
     for policy in release.of_kind("NetworkPolicy"):
         if policy.namespace in SYSTEM_NAMESPACES:
             continue
-        local_pods = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
+
+        local_pods = pods_in(release, policy.namespace)
         for path, selector in _peers(policy.body):
             if not any(selects(selector, pod) for pod in local_pods):
                 miss = nearest_miss(release, policy.namespace, selector)

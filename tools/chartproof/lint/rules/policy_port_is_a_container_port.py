@@ -15,7 +15,7 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.pods import Pod, pods
+from chartproof.kubernetes.pods import Pod, pods_in
 from chartproof.kubernetes.ports import format_port, is_configured
 from chartproof.kubernetes.selectors import policy_pods, selects
 from chartproof.paths import FieldPath, each, fields
@@ -26,30 +26,40 @@ SEVERITIES = (Severity.ERROR, Severity.WARNING)
 def check(release: Release) -> Iterator[Finding]:
     """Find ports that the pods behind a policy do not declare."""
     for policy in release.of_kind("NetworkPolicy"):
-        near = [pod for pod in pods(release) if pod.owner.namespace == policy.namespace]
         for at, _ in each(policy.body, "spec", "ingress"):
             yield from _check_rule(release, policy, at, policy_pods(release, policy))
         for at, rule in each(policy.body, "spec", "egress"):
-            peers = [peer for _, peer in each(rule, "to")]
-            if all("podSelector" in peer and len(peer) == 1 for peer in peers):
-                selectors = [fields(peer, "podSelector") for peer in peers]
-                called = [pod for pod in near if any(selects(it, pod) for it in selectors)]
-                yield from _check_rule(release, policy, at, called)
+            yield from _check_rule(release, policy, at, _destinations(release, policy, rule))
+
+
+def _destinations(release: Release, policy: Manifest, rule: dict[str, Any]) -> list[Pod]:
+    """Return the pods that an egress rule allows, or [] if it may allow others too."""
+    peers = [peer for _, peer in each(rule, "to")]
+    if any(set(peer) != {"podSelector"} for peer in peers):
+        return []
+
+    selectors = [fields(peer, "podSelector") for peer in peers]
+    local_pods = pods_in(release, policy.namespace)
+    return [pod for pod in local_pods if any(selects(selector, pod) for selector in selectors)]
 
 
 def _check_rule(
-    release: Release, policy: Manifest, rule: FieldPath, about: list[Pod]
+    release: Release, policy: Manifest, rule: FieldPath, targets: list[Pod]
 ) -> Iterator[Finding]:
-    declared = [port for pod in about for port in pod.ports()]
-    if not about or not all(list(pod.ports()) for pod in about):
+    if not targets or not all(list(pod.ports()) for pod in targets):
         return
+
+    declared = [port for pod in targets for port in pod.ports()]
     names = [str(port["name"]) for port in declared if "name" in port]
     numbers = [port.get("containerPort") for port in declared]
     ports = list(each(policy.body, *rule, "ports"))
-    missed = [(at, opened) for at, opened in ports if not _is_there(opened, names, numbers)]
-    for at, opened in missed:
-        port = opened["port"]
-        is_closed = isinstance(port, str) and len(missed) == len(ports)
+    undeclared = [
+        (at, allowed) for at, allowed in ports if not _is_declared(allowed, names, numbers)
+    ]
+
+    for at, allowed in undeclared:
+        port = allowed["port"]
+        blocks_everything = isinstance(port, str) and len(undeclared) == len(ports)
         if not (isinstance(port, int) and is_configured(release, port, "containerport")):
             yield Finding.at(
                 policy,
@@ -57,12 +67,12 @@ def _check_rule(
                 f"no container of the selected pods declares port {port!r}, "
                 f"they declare {', '.join(map(format_port, declared))}",
                 hint=nearest(str(port), names),
-                severity=Severity.ERROR if is_closed else Severity.WARNING,
+                severity=Severity.ERROR if blocks_everything else Severity.WARNING,
             )
 
 
-def _is_there(opened: dict[str, Any], names: list[str], numbers: list[Any]) -> bool:
-    port, last = opened.get("port"), opened.get("endPort")
+def _is_declared(allowed: dict[str, Any], names: list[str], numbers: list[Any]) -> bool:
+    port, last = allowed.get("port"), allowed.get("endPort")
     if isinstance(port, int) and isinstance(last, int):
-        return any(isinstance(it, int) and port <= it <= last for it in numbers)
+        return any(isinstance(number, int) and port <= number <= last for number in numbers)
     return port is None or port in names or port in numbers

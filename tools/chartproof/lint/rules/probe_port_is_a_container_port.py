@@ -24,28 +24,37 @@ SEVERITIES = (Severity.ERROR, Severity.WARNING)
 def check(release: Release) -> Iterator[Finding]:
     """Find probes of ports that are not declared."""
     for pod in pods(release):
-        numbers = [port.get("containerPort") for port in pod.ports()]
         for container, _ in pod.containers():
-            own = [port for _, port in each(pod.owner.body, *container, "ports")]
-            names = [str(port["name"]) for port in own if "name" in port]
-            for path, port in _probed(pod, container):
-                if isinstance(port, str) and not port.isdecimal():
-                    is_declared, declared = port in names, ", ".join(names) or "no named ports"
-                else:
-                    is_known = not own or int(port) in numbers
-                    is_declared = is_known or is_configured(release, int(port), "probe")
-                    declared = ", ".join(map(str, numbers))
-                if not is_declared:
-                    yield Finding.at(
-                        pod.owner,
-                        path,
-                        f"the probe uses port {port!r}; declared: {declared}",
-                        hint=nearest(str(port), names),
-                        severity=Severity.ERROR if isinstance(port, str) else Severity.WARNING,
-                    )
+            yield from _check_container(release, pod, container)
 
 
-def _probed(pod: Pod, container: FieldPath) -> Iterator[tuple[FieldPath, str | int]]:
+def _check_container(release: Release, pod: Pod, container: FieldPath) -> Iterator[Finding]:
+    # Names are local to a container, but the pod's containers share their numbers.
+    container_ports = [port for _, port in each(pod.owner.body, *container, "ports")]
+    names = [str(port["name"]) for port in container_ports if "name" in port]
+    numbers = [port.get("containerPort") for port in pod.ports()]
+
+    for path, port in _probed_ports(pod, container):
+        if isinstance(port, str) and not port.isdecimal():
+            if port in names:
+                continue
+            declared = ", ".join(names) or "no named ports"
+        else:
+            number = int(port)
+            if not container_ports or number in numbers or is_configured(release, number, "probe"):
+                continue
+            declared = ", ".join(map(str, numbers))
+
+        yield Finding.at(
+            pod.owner,
+            path,
+            f"the probe uses port {port!r}; declared: {declared}",
+            hint=nearest(str(port), names),
+            severity=Severity.ERROR if isinstance(port, str) else Severity.WARNING,
+        )
+
+
+def _probed_ports(pod: Pod, container: FieldPath) -> Iterator[tuple[FieldPath, str | int]]:
     """Yield the path and port of every probe and handler of a container that calls its own pod."""
     for handler in HANDLERS:
         for action in ("httpGet", "tcpSocket", "grpc"):

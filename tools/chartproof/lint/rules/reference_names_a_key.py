@@ -17,9 +17,12 @@ from chartproof.kubernetes.references import find, references
 def check(release: Release) -> Iterator[Finding]:
     """Find referenced keys that don't exist."""
     for reference in references(release):
-        target = None if reference.key is None else find(release, reference)
-        if reference.key is None or reference.optional or target is None:
+        if reference.key is None or reference.optional:
             continue
+        target = find(release, reference)
+        if target is None:
+            continue
+
         keys = keys_of(target)
         if reference.key not in keys:
             yield Finding.at(

@@ -15,7 +15,7 @@ ServiceAccount's Secrets aren't essential, so those are warnings. So is a fixed 
 that doesn't name its objects after the release, because a sibling release may create it. You get
 only a note for:
 
-- the Service of a StatefulSet with one pod, whose DNS name nothing uses
+- the Service of a StatefulSet with other pod, whose DNS name nothing uses
 - names from the values, such as an existing Secret, which you must create first
 - cluster-wide objects (a StorageClass) and other namespaces, unless the name contains the release
   name
@@ -40,7 +40,7 @@ from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.generated import generated_objects
 from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.references import Reference, find, references
-from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, is_everywhere, place_of
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
 from chartproof.kubernetes.services import needs_pod_dns
 from chartproof.lint.value_origin import origins_of
 
@@ -54,16 +54,17 @@ def check(release: Release) -> Iterator[Finding]:
     generated = set(generated_objects(release))
     missing: dict[tuple[str, str, str], Reference] = {}
     for reference in references(release):
-        known = reference.target in generated or is_everywhere(*reference.target)
+        known = reference.target in generated or exists_in_every_cluster(*reference.target)
         if not (known or reference.optional or find(release, reference)):
             missing.setdefault(reference.target, reference)
-    mentions = {it: (it.manifest, it.path, it.name) for it in missing.values()}
+
+    mentions = {ref: (ref.manifest, ref.path, ref.name) for ref in missing.values()}
     origins = origins_of(release, *mentions.values())
     for reference, mention in mentions.items():
-        yield _missing(release, reference, origins.get(mention))
+        yield _report_missing(release, reference, origins.get(mention))
 
 
-def _missing(release: Release, reference: Reference, value: str | None) -> Finding:
+def _report_missing(release: Release, reference: Reference, value: str | None) -> Finding:
     kind, name = reference.kind, reference.name
     if creator := _creator(release, reference, value):
         return Finding.at(
@@ -72,7 +73,10 @@ def _missing(release: Release, reference: Reference, value: str | None) -> Findi
             f"{kind} {name} {creator}",
             severity=Severity.NOTE,
         )
-    known = [one.name for one in release.of_kind(kind) if place_of(one) == reference.namespace]
+
+    known = [
+        other.name for other in release.of_kind(kind) if namespace_of(other) == reference.namespace
+    ]
     is_other_namespace = reference.namespace not in ("", release.options.namespace)
     where = f" in namespace {reference.namespace}" if is_other_namespace else ""
     return Finding.at(
@@ -87,8 +91,9 @@ def _missing(release: Release, reference: Reference, value: str | None) -> Findi
 def _severity(release: Release, reference: Reference, known: list[str]) -> Severity:
     if reference.path == ("spec", "serviceName"):
         return Severity.WARNING if needs_pod_dns(release, reference.manifest) else Severity.NOTE
-    if not reference.is_vital:
+    if not reference.is_essential:
         return Severity.WARNING
+
     # Charts that are installed side by side share objects through fixed names.
     may_be_shared = release.options.release not in reference.name and _has_fixed_names(release)
     if may_be_shared and not is_typo(reference.name, known):
@@ -98,7 +103,7 @@ def _severity(release: Release, reference: Reference, known: list[str]) -> Sever
 
 def _has_fixed_names(release: Release) -> bool:
     """Return whether most objects lack the release name. A few objects show no convention."""
-    fixed = [it for it in release.manifests if release.options.release not in it.name]
+    fixed = [manifest for manifest in release.manifests if release.options.release not in manifest.name]
     return len(fixed) >= _MIN_FIXED_NAMES and 2 * len(fixed) > len(release.manifests)
 
 
@@ -110,8 +115,9 @@ def _creator(release: Release, reference: Reference, value: str | None) -> str |
         return f"may be created by the operator of {source.kind} {source.name}"
     if release.options.release in reference.name:
         return None
-    own = {manifest.namespace for manifest in release.manifests} - SYSTEM_NAMESPACES
-    own_namespaces = own | {release.options.namespace, ""}
+
+    rendered_namespaces = {manifest.namespace for manifest in release.manifests} - SYSTEM_NAMESPACES
+    own_namespaces = rendered_namespaces | {release.options.namespace, ""}
     if reference.kind in PROVIDED_BY_CLUSTER or reference.namespace not in own_namespaces:
         owner = reference.namespace or "the cluster"
         return f"belongs to {owner}: it must exist before you install"

@@ -30,6 +30,7 @@ def check(release: Release) -> Iterator[Finding]:
     size = secret_size(release)
     if size <= _SAFE_BYTES:
         return
+
     largest = Counter(sizes_by_file(release)).most_common(_NAMED_FILES)
     shares = [(name, round(part / size * 100)) for name, part in largest]
     files = ", ".join(f"{name.partition('/')[2]} ({share}%)" for name, share in shares if share)

@@ -12,14 +12,15 @@ from collections.abc import Iterator
 from typing import Any
 
 from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.generated import generated_objects
+from chartproof.kubernetes.generated import Target, generated_objects
 from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.rbac import kinds_of, may_create
-from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, is_everywhere, place_of
+from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
 from chartproof.lint.value_origin import origins_of
-from chartproof.paths import dig, each
+from chartproof.paths import FieldPath, dig, each
 
 SEVERITIES = (Severity.WARNING,)
 
@@ -28,25 +29,39 @@ def check(release: Release) -> Iterator[Finding]:
     """Find `resourceNames` that match no object."""
     generated = set(generated_objects(release))
     for role in release.of_kind("Role"):
+        if role.namespace in SYSTEM_NAMESPACES:
+            continue
         for at, rule in each(role.body, "rules"):
-            kinds = kinds_of(rule)
-            if role.namespace in SYSTEM_NAMESPACES or may_create(release, *kinds.values()):
-                continue
-            rendered = [one for one in release.of_kind(*kinds) if place_of(one) == role.namespace]
-            known = [one.name for one in rendered]
-            for below, name in _names(rule):
-                path, hint = (*at, *below), nearest(name, known)
-                targets = [(kind, role.namespace, name) for kind in kinds]
-                if name in known or any(it in generated or is_everywhere(*it) for it in targets):
-                    continue
-                is_own = bool(targets and (hint or release.options.release in name))
-                if not is_own or operator_resource_for(release, name, *kinds):
-                    continue
-                # Check the values last, because that renders the chart again.
-                if not origins_of(release, (role, path, name)):
-                    message = f"the chart renders no {' or '.join(kinds)} {name!r}"
-                    severity = Severity.WARNING
-                    yield Finding.at(role, path, message, hint=hint, severity=severity)
+            yield from _check_rule(release, role, at, rule, generated)
+
+
+def _check_rule(
+    release: Release, role: Manifest, at: FieldPath, rule: dict[str, Any], generated: set[Target]
+) -> Iterator[Finding]:
+    kinds = kinds_of(rule)
+    if not kinds or may_create(release, *kinds.values()):
+        return
+
+    known = [
+        other.name for other in release.of_kind(*kinds) if namespace_of(other) == role.namespace
+    ]
+    for relative_path, name in _names(rule):
+        targets = [(kind, role.namespace, name) for kind in kinds]
+        if name in known or any(
+            target in generated or exists_in_every_cluster(*target) for target in targets
+        ):
+            continue
+
+        hint = nearest(name, known)
+        belongs_to_release = hint or release.options.release in name
+        if not belongs_to_release or operator_resource_for(release, name, *kinds):
+            continue
+
+        # Check the values last, because that renders the chart again.
+        path = (*at, *relative_path)
+        if not origins_of(release, (role, path, name)):
+            message = f"the chart renders no {' or '.join(kinds)} {name!r}"
+            yield Finding.at(role, path, message, hint=hint, severity=Severity.WARNING)
 
 
 def _names(rule: dict[str, Any]) -> Iterator[tuple[tuple[str, int], str]]:

@@ -17,16 +17,19 @@ from chartproof.paths import dig, each
 def check(release: Release) -> Iterator[Finding]:
     """Find routes that refer to a missing listener."""
     for reference in references(release):
-        gateway = find(release, reference) if "parentRefs" in reference.path else None
-        if reference.kind != "Gateway" or gateway is None:
+        if reference.kind != "Gateway" or "parentRefs" not in reference.path:
             continue
+        gateway = find(release, reference)
+        if gateway is None:
+            continue
+
         listeners = [listener for _, listener in each(gateway.body, "spec", "listeners")]
         for field, listener_field in (("sectionName", "name"), ("port", "port")):
             path = (*reference.path[:-1], field)
             requested = dig(reference.manifest.body, *path)
             available = [listener.get(listener_field) for listener in listeners]
             if requested is not None and requested not in available:
-                known = [str(one) for one in available if one is not None]
+                known = [str(value) for value in available if value is not None]
                 yield Finding.at(
                     reference.manifest,
                     path,

@@ -30,9 +30,11 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
         for reference in references:
             message = f"values are not checked against {reference}: copy it into the schema"
             yield Finding(message, Severity.NOTE, template=str(context.chart.locate(name)))
+
     schema = context.chart.schema
     if not schema:
         return
+
     only_in_schema, only_in_values, described = _compare(context, schema)
     if len(only_in_values) > described:
         yield Finding(
@@ -48,14 +50,17 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
 
 def _compare(context: LintContext, schema: Schema) -> tuple[list[Finding], list[Finding], int]:
     """Return findings for schema-only and values-only keys, and the number of shared keys."""
-    only_in_schema, only_in_values, described = list[Finding](), list[Finding](), 0
+    only_in_schema: list[Finding] = []
+    only_in_values: list[Finding] = []
+    described = 0
+
     for at, is_described, is_value in _keys(context, schema, (), context.chart.own_values):
         if is_described and is_value:
             described += 1
+
         elif is_value:
-            known = (
-                set(known_keys(schema, at[:-1])) - fields(context.chart.own_values, *at[:-1]).keys()
-            )
+            siblings = fields(context.chart.own_values, *at[:-1])
+            known = set(known_keys(schema, at[:-1])) - siblings.keys()
             message = f"values.schema.json does not describe {format_path(at)}"
             hint = nearest(str(at[-1]), known)
             only_in_values.append(context.finding(at, message, Severity.WARNING, hint=hint))
@@ -80,6 +85,7 @@ def _keys(
         yield at, is_described, True
         if is_described and isinstance(value, dict) and value:
             yield from _keys(context, schema, at, value)
+
     for key in known_keys(schema, path):
         if key not in values and (*path, key) not in _PARENT_CHART_KEYS:
             yield (*path, key), True, False
@@ -87,7 +93,5 @@ def _keys(
 
 def _is_commented(context: LintContext, key: str) -> bool:
     """Return whether the key appears commented out in values.yaml."""
-    return (
-        re.search(rf"^[ \t]*#[# \t-]*{re.escape(key)}:", context.values_text, re.MULTILINE)
-        is not None
-    )
+    pattern = rf"^[ \t]*#[# \t-]*{re.escape(key)}:"
+    return re.search(pattern, context.values_text, re.MULTILINE) is not None

@@ -8,7 +8,6 @@ It skips cryptographic keys, which are often base64 already.
 """
 
 import base64
-import binascii
 from collections.abc import Iterator
 
 from chartproof.chart.findings import Finding, Severity
@@ -17,7 +16,7 @@ from chartproof.paths import fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
-_SURE = 8
+_MIN_PLAIN_LENGTH = 8
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -26,12 +25,12 @@ def check(release: Release) -> Iterator[Finding]:
         for key, value in fields(secret.body, "data").items():
             if value is None:
                 continue
-            once = _decoded(value)
-            if once is None:
+            decoded = _decode(value)
+            if decoded is None:
                 yield Finding.at(
                     secret, ("data", key), "the value is not valid base64: use b64enc or stringData"
                 )
-            elif _is_plain(_decoded(once)) and "key" not in str(key).lower():
+            elif _is_plain_text(_decode(decoded)) and "key" not in str(key).lower():
                 yield Finding.at(
                     secret,
                     ("data", key),
@@ -40,17 +39,17 @@ def check(release: Release) -> Iterator[Finding]:
                 )
 
 
-def _decoded(value: object) -> str | None:
+def _decode(value: object) -> str | None:
     """Decode base64 like Kubernetes, into Latin-1. Return None if it is invalid."""
     if not isinstance(value, str):
         return None
     try:
         raw = base64.b64decode(value.replace("\n", "").replace("\r", ""), validate=True)
-    except (binascii.Error, ValueError):
+    except ValueError:
         return None
     return raw.decode("latin-1")
 
 
-def _is_plain(text: str | None) -> bool:
+def _is_plain_text(text: str | None) -> bool:
     text = text or ""
-    return len(text) >= _SURE and text.isascii() and text.isprintable()
+    return len(text) >= _MIN_PLAIN_LENGTH and text.isascii() and text.isprintable()

@@ -22,19 +22,20 @@ def check(release: Release) -> Iterator[Finding]:
     for pod in pods(release):
         if not pod.path:
             continue
+
         selector = fields(pod.owner.body, *_LABELS)
         for label in unmatched(selector, pod.labels):
-            is_other = label in pod.labels
-            actual = f"{label}={pod.labels[label]}" if is_other else "no such label"
+            has_label = label in pod.labels
+            actual = f"{label}={pod.labels[label]}" if has_label else "no such label"
             yield Finding.at(
                 pod.owner,
                 (*_LABELS, label),
                 f"the selector requires {label}={selector[label]}, but the pods have {actual}",
-                hint=None if is_other else nearest(label, pod.labels),
+                hint=None if has_label else nearest(label, pod.labels),
             )
-        for at, expression in unsatisfied_expressions(
-            fields(pod.owner.body, *_SELECTOR), pod.labels
-        ):
+
+        whole_selector = fields(pod.owner.body, *_SELECTOR)
+        for at, expression in unsatisfied_expressions(whole_selector, pod.labels):
             yield Finding.at(
                 pod.owner,
                 (*_SELECTOR, *at),

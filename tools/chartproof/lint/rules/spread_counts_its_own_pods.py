@@ -10,8 +10,8 @@ from typing import Any
 
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
-from chartproof.kubernetes.pods import Pod, pods
-from chartproof.kubernetes.reference_fields import spread
+from chartproof.kubernetes.pods import Pod, pods, pods_in
+from chartproof.kubernetes.reference_fields import mappings_at
 from chartproof.kubernetes.selectors import selects
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import FieldPath, fields
@@ -19,7 +19,7 @@ from chartproof.paths import FieldPath, fields
 SEVERITIES = (Severity.WARNING,)
 
 _SPREAD = "topologySpreadConstraints.*"
-_APART = (
+_ANTI_AFFINITY = (
     "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution.*",
     "affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution.*.podAffinityTerm",
 )
@@ -27,30 +27,30 @@ _APART = (
 
 def check(release: Release) -> Iterator[Finding]:
     """Find constraints and anti-affinity terms that match no pod."""
-    everything = pods(release)
-    for pod in everything:
+    for pod in pods(release):
         for path, selector in _selectors(pod, _SPREAD):
             if not selects(selector, pod):
-                yield _told(release, pod, path, selector, "constraint does not count its own pods")
-        near = [other for other in everything if other.owner.namespace == pod.owner.namespace]
-        for way in _APART:
-            for path, selector in _selectors(pod, way):
-                if not any(selects(selector, other) for other in near):
-                    yield _told(release, pod, path, selector, "term selects no pod of the release")
+                yield _warn(release, pod, path, selector, "constraint does not count its own pods")
+
+        local_pods = pods_in(release, pod.owner.namespace)
+        for terms in _ANTI_AFFINITY:
+            for path, selector in _selectors(pod, terms):
+                if not any(selects(selector, other) for other in local_pods):
+                    yield _warn(release, pod, path, selector, "term selects no pod of the release")
 
 
 def _selectors(pod: Pod, within: str) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
     """Yield (path, selector) for the terms at `within` that apply to the pod's namespace."""
     spec = fields(pod.owner.body, *pod.spec)
-    for at, term in spread(spec, within.split(".")):
+    for at, term in mappings_at(spec, within.split(".")):
         selector = fields(term, "labelSelector")
         # An empty namespaceSelector means all namespaces. A missing one means the pod's own.
         if not term.get("namespaces") and term.get("namespaceSelector") is None:
             yield (*pod.spec, *at, "labelSelector"), selector
 
 
-def _told(
-    release: Release, pod: Pod, path: FieldPath, selector: dict[str, Any], fault: str
+def _warn(
+    release: Release, pod: Pod, path: FieldPath, selector: dict[str, Any], problem: str
 ) -> Finding:
     reason = nearest_miss(release, pod.owner.namespace, selector).reason
-    return Finding.at(pod.owner, path, f"the {fault}: {reason}", severity=Severity.WARNING)
+    return Finding.at(pod.owner, path, f"the {problem}: {reason}", severity=Severity.WARNING)

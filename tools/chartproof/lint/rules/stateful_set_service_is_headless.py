@@ -20,22 +20,26 @@ _FIELD = ("spec", "serviceName")
 
 def check(release: Release) -> Iterator[Finding]:
     """Find StatefulSets whose Service gives the pods no DNS names."""
-    services = {(one.namespace, one.name): one for one in release.of_kind("Service")}
+    services = {
+        (service.namespace, service.name): service for service in release.of_kind("Service")
+    }
     for pod in pods(release):
         owner = pod.owner
         service = services.get((owner.namespace, str(dig(owner.body, *_FIELD))))
         if owner.kind != "StatefulSet" or service is None:
             continue
+
         selector = fields(service.body, "spec", "selector")
         if not is_headless(service):
-            fault = "is not headless (clusterIP: None)"
+            problem = "is not headless (clusterIP: None)"
         elif missed := pod.lacks(selector):
-            fault = f"requires {missed[0]}={selector[missed[0]]}, which the pods do not have"
+            problem = f"requires {missed[0]}={selector[missed[0]]}, which the pods do not have"
         else:
             continue
+
         yield Finding.at(
             owner,
             _FIELD,
-            f"Service {service.name} {fault}: the pods get no DNS names",
+            f"Service {service.name} {problem}: the pods get no DNS names",
             severity=Severity.WARNING if needs_pod_dns(release, owner) else Severity.NOTE,
         )

@@ -24,15 +24,18 @@ def check(release: Release) -> Iterator[Finding]:
         declared = [port for pod in selected(release, service) for port in pod.ports()]
         if not declared:
             continue
+
         for at, port in each(service.body, "spec", "ports"):
             field = "targetPort" if "targetPort" in port else "port"
             target = port.get(field)
-            reachable = [one for one in declared if _protocol(one) == _protocol(port)]
-            names = [str(one["name"]) for one in reachable if "name" in one]
-            if target in names or target in [one.get("containerPort") for one in reachable]:
+            reachable = [other for other in declared if _protocol(other) == _protocol(port)]
+            names = [str(other["name"]) for other in reachable if "name" in other]
+            numbers = [other.get("containerPort") for other in reachable]
+            if target in names or target in numbers:
                 continue
             if isinstance(target, int) and is_configured(release, target, "targetport"):
                 continue
+
             yield Finding.at(
                 service,
                 (*at, field),

@@ -18,8 +18,8 @@ from chartproof.paths import leaves
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
 _EXPONENT = re.compile(r"\d(?:\.\d+)?e\+\d\d")
-_LEFTOVER = re.compile(r"%!\w?\((?:[^()]|\([^()]*\))*\)|<no value>|<nil>")
-_SUSPECT = re.compile(rf"{_LEFTOVER.pattern}|e\+")
+_PLACEHOLDER = re.compile(r"%!\w?\((?:[^()]|\([^()]*\))*\)|<no value>|<nil>")
+_SUSPECT = re.compile(rf"{_PLACEHOLDER.pattern}|e\+")
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -29,19 +29,20 @@ def check(release: Release) -> Iterator[Finding]:
             continue
         for path, _ in leaves(manifest.body):
             for text in (text_at(manifest, path), *path[-1:]):
-                if leftover := _LEFTOVER.search(str(text)):
-                    yield Finding.at(manifest, path, _message(leftover))
+                if placeholder := _PLACEHOLDER.search(str(text)):
+                    yield Finding.at(manifest, path, _message(placeholder))
             for number in _EXPONENT.findall(text_at(manifest, path)):
                 if any(value == float(number) for _, value in leaves(release.all_values)):
                     message = "a number from the values is printed like 1e+06: add `| int64`"
                     yield Finding.at(manifest, path, message, severity=Severity.WARNING)
+
     for line, text in enumerate(release.notes.splitlines(), 1):
-        if leftover := _LEFTOVER.search(text):
+        if placeholder := _PLACEHOLDER.search(text):
             yield Finding(
-                f"{_message(leftover)} in line {line} of the notes",
+                f"{_message(placeholder)} in line {line} of the notes",
                 template=str(release.chart.path / "templates" / "NOTES.txt"),
             )
 
 
-def _message(leftover: re.Match[str]) -> str:
-    return f"{leftover[0]} was printed for a missing or mistyped value"
+def _message(placeholder: re.Match[str]) -> str:
+    return f"{placeholder[0]} was printed for a missing or mistyped value"

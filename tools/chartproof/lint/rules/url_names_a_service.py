@@ -24,9 +24,9 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import is_typo, nearest
-from chartproof.kubernetes.addresses import Address, addresses, is_own, service_of
+from chartproof.kubernetes.addresses import Address, addresses, has_release_prefix, service_of
 from chartproof.kubernetes.operators import operator_resource_for
-from chartproof.kubernetes.scope import is_everywhere
+from chartproof.kubernetes.scope import exists_in_every_cluster
 from chartproof.kubernetes.scripts import is_conditional
 from chartproof.kubernetes.services import format_ports, is_alias, reachable
 from chartproof.kubernetes.texts import text_at
@@ -43,8 +43,9 @@ def check(release: Release) -> Iterator[Finding]:
     noted = set()
     for address in addresses(release):
         target = service_of(release, address)
-        if target is None or target in noted or is_everywhere("Service", *target):
+        if target is None or target in noted or exists_in_every_cluster("Service", *target):
             continue
+
         name = target[1]
         if target in services:
             yield from _check_port(release, address, services[target])
@@ -52,7 +53,7 @@ def check(release: Release) -> Iterator[Finding]:
             if address.is_certain or ".svc" in address.host:
                 noted.add(target)
                 yield _note(address, f"host {address.host} must come from another release")
-        elif address.is_certain or is_own(release, name) or ".svc" in address.host:
+        elif address.is_certain or has_release_prefix(release, name) or ".svc" in address.host:
             yield _missing_service(release, address, name)
 
 
@@ -61,7 +62,7 @@ def _belongs_to_release(release: Release, name: str) -> bool:
     services = release.of_kind("Service")
     names = [service.name for service in services]
     unprefixed = [other.removeprefix(f"{release.options.release}-") for other in names]
-    return is_own(release, name) or name in unprefixed or is_typo(name, names)
+    return has_release_prefix(release, name) or name in unprefixed or is_typo(name, names)
 
 
 def _missing_service(release: Release, address: Address, name: str) -> Finding:
@@ -75,6 +76,7 @@ def _missing_service(release: Release, address: Address, name: str) -> Finding:
     if name == release.options.release and not _any_service_exposes(release, address.port):
         # Such as the program that an exporter watches. No rendered Service could be the target.
         return _note(address, f"host {address.host} must come from another release")
+
     severity = Severity.ERROR if _belongs_to_release(release, name) else Severity.WARNING
     return Finding.at(
         address.manifest,

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache, lru_cache, partial
 
+from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.values import paths, with_value
 from chartproof.lint.context import LintContext
@@ -34,9 +35,29 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     # The case with the most output is the most likely to use a value.
     cases = sorted(context.cases, key=lambda case: -context.sizes.get(case.name, 0))
     probes = [Probe(chart, case.values, case.options) for case in cases]
-    leaves = [at for at, it in paths(chart.own_values) if not (it and isinstance(it, dict))]
+    leaves = [
+        at for at, value in paths(chart.own_values) if not (value and isinstance(value, dict))
+    ]
+    read, unread = _try_values(chart, leaves, probes, budget)
+
+    in_order = (probes[cases.index(case)] for case in context.cases)
+    first = next((probe for probe in in_order if probe.lines is not None), None)
+    if first:
+        with_flags = cache(partial(_with_flags, first))  # neighboring values share their flags
+        for path in leaves:
+            if path in unread and not _may_be_hidden(first, path):
+                yield from _report_unread(context, with_flags, path, read)
+    yield from budget.report()
+
+
+def _try_values(
+    chart: Chart, leaves: list[FieldPath], probes: list[Probe], budget: Budget
+) -> tuple[set[FieldPath], set[FieldPath]]:
+    """Return the values with an effect, and those without. Skipped values are in neither."""
     words = set(re.findall(r"\w+", " ".join(chart.templates.values())))
-    read, unread = set[FieldPath](), list[FieldPath]()
+    read: set[FieldPath] = set()
+    unread: set[FieldPath] = set()
+
     for path in sorted(leaves, key=lambda path: path[-1] in words):  # likely typos first
         for probe in probes:
             if not budget.spend():
@@ -45,14 +66,8 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
                 read.add(path)
                 break
         else:
-            unread.append(path)
-    in_order = (probes[cases.index(case)] for case in context.cases)
-    if first := next((probe for probe in in_order if probe.lines is not None), None):
-        with_flags = cache(partial(_with_flags, first))  # neighboring values share their flags
-        for path in leaves:
-            if path in unread and not _may_be_hidden(first, path):
-                yield from _report_unread(context, with_flags, path, read)
-    yield from budget.report()
+            unread.add(path)
+    return read, unread
 
 
 def _may_be_hidden(probe: Probe, path: FieldPath) -> bool:
@@ -79,6 +94,7 @@ def _report_unread(
             sets = ",".join(f"{format_path(flag)}=true" for flag in flags)
             yield context.finding(path, f"no case uses {name}: add one with {sets}", Severity.NOTE)
             return
+
     if not _is_mentioned(context, path, read):
         dead = f"no template reads {name}: changing it changes no output"
         yield context.finding(path, dead, Severity.WARNING)
@@ -114,15 +130,21 @@ def _is_mentioned(context: LintContext, path: FieldPath, read: set[FieldPath]) -
     places = [(path, [*sources.values()])]
     if path[0] in context.chart.subcharts:
         folder = f"{context.chart.name}/charts/{context.chart.subcharts[str(path[0])]}/"
-        places.append((path[1:], [sources[it] for it in sources if it.startswith(folder)]))
+        subchart_sources = [text for name, text in sources.items() if name.startswith(folder)]
+        places.append((path[1:], subchart_sources))
+
     is_empty = dig(context.chart.own_values, *path) in ({}, [])
-    for own, templates in places:
-        around = [depth for depth in range(1, len(own)) if _is_named(own[:depth], templates)]
-        if _is_named(own, templates) or (is_empty and _is_named(own, templates, r"\.\w")):
+    for local_path, templates in places:
+        parent_depths = [
+            depth for depth in range(1, len(local_path)) if _is_named(local_path[:depth], templates)
+        ]
+        if _is_named(local_path, templates) or (
+            is_empty and _is_named(local_path, templates, r"\.\w")
+        ):
             return True
-        if around and (not has_read_sibling or _reads_key(str(own[-1]), templates)):
+        if parent_depths and (not has_read_sibling or _reads_key(str(local_path[-1]), templates)):
             return True
-        if any(_is_named(own[depth:], templates) for depth in around):
+        if any(_is_named(local_path[depth:], templates) for depth in parent_depths):
             return True  # the map is merged into the top-level values
     return False
 

@@ -22,9 +22,9 @@ _FILES = ("/values.yaml", "/Chart.yaml")
 def check(release: Release) -> Iterator[Finding]:
     """Find duplicate keys in rendered objects."""
     for manifest in release.manifests:
-        for repeated in _in_output(manifest.text):
-            message = _message(repeated.path[-1])
-            yield Finding.at(manifest, repeated.path, message, severity=Severity.WARNING)
+        for duplicate in _duplicates_in_output(manifest.text):
+            message = _message(duplicate.path[-1])
+            yield Finding.at(manifest, duplicate.path, message, severity=Severity.WARNING)
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
@@ -40,24 +40,25 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     texts |= {
         file: read_text(file) for case in context.cases for file in case.files if file.is_file()
     }
+
     for file, text in texts.items():
-        for repeated in duplicate_keys(text):
-            yield _in_file(file, repeated)
+        for duplicate in duplicate_keys(text):
+            yield _report_in_file(file, duplicate)
 
 
 @lru_cache(maxsize=1024)
-def _in_output(text: str) -> list[DuplicateKey]:
+def _duplicates_in_output(text: str) -> list[DuplicateKey]:
     """Cached, because cases render mostly the same documents."""
     return duplicate_keys(text)
 
 
-def _in_file(file: Path, repeated: DuplicateKey) -> Finding:
+def _report_in_file(file: Path, duplicate: DuplicateKey) -> Finding:
     return Finding(
-        f"{_message(repeated.path[-1])} on line {repeated.first}",
+        f"{_message(duplicate.path[-1])} on line {duplicate.first}",
         Severity.WARNING,
-        field=format_path(repeated.path),
+        field=format_path(duplicate.path),
         template=str(file),
-        line=repeated.line,
+        line=duplicate.line,
     )
 
 
