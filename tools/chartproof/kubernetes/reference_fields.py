@@ -18,7 +18,7 @@ class ReferenceField:
     """A field that refers to an object of `kind`, unless a sibling `kind` field overrides it.
 
     `within` is the path of a mapping, with `*` for every list item. `name` and `key` are fields of
-    that mapping. `required_keys` lists keys that the target must always have. `may_be_empty` allows an
+    that mapping. The target must always have `required_keys`. `may_be_empty` allows an
     empty name, and `is_essential` means that a missing target is fatal.
     """
 

@@ -44,17 +44,20 @@ class Baseline:
         self._root = root
         self.file = Path(os.path.relpath(root / BASELINE_FILE))
         charts = Node.read(self.file).entries() if Workspace(root).find(self.file) else {}
-        self._entries = {chart: [*map(_read_entry, it.items())] for chart, it in charts.items()}
+        self._entries = {
+            chart: [_read_entry(item) for item in node.items()] for chart, node in charts.items()
+        }
 
     def split(
         self, chart: Path, findings: Iterable[Finding]
     ) -> tuple[list[Finding], list[Finding]]:
         """Return a chart's new findings and its known ones. An entry covers one finding."""
-        unmatched = Counter(self._entries.get(self._name(chart), ()))
-        new, known = list[Finding](), list[Finding]()
+        unmatched = Counter(self._entries.get(self._relative_path(chart), ()))
+        new: list[Finding] = []
+        known: list[Finding] = []
         for finding in findings:
-            entry = self._entry(finding)
-            # What was known for the defaults is no news in a case, but the reverse is.
+            entry = self._to_entry(finding)
+            # An entry for the defaults also covers a case, but not the other way round.
             match = entry if unmatched[entry] else entry._replace(scope=_DEFAULTS)
             if finding.severity is not Severity.NOTE and unmatched[match]:
                 unmatched[match] -= 1
@@ -65,18 +68,20 @@ class Baseline:
 
     def count(self, chart: Path) -> int:
         """Return the number of a chart's entries that this run can find."""
-        return len(self._entries.get(self._name(chart), ())) - len(self._out_of_reach(chart))
+        return len(self._entries.get(self._relative_path(chart), ())) - len(
+            self._deep_only_entries(chart)
+        )
 
     def record(self, chart: Path, findings: Sequence[Finding]) -> None:
         """Make a chart's errors and warnings its entries, in place of all that it could find."""
         failing = (finding for finding in findings if finding.severity is not Severity.NOTE)
-        entries = [*map(self._entry, failing), *self._out_of_reach(chart)]
-        self._entries[self._name(chart)] = sorted(entries)
+        entries = [*map(self._to_entry, failing), *self._deep_only_entries(chart)]
+        self._entries[self._relative_path(chart)] = sorted(entries)
 
     def save(self) -> None:
         """Write the file without the charts that are gone, or delete it if nothing is left."""
         body = {
-            chart: [{key: it for key, it in entry._asdict().items() if it} for entry in entries]
+            chart: [_non_empty_fields(entry) for entry in entries]
             for chart, entries in sorted(self._entries.items())
             if entries and (self._root / chart).exists()
         }
@@ -85,15 +90,15 @@ class Baseline:
         else:
             self.file.unlink(missing_ok=True)
 
-    def _out_of_reach(self, chart: Path) -> list[Entry]:
-        entries = self._entries.get(self._name(chart), ())
+    def _deep_only_entries(self, chart: Path) -> list[Entry]:
+        entries = self._entries.get(self._relative_path(chart), ())
         return [entry for entry in entries if entry.scope == _DEEP and not self._is_deep]
 
-    def _name(self, path: Path) -> str:
+    def _relative_path(self, path: Path) -> str:
         return Path(os.path.relpath(path.resolve(), self._root)).as_posix()
 
-    def _entry(self, finding: Finding) -> Entry:
-        file = self._name(Path(finding.template)) if finding.template else ""
+    def _to_entry(self, finding: Finding) -> Entry:
+        file = self._relative_path(Path(finding.template)) if finding.template else ""
         message = _LOCATION.sub(r"\g<name>", finding.message.partition("\n")[0])
         subject, field, message = (
             _VOLATILE.sub("N", text) for text in (finding.object, finding.field, message)
@@ -105,6 +110,10 @@ def _scope(finding: Finding) -> str:
     if _DEFAULTS in finding.cases:
         return _DEFAULTS
     return _DEEP if any(map(names_a_flip, finding.cases)) else ""
+
+
+def _non_empty_fields(entry: Entry) -> dict[str, str]:
+    return {name: value for name, value in entry._asdict().items() if value}
 
 
 def _read_entry(node: Node) -> Entry:

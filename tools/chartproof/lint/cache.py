@@ -41,22 +41,28 @@ def cached_lint(
     folder = results()
     if folder is None or options.server is not None:  # a server's answers can change
         return lint_with_waivers(chart, cases, options, is_whole=is_whole)
-    file, inputs = folder / _digest(chart.path.absolute()), _inputs(chart, cases)
-    key = _digest(inputs, options, is_whole, read_crds(options.crds), _program())
+
+    file = folder / _digest(chart.path.absolute())
+    inputs = _digest_inputs(chart, cases)
+    key = _digest(inputs, options, is_whole, read_crds(options.crds), _program_identity())
     with suppress(OSError, ValueError):  # a missing or partly written file is a miss
         cached_key, kept, waived, unchecked = json.loads(file.read_bytes())
         if cached_key == key:
-            waived = [Waived(_finding(it), why) for it, why in waived]
-            return Report([*map(_finding, kept)], waived, tuple(unchecked))
+            return Report(
+                [_load_finding(finding) for finding in kept],
+                [Waived(_load_finding(finding), reason) for finding, reason in waived],
+                tuple(unchecked),
+            )
+
     report = lint_with_waivers(chart, cases, options, is_whole=is_whole)
-    if inputs == _inputs(chart, cases):  # no file was edited in the meantime
+    if inputs == _digest_inputs(chart, cases):  # no file was edited in the meantime
         with suppress(OSError):
             folder.mkdir(exist_ok=True)
             file.write_text(json.dumps([key, *report], default=asdict))
     return report
 
 
-def _inputs(chart: Chart, cases: Sequence[Case]) -> str:
+def _digest_inputs(chart: Chart, cases: Sequence[Case]) -> str:
     files = [chart.path / SETTINGS_FILE, *(file for case in cases for file in case.files)]
     on_disk = [file.read_bytes() for file in files if file.is_file()]
     loaded = sorted(chart.contents.items()), [case.values for case in cases]
@@ -65,7 +71,7 @@ def _inputs(chart: Chart, cases: Sequence[Case]) -> str:
     return _digest(chart.path, cases, loaded, on_disk, originals)
 
 
-def _program() -> list[object]:
+def _program_identity() -> list[object]:
     """Return the versions of Python and the libraries, and chartproof's own source."""
     sources = sorted(Path(__file__).parents[1].rglob("*.py"))
     return [sys.version, *map(version, _LIBRARIES), *map(Path.read_bytes, sources)]
@@ -75,6 +81,7 @@ def _digest(*parts: object) -> str:
     return sha256(repr(parts).encode()).hexdigest()
 
 
-def _finding(fields: dict[str, Any]) -> Finding:
-    severity, cases = Severity(fields.pop("severity")), tuple(fields.pop("cases"))
+def _load_finding(fields: dict[str, Any]) -> Finding:
+    severity = Severity(fields.pop("severity"))
+    cases = tuple(fields.pop("cases"))
     return Finding(**fields, severity=severity, cases=cases)

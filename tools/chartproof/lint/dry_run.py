@@ -28,7 +28,7 @@ _LOOKED_UP_FOR_PODS = {
     "runtimeClassName": "RuntimeClass",
 }
 """Fields of a Pod whose object must exist, or an admission plugin refuses the Pod."""
-_NO_VERDICT = re.compile(
+_NOT_ABOUT_THE_OBJECT = re.compile(
     r"cannot (create|patch) resource|RBAC permissions not currently held"
     r"|does not support dry run|because it is being terminated"
 )
@@ -40,7 +40,7 @@ def dry_run(context: str, releases: Sequence[tuple[Case, Release]]) -> list[Find
     with connect(context) as server:
         run = _DryRun(server)
         found = [(case, list(run.findings(release))) for case, release in releases]
-    return [replace(it, rule=SERVER_ACCEPTS_THE_OBJECT.id) for it in across_cases(found)]
+    return [replace(finding, rule=SERVER_ACCEPTS_THE_OBJECT.id) for finding in across_cases(found)]
 
 
 class _DryRun:
@@ -53,10 +53,11 @@ class _DryRun:
     def findings(self, release: Release) -> Iterator[Finding]:
         """Check a release's CRDs, objects and hooks."""
         try:
-            crds = [it for document in release.crds for it in document.objects() if it.body]
+            crds = [crd for document in release.crds for crd in document.objects() if crd.body]
         except ManifestError as error:
             crds = []
             yield Finding(str(error))
+
         for manifest in (*crds, *release.manifests):
             if manifest.api_version and manifest.kind:  # api-is-served reports the others
                 yield from self._check(release, manifest)
@@ -72,17 +73,20 @@ class _DryRun:
         if resource is None:
             yield self._not_served(manifest)
             return
+
         body = _body_to_send(release, manifest)
         response = self._send(resource, manifest.namespace, body)
-        is_moved = _lacks_namespace(response)
-        if is_moved:
+        in_fallback_namespace = _lacks_namespace(response)
+        if in_fallback_namespace:
             response = self._send(resource, _FALLBACK_NAMESPACE, body)
+
         # The server validates an object before it notices that the name is taken.
         if response.code < HTTPStatus.MULTIPLE_CHOICES or response.code == HTTPStatus.CONFLICT:
             return
-        if not _is_verdict(response, is_moved=is_moved):
+        if not _is_rejection(response, in_fallback_namespace=in_fallback_namespace):
             yield _unchecked(manifest, without_secrets(response.message, release))
             return
+
         for path, problem in causes(response.body, manifest.body):
             message = f"the API server refuses it: {without_secrets(problem, release)}"
             yield Finding.at(manifest, path or ("kind",), message)
@@ -102,6 +106,7 @@ class _DryRun:
         discovery = self._server.discover(manifest.api_version)
         if discovery.code not in (HTTPStatus.OK, HTTPStatus.NOT_FOUND):
             return _unchecked(manifest, discovery.message)
+
         message = (
             f"the API server has no {manifest.api_version} {manifest.kind}; "
             "install its CRD there, or correct the apiVersion"
@@ -116,7 +121,7 @@ def _body_to_send(release: Release, manifest: Manifest) -> dict[str, Any]:
     if (manifest.api_version, manifest.kind) == ("v1", "Pod"):
         spec = fields(body, "spec")
         for field, kind in _LOOKED_UP_FOR_PODS.items():
-            if spec.get(field) in [it.name for it in release.of_kind(kind)]:
+            if spec.get(field) in [rendered.name for rendered in release.of_kind(kind)]:
                 del spec[field]
     return body
 
@@ -136,12 +141,12 @@ def _lacks_namespace(response: Response) -> bool:
     return is_missing and dig(response.body, "details", "kind") == "namespaces"
 
 
-def _is_verdict(response: Response, *, is_moved: bool) -> bool:
+def _is_rejection(response: Response, *, in_fallback_namespace: bool) -> bool:
     """Return whether a failure says that the object itself is unacceptable."""
-    if _NO_VERDICT.search(response.message):
+    if _NOT_ABOUT_THE_OBJECT.search(response.message):
         return False
     if response.code == HTTPStatus.FORBIDDEN:
-        return not is_moved  # quotas and policies of another namespace don't count
+        return not in_fallback_namespace  # quotas and policies of another namespace don't count
     return response.code in (
         HTTPStatus.BAD_REQUEST,
         HTTPStatus.REQUEST_ENTITY_TOO_LARGE,

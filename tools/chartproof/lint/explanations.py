@@ -75,8 +75,8 @@ when you lint all cases, without `--case`, `-f` or `--set`.""",
 )
 
 EXPLAINED: Mapping[str, Documented] = {
-    one.id: one
-    for one in (
+    check.id: check
+    for check in (
         CHART_LOADS,
         VALUES_ARE_ACCEPTED,
         TEMPLATES_RENDER,

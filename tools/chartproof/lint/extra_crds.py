@@ -23,9 +23,13 @@ def read_crds(paths: Sequence[Path]) -> list[str]:
 def _documents(path: Path) -> list[str]:
     if not path.exists():
         raise InputError(f"--crds {path}: no such file or folder")
+
     files = [path]
     if path.is_dir():
-        files = sorted(it for it in path.rglob("*") if it.suffix in _SUFFIXES and it.is_file())
+        files = sorted(
+            file for file in path.rglob("*") if file.suffix in _SUFFIXES and file.is_file()
+        )
+
     texts = (text for file in files for text in _SEPARATOR.split(yamlio.read_text(file)))
     documents = [text for text in texts if CRD in text]
     if not documents:

@@ -53,27 +53,27 @@ def with_fake_keys(chart: Chart) -> Chart:
 
     The substitutes don't validate their arguments, so render the original chart too.
     """
-    return chart.with_actions(_faked)
+    return chart.with_actions(_replace_slow_calls)
 
 
-def _faked(action: str) -> str:
-    for found in reversed(list(_SLOW_CALL.finditer(action))):  # inner calls first
-        if found.lastgroup:
-            before, after = _SUBSTITUTES[found.lastgroup]
-            arguments = action[found.end() : _end_of_call(action, found.end())].rstrip()
-            rest = action[found.end() + len(arguments) :]
-            action = f"{action[: found.start()]}{before}{arguments}{after}{rest}"
+def _replace_slow_calls(action: str) -> str:
+    for match in reversed(list(_SLOW_CALL.finditer(action))):  # inner calls first
+        if match.lastgroup:
+            before, after = _SUBSTITUTES[match.lastgroup]
+            arguments = action[match.end() : _end_of_call(action, match.end())].rstrip()
+            rest = action[match.end() + len(arguments) :]
+            action = f"{action[: match.start()]}{before}{arguments}{after}{rest}"
     return action
 
 
 def _end_of_call(action: str, start: int) -> int:
     """Return the end offset of the argument list that begins at `start`."""
     depth = 0
-    for found in _ENDS_CALL.finditer(action, start):
-        if found[0] == "(":
+    for match in _ENDS_CALL.finditer(action, start):
+        if match[0] == "(":
             depth += 1
-        elif depth and found[0] == ")":
+        elif depth and match[0] == ")":
             depth -= 1
-        elif not depth and found[0][0] in ")|-}":
-            return found.start()
+        elif not depth and match[0][0] in ")|-}":
+            return match.start()
     return len(action)

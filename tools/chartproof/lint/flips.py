@@ -34,8 +34,10 @@ def check_flips(chart: Chart, cases: Sequence[Case], known: Collection[Finding])
     bases = [case for case in cases if _renders(chart, case)]
     if not bases:
         return []
+
     flips = flips_of(chart, merge(chart.own_values, bases[0].values))
     results = parallel_map(lambda flip: _first_accepted(chart, bases, flip), flips)
+
     reported = {_key(finding) for finding in known if finding.severity is Severity.ERROR}
     findings: dict[_Key, Finding] = {}
     for trial, errors in filter(None, results):
@@ -115,7 +117,7 @@ def _first_accepted(
 def _shortest(trial: _Trial, key: _Key) -> _Trial:
     """Drop each parent switch that the error doesn't need."""
     for assignment in trial.flip[:-1]:
-        shorter = replace(trial, flip=tuple(it for it in trial.flip if it != assignment))
+        shorter = replace(trial, flip=tuple(other for other in trial.flip if other != assignment))
         if key in map(_key, shorter.errors() or ()):
             trial = shorter
     return trial
@@ -124,7 +126,8 @@ def _shortest(trial: _Trial, key: _Key) -> _Trial:
 def _errors(release: Release) -> Iterator[Finding]:
     for rule in RULES.values():
         if Severity.ERROR in rule.severities:
-            yield from (it for it in rule.findings(release) if it.severity is Severity.ERROR)
+            findings = rule.findings(release)
+            yield from (finding for finding in findings if finding.severity is Severity.ERROR)
 
 
 def _as_note(error: Finding, reason: str) -> Finding:

@@ -8,7 +8,7 @@ from chartproof.chart.findings import Severity
 from chartproof.chart.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.operators import operator_resource_for
-from chartproof.kubernetes.pods import pods
+from chartproof.kubernetes.pods import pods_in
 from chartproof.kubernetes.rbac import may_create_pods
 from chartproof.paths import fields
 
@@ -29,25 +29,30 @@ def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) 
     """
     labels = fields(selector, "matchLabels")
     severity = Severity.NOTE if may_create_pods(release) else Severity.ERROR
-    candidates = [pod for pod in pods(release) if pod.owner.namespace == namespace]
-    best = min(candidates, key=lambda pod: len(pod.lacks(labels)), default=None)
-    if not best:
+    candidates = pods_in(release, namespace)
+    closest = min(candidates, key=lambda pod: len(pod.lacks(labels)), default=None)
+    if not closest:
         reason = f"there are no pods in namespace {namespace}"
         return _operator_miss(release, labels, labels) or Miss(reason, severity)
-    workload = f"{best.owner.kind}/{best.owner.name}"
-    missing = best.lacks(labels)
+
+    workload = f"{closest.owner.kind}/{closest.owner.name}"
+    missing = closest.lacks(labels)
     if not missing:
         return Miss(f"the pods of {workload} don't satisfy its matchExpressions", severity)
+
     label = missing[0]
-    if label in best.labels:
+    if label in closest.labels:
         values = {str(pod.labels[label]) for pod in candidates if label in pod.labels}
-        actual, similar = f"{label}={best.labels[label]}", nearest(str(labels[label]), values)
+        actual = f"{label}={closest.labels[label]}"
+        similar = nearest(str(labels[label]), values)
     else:
-        actual, similar = f"no {label}", nearest(label, best.labels)
+        actual = f"no {label}"
+        similar = nearest(label, closest.labels)
+
     reason = f"it requires {label}={labels[label]}, but the pods of {workload} have {actual}"
     miss = Miss(reason, Severity.ERROR if similar and len(missing) == 1 else severity)
     # A near miss is a typo, even if it starts with a custom resource's name.
-    if similar and label in best.labels:
+    if similar and label in closest.labels:
         return miss
     return _operator_miss(release, labels, missing) or miss
 

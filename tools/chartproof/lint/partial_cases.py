@@ -56,28 +56,32 @@ def with_partial_cases(
     checked = [case for case in cases if case.expected_failure is None]
     if not checked:
         return list(findings)
-    fast_chart, documents = with_fake_keys(chart), dict[Manifest, Manifest]()
+
+    fast_chart = with_fake_keys(chart)
+    documents: Documents = {}
     results = parallel_map(lambda case: list(_check(fast_chart, case, documents)), checked)
-    known = set(map(_place, findings))
+
+    known = set(map(_location, findings))
     added: dict[object, Finding] = {}
     for case, result in zip(checked, results, strict=True):
         for finding in result:
-            if _place(finding) in known:
+            if _location(finding) in known:
                 continue
-            key = _place(finding), finding.severity
+            key = _location(finding), finding.severity
             first = added.setdefault(key, finding)
             if case.name not in first.cases:
                 added[key] = replace(first, cases=(*first.cases, case.name))
+
     set_fields = {format_path(path) for case in checked for path, _ in paths(case.values)}
-    kept = [finding for finding in findings if not _asks_for_case(finding, set_fields)]
+    kept = [finding for finding in findings if not _is_unused_value_note(finding, set_fields)]
     return [*kept, *added.values()]
 
 
-def _place(finding: Finding) -> tuple[object, ...]:
+def _location(finding: Finding) -> tuple[object, ...]:
     return finding.rule, finding.template, finding.line, finding.field or finding.message
 
 
-def _asks_for_case(finding: Finding, set_fields: set[str]) -> bool:
+def _is_unused_value_note(finding: Finding, set_fields: set[str]) -> bool:
     """Return whether a note says that no case uses a value which a suite sets."""
     is_unused = finding.rule == "value-is-read" and finding.severity is Severity.NOTE
     return is_unused and finding.field in set_fields
@@ -85,7 +89,7 @@ def _asks_for_case(finding: Finding, set_fields: set[str]) -> bool:
 
 def _check(chart: Chart, case: Case, documents: Documents) -> Iterator[Finding]:
     try:
-        release = _render(chart, case, documents)
+        release = _render_case(chart, case, documents)
     except ChartproofError as error:
         if chart.missing_dependencies:
             raise
@@ -99,16 +103,17 @@ def _check_selected(
 ) -> Iterator[Finding]:
     """Check only the suite's templates, because the whole chart failed with `whole_error`."""
     try:
-        release = _render(with_selected_templates(chart, case), case, documents)
+        release = _render_case(with_selected_templates(chart, case), case, documents)
     except (TemplateError, ManifestError) as error:
         is_certain = str(error) == str(whole_error)
-        yield _failure(case, error, Severity.ERROR if is_certain else Severity.NOTE)
+        yield _render_failure(case, error, Severity.ERROR if is_certain else Severity.NOTE)
         return
     except ChartproofError as error:
-        yield _failure(case, error, Severity.NOTE)
+        yield _render_failure(case, error, Severity.NOTE)
         return
+
     if not isinstance(whole_error, ValuesError):
-        yield _failure(case, whole_error, Severity.NOTE)
+        yield _render_failure(case, whole_error, Severity.NOTE)
     yield from _run_rules(release, case, skipped=RULES_OF_WHOLE_RELEASES)
 
 
@@ -118,36 +123,37 @@ def _run_rules(release: Release, case: Case, skipped: Collection[str]) -> Iterat
             continue
         for finding in rule.findings(release):
             if finding.severity is Severity.ERROR:
-                yield _graded(finding, release, case)
+                yield _downgrade_unless_template_error(finding, release, case)
 
 
-def _render(chart: Chart, case: Case, documents: Documents) -> Release:
+def _render_case(chart: Chart, case: Case, documents: Documents) -> Release:
     release = render(chart, case.values, case.options).sharing(documents)
     release.parse()
     return release
 
 
-def _failure(case: Case, error: ChartproofError, severity: Severity) -> Finding:
+def _render_failure(case: Case, error: ChartproofError, severity: Severity) -> Finding:
     rule = VALUES_ARE_ACCEPTED if isinstance(error, ValuesError) else TEMPLATES_RENDER
     return Finding(str(error), severity, rule.id, template=str(case.home or ""))
 
 
-def _graded(finding: Finding, release: Release, case: Case) -> Finding:
-    if _is_template_to_blame(finding, release, case):
+def _downgrade_unless_template_error(finding: Finding, release: Release, case: Case) -> Finding:
+    if _is_template_error(finding, release, case):
         return finding
     return replace(finding, severity=Severity.NOTE)
 
 
-def _is_template_to_blame(finding: Finding, release: Release, case: Case) -> bool:
+def _is_template_error(finding: Finding, release: Release, case: Case) -> bool:
     if finding.rule in RULES_OF_WHOLE_RELEASES:
         return False
+
     for manifest in release.manifests:
         is_named = finding.object == f"{manifest.kind}/{manifest.name}"
         if is_named and is_selected(release.chart, case, manifest.source):
             path = _path_of(manifest, finding.field)
             if finding.message.startswith("unknown field") and _is_key_in_template(manifest, path):
                 return True
-            return not _is_copied(manifest, path, case.values)
+            return not _comes_from_values(manifest, path, case.values)
     return False
 
 
@@ -162,36 +168,37 @@ def _is_key_in_template(manifest: Manifest, path: FieldPath) -> bool:
 
 def _path_of(manifest: Manifest, field: str) -> FieldPath:
     """Return the path of a finding's field, or that of its closest parent that exists."""
-    names = ((manifest.field_name(path), path) for path, _ in _nodes(manifest.body))
+    names = ((manifest.field_name(path), path) for path, _ in _walk(manifest.body))
     prefixes = (path for name, path in names if f"{field}.".startswith((f"{name}.", f"{name}[")))
     return max(prefixes, key=len, default=())
 
 
-def _is_copied(manifest: Manifest, path: FieldPath, values: Mapping[str, Any]) -> bool:
-    """Return whether a field is the test's own: its text, its key and value, or its block."""
+def _comes_from_values(manifest: Manifest, path: FieldPath, values: Mapping[str, Any]) -> bool:
+    """Return whether the test's values supply a field: its text, key and value, or block."""
     if not path:
         return False
+
     value = dig(manifest.body, *path)
     blocks = [dig(manifest.body, *path[:depth]) for depth in range(1, len(path))]
-    for given_path, given in _nodes(values):
-        is_same_key = given_path[-1] == path[-1] or isinstance(path[-1], int)
-        if is_same_key and type(given) is type(value) and given == value:
+    for supplied_path, supplied in _walk(values):
+        is_same_key = supplied_path[-1] == path[-1] or isinstance(path[-1], int)
+        if is_same_key and type(supplied) is type(value) and supplied == value:
             return True
-        if given in blocks or _contains(value, given):
+        if supplied in blocks or _contains(value, supplied):
             return True
     return False
 
 
-def _contains(value: Any, given: Any) -> bool:
-    if not (isinstance(value, str) and isinstance(given, str)):
+def _contains(value: Any, supplied: Any) -> bool:
+    if not (isinstance(value, str) and isinstance(supplied, str)):
         return False
-    return given == value or (len(given) >= _SHORTEST_PLACEHOLDER and given in value)
+    return supplied == value or (len(supplied) >= _SHORTEST_PLACEHOLDER and supplied in value)
 
 
-def _nodes(body: Any, path: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
+def _walk(body: Any, path: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
     """Yield the path and value of everything in maps and lists, parents first."""
     if not isinstance(body, dict | list):
         return
     for step, child in body.items() if isinstance(body, dict) else enumerate(body):
         yield (*path, step), child
-        yield from _nodes(child, (*path, step))
+        yield from _walk(child, (*path, step))

@@ -65,11 +65,15 @@ class Probe:
         """Return whether another value at `path` breaks the render or changes a nonrandom line."""
         if self.lines is None:
             return False
+
         current = dig(merge(self.chart.own_values, self.values), *path)
         if self._changes_output(path, other_value(current)):
             return True
+
         # An empty map may be read only by key, as in `.Values.options.timeout`.
-        keys = self._keys_near(str(path[-1])) if current == {} else []
+        if current != {}:
+            return False
+        keys = self._keys_near(str(path[-1]))
         return bool(keys) and self._changes_output(path, dict.fromkeys(keys, "changed"))
 
     def _keys_near(self, name: str) -> list[str]:
@@ -83,6 +87,7 @@ class Probe:
             return True
         if changed == self.lines:
             return False
+
         stable = Counter(self.lines) & Counter(self._second_render)
         is_resized = len(changed) != len(self.lines) == len(self._second_render)
         return is_resized or bool(stable - Counter(changed))
@@ -150,7 +155,8 @@ def find_crashes(
     chart, budget = context.chart, Budget(context)
     # Maps and strings cause most crashes, so try them before the budget runs out.
     rank: dict[type, int] = {dict: 0, str: 1}
-    pending = dict(sorted(paths(chart.own_values), key=lambda it: rank.get(type(it[1]), 2)))
+    pending = dict(sorted(paths(chart.own_values), key=lambda item: rank.get(type(item[1]), 2)))
+
     for case in context.cases:
         probe = Probe(chart, case.values, case.options)
         for path, default in list(pending.items()):
@@ -163,6 +169,7 @@ def find_crashes(
             error = probe.crash(path, value)
             if not error:
                 continue
+
             del pending[path]
             if isinstance(default, bool) and probe.crash(path, bool(value)) == error:
                 description = str(bool(value)).lower()  # a valid value crashes too

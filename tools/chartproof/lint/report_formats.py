@@ -36,10 +36,12 @@ def as_sarif(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
         }
         for rule in EXPLAINED.values()
     ]
+
     results = [_sarif_result(finding) for finding in findings]
     for finding, reason in waived:
         suppression = {"kind": "external", "justification": reason}
         results.append({**_sarif_result(finding), "suppressions": [suppression]})
+
     run = {"tool": {"driver": {"name": "chartproof", "rules": rules}}, "results": results}
     return json.dumps({"$schema": _SARIF_SCHEMA, "version": "2.1.0", "runs": [run]}, indent=2)
 
@@ -71,18 +73,20 @@ def as_junit(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
     }
     numbers = {name: str(count) for name, count in counts.items()}
     suite = Xml.Element("testsuite", {"name": "chartproof lint", **numbers})
+
     for finding in findings:
         test = _junit_test(suite, finding)
-        said = {"type": str(finding.severity), "message": finding.message}
+        attributes = {"type": str(finding.severity), "message": finding.message}
         if finding.severity is Severity.NOTE:
             Xml.SubElement(test, "system-out").text = finding.message
         else:
-            Xml.SubElement(test, "failure", said).text = finding.template
+            Xml.SubElement(test, "failure", attributes).text = finding.template
     for finding, reason in waived:
         test = _junit_test(suite, finding)
         Xml.SubElement(test, "skipped", {"message": f"waived: {reason}"}).text = finding.message
-    written = Xml.tostring(suite, encoding="unicode", xml_declaration=True)
-    return NOT_XML.sub("\N{REPLACEMENT CHARACTER}", written)
+
+    xml = Xml.tostring(suite, encoding="unicode", xml_declaration=True)
+    return NOT_XML.sub("\N{REPLACEMENT CHARACTER}", xml)
 
 
 def _junit_test(suite: Xml.Element, finding: Finding) -> Xml.Element:
@@ -98,17 +102,17 @@ def as_github(findings: Sequence[Finding], _: Sequence[Waived] = ()) -> str:
 def _annotation(finding: Finding) -> str:
     command = "notice" if finding.severity is Severity.NOTE else str(finding.severity)
     properties = ",".join(f"{name}={value}" for name, value in _github_properties(finding))
-    return f"::{command} {properties}::{_escaped(finding.message)}"
+    return f"::{command} {properties}::{_escape_for_github(finding.message)}"
 
 
 def _github_properties(finding: Finding) -> Iterator[tuple[str, str]]:
-    given = {"file": finding.template, "line": str(finding.line or ""), "title": finding.rule}
-    for name, value in given.items():
+    properties = {"file": finding.template, "line": str(finding.line or ""), "title": finding.rule}
+    for name, value in properties.items():
         if value:
-            yield name, _escaped(value).replace(":", "%3A").replace(",", "%2C")
+            yield name, _escape_for_github(value).replace(":", "%3A").replace(",", "%2C")
 
 
-def _escaped(text: str) -> str:
+def _escape_for_github(text: str) -> str:
     return sanitize(text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A"))
 
 

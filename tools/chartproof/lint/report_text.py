@@ -13,17 +13,15 @@ from chartproof.lint.run import Report
 from chartproof.terminal import pluralize, sanitize
 
 _STYLE = {Severity.ERROR: "bold red", Severity.WARNING: "yellow", Severity.NOTE: "cyan"}
-_SHOWN = 3
-"""How many similar findings to show in a short report."""
-_NAMED = 10
-"""How many cases to name in one line."""
+_MAX_SIMILAR_FINDINGS = 3
+_MAX_CASE_NAMES = 10
 
 
 class TextReport:
     """Prints findings and a summary. Lines are never wrapped, so they are easy to search.
 
-    For severities other than those `in_full`, it shows only each rule's first findings, and no
-    notes unless there `is_single` chart. Waived findings are only counted.
+    Severities other than those `in_full` show only the first findings of each rule. With several
+    charts, their notes are hidden too. Waived findings are only counted.
     """
 
     def __init__(
@@ -51,22 +49,26 @@ class TextReport:
         self._unchecked_kinds.update(report.unchecked_kinds)
         if chart:
             self._charts += 1
+
         groups = defaultdict(list)
         for finding in report.kept:
             if self._is_single or finding.severity in (Severity.WARNING, *self._in_full):
                 groups[finding.severity, finding.rule].append(finding)
             else:
                 self._is_shortened = True
+
         if groups and chart and not self._is_single:
             self._print(f"==> {chart}", "bold")
         for (severity, rule), group in groups.items():
-            shown = group if severity in self._in_full else group[:_SHOWN]
+            shown = group if severity in self._in_full else group[:_MAX_SIMILAR_FINDINGS]
             for finding in shown:
                 self._console.print(_headline(finding))
                 for detail in _details(finding, cases):
                     self._print(f"    {detail}", "dim")
-            if hidden := len(group) - len(shown):
-                self._print(f"... and {pluralize(hidden, f'more {severity}')} from {rule}\n")
+            hidden = len(group) - len(shown)
+            if hidden:
+                more = pluralize(hidden, f"more {severity}")
+                self._print(f"... and {more} from {rule}\n")
                 self._is_shortened = True
 
     def finish(self) -> None:
@@ -76,15 +78,17 @@ class TextReport:
         if self._unchecked_kinds:
             kinds = ", ".join(sorted(self._unchecked_kinds))
             self._print(f"Not checked without a CRD (use --crds or --server): {kinds}")
+
         counts = [pluralize(self._severities[severity], severity) for severity in Severity]
         known = self._reasons[IN_BASELINE]
         if waived := self._reasons.total() - known:
             counts.append(f"{waived:,} waived")
         if known:
             counts.append(f"{known:,} known")
+
         scope = pluralize(len(self._cases), "case")
         if self._is_single:
-            scope += f": {_listed(self._cases)}"
+            scope += f": {_format_cases(self._cases)}"
         else:
             scope += f" of {pluralize(self._charts, 'chart')}"
         self._print(f"{', '.join(counts)} in {scope}")
@@ -95,9 +99,9 @@ class TextReport:
 
 def _headline(finding: Finding) -> Text:
     line = f":{finding.line}" if finding.line else ""
-    place = f"{finding.template}{line}: " if finding.template else ""
+    location = f"{finding.template}{line}: " if finding.template else ""
     severity = (str(finding.severity), _STYLE[finding.severity])
-    return Text.assemble((sanitize(place), "bold"), severity, f": {sanitize(finding.message)}")
+    return Text.assemble((sanitize(location), "bold"), severity, f": {sanitize(finding.message)}")
 
 
 def _details(finding: Finding, cases: Sequence[str]) -> Iterator[str]:
@@ -105,15 +109,16 @@ def _details(finding: Finding, cases: Sequence[str]) -> Iterator[str]:
         yield f"{finding.object} {finding.field}"
     if finding.hint:
         yield f"did you mean {finding.hint}?"
+
     others = [case for case in cases if case not in finding.cases]
     if not (finding.cases and others):
         yield f"[{finding.rule}]"
-    elif len(finding.cases) > max(len(others), _SHOWN):
-        yield f"[{finding.rule}], in all cases but {_listed(others)}"
+    elif len(finding.cases) > max(len(others), _MAX_SIMILAR_FINDINGS):
+        yield f"[{finding.rule}], in all cases but {_format_cases(others)}"
     else:
-        yield f"[{finding.rule}], in {_listed(finding.cases)}"
+        yield f"[{finding.rule}], in {_format_cases(finding.cases)}"
 
 
-def _listed(cases: Sequence[str]) -> str:
-    more = f" and {len(cases) - _NAMED:,} more" if len(cases) > _NAMED else ""
-    return ", ".join(cases[:_NAMED]) + more
+def _format_cases(cases: Sequence[str]) -> str:
+    more = f" and {len(cases) - _MAX_CASE_NAMES:,} more" if len(cases) > _MAX_CASE_NAMES else ""
+    return ", ".join(cases[:_MAX_CASE_NAMES]) + more

@@ -11,7 +11,14 @@ from chartproof.lint.baseline import Baseline
 from chartproof.lint.explanations import EXPLAINED
 from chartproof.lint.flips import names_a_flip
 from chartproof.lint.run import Report
-from chartproof.lint.waivers import Waived, Waiver, apply, check_rules, shared_waivers_of, stale
+from chartproof.lint.waivers import (
+    Waived,
+    Waiver,
+    apply_waivers,
+    check_rules,
+    report_unused,
+    shared_waivers_of,
+)
 from chartproof.workspace import SETTINGS_FILE
 
 IN_BASELINE = "in the baseline"
@@ -37,9 +44,10 @@ class Repository:
         """Set aside a chart's findings that are waived or known."""
         name = chart.resolve().relative_to(self._root).as_posix()
         waivers = [waiver for waiver in self._waivers if fnmatchcase(name, waiver.chart)]
-        kept, waived, unused = apply(report.kept, waivers)
+        kept, waived, unused = apply_waivers(report.kept, waivers)
         self._used |= set(waivers) - set(unused)
         self._findings[chart.resolve()] = report.kept
+
         if updates_baseline:
             self.baseline.record(chart, kept)
         new, known = self.baseline.split(chart, kept)
@@ -53,7 +61,8 @@ class Repository:
         unused = [waiver for waiver in unused if self._is_deep or not names_a_flip(waiver.case)]
         if not unused:
             return
+
         charts = (chart for chart in find_charts([self._root]) if not is_library(chart))
         if all(chart in self._findings for chart in charts):
             findings = [finding for found in self._findings.values() for finding in found]
-            yield from stale(unused, findings, self._file)
+            yield from report_unused(unused, findings, self._file)

@@ -29,7 +29,7 @@ from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.partial_cases import with_partial_cases
 from chartproof.lint.rules import RULES
 from chartproof.lint.unread_files import unread_files
-from chartproof.lint.waivers import Waived, apply, check_rules, stale, waivers_of
+from chartproof.lint.waivers import Waived, apply_waivers, check_rules, report_unused, waivers_of
 from chartproof.threads import parallel_map
 from chartproof.workspace import SETTINGS_FILE
 
@@ -44,6 +44,13 @@ class Report(NamedTuple):
     kept: list[Finding]
     waived: list[Waived]
     unchecked_kinds: tuple[str, ...] = ()
+
+
+class _Outcome(NamedTuple):
+    """A case with its release, or with the reason why it doesn't render."""
+
+    case: Case
+    result: Release | Finding
 
 
 def lint_with_waivers(
@@ -61,10 +68,10 @@ def lint_with_waivers(
     waivers = waivers_of(chart.path)
     check_rules(waivers, EXPLAINED, file)
     findings, _, unchecked = _lint(chart, cases, options)
-    kept, waived, unused = apply(findings, waivers)
+    kept, waived, unused = apply_waivers(findings, waivers)
     if is_whole:
         unused = [waiver for waiver in unused if options.deep or not names_a_flip(waiver.case)]
-        kept += stale(unused, findings, file)
+        kept += report_unused(unused, findings, file)
     return Report(sorted(kept, key=sort_key), waived, unchecked)
 
 
@@ -81,23 +88,26 @@ def lint(
 def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     if options.crds:
         chart = replace(chart, extra_crds=tuple(read_crds(options.crds)))
+
     whole = [case for case in cases if not case.is_partial]
     partial = [case for case in cases if case.is_partial]
-    documents: dict[Manifest, Manifest] = {}
-    outcomes = parallel_map(lambda case: _render(chart, case, documents), whole)
-    found = zip(whole, parallel_map(_check, outcomes), strict=True)
-    findings = [_soften_defaults(finding, outcomes) for finding in across_cases(found)]
 
-    regular = [it for it in outcomes if it.case.expected_failure is None]
+    documents: dict[Manifest, Manifest] = {}
+    outcomes = parallel_map(lambda case: _render_case(chart, case, documents), whole)
+    found = zip(whole, parallel_map(_check_case, outcomes), strict=True)
+    findings = [_downgrade_rejected_defaults(finding, outcomes) for finding in across_cases(found)]
+
+    regular = [outcome for outcome in outcomes if outcome.case.expected_failure is None]
     findings += _check_chart(chart, regular, is_deep=options.deep)
     findings = with_partial_cases(chart, partial, findings)
     if options.deep:
-        findings += check_flips(chart, [it.case for it in regular], findings)
+        findings += check_flips(chart, [outcome.case for outcome in regular], findings)
 
     releases = [(case, result) for case, result in regular if isinstance(result, Release)]
-    unchecked = set[str]()
+    unchecked: set[str] = set()
     if options.server is None:
-        unchecked.update(*(unchecked_kinds(it) for _, it in releases))
+        for _, release in releases:
+            unchecked |= unchecked_kinds(release)
     else:
         from chartproof.lint.dry_run import dry_run  # httpx is slow to import
 
@@ -105,26 +115,28 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     return Report(sorted(findings, key=sort_key), [], tuple(sorted(unchecked)))
 
 
-def _check_chart(chart: Chart, outcomes: Sequence["_Outcome"], *, is_deep: bool) -> list[Finding]:
-    """Run the checks that look at the whole chart. What names no case applies to all."""
+def _check_chart(chart: Chart, outcomes: Sequence[_Outcome], *, is_deep: bool) -> list[Finding]:
+    """Run the checks that look at the whole chart. A finding without cases applies to all."""
     with chart.on_disk() as copy:
-        by_helm = parallel_map(lambda it: [*_helm_lint(chart, copy, it)], _covering(outcomes))
-    sizes = {it.case.name: len(str(it.result)) for it in outcomes if isinstance(it.result, Release)}
-    context = LintContext(with_fake_keys(chart), [it.case for it in outcomes], is_deep, sizes)
-    by_rules = parallel_map(lambda rule: [*rule.findings_of_chart(context)], [*RULES.values()])
-    all_cases = tuple(case.name for case in context.cases)
+        by_helm = parallel_map(
+            lambda outcome: list(_helm_lint(chart, copy, outcome)), _cases_for_helm_lint(outcomes)
+        )
+
+    cases = [outcome.case for outcome in outcomes]
+    sizes = {
+        case.name: len(str(result)) for case, result in outcomes if isinstance(result, Release)
+    }
+    context = LintContext(with_fake_keys(chart), cases, is_deep, sizes)
+    by_rules = parallel_map(lambda rule: list(rule.findings_of_chart(context)), [*RULES.values()])
+
+    all_cases = tuple(case.name for case in cases)
     findings = dict.fromkeys(chain(unread_files(chart), *by_helm, *by_rules))
     return [replace(finding, cases=finding.cases or all_cases) for finding in findings]
 
 
-class _Outcome(NamedTuple):
-    """A case with its release, or with the reason why it doesn't render."""
-
-    case: Case
-    result: Release | Finding
-
-
-def _render(chart: Chart, case: Case, documents: MutableMapping[Manifest, Manifest]) -> _Outcome:
+def _render_case(
+    chart: Chart, case: Case, documents: MutableMapping[Manifest, Manifest]
+) -> _Outcome:
     try:
         release = render(chart, case.values, case.options).sharing(documents)
         release.parse()
@@ -135,37 +147,42 @@ def _render(chart: Chart, case: Case, documents: MutableMapping[Manifest, Manife
     return _Outcome(case, replace(release, chart=with_fake_keys(chart)))  # rules render it again
 
 
-def _check(outcome: _Outcome) -> list[Finding]:
+def _check_case(outcome: _Outcome) -> list[Finding]:
     case, result = outcome
     if case.expected_failure is not None:
-        problem = case.failure_mismatch(result.message if isinstance(result, Finding) else None)
-        home, rule = str(case.home or ""), CASE_FAILS_AS_EXPECTED.id
-        return [Finding(problem, rule=rule, template=home)] if problem else []
+        error = result.message if isinstance(result, Finding) else None
+        problem = case.failure_mismatch(error)
+        if not problem:
+            return []
+        return [Finding(problem, rule=CASE_FAILS_AS_EXPECTED.id, template=str(case.home or ""))]
+
     if isinstance(result, Finding):
         return [result]
     return [finding for rule in RULES.values() for finding in rule.findings(result)]
 
 
-def _soften_defaults(finding: Finding, outcomes: Sequence[_Outcome]) -> Finding:
+def _downgrade_rejected_defaults(finding: Finding, outcomes: Sequence[_Outcome]) -> Finding:
     """Downgrade rejected defaults to a note if another case supplies the required values.
 
     Only the implicit first case counts as the defaults: any other was written to render.
     """
     first = outcomes[0].case
-    is_of_defaults = finding.cases == (first.name,) and first.home is None and not first.values
-    if finding.rule != VALUES_ARE_ACCEPTED.id or not is_of_defaults:
+
+    is_about_defaults = finding.cases == (first.name,) and first.home is None and not first.values
+    if finding.rule != VALUES_ARE_ACCEPTED.id or not is_about_defaults:
         return finding
     if any(isinstance(outcome.result, Release) for outcome in outcomes):
         return replace(finding, severity=Severity.NOTE)
     return finding
 
 
-def _covering(outcomes: Sequence[_Outcome]) -> list[_Outcome]:
+def _cases_for_helm_lint(outcomes: Sequence[_Outcome]) -> list[_Outcome]:
     """Return the first case, and each later one that renders a new template.
 
     `helm lint` costs as much as three renders, and the rules already check each case's objects.
     """
-    chosen, seen = list[_Outcome](), set[str]()
+    chosen: list[_Outcome] = []
+    seen: set[str] = set()
     for outcome in outcomes:
         documents = outcome.result.documents if isinstance(outcome.result, Release) else ()
         templates = {document.source for document in documents}
@@ -189,6 +206,7 @@ def _helm_lint(chart: Chart, copy: Path, outcome: _Outcome) -> Iterator[Finding]
         is_render_error = path == "templates/" or (
             isinstance(result, Finding) and path.startswith(("templates/", "values"))
         )
+
         if not (severity is Severity.ERROR and is_render_error) and _DEPRECATED not in text:
             summary = text.strip().splitlines()[0].replace(str(copy), str(chart.path))
             file = chart.path / path.replace(str(copy), ".")

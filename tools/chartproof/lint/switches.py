@@ -41,7 +41,8 @@ def flips_of(chart: Chart, values: Mapping[str, Any]) -> list[Flip]:
 
 def format_flip(flip: Flip) -> str:
     """Return the options that make Helm apply a flip, such as `--set tls.enabled=true`."""
-    plain, strings = list[str](), list[str]()
+    plain: list[str] = []
+    strings: list[str] = []
     for path, choice in flip:
         key = ".".join(re.sub(r"[.,=\[\\]", r"\\\g<0>", str(step)) for step in path)
         if not isinstance(choice, str):
@@ -50,8 +51,11 @@ def format_flip(flip: Flip) -> str:
             strings.append(f"{key}={choice}")
         else:
             plain.append(f"{key}=" + re.sub(r"[,{\\]", r"\\\g<0>", choice))
+
     options = {"--set": plain, "--set-string": strings}
-    return " ".join(f"{name} {shlex.quote(','.join(it))}" for name, it in options.items() if it)
+    return " ".join(
+        f"{option} {shlex.quote(','.join(items))}" for option, items in options.items() if items
+    )
 
 
 def own_templates(chart: Chart) -> list[str]:

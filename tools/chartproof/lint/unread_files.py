@@ -7,8 +7,8 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.loader import Source
 from chartproof.lint.explanations import CHART_LOADS
 
-_LARGE = 256 << 10
-"""Bytes. A release's Secret holds 1 MiB, after two rounds of base64."""
+_LARGE_BYTES = 256 * 1024
+"""A release's Secret holds 1 MiB, after two rounds of base64."""
 _RENDERED = ("templates/", "crds/", "charts/", "values.yaml", "values.schema.json")
 
 
@@ -16,18 +16,21 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
     """Report files that only git ignores, and dependencies that aren't read from their source."""
     if chart.source is None:
         return
-    if ignored := chart.source.ignored:
+
+    ignored = chart.source.ignored
+    if ignored:
         rendered = [name for name in ignored if name.startswith(_RENDERED)]
-        first = max(rendered or ignored, key=ignored.__getitem__)
+        largest = max(rendered or ignored, key=ignored.__getitem__)
         others = f" and {len(ignored) - 1:,} more" if len(ignored) > 1 else ""
         size = sum(ignored.values())
         yield Finding(
-            f"git ignores {first}{others} ({size >> 10:,} KiB), which `helm install` would read"
+            f"git ignores {largest}{others} ({size // 1024:,} KiB), which `helm install` would read"
             " but chartproof doesn't: add to .helmignore, or commit",
-            Severity.WARNING if rendered or size > _LARGE else Severity.NOTE,
+            Severity.WARNING if rendered or size > _LARGE_BYTES else Severity.NOTE,
             CHART_LOADS.id,
-            template=str(chart.path / first),
+            template=str(chart.path / largest),
         )
+
     for name in chart.source.stale:
         yield Finding(
             f"{name} is read from its copy in charts/, which may be older than its source",

@@ -54,6 +54,7 @@ class UnsetValues:
             return self._cause_of_field(finding)
         if finding.template:
             return self._cause_in_source(finding)
+
         crash = self._crash(self.values)
         causes = self._causes_of_crash(crash) if crash else self._causes_of_invalid_yaml()
         return next(causes, None)
@@ -68,6 +69,7 @@ class UnsetValues:
             # values.yaml often shows an optional key only in a comment.
             if len(path) == 1 or isinstance(declared.get(path[:-1], False), dict | None):
                 declared.setdefault(path, None)
+
         words = set(re.findall(r"[\w-]+", " ".join(self.chart.templates.values())))
         return {
             path: [_PLACEHOLDER] if value == [] else _PLACEHOLDER
@@ -105,7 +107,9 @@ class UnsetValues:
                 filled.parse()
                 original = render_files(self.chart, self.values, self.options).files
                 changed = [name for name, text in filled.files.items() if _PLACEHOLDER in text]
-                if changed and all(_fills_gap(filled.files[it], original[it]) for it in changed):
+                if changed and all(
+                    _fills_gap(filled.files[name], original[name]) for name in changed
+                ):
                     yield path
 
     def _cause_in_source(self, finding: Finding) -> FieldPath | None:
@@ -118,7 +122,7 @@ class UnsetValues:
         for gap in self._gaps:
             if gap.object != finding.object or not _is_at(gap.field, finding.field):
                 continue
-            # A file may have gaps that are far from the fault.
+            # A file may have gaps that are far from the error.
             if not gap.is_in_file or _GAP.search(finding.message):
                 return gap.value
         return self._empty_list_at(finding)
@@ -137,6 +141,7 @@ class UnsetValues:
         )
         if not any(_is_at(field, finding.field) for field in empty_fields):
             return None
+
         first = (finding.line or 1) - 1
         lines = "\n".join(self._source(finding).splitlines()[first : first + _NEARBY_LINES])
         values = leaves(merge(self.chart.own_values, self.values))

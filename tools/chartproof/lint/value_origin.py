@@ -30,31 +30,43 @@ def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
 
     One render usually traces them all. Otherwise, retry name by name, then value by value.
     """
-    candidates = {it: dict(_candidates(release, it[2])) for it in mentions}
-    changes = {at: text for own_changes in candidates.values() for at, text in own_changes.items()}
-    marked_release = _render(release, changes) if changes else None
+    candidates = {mention: dict(_candidates(release, mention[2])) for mention in mentions}
+    all_changes = {at: text for changes in candidates.values() for at, text in changes.items()}
+    if not all_changes:
+        return {}
+
+    marked_release = _render(release, all_changes)
     origins = {}
-    for mention, own_changes in candidates.items():
-        at = _marked_path(release, _text(marked_release, mention))
-        if not own_changes:
+    for mention, changes in candidates.items():
+        if not changes:
             continue
-        if at not in own_changes:
-            at = _trace(release, mention, own_changes)
-        if not at:
+
+        path = _marked_path(release, _text_in(marked_release, mention))
+        if path not in changes:
+            path = _trace(release, mention, changes)
+        if not path:
             continue
-        is_default = dig(release.values, *at) is None
-        if not (is_default and release.options.release in mention[2]):
-            origins[mention] = format_path(at)
+
+        _, _, name = mention
+        is_default = dig(release.values, *path) is None
+        if not (is_default and release.options.release in name):
+            origins[mention] = format_path(path)
     return origins
 
 
 def _trace(release: Release, mention: Mention, changes: Changes) -> FieldPath | None:
-    for attempt in (changes, *({at: text} for at, text in changes.items())):
-        text = _text(_render(release, attempt), mention)
-        if at := _marked_path(release, text):
-            return at
-        if attempt is changes and text == text_at(*mention[:2]):
-            break
+    """Mark all of one name's candidates at once, and then each one alone."""
+    manifest, field, _ = mention
+    text = _text_in(_render(release, changes), mention)
+    if path := _marked_path(release, text):
+        return path
+    if text == text_at(manifest, field):
+        return None
+
+    for at, marked in changes.items():
+        text = _text_in(_render(release, {at: marked}), mention)
+        if path := _marked_path(release, text):
+            return path
     return None
 
 
@@ -75,7 +87,10 @@ def _candidates(release: Release, name: str) -> Iterator[tuple[FieldPath, str]]:
 def _marked_path(release: Release, text: str) -> FieldPath | None:
     """Return the path of the value whose marker is in `text`."""
     marker = _MARKER.search(text)
-    return dig([at for at, _ in _strings(release)], int(marker[1])) if marker else None
+    if marker is None:
+        return None
+    paths = [path for path, _ in _strings(release)]
+    return dig(paths, int(marker[1]))
 
 
 def _render(release: Release, changes: Changes) -> Release | None:
@@ -85,17 +100,19 @@ def _render(release: Release, changes: Changes) -> Release | None:
     return None
 
 
-def _text(release: Release | None, mention: Mention) -> str:
+def _text_in(release: Release | None, mention: Mention) -> str:
+    if release is None:
+        return ""
     manifest, path, _ = mention
     with suppress(ChartproofError, LookupError):
-        return text_at(release.get(manifest.kind, manifest.name), path) if release else ""
+        return text_at(release.get(manifest.kind, manifest.name), path)
     return ""
 
 
 def _with_changes(values: Any, changes: Changes, path: FieldPath = ()) -> Any:
     """Return a copy of `values` with the changes applied."""
     if isinstance(values, dict):
-        return {key: _with_changes(it, changes, (*path, key)) for key, it in values.items()}
+        return {key: _with_changes(value, changes, (*path, key)) for key, value in values.items()}
     if isinstance(values, list):
-        return [_with_changes(it, changes, (*path, index)) for index, it in enumerate(values)]
+        return [_with_changes(value, changes, (*path, index)) for index, value in enumerate(values)]
     return changes.get(path, values)

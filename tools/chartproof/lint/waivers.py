@@ -38,14 +38,18 @@ class Waiver:
         """Return the finding's cases that this waiver covers."""
         matches = (
             self.rule == finding.rule
-            and _fits(finding.object, self.object)
-            and _fits(finding.field, self.field)
+            and _matches(finding.object, self.object)
+            and _matches(finding.field, self.field)
         )
-        return tuple(it for it in finding.cases if _fits(it, self.case)) if matches else ()
+        if not matches:
+            return ()
+        return tuple(case for case in finding.cases if _matches(case, self.case))
 
     def __str__(self) -> str:
-        given = {name: getattr(self, name) for name in _PATTERNS}
-        return ", ".join(f"{name} {pattern}" for name, pattern in given.items() if pattern != "*")
+        patterns = {name: getattr(self, name) for name in _PATTERNS}
+        return ", ".join(
+            f"{name} {pattern}" for name, pattern in patterns.items() if pattern != "*"
+        )
 
 
 class Waived(NamedTuple):
@@ -66,39 +70,43 @@ class Triage(NamedTuple):
 def waivers_of(folder: Path) -> tuple[Waiver, ...]:
     """Read the waivers of the chart in `folder`. Raises InputError with file, line and keys."""
     section = sections(folder).get("waivers")
-    return tuple(map(_waiver, section.items())) if section else ()
+    return tuple(map(_read_waiver, section.items())) if section else ()
 
 
 def shared_waivers_of(folder: Path) -> tuple[Waiver, ...]:
     """Read the waivers of the repository around `folder`. Raises InputError."""
     section = shared_sections(folder).get("waivers")
-    return tuple(_waiver(it, (*_FIELDS, "chart")) for it in section.items()) if section else ()
+    if not section:
+        return ()
+    return tuple(_read_waiver(node, (*_FIELDS, "chart")) for node in section.items())
 
 
-def _waiver(node: Node, known: Collection[str] = _FIELDS) -> Waiver:
+def _read_waiver(node: Node, known: Collection[str] = _FIELDS) -> Waiver:
     fields = node.fields(known)
-    for needed in ("rule", "reason"):
-        if needed not in fields:
-            raise node.error(f"lacks {needed}: a waiver needs a rule and a reason")
+    for name in ("rule", "reason"):
+        if name not in fields:
+            raise node.error(f"lacks {name}: a waiver needs a rule and a reason")
     texts = {name: field.string() for name, field in fields.items()}
     return Waiver(**texts, line=node.line)
 
 
-def apply(findings: Sequence[Finding], waivers: Sequence[Waiver]) -> Triage:
+def apply_waivers(findings: Sequence[Finding], waivers: Sequence[Waiver]) -> Triage:
     """Separate waived findings. A finding remains for any case that isn't waived."""
     kept, waived = [], []
     used: set[Waiver] = set()
     for finding in findings:
-        left = finding.cases
+        remaining = finding.cases
         for waiver in waivers:
             covered = waiver.cases_of(finding)
             if covered:
                 used.add(waiver)
-            if taken := tuple(case for case in left if case in covered):
-                waived.append(Waived(replace(finding, cases=taken), waiver.reason))
-                left = tuple(case for case in left if case not in taken)
-        if left or not finding.cases:
-            kept.append(replace(finding, cases=left))
+            newly_waived = tuple(case for case in remaining if case in covered)
+            if newly_waived:
+                waived.append(Waived(replace(finding, cases=newly_waived), waiver.reason))
+                remaining = tuple(case for case in remaining if case not in newly_waived)
+
+        if remaining or not finding.cases:
+            kept.append(replace(finding, cases=remaining))
     return Triage(kept, waived, [waiver for waiver in waivers if waiver not in used])
 
 
@@ -111,24 +119,27 @@ def check_rules(waivers: Sequence[Waiver], known: Collection[str], file: Path) -
             raise InputError(f"{file}:{waiver.line}: no rule {waiver.rule!r}, {hint}")
 
 
-def stale(unused: Sequence[Waiver], findings: Sequence[Finding], file: Path) -> Iterator[Finding]:
+def report_unused(
+    unused: Sequence[Waiver], findings: Sequence[Finding], file: Path
+) -> Iterator[Finding]:
     """Report unused waivers, with suggestions.
 
     A finding without a file means that its rule skipped some checks. That rule's waivers may still
     be needed, so they aren't reported.
     """
     for waiver in unused:
-        there = [finding for finding in findings if finding.rule == waiver.rule]
-        if not all(finding.template for finding in there):
+        rule_findings = [finding for finding in findings if finding.rule == waiver.rule]
+        if not all(finding.template for finding in rule_findings):
             continue
-        limits = f" with {waiver}" if there else " any more"
+
+        limits = f" with {waiver}" if rule_findings else " any more"
         yield Finding(
             f"unused waiver: {waiver.rule} finds nothing{limits}",
             Severity.WARNING,
             rule=UNUSED,
             template=str(file),
             line=waiver.line,
-            hint=_suggestion(waiver, there),
+            hint=_suggestion(waiver, rule_findings),
         )
 
 
@@ -137,7 +148,7 @@ def _suggestion(waiver: Waiver, findings: Sequence[Finding]) -> str | None:
     for name in _PATTERNS:
         pattern = getattr(waiver, name)
         known = [text for finding in findings for text in _texts(finding, name)]
-        if not any(_fits(text, pattern) for text in known):
+        if not any(_matches(text, pattern) for text in known):
             return nearest(pattern, known)
     return None
 
@@ -146,6 +157,6 @@ def _texts(finding: Finding, name: str) -> Sequence[str]:
     return finding.cases if name == "case" else (getattr(finding, name),)
 
 
-def _fits(text: str, pattern: str) -> bool:
+def _matches(text: str, pattern: str) -> bool:
     """Match a wildcard pattern. Brackets are literal, because field paths contain them."""
     return fnmatchcase(text, pattern.replace("[", "[[]"))

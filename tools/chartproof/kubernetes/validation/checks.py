@@ -79,7 +79,7 @@ def port_name(field: str) -> Check:
                 field, f"is the string {value!r}, but a port's name needs a letter"
             )
         else:
-            expected = "at maximum 15 lower case letters, digits and single '-'"
+            expected = "at most 15 lower case letters, digits and single '-'"
             yield node.violation(field, f"is {value!r}; expected a port's name of {expected}")
 
     return check
@@ -103,7 +103,7 @@ def label_values(field: str) -> Check:
     def check(node: Node) -> Iterator[Violation]:
         for key, value in fields(node.value, field).items():
             if isinstance(value, str) and not _LABEL_VALUE.fullmatch(value):
-                expected = "at maximum 63 letters, digits, '-', '_' and '.'"
+                expected = "at most 63 letters, digits, '-', '_' and '.'"
                 yield Violation(
                     (*node.path, field, key), f"{key} is {value!r}; expected {expected}"
                 )
@@ -178,9 +178,7 @@ def not_above(field: str, limit: str) -> Check:
     def check(node: Node) -> Iterator[Violation]:
         value, maximum = node.get(field), node.get(limit)
         if is_integer(value) and is_integer(maximum) and value > maximum:
-            yield node.violation(
-                field, f"is {value}; expected at maximum {limit}, which is {maximum}"
-            )
+            yield node.violation(field, f"is {value}; expected at most {limit}, which is {maximum}")
 
     return check
 

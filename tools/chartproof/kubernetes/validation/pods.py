@@ -72,9 +72,11 @@ def _privileged_may_escalate(node: Node) -> Iterator[Violation]:
 def _host_ports_equal_container_ports(node: Node) -> Iterator[Violation]:
     for container, _ in each(node.value, "containers"):
         for path, declared in each(node.value, *container, "ports"):
-            host, container_port = declared.get("hostPort"), declared.get("containerPort")
-            if host and host != container_port:
-                problem = f"hostPort is {host}; with hostNetwork it must equal containerPort {container_port}"
+            host, target = declared.get("hostPort"), declared.get("containerPort")
+            if host and host != target:
+                problem = (
+                    f"hostPort is {host}; with hostNetwork it must equal containerPort {target}"
+                )
                 yield Violation((*node.path, *path, "hostPort"), problem)
 
 

@@ -61,12 +61,12 @@ def _check_apis(release: Release) -> Iterator[Finding]:
 
         if api not in current.kinds:
             yield _not_served(manifest, current)
-        elif removed_in := _find_removal(api, current):
+        elif removal := _find_removal(api, current):
             yield Finding.at(
                 manifest,
                 ("apiVersion",),
-                f"Kubernetes {format_version(removed_in.version)} no longer has {api[0]} {api[1]}, "
-                f"{_alternative(manifest.kind, removed_in)}",
+                f"Kubernetes {format_version(removal.version)} no longer has {api[0]} {api[1]}, "
+                f"{_alternative(manifest.kind, removal)}",
                 severity=Severity.WARNING,
             )
 

@@ -3,10 +3,10 @@
 Anyone who can read pods or ConfigMaps can see them, and they leak into logs and backups. Move them
 to a Secret.
 
-The rule checks data, config files, arguments and variables for secret_names that end in password,
+The rule checks data, config files, arguments and variables for names that end in password,
 passphrase, secret, token or ...key, and for URLs with a password. It ignores references:
 substitutions, expressions, paths, locations in a secret store and lists of options. Because it
-relies on secret_names, it only warns. A token of plain words is probably an identifier, and gets a note.
+relies on names, it only warns. A token of plain words is probably an identifier, and gets a note.
 """
 
 from collections.abc import Iterator

@@ -1,7 +1,7 @@
 """No object is rendered twice.
 
 Depending on its version, Helm rejects the release or overwrites the first copy. Look for a loop
-with a fixed name, or two templates that produce the by_identity name. Hooks for different events don't
+with a fixed name, or two templates that produce the same name. Hooks for different events don't
 count as duplicates. Neither does a hook that `hook-succeeded` deletes before the rest is installed.
 """
 

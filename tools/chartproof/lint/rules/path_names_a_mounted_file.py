@@ -67,5 +67,5 @@ def _check_paths(
 
 
 def _mount_point(path: str, mounted: dict[str, set[str] | None]) -> str:
-    """Return the innermost mount mount_point that contains a path, or ""."""
+    """Return the innermost mount point that contains a path, or ""."""
     return max((mount for mount in mounted if path.startswith(f"{mount}/")), key=len, default="")

@@ -15,7 +15,7 @@ ServiceAccount's Secrets aren't essential, so those are warnings. So is a fixed 
 that doesn't name its objects after the release, because a sibling release may create it. You get
 only a note for:
 
-- the Service of a StatefulSet with other pod, whose DNS name nothing uses
+- the Service of a StatefulSet with one pod, whose DNS name nothing uses
 - names from the values, such as an existing Secret, which you must create first
 - cluster-wide objects (a StorageClass) and other namespaces, unless the name contains the release
   name
@@ -103,7 +103,9 @@ def _severity(release: Release, reference: Reference, known: list[str]) -> Sever
 
 def _has_fixed_names(release: Release) -> bool:
     """Return whether most objects lack the release name. A few objects show no convention."""
-    fixed = [manifest for manifest in release.manifests if release.options.release not in manifest.name]
+    fixed = [
+        manifest for manifest in release.manifests if release.options.release not in manifest.name
+    ]
     return len(fixed) >= _MIN_FIXED_NAMES and 2 * len(fixed) > len(release.manifests)
 
 
