@@ -23,7 +23,7 @@ from typing import Any
 from rich.console import Console
 from rich.table import Table
 
-from chartproof.diff.change import step
+from chartproof.diff.change import bump_between
 from chartproof.semver import Version
 
 PREVIEW = ("alpha", "beta", "rc")
@@ -42,7 +42,7 @@ class Outcome:
     @property
     def taken(self) -> str:
         """The step from version to version."""
-        return str(step(self.old, self.new))
+        return str(bump_between(self.old, self.new))
 
     @property
     def found(self) -> str:

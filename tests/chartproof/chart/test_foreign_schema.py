@@ -13,7 +13,7 @@ from chartproof.chart.cases import Case
 from chartproof.chart.helm_sdk import package
 from chartproof.chart.render import ValuesError, render
 from chartproof.diff import CaseSelection, compare_charts
-from chartproof.diff.reference import Source, both
+from chartproof.diff.reference import Source, load_charts
 from chartproof.errors import InputError
 from chartproof.lint.run import lint
 from tests.support.inline import write_chart
@@ -75,7 +75,7 @@ def test_a_diff_compares_folders_and_archives(chart: Path, tmp_path: Path) -> No
     archive = package(chart, tmp_path, "2.0.0", None)
     schema = chart / "values.schema.json"
     schema.write_text(schema.read_text().replace('"string"', '"string", "maxLength": 3'))
-    with both(str(archive), str(chart), Source()) as (old, new):
+    with load_charts(str(archive), str(chart), Source()) as (old, new):
         changes = compare_charts(old, new, CaseSelection()).changes
     assert [change.field for change in changes if change.rule == "value-narrowed"] == ["near"]
 

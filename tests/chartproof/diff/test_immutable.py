@@ -18,7 +18,9 @@ def refused(kind: str, old: dict[str, Any], new: dict[str, Any]) -> list[str]:
     things = []
     for body in (old, new):
         whole = {"apiVersion": api, "kind": name, "metadata": {"name": "it"}, **body}
-        things.append(Resource.of(Manifest("notes/templates/a.yaml", yaml.safe_dump(whole), NOTES)))
+        things.append(
+            Resource.from_manifest(Manifest("notes/templates/a.yaml", yaml.safe_dump(whole), NOTES))
+        )
     return [change.field for change in immutable_fields(Pair(*things)) if change.is_refused]
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from chartproof.diff.change import Level, needed_version, step
+from chartproof.diff.change import Level, bump_between, needed_version
 from chartproof.semver import Version
 
 MAJOR, MINOR, PATCH, NONE = Level.MAJOR, Level.MINOR, Level.PATCH, Level.NONE
@@ -30,7 +30,7 @@ MAJOR, MINOR, PATCH, NONE = Level.MAJOR, Level.MINOR, Level.PATCH, Level.NONE
 def test_step_between_two_versions_is_the_highest_changed_part(
     old: str, new: str, level: Level | None
 ) -> None:
-    assert step(old, new) is level
+    assert bump_between(old, new) is level
 
 
 @pytest.mark.parametrize(

@@ -17,7 +17,7 @@ def told(wide: Schema, narrow: Schema, old: Any = None, new: Any = None) -> list
     """Write each narrowing as path, keyword, and what shows it."""
     return [
         f"{'.'.join(map(str, it.path))} {it.keyword} {it.witness or f'{it.wide} -> {it.narrow}'}"
-        + ("" if it.is_sure else "?")
+        + ("" if it.is_certain else "?")
         for it in narrowings(wide, narrow, (old, new))
     ]
 

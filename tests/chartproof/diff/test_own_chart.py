@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from chartproof.diff import Level, Verdict, compare_charts
-from chartproof.diff.reference import Source, both
+from chartproof.diff.reference import Source, load_charts
 
 REPOSITORY = Path(__file__).parents[3]
 (PREVIOUS,) = (REPOSITORY / "tests/cluster/previous").glob("*.tgz")
@@ -29,7 +29,7 @@ STRICTER = {
 @pytest.fixture(scope="module")
 def verdict() -> Verdict:
     """Judge the upgrade from the chart before this one."""
-    with both(str(PREVIOUS), str(REPOSITORY / "chart"), Source()) as charts:
+    with load_charts(str(PREVIOUS), str(REPOSITORY / "chart"), Source()) as charts:
         return compare_charts(*charts)
 
 

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from chartproof.comparison import MISSING, FieldChange
-from chartproof.diff.redaction import HIDDEN, OTHER, redacted
+from chartproof.diff.redaction import HIDDEN, HIDDEN_CHANGED, redacted
 from chartproof.paths import Item
 
 Path = tuple[str, ...]
@@ -18,7 +18,7 @@ def sides(kind: str, path: Path, old: Any, new: Any) -> tuple[Any, Any]:
 
 @pytest.mark.parametrize("field", ["data", "stringData"])
 def test_secret_data_is_hidden_and_its_keys_are_shown(field: str) -> None:
-    assert sides("Secret", (field, "user"), "bob", "eve") == (HIDDEN, OTHER)
+    assert sides("Secret", (field, "user"), "bob", "eve") == (HIDDEN, HIDDEN_CHANGED)
     assert sides("Secret", (field,), MISSING, {"user": "bob", "n": "1"}) == (
         MISSING,
         {"user": HIDDEN, "n": HIDDEN},

@@ -14,7 +14,7 @@ import pytest
 
 from chartproof.chart import helm_sdk
 from chartproof.chart.dependencies import download_missing
-from chartproof.diff.reference import Source, both
+from chartproof.diff.reference import Source, load_charts
 from chartproof.errors import InputError
 from tests.support.archives import packed
 from tests.support.certificates import Authority
@@ -44,7 +44,7 @@ def repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def colors(old: str, new: str, source: Source | None = None) -> tuple[str, str]:
     """Return the default colours of the charts that two references lead to."""
-    with both(old, new, source or Source()) as (before, after):
+    with load_charts(old, new, source or Source()) as (before, after):
         return before.values["color"], after.values["color"]
 
 
@@ -92,7 +92,7 @@ def test_the_cases_of_a_revision_come_along_whatever_an_export_would_leave_out(
 ) -> None:
     (repository / ".gitattributes").write_text("ci export-ignore\n")
     commit(repository)
-    with both("HEAD:charts/shop", "charts/shop", Source()) as (before, _):
+    with load_charts("HEAD:charts/shop", "charts/shop", Source()) as (before, _):
         assert [case.name for case in before.cases()] == ["blue"]
         assert before.case("blue").values == {"color": "blue"}
 
@@ -108,7 +108,7 @@ def test_what_a_chart_links_to_and_depends_on_is_that_of_the_revision(repository
     )
     commit(repository)
     (repository / "charts/paint/values.yaml").write_text("shade: bright\n")
-    with both("HEAD:charts/shop", "v1.0.0:charts/shop", Source()) as (before, _):
+    with load_charts("HEAD:charts/shop", "v1.0.0:charts/shop", Source()) as (before, _):
         assert before.schema == {"type": "object"}
         assert before.values["paint"]["shade"] == "dark"
 
@@ -123,7 +123,7 @@ def test_a_chart_is_unpacked_for_its_cases_and_gone_afterwards(
     temporary = tmp_path / "temporary"
     temporary.mkdir()
     monkeypatch.setattr(tempfile, "tempdir", str(temporary))
-    with both(str(archive), "v1.0.0:charts/shop", Source()) as charts:
+    with load_charts(str(archive), "v1.0.0:charts/shop", Source()) as charts:
         assert [[case.name for case in chart.cases()] for chart in charts] == [["blue"], ["blue"]]
         assert list(temporary.iterdir()) != []
     assert list(temporary.iterdir()) == []
@@ -143,7 +143,7 @@ def published(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 
 def keys(old: str, new: str, source: Source) -> tuple[str, str]:
     """Return the default keys of the charts that two references lead to."""
-    with both(old, new, source) as (before, after):
+    with load_charts(old, new, source) as (before, after):
         return before.values["key"], after.values["key"]
 
 
@@ -172,7 +172,7 @@ def test_subcharts_that_git_does_not_hold_are_fetched(published: str, repository
     asks = "apiVersion: v2\nname: mall\nversion: 1.0.0\ndependencies:\n  - name: shop\n"
     (chart / "Chart.yaml").write_text(f"{asks}    version: 1.0.0\n    repository: {published}\n")
     commit(repository)
-    with both("HEAD:charts/shop", "v1.0.0:charts/shop", Source()) as (before, _):
+    with load_charts("HEAD:charts/shop", "v1.0.0:charts/shop", Source()) as (before, _):
         assert before.values["shop"]["key"] == "a"
     assert not (chart / "charts").exists()
     (chart / "Chart.yaml").write_text(f"{asks}    version: 9.0.0\n    repository: {published}\n")
@@ -283,7 +283,7 @@ def test_a_revision_without_a_path_needs_a_folder_beside_it(tmp_path: Path) -> N
 
 @pytest.mark.usefixtures("repository")
 def test_a_folder_is_read_where_it_is() -> None:
-    with both("charts/shop", "charts/shop", Source()) as (before, _):
+    with load_charts("charts/shop", "charts/shop", Source()) as (before, _):
         assert before.path == Path("charts/shop")
 
 

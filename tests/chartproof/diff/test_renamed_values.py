@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from chartproof.chart.values import paths
-from chartproof.diff.values import new_name
+from chartproof.diff.values import guess_new_name
 
 
 @pytest.mark.parametrize(
@@ -26,5 +26,5 @@ def test_removed_value_matches_the_most_similar_added_one_or_none(
     gone: str, default: Any, added: dict[str, Any], found: str | None
 ) -> None:
     offers = [(tuple(".".join(map(str, path)).split(".")), value) for path, value in paths(added)]
-    near = new_name((tuple(gone.split(".")), default), offers)
+    near = guess_new_name((tuple(gone.split(".")), default), offers)
     assert (near and ".".join(map(str, near))) == found

@@ -12,7 +12,8 @@ from markdown_it import MarkdownIt
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff import Verdict
 from chartproof.diff.change import Change, Level
-from chartproof.diff.reports import json_of, markdown_of
+from chartproof.diff.markdown import format_markdown
+from chartproof.diff.reports import format_json
 from chartproof.diff.verdict import Skipped
 from tests.chartproof.diff.planted import planted, text_of
 
@@ -22,20 +23,20 @@ SECRETS = ("swordfish", "excalibur", "c3dvcmRmaXNo")
 @pytest.mark.parametrize("name", ["sealed-secret", "plain-password", "random-password"])
 def test_reports_hide_secrets_in_every_format(name: str, tmp_path: Path) -> None:
     verdict = planted(name).compare(tmp_path)
-    for report in (text_of(verdict), markdown_of(verdict), json_of(verdict)):
+    for report in (text_of(verdict), format_markdown(verdict), format_json(verdict)):
         assert not [secret for secret in SECRETS if secret in report]
 
 
 @pytest.mark.parametrize("name", ["broken-template", "in-one-case", "random-password"])
 def test_reports_do_not_depend_on_the_run_or_the_folder(name: str, tmp_path: Path) -> None:
     one, other = (planted(name).compare(tmp_path / side) for side in ("one", "other"))
-    for write in (text_of, markdown_of, json_of):
+    for write in (text_of, format_markdown, format_json):
         assert write(one) == write(other)
         assert str(tmp_path) not in write(one)
 
 
 def test_json_omits_the_missing_side_of_a_difference(tmp_path: Path) -> None:
-    report = json.loads(json_of(planted("removed-value").compare(tmp_path)))
+    report = json.loads(format_json(planted("removed-value").compare(tmp_path)))
     assert report["old"] == {"name": "shop", "version": "1.0.0", "appVersion": None}
     assert (report["level"], report["neededVersion"]) == ("major", "2.0.0")
     assert (report["isBumpEnough"], report["isRefused"]) == (False, False)
@@ -50,7 +51,7 @@ def test_json_omits_the_missing_side_of_a_difference(tmp_path: Path) -> None:
 
 
 def test_json_lists_skipped_cases(tmp_path: Path) -> None:
-    report = json.loads(json_of(planted("in-one-case").compare(tmp_path)))
+    report = json.loads(format_json(planted("in-one-case").compare(tmp_path)))
     assert report["cases"] == ["defaults", "plain", "tls"]
     assert report["skipped"] == [
         {"case": "color", "reason": "values at color: unknown key, expected one of: tag, tls"}
@@ -90,7 +91,7 @@ MARKDOWN = """\
 
 
 def test_markdown_folds_patches_and_differences(tmp_path: Path) -> None:
-    assert markdown_of(planted("removed-port").compare(tmp_path)) == MARKDOWN
+    assert format_markdown(planted("removed-port").compare(tmp_path)) == MARKDOWN
 
 
 def with_change(verdict: Verdict, **fields: Any) -> Verdict:
@@ -105,7 +106,7 @@ def test_markdown_fence_is_longer_than_any_backticks_inside(tmp_path: Path) -> N
         field="data.a|b`c`",
         fields=(FieldChange(("data", "x"), "```\n</details>", "````\n</details>"),),
     )
-    report = markdown_of(verdict)
+    report = format_markdown(verdict)
     fences = re.findall(r"^`{3,}(?:diff)?$", report, re.MULTILINE)
     assert fences == ["`````diff", "`````"]
 
@@ -137,8 +138,8 @@ def tags_of(report: str) -> list[str]:
 @pytest.mark.parametrize("text", HOSTILE)
 def test_markdown_turns_no_text_of_a_chart_into_markup(text: str, tmp_path: Path) -> None:
     verdict = planted("only-comments").compare(tmp_path)
-    report = markdown_of(with_text_everywhere(verdict, text))
-    assert tags_of(report) == tags_of(markdown_of(with_text_everywhere(verdict, "plain")))
+    report = format_markdown(with_text_everywhere(verdict, text))
+    assert tags_of(report) == tags_of(format_markdown(with_text_everywhere(verdict, "plain")))
     assert report.count("<!--") == 1
     page = MarkdownIt("gfm-like", {"linkify": False}).render(report)
     prose = re.sub(r"<code.*?</code>|<!--.*?-->", "", page, flags=re.DOTALL)
@@ -153,7 +154,7 @@ def test_text_lets_no_chart_forge_a_line(tmp_path: Path) -> None:
 @pytest.mark.parametrize("limit", [200, 500, 2000])
 def test_markdown_with_long_tables_fits_the_limit(limit: int, tmp_path: Path) -> None:
     verdict = with_change(planted("only-comments").compare(tmp_path))
-    report = markdown_of(replace(verdict, changes=[*verdict.changes] * 100), limit)
+    report = format_markdown(replace(verdict, changes=[*verdict.changes] * 100), limit)
     assert limit - 200 < len(report) <= limit
     assert report.count("<details>") == report.count("</details>")
 
@@ -163,7 +164,7 @@ def test_markdown_with_a_huge_difference_is_truncated(tmp_path: Path) -> None:
         planted("only-comments").compare(tmp_path),
         fields=(FieldChange(("data", "x"), MISSING, "x" * 70_000),),
     )
-    report = markdown_of(verdict)
+    report = format_markdown(verdict)
     assert len(report) < 65_536
     assert report.endswith("The remaining differences do not fit in a comment.\n")
 

@@ -13,7 +13,15 @@ from chartproof.chart.cases import Case
 from chartproof.chart.findings import Finding, Severity
 from chartproof.errors import InputError
 from chartproof.lint.run import lint_with_waivers
-from chartproof.lint.waivers import Triage, Waived, Waiver, apply, check_rules, stale, waivers_of
+from chartproof.lint.waivers import (
+    Triage,
+    Waived,
+    Waiver,
+    apply_waivers,
+    check_rules,
+    report_unused,
+    waivers_of,
+)
 from tests.support.charts import CHARTS
 
 KEY = "reference-names-a-key"
@@ -46,7 +54,7 @@ def waiver(**patterns: Any) -> Waiver:
     ids=str,
 )
 def test_a_waiver_is_about_what_all_its_patterns_fit(patterns: dict[str, str]) -> None:
-    judged = apply([IMAGE], [waiver(**patterns)])
+    judged = apply_waivers([IMAGE], [waiver(**patterns)])
     assert judged == Triage([], [Waived(IMAGE, "known")], [])
 
 
@@ -64,16 +72,16 @@ def test_a_waiver_is_about_what_all_its_patterns_fit(patterns: dict[str, str]) -
 )
 def test_a_waiver_with_a_pattern_that_does_not_fit_is_unused(patterns: dict[str, str]) -> None:
     one = waiver(**patterns)
-    assert apply([IMAGE], [one]) == Triage([IMAGE], [], [one])
+    assert apply_waivers([IMAGE], [one]) == Triage([IMAGE], [], [one])
 
 
 def test_a_waiver_of_another_rule_is_unused() -> None:
     other = Waiver("value-is-read", "known")
-    assert apply([IMAGE], [other]) == Triage([IMAGE], [], [other])
+    assert apply_waivers([IMAGE], [other]) == Triage([IMAGE], [], [other])
 
 
 def test_a_finding_waived_in_one_case_stays_for_the_others() -> None:
-    (kept,), (waived,), unused = apply([IMAGE], [waiver(case="ha")])
+    (kept,), (waived,), unused = apply_waivers([IMAGE], [waiver(case="ha")])
     assert (kept.cases, kept.message) == (("defaults",), IMAGE.message)
     assert (waived.finding.cases, waived.reason) == (("ha",), "known")
     assert unused == []
@@ -81,7 +89,7 @@ def test_a_finding_waived_in_one_case_stays_for_the_others() -> None:
 
 def test_two_waivers_can_share_the_cases_of_a_finding() -> None:
     one, other = waiver(case="ha"), Waiver(KEY, "see above", case="def*")
-    judged = apply([IMAGE], [one, other])
+    judged = apply_waivers([IMAGE], [one, other])
     assert judged.kept == []
     assert [(it.finding.cases, it.reason) for it in judged.waived] == [
         (("ha",), "known"),
@@ -90,7 +98,7 @@ def test_two_waivers_can_share_the_cases_of_a_finding() -> None:
 
 
 def test_a_waiver_that_an_earlier_one_leaves_nothing_is_no_typo() -> None:
-    judged = apply([IMAGE], [waiver(), waiver(object="Deployment/*")])
+    judged = apply_waivers([IMAGE], [waiver(), waiver(object="Deployment/*")])
     assert len(judged.waived) == 1
     assert judged.unused == []
 
@@ -134,7 +142,7 @@ def test_a_waiver_of_a_rule_that_nobody_knows_is_refused_with_the_nearest_one() 
 def test_an_unused_waiver_is_reported_with_what_may_be_meant(
     unused: Waiver, said: str, meant: str | None
 ) -> None:
-    (found,) = stale([unused], [IMAGE], FILE)
+    (found,) = report_unused([unused], [IMAGE], FILE)
     assert (found.rule, found.severity) == ("waiver-is-used", Severity.WARNING)
     assert (found.template, found.line) == (str(FILE), unused.line)
     assert (found.message, found.hint) == (said, meant)
@@ -142,7 +150,7 @@ def test_an_unused_waiver_is_reported_with_what_may_be_meant(
 
 def test_nothing_is_said_of_a_waiver_whose_rule_has_left_something_out() -> None:
     reservation = Finding("left out 3 to save time", Severity.NOTE, rule=KEY)
-    assert list(stale([waiver(case="tls")], [IMAGE, reservation], FILE)) == []
+    assert list(report_unused([waiver(case="tls")], [IMAGE, reservation], FILE)) == []
 
 
 def test_a_waiver_knows_its_line(tmp_path: Path) -> None:

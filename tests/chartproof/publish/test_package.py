@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.diff.reference import Source, both
+from chartproof.diff.reference import Source, load_charts
 from chartproof.errors import InputError
 from chartproof.publish.package import package
 from devcluster.programs import Program
@@ -183,7 +183,7 @@ def test_a_repository_from_elsewhere_runs_nothing(chart: Path, tmp_path: Path) -
         git(chart.parent, "config", name, str(value))
     (chart / "values.yaml").touch()  # makes git reread the file
     package(chart, tmp_path)
-    with both("git:HEAD", str(chart), Source()):
+    with load_charts("git:HEAD", str(chart), Source()):
         pass
     assert not (tmp_path / "ran").exists()
 

@@ -59,7 +59,7 @@ def diff(
     """
     from chartproof.cli.diff_run import diff_repository, is_one_pair, print_one
     from chartproof.diff import CaseSelection, compare_charts
-    from chartproof.diff.reference import Source, both
+    from chartproof.diff.reference import Source, load_charts
 
     references = references or []
     chosen = CaseSelection(cases or (), files or (), sets or ())
@@ -68,7 +68,10 @@ def diff(
         return
 
     old, new = references
-    with both(old, new, Source(repo, version, plain_http, username, password)) as (before, after):
+    with load_charts(old, new, Source(repo, version, plain_http, username, password)) as (
+        before,
+        after,
+    ):
         verdict = compare_charts(before, after, chosen)
         print_one(verdict, output)
 

@@ -16,9 +16,9 @@ from chartproof.chart.loader import read_metadata
 from chartproof.chart.repository import find_charts, fork_point, is_library
 from chartproof.cli.selection import Selection, require_rereadable, select
 from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
-from chartproof.diff.markdown import COMMENT_LIMIT, markdown_of
+from chartproof.diff.markdown import COMMENT_LIMIT, format_markdown
 from chartproof.diff.reference import GIT, check_out, load_checked_out
-from chartproof.diff.reports import json_of, print_verdict
+from chartproof.diff.reports import format_json, print_verdict
 from chartproof.diff.wording import one_line
 from chartproof.errors import InputError
 from chartproof.git import find_clone, path_in
@@ -151,9 +151,9 @@ def _compare(
 
 def _format(verdict: Verdict, output: str, limit: int) -> str:
     if output == "json":
-        return json_of(verdict)
+        return format_json(verdict)
     if output == "markdown":
-        return markdown_of(verdict, limit)
+        return format_markdown(verdict, limit)
 
     text = StringIO()
     print_verdict(verdict, Console(file=text, soft_wrap=True))

@@ -4,60 +4,73 @@ from collections.abc import Iterator
 from typing import Any
 
 from chartproof.diff.change import Change, Level
-from chartproof.diff.pairing import Pair
-from chartproof.diff.restarts import TEMPLATE
+from chartproof.diff.pairing import Pair, Resource
+from chartproof.diff.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.upgrade import Upgrade
 from chartproof.kubernetes.pods import unmatched
 from chartproof.paths import dig, each, fields
 
-_REACH = ("ClusterIP", "NodePort", "LoadBalancer")
+_SERVICE_TYPES = ("ClusterIP", "NodePort", "LoadBalancer")
 """Service types, from least to most exposed."""
 
 
-def addresses(upgrade: Upgrade) -> Iterator[Change]:
+def find_broken_addresses(upgrade: Upgrade) -> Iterator[Change]:
     """Yield removed ports and hosts, changed types, and Services that briefly have no pods."""
     for pair in upgrade.objects.same:
         if pair.old.kind == "Service":
-            yield from _ports(pair)
-            yield from _type(pair)
-            yield from _gap(pair, upgrade)
+            yield from _removed_ports(pair)
+            yield from _changed_type(pair)
+            yield from _selector_gap(pair, upgrade)
         if pair.old.kind == "Ingress" or pair.old.kind.endswith("Route"):
-            yield from _hosts(pair)
+            yield from _removed_hosts(pair)
 
 
-def _ports(pair: Pair) -> Iterator[Change]:
-    before, after = ({_port(port) for _, port in each(it.body, "spec", "ports")} for it in pair)
+def _removed_ports(pair: Pair) -> Iterator[Change]:
+    before, after = _port_set(pair.old), _port_set(pair.new)
+    added = sorted(after - before)
     for port in sorted(before - after):
         message = f"no longer exposes {port}"
-        if added := sorted(after - before):
+        if added:
             message += f"; new: {', '.join(added)}"
         yield Change("port-removed", Level.MAJOR, pair.old.label, message, "spec.ports")
 
 
-def _port(port: dict[str, Any]) -> str:
-    return f"{port.get('port')}/{port.get('protocol') or 'TCP'}"
+def _port_set(service: Resource) -> set[str]:
+    """Return a Service's ports, each as `80/TCP`."""
+    ports = each(service.body, "spec", "ports")
+    return {f"{port.get('port')}/{port.get('protocol') or 'TCP'}" for _, port in ports}
 
 
-def _type(pair: Pair) -> Iterator[Change]:
+def _changed_type(pair: Pair) -> Iterator[Change]:
     old, new = (str(dig(side.body, "spec", "type") or "ClusterIP") for side in pair)
     if old == new:
         return
-    is_reached = old in _REACH and new in _REACH and _REACH.index(new) > _REACH.index(old)
+
     message = f"is {new} instead of {old}"
-    if not is_reached:
+    if (
+        old in _SERVICE_TYPES
+        and new in _SERVICE_TYPES
+        and _SERVICE_TYPES.index(new) > _SERVICE_TYPES.index(old)
+    ):
+        level = Level.MINOR
+    else:
+        level = Level.MAJOR
         message += ": existing clients may lose access"
-    level = Level.MINOR if is_reached else Level.MAJOR
     yield Change("service-type-changes", level, pair.old.label, message, "spec.type")
 
 
-def _gap(pair: Pair, upgrade: Upgrade) -> Iterator[Change]:
+def _selector_gap(pair: Pair, upgrade: Upgrade) -> Iterator[Change]:
     """Report a Service whose new selector doesn't match its running pods."""
     old, new = (fields(side.body, "spec", "selector") for side in pair)
-    if not new or old == new:
+    if not old or not new or old == new:
         return
-    for workload in (it.old for it in upgrade.objects.same if it.old.kind in TEMPLATE):
-        labels = fields(workload.body, *TEMPLATE[workload.kind], "metadata", "labels")
-        if old and not unmatched(old, labels) and (missed := unmatched(new, labels)):
+
+    for workload, _ in upgrade.objects.same:
+        if workload.kind not in WORKLOAD_TEMPLATE:
+            continue
+        labels = fields(workload.body, *WORKLOAD_TEMPLATE[workload.kind], "metadata", "labels")
+        missed = unmatched(new, labels)
+        if missed and not unmatched(old, labels):
             labels_text = ", ".join(f"{label}={new[label]}" for label in missed)
             yield Change(
                 "service-without-pods",
@@ -69,7 +82,7 @@ def _gap(pair: Pair, upgrade: Upgrade) -> Iterator[Change]:
             )
 
 
-def _hosts(pair: Pair) -> Iterator[Change]:
+def _removed_hosts(pair: Pair) -> Iterator[Change]:
     """Yield removed hosts and paths. `*` means any host."""
     before, after = (_routes(side.body) for side in pair)
     for host in sorted(before):
@@ -85,12 +98,14 @@ def _hosts(pair: Pair) -> Iterator[Change]:
 def _routes(body: Any) -> dict[str, set[str]]:
     """Return the paths of an Ingress or a route, by host."""
     names = dig(body, "spec", "hostnames")
-    given = [str(name) for name in (names if isinstance(names, list) else [])]
-    hosts: dict[str, set[str]] = {name: set() for name in given}
-    of_route = given or ["*"]
+    hostnames = [str(name) for name in (names if isinstance(names, list) else [])]
+    hosts: dict[str, set[str]] = {name: set() for name in hostnames}
+    default_hosts = hostnames or ["*"]
+
     for _, rule in each(body, "spec", "rules"):
         matches = [path.get("path") for _, path in each(rule, "http", "paths")]
         matches += [dig(match, "path", "value") for _, match in each(rule, "matches")]
-        for host in [str(rule["host"])] if rule.get("host") else of_route:
+        rule_hosts = [str(rule["host"])] if rule.get("host") else default_hosts
+        for host in rule_hosts:
             hosts.setdefault(host, set()).update(str(path) for path in matches if path)
     return hosts

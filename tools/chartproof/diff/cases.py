@@ -20,32 +20,41 @@ class CaseSelection:
     sets: Sequence[str] = ()
 
 
-def cases_of_both(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]:
+def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]:
     """Return the defaults and both charts' cases, except those expected to fail.
 
     A case that changed is returned in both forms. Raises InputError for an unknown name.
     """
     old_cases = {case.name: case for case in old.cases()}
     new_cases = {case.name: case for case in new.cases()}
+
     if selection.names:
         known = {**old_cases, **new_cases, DEFAULTS: Case(DEFAULTS)}
         for name in selection.names:
             if name not in known:
-                near = nearest(name, known)
-                hint = f", did you mean {near}?" if near else f": {', '.join(sorted(known))}"
+                suggestion = nearest(name, known)
+                hint = (
+                    f", did you mean {suggestion}?"
+                    if suggestion
+                    else f": {', '.join(sorted(known))}"
+                )
                 raise InputError(f"--case: neither chart has a case {name!r}{hint}")
         chosen = list(selection.names)
     elif selection.files or selection.sets:
         return [Case("given values").with_values(selection.files, selection.sets)]
     else:
         chosen = list(dict.fromkeys((DEFAULTS, *old_cases, *new_cases)))
-    cases = [case for name in chosen for case in _named(name, old_cases, new_cases)]
+
+    cases = [case for name in chosen for case in _cases_named(name, old_cases, new_cases)]
     return [case.with_values(selection.files, selection.sets) for case in cases]
 
 
-def _named(name: str, old_cases: dict[str, Case], new_cases: dict[str, Case]) -> Iterator[Case]:
+def _cases_named(
+    name: str, old_cases: dict[str, Case], new_cases: dict[str, Case]
+) -> Iterator[Case]:
     if name == DEFAULTS and name not in {**old_cases, **new_cases}:
         yield Case(DEFAULTS)
+
     old, new = old_cases.get(name), new_cases.get(name)
     if new and new.expected_failure is None:
         yield new

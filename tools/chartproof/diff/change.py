@@ -28,7 +28,7 @@ class Level(IntEnum):
         return self.name.lower()
 
 
-def step(old: str, new: str) -> Level | None:
+def bump_between(old: str, new: str) -> Level | None:
     """Return the bump between two versions, in either direction, or None if one isn't SemVer.
 
     A major of 100 or more, or a leading zero as in 24.04, means a date or build number.
@@ -37,10 +37,10 @@ def step(old: str, new: str) -> Level | None:
     before, after = Version.read(old), Version.read(new)
     if before is None or after is None or _DATED.match(old) or _DATED.match(new):
         return None
-    for level, one, other in zip(
-        (Level.MAJOR, Level.MINOR, Level.PATCH), before.numbers, after.numbers, strict=True
-    ):
-        if one != other:
+
+    levels = (Level.MAJOR, Level.MINOR, Level.PATCH)
+    for level, old_number, new_number in zip(levels, before.numbers, after.numbers, strict=True):
+        if old_number != new_number:
             return level
     return Level.NONE if old == new else Level.PATCH
 
@@ -90,25 +90,31 @@ def is_digest(value: Any) -> bool:
 
 def merge_cases(by_case: Iterable[tuple[str, Iterable[Change]]]) -> list[Change]:
     """Redact changes, merge them across cases, and sort by severity. The case "" means none."""
-    found: dict[tuple[str, ...], Change] = {}
+    merged: dict[tuple[str, ...], Change] = {}
     for case, changes in by_case:
         for change in changes:
             kind = change.subject.partition("/")[0]
-            safe = replace(change, fields=tuple(redacted(kind, it) for it in change.fields))
-            key = _key(safe)
-            first = found.setdefault(key, safe)
+
+            hidden = replace(change, fields=tuple(redacted(kind, field) for field in change.fields))
+            key = _merge_key(hidden)
+            first = merged.setdefault(key, hidden)
             if case and case not in first.cases:
-                found[key] = replace(first, cases=(*first.cases, case))
-    return sorted(
-        found.values(),
-        key=lambda it: (not it.is_refused, -it.level, it.rule, it.subject, it.field, it.message),
-    )
+                merged[key] = replace(first, cases=(*first.cases, case))
+
+    return sorted(merged.values(), key=_sort_key)
 
 
-def _key(change: Change) -> tuple[str, ...]:
+def _sort_key(change: Change) -> tuple[object, ...]:
+    location = change.subject, change.field
+    return not change.is_refused, -change.level, change.rule, location, change.message
+
+
+def _merge_key(change: Change) -> tuple[str, ...]:
     # Checksums differ in every case, which would prevent merging.
     differences = (
-        f"{it.name} {it.old!r} {it.new!r}" for it in change.fields if not is_digest(it.new)
+        f"{field.name} {field.old!r} {field.new!r}"
+        for field in change.fields
+        if not is_digest(field.new)
     )
     rule = f"routine {change.rule}" if change.is_routine else change.rule
     return rule, change.subject, change.field, change.message, *differences

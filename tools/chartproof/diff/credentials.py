@@ -12,7 +12,7 @@ from chartproof.comparison import MISSING, FieldChange, field_changes
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Key, Resource
 from chartproof.diff.redaction import is_secret_name, redacted
-from chartproof.diff.upgrade import Upgrade, applied, render_upgrade, simulate_install
+from chartproof.diff.upgrade import Upgrade, applied_objects, render_upgrade, simulate_install
 from chartproof.errors import ChartproofError
 from chartproof.paths import FieldPath, fields
 
@@ -25,15 +25,15 @@ Differences = Mapping[tuple[Key, FieldPath], FieldChange]
 """Changed fields, by object and path."""
 
 
-def credentials(upgrade: Upgrade) -> Iterator[Change]:
+def find_replaced_secrets(upgrade: Upgrade) -> Iterator[Change]:
     """Yield each replaced secret, in a Secret or under a name like `password`.
 
     Hooks count if they stay in the cluster. What the old chart also replaces is routine.
     """
     comparison = _Comparison(upgrade)
-    for (key, path), change in comparison.by_new.items():
+    for (key, path), change in comparison.upgrade_changes.items():
         label = comparison.installed[key].label
-        routine = comparison.by_baseline.get((key, path))
+        routine = comparison.routine_changes.get((key, path))
         if routine and routine.new == change.new:
             if change.new is not MISSING:
                 yield Change(RULE, Level.MAJOR, label, "is replaced", change.name).as_routine()
@@ -50,31 +50,34 @@ class _Comparison:
 
     @cached_property
     def installed(self) -> Objects:
-        return _objects(self.upgrade.old)
+        return _objects_by_key(self.upgrade.old)
 
     @cached_property
-    def by_new(self) -> Differences:
-        return self._changed_by(self.upgrade.new)
+    def upgrade_changes(self) -> Differences:
+        return self._changes_in(self.upgrade.new)
 
     @cached_property
-    def by_baseline(self) -> Differences:
-        return self._changed_by(self.upgrade.baseline)
+    def routine_changes(self) -> Differences:
+        return self._changes_in(self.upgrade.baseline)
 
     def reason(self, key: Key, change: FieldChange) -> str | None:
         """Say how a secret is replaced, or return None if only the text around it changes."""
         place = key, change.path
         generated = self._generated_words(key, change)
-        routine = self.by_baseline.get(place)
+        routine = self.routine_changes.get(place)
         lost_anyway = generated - _words(key, routine.new) if routine else set()
+
         if change.new is MISSING:
             return "is removed" if generated - lost_anyway - self._new_secret_words else None
+
         lost = generated - _words(key, change.new)
-        redrawn = self._by_other_upgrade.get(place)
-        is_generated_again = redrawn is not None and redrawn.new != change.new
+        second_upgrade = self._second_upgrade_changes.get(place)
+        is_generated_again = second_upgrade is not None and second_upgrade.new != change.new
         if is_generated_again:
             if lost - lost_anyway:
                 return "was kept, and is now generated again"
             return None if lost_anyway else "was fixed, and is now generated"
+
         if lost:
             return "was generated, and is now replaced"
         if key.kind == "Secret" and is_secret_name(str(change.path[-1])):
@@ -83,22 +86,22 @@ class _Comparison:
 
     def _generated_words(self, key: Key, change: FieldChange) -> set[str]:
         """Return the words of an installed value that another install wouldn't have."""
-        other = self._by_other_install.get((key, change.path))
+        other = self._second_install_changes.get((key, change.path))
         return _words(key, change.old) - _words(key, other.new) if other else set()
 
     @cached_property
-    def _by_other_install(self) -> Differences:
+    def _second_install_changes(self) -> Differences:
         try:
             other = simulate_install(self.upgrade.old.chart, self.upgrade.case, variant=1)
         except ChartproofError:
             return {}
-        return self._changed_by(other)
+        return self._changes_in(other)
 
     @cached_property
-    def _by_other_upgrade(self) -> Differences:
+    def _second_upgrade_changes(self) -> Differences:
         old, new = self.upgrade.old, self.upgrade.new
         try:
-            return self._changed_by(render_upgrade(old, new.chart, new.values, variant=1))
+            return self._changes_in(render_upgrade(old, new.chart, new.values, variant=1))
         except ChartproofError:
             return {}
 
@@ -107,34 +110,35 @@ class _Comparison:
         """Every word in the new release's Secrets, to recognize a value that only moves."""
         return {
             word
-            for key, resource in _objects(self.upgrade.new).items()
+            for key, resource in _objects_by_key(self.upgrade.new).items()
             if key.kind == "Secret"
             for value in fields(resource.body, "data").values()
             for word in _words(key, value)
         }
 
-    def _changed_by(self, release: Release) -> Differences:
+    def _changes_in(self, release: Release) -> Differences:
         """Return the installed secrets that a release changes."""
-        objects = _objects(release)
+        objects = _objects_by_key(release)
         added = [resource for key, resource in objects.items() if key not in self.installed]
-        found: dict[tuple[Key, FieldPath], FieldChange] = {}
+
+        differences: dict[tuple[Key, FieldPath], FieldChange] = {}
         for key, old in self.installed.items():
-            new = objects.get(key) or _successor(old, added)
+            new = objects.get(key) or _find_successor(old, added)
             if new is not None and old.body != new.body:
-                found |= {(key, change.path): change for change in _secret_changes(old, new)}
-        return found
+                differences |= {(key, change.path): change for change in _secret_changes(old, new)}
+        return differences
 
 
-def _objects(release: Release) -> Objects:
-    resources = map(Resource.of, applied(release))
+def _objects_by_key(release: Release) -> Objects:
+    resources = map(Resource.from_manifest, applied_objects(release))
     return {resource.key: resource for resource in resources}
 
 
-def _successor(old: Resource, added: list[Resource]) -> Resource | None:
+def _find_successor(old: Resource, added: list[Resource]) -> Resource | None:
     """Return the new Secret that has all keys of a Secret that is gone, or None."""
     keys = fields(old.body, "data").keys()
-    secrets = [it for it in added if it.kind == old.kind == "Secret"]
-    return next((it for it in secrets if fields(it.body, "data").keys() >= keys), None)
+    secrets = [secret for secret in added if secret.kind == old.kind == "Secret"]
+    return next((secret for secret in secrets if fields(secret.body, "data").keys() >= keys), None)
 
 
 def _secret_changes(old: Resource, new: Resource) -> Iterator[FieldChange]:
@@ -149,7 +153,7 @@ def _secret_changes(old: Resource, new: Resource) -> Iterator[FieldChange]:
 
 
 def _changes_secret_line(kind: str, change: FieldChange) -> bool:
-    """Return whether a line that reports hide is gone. A shell variable is no secret."""
+    """Return whether a line with a secret is gone. A shell variable doesn't count as one."""
     hidden = set(change.old.splitlines()) - set(redacted(kind, change).old.splitlines())
     gone = hidden - set(str(change.new).splitlines())
     return any(not _VARIABLE.search(line) for line in gone)

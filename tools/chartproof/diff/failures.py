@@ -13,7 +13,7 @@ from chartproof.chart.release import Release
 from chartproof.chart.render import TemplateError, ValuesError
 from chartproof.chart.values import merge
 from chartproof.diff.change import CHART_YAML, VALUES, Change, Level
-from chartproof.diff.invalid import new_faults
+from chartproof.diff.invalid import new_violations
 from chartproof.diff.upgrade import Upgrade, render_upgrade
 from chartproof.errors import ChartproofError
 from chartproof.paths import fields
@@ -24,7 +24,7 @@ _POSITION = re.compile(r"\S+\.\w+:\d+(?::\d+)?|^ *\d+ \|.*", re.MULTILINE)
 
 
 def render_failure(error: ChartproofError, installed: Release, new: Chart) -> Change:
-    """Rate the new chart's error. It is routine if the old chart's own upgrade fails alike."""
+    """Rate the new chart's error. It is routine if upgrading to the old chart has it too."""
     if isinstance(error, ValuesError):
         rule, subject = "values-refused", VALUES
         summary = "the new chart rejects values that the old one accepts"
@@ -34,17 +34,21 @@ def render_failure(error: ChartproofError, installed: Release, new: Chart) -> Ch
     else:
         rule, subject = "upgrade-refused", CHART_YAML
         summary = "Helm rejects the new chart"
+
     text = format_error(error, new)
     first, *notes = text.splitlines()
     message = f"{summary}: {first}"
     change = Change(rule, Level.MAJOR, subject, message, notes=tuple(notes), is_refused=True)
+
     is_same_chart = new.contents == installed.chart.contents
-    if is_same_chart or _is_alike(text, _error_of(installed, installed.chart, installed.values)):
+    if is_same_chart or _is_same_error(
+        text, _upgrade_error(installed, installed.chart, installed.values)
+    ):
         return replace(change, message=f"the upgrade is rejected: {first}").as_routine()
     return change
 
 
-def reuse_values(upgrade: Upgrade) -> Iterator[Change]:
+def find_reuse_values_failure(upgrade: Upgrade) -> Iterator[Change]:
     """Yield the error of `helm upgrade --reuse-values`, unless the old chart has it too.
 
     Helm replaces the new chart's defaults with the old release's coalesced values (`reuseValues`
@@ -53,12 +57,14 @@ def reuse_values(upgrade: Upgrade) -> Iterator[Change]:
     installed, new = upgrade.old, upgrade.new.chart
     if new.values == installed.chart.values:
         return
+
     values = _coalesced(installed)
     error = _reuse_error(upgrade, values)
     if error is None:
         return
-    if _is_alike(error, _error_of(installed, _without_defaults(installed.chart), values)):
+    if _is_same_error(error, _upgrade_error(installed, _without_defaults(installed.chart), values)):
         return
+
     first, *notes = error.splitlines()
     message = f"helm upgrade --reuse-values fails, because it ignores the new defaults: {first}"
     notes.append("upgrade with --reset-then-reuse-values, or make the chart accept the old values")
@@ -78,14 +84,15 @@ def _reuse_error(upgrade: Upgrade, values: Mapping[str, Any]) -> str | None:
         reused = render_upgrade(upgrade.old, chart, values)
     except ChartproofError as error:
         return format_error(error, chart)
-    known = set(new_faults(upgrade.baseline, upgrade.new))
-    for subject, field, problem in new_faults(upgrade.baseline, reused):
+
+    known = set(new_violations(upgrade.baseline, upgrade.new))
+    for subject, field, problem in new_violations(upgrade.baseline, reused):
         if (subject, field, problem) not in known:
             return f"Kubernetes rejects {subject} {field}: {problem}"
     return None
 
 
-def _error_of(installed: Release, chart: Chart, values: Mapping[str, Any]) -> str | None:
+def _upgrade_error(installed: Release, chart: Chart, values: Mapping[str, Any]) -> str | None:
     try:
         render_upgrade(installed, chart, values)
     except ChartproofError as error:
@@ -93,7 +100,7 @@ def _error_of(installed: Release, chart: Chart, values: Mapping[str, Any]) -> st
     return None
 
 
-def _is_alike(error: str, other: str | None) -> bool:
+def _is_same_error(error: str, other: str | None) -> bool:
     """Return whether two errors differ at most in their position."""
     return other is not None and _POSITION.sub("", error) == _POSITION.sub("", other)
 
@@ -105,6 +112,7 @@ def _coalesced(release: Release) -> dict[str, Any]:
     for alias, name in subcharts.items():
         if alias != name:
             values[alias] = merge(fields(release.chart.values, name), fields(values, alias))
+
     for name in set(subcharts.values()) - subcharts.keys():
         values.pop(name, None)
     # This restores the nulls and the integers of --set.

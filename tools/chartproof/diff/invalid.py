@@ -14,28 +14,30 @@ from chartproof.kubernetes.validation.nodes import validate
 _TABLES = (pods.CHECKS, resources.CHECKS, workloads.CHECKS, networking.CHECKS, objects.CHECKS)
 
 
-def invalid_objects(upgrade: Upgrade) -> Iterator[Change]:
+def find_invalid_objects(upgrade: Upgrade) -> Iterator[Change]:
     """Yield a change for each field that the API server refuses only in the new chart."""
-    for subject, field, problem in new_faults(upgrade.baseline, upgrade.new):
+    for subject, field, problem in new_violations(upgrade.baseline, upgrade.new):
         message = f"Kubernetes rejects it, so the upgrade fails: {problem}"
         yield Change("object-invalid", Level.MAJOR, subject, message, field, is_refused=True)
 
 
-def new_faults(before: Release, after: Release) -> Iterator[tuple[str, str, str]]:
-    """Yield `Kind/name`, the field and the problem of each fault that only `after` has.
+def new_violations(before: Release, after: Release) -> Iterator[tuple[str, str, str]]:
+    """Yield `Kind/name`, the field and the problem of each violation that only `after` has.
 
-    Names are ignored, so that a renamed object's old fault isn't new.
+    Names are ignored, so that renaming an invalid object isn't reported.
     """
     unchanged = set(before.manifests)
-    changed = [it for it in after.manifests if it not in unchanged and events(it) & UPGRADE_EVENTS]
-    for manifest in changed:
-        for field, problem in _faults(manifest, after):
-            others = (it for it in before.manifests if it.kind == manifest.kind)
-            if not any(field in dict(_faults(other, before)) for other in others):
+    for manifest in after.manifests:
+        if manifest in unchanged or not events(manifest) & UPGRADE_EVENTS:
+            continue
+
+        same_kind = before.of_kind(manifest.kind)
+        for field, problem in _violations(manifest, after):
+            if not any(field in dict(_violations(other, before)) for other in same_kind):
                 yield f"{manifest.kind}/{manifest.name}", field, problem
 
 
-def _faults(manifest: Manifest, release: Release) -> Iterator[tuple[str, str]]:
+def _violations(manifest: Manifest, release: Release) -> Iterator[tuple[str, str]]:
     version = schemas_of(release)[0].version
     for violation in schema_violations(manifest, version):
         # Only a wrong type is certain to fail. The API server may drop an unknown field.

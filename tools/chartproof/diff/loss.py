@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Pair, Resource
-from chartproof.diff.restarts import TEMPLATE
+from chartproof.diff.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.upgrade import Upgrade
 from chartproof.paths import dig, each
 
@@ -19,8 +19,8 @@ class Loss(NamedTuple):
 
 _WORKLOADS = ("Deployment", "DaemonSet", "StatefulSet", "ReplicaSet", "Pod")
 _ROUTE = Loss(Level.MAJOR, "its hosts and paths stop working")
-_RIGHTS = Loss(Level.MINOR, "its permissions are revoked")
-_WATCH = Loss(Level.MINOR, "its metrics or alerts stop")
+_PERMISSIONS = Loss(Level.MINOR, "its permissions are revoked")
+_MONITORING = Loss(Level.MINOR, "its metrics or alerts stop")
 LOSSES = {
     "PersistentVolumeClaim": Loss(
         Level.MAJOR, "its data is deleted too, unless the volume's reclaim policy is Retain"
@@ -37,8 +37,8 @@ LOSSES = {
     "Job": Loss(Level.PATCH, "it has already run"),
     **dict.fromkeys(("Ingress", "Gateway"), _ROUTE),
     **dict.fromkeys(("HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"), _ROUTE),
-    **dict.fromkeys(("Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"), _RIGHTS),
-    **dict.fromkeys(("ServiceMonitor", "PodMonitor", "PrometheusRule", "Probe"), _WATCH),
+    **dict.fromkeys(("Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"), _PERMISSIONS),
+    **dict.fromkeys(("ServiceMonitor", "PodMonitor", "PrometheusRule", "Probe"), _MONITORING),
     "NetworkPolicy": Loss(Level.MINOR, "its rules no longer apply"),
     "PodDisruptionBudget": Loss(Level.MINOR, "a drain may stop all its pods at once"),
     "HorizontalPodAutoscaler": Loss(Level.MINOR, "the number of pods no longer follows the load"),
@@ -46,13 +46,18 @@ LOSSES = {
 }
 
 
-def losses(upgrade: Upgrade) -> Iterator[Change]:
+def find_removed_objects(upgrade: Upgrade) -> Iterator[Change]:
     """Yield the objects that are deleted, renamed or replaced by another kind."""
-    new_kinds = {it.manifest.name: it.kind for it in upgrade.objects.added if it.kind in _WORKLOADS}
+    new_kinds = {
+        resource.manifest.name: resource.kind
+        for resource in upgrade.objects.added
+        if resource.kind in _WORKLOADS
+    }
     hooks = {resource.label: resource for resource in upgrade.hooks.added}
+
     for resource in upgrade.objects.removed:
         becomes = new_kinds.get(resource.manifest.name)
-        level, effect = _loss(resource)
+        level, effect = _rate_deletion(resource)
         if resource.kind in _WORKLOADS and becomes:
             message = f"becomes {becomes}/{resource.manifest.name}: {effect}, and new pods start"
             yield Change("kind-changes", Level.MAJOR, resource.label, message)
@@ -64,13 +69,14 @@ def losses(upgrade: Upgrade) -> Iterator[Change]:
         else:
             message = f"is deleted: {effect}" if effect else "is deleted"
             yield Change("object-deleted", level, resource.label, message)
+
     for pair in upgrade.objects.renamed:
-        yield _renamed(pair)
+        yield _rate_rename(pair)
 
 
 def _becomes_hook(resource: Resource, hook: Resource) -> Change:
     """Helm deletes what left the manifest, after the pre-upgrade hooks and before the others."""
-    level, effect = _loss(resource)
+    level, effect = _rate_deletion(resource)
     survives = _is_kept(resource) or "post-upgrade" in hook.manifest.hook_events
     if survives or level < Level.MAJOR:
         return Change("object-becomes-hook", Level.MINOR, resource.label, "becomes a hook")
@@ -83,39 +89,52 @@ def _is_kept(resource: Resource) -> bool:
     return str(resource.manifest.annotations.get("helm.sh/resource-policy", "")).lower() == "keep"
 
 
-def _renamed(pair: Pair) -> Change:
+def _rate_rename(pair: Pair) -> Change:
     resource, new = pair
-    has_same_name = resource.label == new.label
-    to = f"moves to namespace {new.key.namespace}" if has_same_name else f"is renamed {new.label}"
+    if resource.label == new.label:
+        action = f"moves to namespace {new.key.namespace}"
+    else:
+        action = f"is renamed {new.label}"
+
     if _is_kept(resource):
-        message = f"{to}, and the old one stays in the cluster: resource-policy keep"
+        message = f"{action}, and the old one stays in the cluster: resource-policy keep"
         return Change("object-left-behind", Level.MAJOR, resource.label, message)
-    level, effect = _loss(resource)
-    message = f"{to}: {effect}" if effect else to
+
+    level, effect = _rate_deletion(resource)
+    message = f"{action}: {effect}" if effect else action
     if resource.kind == "Job":
         level, message = Level.PATCH, f"runs again, as {new.label}"
-    elif resource.kind in ("ConfigMap", "Secret") and _follows(resource, new):
+    elif resource.kind in ("ConfigMap", "Secret") and _differs_only_in_suffix(resource, new):
         level = Level.PATCH
         message = f"is now {new.label}: its name includes a checksum or version"
-    fields = tuple(it for it in pair.own_changes if it.path != ("metadata", "name"))
+
+    fields = tuple(change for change in pair.own_changes if change.path != ("metadata", "name"))
     return Change("object-renamed", level, resource.label, message, fields=fields)
 
 
-def _follows(old: Resource, new: Resource) -> bool:
+def _differs_only_in_suffix(old: Resource, new: Resource) -> bool:
     """Return whether two names differ only in a checksum or version suffix."""
-    (stem, _, end), (other, _, other_end) = (it.manifest.name.rpartition("-") for it in (old, new))
-    return stem == other != "" and all(any(map(str.isdigit, it)) for it in (end, other_end))
+    old_stem, _, old_suffix = old.manifest.name.rpartition("-")
+    new_stem, _, new_suffix = new.manifest.name.rpartition("-")
+    if not old_stem or old_stem != new_stem:
+        return False
+    return any(map(str.isdigit, old_suffix)) and any(map(str.isdigit, new_suffix))
 
 
-def _loss(resource: Resource) -> Loss:
+def _rate_deletion(resource: Resource) -> Loss:
     """Rate the deletion of an object, including a StatefulSet's claims."""
-    is_custom = "." in resource.key.group and not resource.key.group.endswith(".k8s.io")
-    custom = Loss(Level.MAJOR, "its operator removes the resources behind it")
-    level, effect = LOSSES.get(resource.kind, custom if is_custom else Loss(Level.MINOR, ""))
+    group = resource.key.group
+    if resource.kind in LOSSES:
+        level, effect = LOSSES[resource.kind]
+    elif "." in group and not group.endswith(".k8s.io"):
+        level, effect = Level.MAJOR, "its operator removes the resources behind it"
+    else:
+        level, effect = Level.MINOR, ""
+
     if claims := _claim_names(resource):
         policy = dig(resource.body, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted")
-        then = "are deleted with their data" if policy == "Delete" else "are left unused"
-        effect = f"{effect}, and its claims {claims} {then}"
+        outcome = "are deleted with their data" if policy == "Delete" else "are left unused"
+        effect = f"{effect}, and its claims {claims} {outcome}"
     return Loss(level, effect)
 
 
@@ -126,41 +145,45 @@ def _claim_names(workload: Resource) -> str:
     return ", ".join(f"{dig(claim, 'metadata', 'name')}-{name}-*" for _, claim in templates)
 
 
-def volumes(upgrade: Upgrade) -> Iterator[Change]:
+def find_abandoned_claims(upgrade: Upgrade) -> Iterator[Change]:
     """Yield the claims that pods stop using."""
     for pair in upgrade.objects.same:
         label = pair.old.label
         before, after = (_claims(side) for side in pair)
         for name, claim in before.items():
             if claim not in after.values():
-                then = f"use {after[name]} instead" if name in after else "no longer use it"
-                message = f"its data is in the claim {claim}, and its new pods {then}"
+                outcome = f"use {after[name]} instead" if name in after else "no longer use it"
+                message = f"its data is in the claim {claim}, and its new pods {outcome}"
                 yield Change("volume-exchanged", Level.MAJOR, label, message, f"volumes[{name}]")
 
 
 def _claims(workload: Resource) -> dict[str, str]:
     """Return a workload's claim names, by volume name."""
-    path = TEMPLATE.get(workload.kind, ())
+    if workload.kind not in WORKLOAD_TEMPLATE:
+        return {}
+    path = WORKLOAD_TEMPLATE[workload.kind]
     if workload.kind == "CronJob":
         path = (*path, "spec", "template")
-    return {
-        str(volume.get("name")): str(claim)
-        for _, volume in each(workload.body, *path, "spec", "volumes")
-        if path and (claim := dig(volume, "persistentVolumeClaim", "claimName"))
-    }
+
+    claims = {}
+    for _, volume in each(workload.body, *path, "spec", "volumes"):
+        if claim := dig(volume, "persistentVolumeClaim", "claimName"):
+            claims[str(volume.get("name"))] = str(claim)
+    return claims
 
 
-def scale(upgrade: Upgrade) -> Iterator[Change]:
+def find_scale_downs(upgrade: Upgrade) -> Iterator[Change]:
     """Yield scale-downs that delete volumes, or that come from `replicas` defaulting to 1."""
     for pair in upgrade.objects.same:
         label, kind = pair.old.label, pair.old.kind
-        given = [dig(side.body, "spec", "replicas") for side in pair]
-        old, new = (count if isinstance(count, int) else 1 for count in given)
+        old, new = _replicas(pair.old), _replicas(pair.new)
         if new >= old or kind not in ("Deployment", "StatefulSet", "ReplicaSet"):
             continue
-        if given[1] is None:
+
+        if dig(pair.new.body, "spec", "replicas") is None:
             message = f"is no longer set: {old} pods drop to 1 until an autoscaler adds more"
             yield Change("replicas-reset", Level.MINOR, label, message, "spec.replicas")
+
         policy = dig(pair.new.body, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
         if policy == "Delete" and (claims := _claim_names(pair.new)):
             message = (
@@ -168,3 +191,8 @@ def scale(upgrade: Upgrade) -> Iterator[Change]:
                 " and their data (whenScaled: Delete)"
             )
             yield Change("volumes-deleted", Level.MAJOR, label, message, "spec.replicas")
+
+
+def _replicas(workload: Resource) -> int:
+    count = dig(workload.body, "spec", "replicas")
+    return count if isinstance(count, int) else 1

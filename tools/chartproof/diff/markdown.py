@@ -28,7 +28,7 @@ _AUTOLINK = re.compile(r"@|[#!](?=\w)|:(?=//|[\w+-]+:)|\bwww(?=\.)|\bGH(?=-\d)",
 _ZERO_WIDTH_SPACE = "\u200b"
 
 
-def markdown_of(verdict: Verdict, limit: int = COMMENT_LIMIT) -> str:
+def format_markdown(verdict: Verdict, limit: int = COMMENT_LIMIT) -> str:
     """Format a verdict in at most `limit` characters. Its first line lets a bot find it again.
 
     The least important parts are dropped first, and no block is ever left open.
@@ -36,6 +36,7 @@ def markdown_of(verdict: Verdict, limit: int = COMMENT_LIMIT) -> str:
     parts = list(_parts(verdict))
     if sum(len(text) for text, _ in parts) <= limit:
         return "".join(text for text, _ in parts)
+
     body, ending = "", ""
     for text, closing in parts:
         notice = f"{closing}\n{_TRUNCATED}"
@@ -49,22 +50,24 @@ def markdown_of(verdict: Verdict, limit: int = COMMENT_LIMIT) -> str:
 def _parts(verdict: Verdict) -> Iterator[tuple[str, str]]:
     """Yield the comment in parts, each with the text that closes it if the comment ends there."""
     name = quote(verdict.new.name[:_TEXT_LIMIT], safe="").replace("--", "-%2D")
-    charts = _escaped(format_charts(verdict)).replace(r"-\>", "→")
+    charts = _escape(format_charts(verdict)).replace(r"-\>", "→")
     yield f"<!-- chartproof diff {name} -->\n### {charts}: {verdict.level}\n\n", ""
     for line in conclusion(verdict):
-        yield f"- {_escaped(line)}\n", ""
+        yield f"- {_escape(line)}\n", ""
     yield "\n", ""
-    own = [change for change in verdict.changes if not change.is_routine]
-    for row in _table([change for change in own if change.level > Level.PATCH], verdict):
+
+    specific = [change for change in verdict.changes if not change.is_routine]
+    for row in _table([change for change in specific if change.level > Level.PATCH], verdict):
         yield row, ""
-    patches = [change for change in own if change.level <= Level.PATCH]
+    patches = [change for change in specific if change.level <= Level.PATCH]
     yield from _folded_table(f"{len(patches)} patch", patches, verdict)
     routine = [change for change in verdict.changes if change.is_routine]
     yield from _folded_table(ROUTINE, routine, verdict)
+
     for skipped in verdict.skipped:
-        reason = _escaped(skipped.reason)
+        reason = _escape(skipped.reason)
         yield f"Skipped {_code(skipped.case)}, which the old chart rejects: {reason}\n\n", ""
-    for change in own:
+    for change in specific:
         if change.fields or change.notes:
             yield _differences(change), ""
 
@@ -75,8 +78,8 @@ def _table(changes: Sequence[Change], verdict: Verdict) -> Iterator[str]:
     yield "| level | subject | change | cases |\n|---|---|---|---|\n"
     for change in changes:
         level = "info" if change.is_routine else change.level
-        place, message = _code(format_place(change)), _escaped(change.message)
-        cases = _escaped(format_cases(change, verdict) or "all")
+        place, message = _code(format_place(change)), _escape(change.message)
+        cases = _escape(format_cases(change, verdict) or "all")
         yield f"| {level} | {place} | {message} | {cases} |\n"
     yield "\n"
 
@@ -98,6 +101,7 @@ def _differences(change: Change) -> str:
     lines = [line for field in change.fields for line in diff_lines(field)]
     lines += [f"  {note}" for note in change.notes]
     text = "\n".join(_without_marker(one_line(line)) for line in lines)
+
     longest = max(map(len, re.findall("`+", text)), default=0)
     fence = "`" * max(3, longest + 1)
     summary = _summary(f"{format_place(change)}: {change.message}")
@@ -118,7 +122,7 @@ def _code(text: str) -> str:
     return f"`{text or ' '}`"
 
 
-def _escaped(text: str) -> str:
+def _escape(text: str) -> str:
     return _MARKUP.sub(r"\\\g<0>", _without_marker(_without_links(_inline(text))))
 
 

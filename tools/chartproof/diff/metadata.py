@@ -6,21 +6,21 @@ from itertools import groupby
 from chartproof import yamlio
 from chartproof.chart import kube_version
 from chartproof.chart.chart import Chart
-from chartproof.diff.change import CHART_YAML, Change, Level, step
+from chartproof.diff.change import CHART_YAML, Change, Level, bump_between
 
-_OLDEST, _NEWEST = 16, 60
+_OLDEST_MINOR, _NEWEST_MINOR = 16, 60
 """The Kubernetes minor versions to test ranges against, including future ones."""
 
 
 def metadata_changes(old: Chart, new: Chart) -> Iterator[Change]:
     """Compare the Chart.yaml of two charts."""
-    yield from _name(old, new)
-    yield from _kubernetes(old, new)
-    yield from _application(old, new)
-    yield from _subcharts(old, new)
+    yield from _identity_changes(old, new)
+    yield from _kube_version_changes(old, new)
+    yield from _app_version_changes(old, new)
+    yield from _subchart_changes(old, new)
 
 
-def _name(old: Chart, new: Chart) -> Iterator[Change]:
+def _identity_changes(old: Chart, new: Chart) -> Iterator[Change]:
     if old.name != new.name:
         message = f"is {new.name} instead of {old.name}: object names change with it"
         yield Change("chart-renamed", Level.MAJOR, CHART_YAML, message, "name")
@@ -28,50 +28,59 @@ def _name(old: Chart, new: Chart) -> Iterator[Change]:
         yield Change("chart-deprecated", Level.MINOR, CHART_YAML, "is set", "deprecated")
 
 
-def _kubernetes(old: Chart, new: Chart) -> Iterator[Change]:
+def _kube_version_changes(old: Chart, new: Chart) -> Iterator[Change]:
     """Test both kubeVersion ranges against every Kubernetes release."""
-    before, after = (str(it.metadata.get("kubeVersion") or kube_version.ANY) for it in (old, new))
+    before = str(old.metadata.get("kubeVersion") or kube_version.ANY)
+    after = str(new.metadata.get("kubeVersion") or kube_version.ANY)
     if before == after:
         return
-    allowed = [
-        [minor for minor in range(_OLDEST, _NEWEST) if _allows(constraint, minor)]
-        for constraint in (before, after)
-    ]
-    lost, won = set(allowed[0]) - set(allowed[1]), set(allowed[1]) - set(allowed[0])
-    if lost:
-        message = f"no longer allows Kubernetes {_format_ranges(lost)}: {after} instead of {before}"
+
+    old_minors, new_minors = _allowed_minors(before), _allowed_minors(after)
+    ranges = f"{after} instead of {before}"
+    if dropped := old_minors - new_minors:
+        message = f"no longer allows Kubernetes {_format_ranges(dropped)}: {ranges}"
         yield Change("kubernetes-dropped", Level.MAJOR, CHART_YAML, message, "kubeVersion")
-    if won:
-        message = f"allows Kubernetes {_format_ranges(won)} too: {after} instead of {before}"
+    if added := new_minors - old_minors:
+        message = f"allows Kubernetes {_format_ranges(added)} too: {ranges}"
         yield Change("kubernetes-added", Level.MINOR, CHART_YAML, message, "kubeVersion")
 
 
-def _allows(constraint: str, minor: int) -> bool:
-    """Return whether a range allows an early or late patch of a minor version."""
-    return any(kube_version.allows(constraint, f"1.{minor}.{patch}") for patch in (0, 5, 99))
+def _allowed_minors(constraint: str) -> set[int]:
+    """Return the minor versions of which a range allows an early or late patch."""
+    return {
+        minor
+        for minor in range(_OLDEST_MINOR, _NEWEST_MINOR)
+        if any(kube_version.allows(constraint, f"1.{minor}.{patch}") for patch in (0, 5, 99))
+    }
 
 
 def _format_ranges(minors: set[int]) -> str:
     """Write releases as ranges: 1.16 to 1.24, 1.30."""
     runs = []
-    for _, run in groupby(enumerate(sorted(minors)), key=lambda it: it[1] - it[0]):
+    # Consecutive numbers have the same distance from their index.
+    for _, run in groupby(enumerate(sorted(minors)), key=lambda item: item[1] - item[0]):
         members = [minor for _, minor in run]
-        first, last = f"1.{members[0]}", f"1.{members[-1]}"
-        span = first if first == last else f"{first} to {last}"
-        runs.append(f"{first} and newer" if members[-1] == _NEWEST - 1 else span)
+        first, last = members[0], members[-1]
+        if last == _NEWEST_MINOR - 1:
+            runs.append(f"1.{first} and newer")
+        elif first == last:
+            runs.append(f"1.{first}")
+        else:
+            runs.append(f"1.{first} to 1.{last}")
     return ", ".join(runs)
 
 
-def _application(old: Chart, new: Chart) -> Iterator[Change]:
-    before, after = (str(it.metadata.get("appVersion") or "") for it in (old, new))
+def _app_version_changes(old: Chart, new: Chart) -> Iterator[Change]:
+    before = str(old.metadata.get("appVersion") or "")
+    after = str(new.metadata.get("appVersion") or "")
     if before != after:
-        level = max(step(before, after) or Level.PATCH, Level.PATCH)
+        level = max(bump_between(before, after) or Level.PATCH, Level.PATCH)
         message = f"is {after or 'nothing'} instead of {before or 'nothing'}"
         yield Change("application-changes", level, CHART_YAML, message, "appVersion")
 
 
-def _subcharts(old: Chart, new: Chart) -> Iterator[Change]:
-    before, after = (_versions(chart) for chart in (old, new))
+def _subchart_changes(old: Chart, new: Chart) -> Iterator[Change]:
+    before, after = _subchart_versions(old), _subchart_versions(new)
     for name in sorted(before.keys() | after.keys()):
         if name not in after:
             message = f"{name} {before[name]} is removed"
@@ -80,20 +89,17 @@ def _subcharts(old: Chart, new: Chart) -> Iterator[Change]:
             message = f"{name} {after[name]} is new"
             yield Change("dependency-added", Level.MINOR, CHART_YAML, message, "dependencies")
         elif before[name] != after[name]:
-            level = max(step(before[name], after[name]) or Level.MINOR, Level.PATCH)
+            level = max(bump_between(before[name], after[name]) or Level.MINOR, Level.PATCH)
             message = f"{name} is {after[name]} instead of {before[name]}"
             yield Change("dependency-changes", level, CHART_YAML, message, "dependencies")
 
 
-def _versions(chart: Chart) -> Mapping[str, str]:
+def _subchart_versions(chart: Chart) -> Mapping[str, str]:
     """Return the versions of the subcharts, as they are in charts/."""
-    declared = {
-        str(dependency["name"]): dependency
-        for dependency in chart.metadata.get("dependencies") or []
-    }
-    found = {}
-    for name, dependency in declared.items():
+    versions = {}
+    for dependency in chart.metadata.get("dependencies") or []:
+        name = str(dependency["name"])
         text = chart.files.get(f"{chart.name}/charts/{name}/Chart.yaml", "")
         fields = yamlio.load(text) if text else None
-        found[name] = str((fields or dependency).get("version", ""))
-    return found
+        versions[name] = str((fields or dependency).get("version", ""))
+    return versions

@@ -5,16 +5,16 @@ from collections.abc import Iterator
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Pair, Resource
-from chartproof.diff.restarts import TEMPLATE
+from chartproof.diff.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.upgrade import Upgrade
 from chartproof.kubernetes.immutable import deletes_itself, is_immutable
 from chartproof.kubernetes.quantities import quantity
 from chartproof.paths import dig
 
-_TESTS = {"test", "test-success"}
+_TEST_EVENTS = {"test", "test-success"}
 
 
-def refusals(upgrade: Upgrade) -> Iterator[Change]:
+def find_immutable_changes(upgrade: Upgrade) -> Iterator[Change]:
     """Yield the changes that Kubernetes rejects."""
     for pair in upgrade.objects.same:
         yield from immutable_fields(pair)
@@ -24,28 +24,38 @@ def immutable_fields(pair: Pair) -> Iterator[Change]:
     """Yield one object's rejected changes, and growing claims."""
     if deletes_itself(pair.old.manifest):
         return
+
     for change in pair.changes:
         growth = _growth(pair, change)
         if growth > 0:
-            how = "the claim grows: the upgrade fails unless its class has allowVolumeExpansion"
-            yield Change("claim-grows", Level.MINOR, pair.old.label, how, change.name, (change,))
+            message = "the claim grows: the upgrade fails unless its class has allowVolumeExpansion"
+            yield Change(
+                "claim-grows", Level.MINOR, pair.old.label, message, change.name, (change,)
+            )
         elif growth < 0:
             yield _refused(pair, change, "a claim cannot shrink, so the upgrade fails")
-        elif is_immutable(pair.old.manifest, change) or _is_sealed(pair, change):
+        elif is_immutable(pair.old.manifest, change) or _is_locked(pair, change):
             yield _refused(pair, change, "is immutable, so the upgrade fails")
 
 
 def _refused(pair: Pair, change: FieldChange, message: str) -> Change:
-    label, fields = pair.old.label, (change,)
-    rule, level = "immutable-field", Level.MAJOR
-    return Change(rule, level, label, message, change.name, fields, is_refused=True)
+    return Change(
+        "immutable-field",
+        Level.MAJOR,
+        pair.old.label,
+        message,
+        change.name,
+        fields=(change,),
+        is_refused=True,
+    )
 
 
-def _is_sealed(pair: Pair, change: FieldChange) -> bool:
+def _is_locked(pair: Pair, change: FieldChange) -> bool:
     """Return whether the object's other fields make this one immutable."""
     old, new = pair.old.body, pair.new.body
     if pair.old.kind in ("Secret", "ConfigMap") and old.get("immutable") is True:
         return change.path[0] in ("immutable", "data", "binaryData")
+
     if pair.old.kind != "Service" or change.path != ("spec", "clusterIP"):
         return False
     # A Service keeps its address even if the field is removed.
@@ -62,24 +72,26 @@ def _growth(pair: Pair, change: FieldChange) -> int:
     return 1 if new > old else -1
 
 
-def objects(upgrade: Upgrade) -> Iterator[Change]:
+def find_changed_objects(upgrade: Upgrade) -> Iterator[Change]:
     """Yield new objects, and in-place changes that no other check reports."""
     for resource in upgrade.objects.added:
         yield Change("object-added", Level.MINOR, resource.label, "is new")
+
     for pair in upgrade.objects.same:
         old, new = (side.manifest.api_version for side in pair)
         if old != new:
             message = f"is {new} instead of {old}"
             yield Change("api-version-changes", Level.MINOR, pair.old.label, message, "apiVersion")
-        yield from _changed(pair)
+        yield from _changed_in_place(pair)
+
     for pair in upgrade.objects.recreated:
         if fields := pair.own_changes:
             message = "changes, and is created by the upgrade"
             yield Change("object-changes", Level.PATCH, pair.new.label, message, fields=fields)
 
 
-def _changed(pair: Pair) -> Iterator[Change]:
-    template = TEMPLATE.get(pair.old.kind)
+def _changed_in_place(pair: Pair) -> Iterator[Change]:
+    template = WORKLOAD_TEMPLATE.get(pair.old.kind)
     reported = {change.field for change in immutable_fields(pair)}
     changes = tuple(
         change
@@ -89,6 +101,7 @@ def _changed(pair: Pair) -> Iterator[Change]:
         and change.name not in reported
         and not (template and change.path[: len(template)] == template)
     )
+
     if changes:
         message = "changes in place"
         # An immutable change only gets here for a Job that deletes itself.
@@ -97,26 +110,34 @@ def _changed(pair: Pair) -> Iterator[Change]:
         yield Change("object-changes", Level.PATCH, pair.old.label, message, fields=changes)
 
 
-def hooks(upgrade: Upgrade) -> Iterator[Change]:
+def find_changed_hooks(upgrade: Upgrade) -> Iterator[Change]:
     """Yield added, removed and changed hooks. Tests are at most a patch."""
     for resource in upgrade.hooks.added:
-        yield Change("hook-added", _level(resource), resource.label, f"runs at {_events(resource)}")
+        yield Change(
+            "hook-added",
+            _hook_level(resource),
+            resource.label,
+            f"runs at {_format_events(resource)}",
+        )
+
     for resource in upgrade.hooks.removed:
-        message = f"no longer runs at {_events(resource)}"
-        yield Change("hook-removed", _level(resource), resource.label, message)
+        message = f"no longer runs at {_format_events(resource)}"
+        yield Change("hook-removed", _hook_level(resource), resource.label, message)
+
     for pair in upgrade.hooks.same:
-        before, after = (_events(side) for side in pair)
+        before, after = (_format_events(side) for side in pair)
         if before != after:
             message = f"runs at {after} instead of {before}"
-            yield Change("hook-moves", max(map(_level, pair)), pair.old.label, message)
+            yield Change("hook-moves", max(map(_hook_level, pair)), pair.old.label, message)
         if pair.own_changes:
-            message, fields = f"changes, and runs at {after}", pair.own_changes
+            message = f"changes, and runs at {after}"
+            fields = pair.own_changes
             yield Change("hook-changes", Level.PATCH, pair.old.label, message, fields=fields)
 
 
-def _events(resource: Resource) -> str:
+def _format_events(resource: Resource) -> str:
     return ", ".join(sorted(resource.manifest.hook_events))
 
 
-def _level(resource: Resource) -> Level:
-    return Level.PATCH if _TESTS.issuperset(resource.manifest.hook_events) else Level.MINOR
+def _hook_level(resource: Resource) -> Level:
+    return Level.PATCH if _TEST_EVENTS.issuperset(resource.manifest.hook_events) else Level.MINOR

@@ -42,7 +42,7 @@ class Resource:
     body: Any
 
     @classmethod
-    def of(cls, manifest: Manifest) -> "Resource":
+    def from_manifest(cls, manifest: Manifest) -> "Resource":
         """Parse a manifest. Raises ManifestError."""
         return cls(manifest, with_string_data_merged(manifest.body))
 
@@ -86,11 +86,7 @@ class Pair:
     @cached_property
     def own_changes(self) -> tuple[FieldChange, ...]:
         """The changes, except to version labels."""
-        return tuple(
-            it
-            for it in self.changes
-            if it.path[-2:-1] != ("labels",) or it.path[-1] not in _VERSION_LABELS
-        )
+        return tuple(change for change in self.changes if not _is_version_label(change))
 
 
 @dataclass(frozen=True)
@@ -107,11 +103,16 @@ class Pairing:
     recreated: tuple[Pair, ...] = ()
 
 
+def _is_version_label(change: FieldChange) -> bool:
+    return change.path[-2:-1] == ("labels",) and change.path[-1] in _VERSION_LABELS
+
+
 def _is_same_quantity(change: FieldChange) -> bool:
     is_resource_list = {"requests", "limits", "capacity", "hard"}.intersection(change.path[-2:-1])
     if not is_resource_list and change.path[-1:] != ("sizeLimit",):
         return False
-    return quantity(change.old) == quantity(change.new) is not None
+    old = quantity(change.old)
+    return old is not None and old == quantity(change.new)
 
 
 def with_string_data_merged(body: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -119,19 +120,25 @@ def with_string_data_merged(body: Mapping[str, Any]) -> Mapping[str, Any]:
     texts = body.get("stringData")
     if body.get("kind") != "Secret" or not isinstance(texts, dict):
         return body
-    encoded = {key: base64.b64encode(str(it).encode()).decode() for key, it in texts.items()}
-    data = {**fields(body, "data"), **encoded}
-    return {**{key: it for key, it in body.items() if key != "stringData"}, "data": data}
+
+    encoded = {key: base64.b64encode(str(text).encode()).decode() for key, text in texts.items()}
+    merged = {key: value for key, value in body.items() if key != "stringData"}
+    merged["data"] = {**fields(body, "data"), **encoded}
+    return merged
 
 
-def pair(old: Sequence[Resource], new: Sequence[Resource], *, may_be_renamed: bool) -> Pairing:
+def pair_objects(
+    old: Sequence[Resource], new: Sequence[Resource], *, may_be_renamed: bool
+) -> Pairing:
     """Pair objects, optionally detecting renames. Raises ManifestError."""
-    before, after = ({resource.key: resource for resource in side} for side in (old, new))
+    before = {resource.key: resource for resource in old}
+    after = {resource.key: resource for resource in new}
     same = tuple(Pair(resource, after[key]) for key, resource in before.items() if key in after)
-    removed = [it for key, it in before.items() if key not in after]
-    added = [it for key, it in after.items() if key not in before]
-    renamed = tuple(_renamed(removed, added)) if may_be_renamed else ()
-    paired = {id(resource) for both in renamed for resource in both}
+    removed = [resource for key, resource in before.items() if key not in after]
+    added = [resource for key, resource in after.items() if key not in before]
+
+    renamed = tuple(_find_renames(removed, added)) if may_be_renamed else ()
+    paired = {id(resource) for pair in renamed for resource in pair}
     return Pairing(
         same,
         renamed,
@@ -140,20 +147,20 @@ def pair(old: Sequence[Resource], new: Sequence[Resource], *, may_be_renamed: bo
     )
 
 
-def _renamed(removed: Sequence[Resource], added: Sequence[Resource]) -> Iterator[Pair]:
+def _find_renames(removed: Sequence[Resource], added: Sequence[Resource]) -> Iterator[Pair]:
     """Yield likely renames within each kind, most similar first."""
     candidates = [
-        (ratio, Pair(one, other))
-        for one in removed
-        for other in added
-        if (one.key.group, one.key.kind) == (other.key.group, other.key.kind)
-        and (ratio := _similarity(one, other)) >= RENAME_SIMILARITY
+        (_similarity(old, new), Pair(old, new))
+        for old in removed
+        for new in added
+        if (old.key.group, old.key.kind) == (new.key.group, new.key.kind)
     ]
+
     taken: set[int] = set()
-    for _, candidate in sorted(candidates, key=lambda it: -it[0]):
-        if taken.isdisjoint(map(id, candidate)):
-            taken.update(map(id, candidate))
-            yield candidate
+    for similarity, pair in sorted(candidates, key=lambda candidate: -candidate[0]):
+        if similarity >= RENAME_SIMILARITY and taken.isdisjoint(map(id, pair)):
+            taken.update(map(id, pair))
+            yield pair
 
 
 def _similarity(one: Resource, other: Resource) -> float:

@@ -8,20 +8,25 @@ from chartproof.comparison import FieldChange
 from chartproof.kubernetes.exposed_secrets import SECRET_NAME, find_secrets
 from chartproof.paths import FieldPath, Item
 
-HIDDEN, OTHER = "(hidden)", "(hidden, changed)"
-_OF_SECRET = ("data", "stringData")
+HIDDEN, HIDDEN_CHANGED = "(hidden)", "(hidden, changed)"
+_SECRET_DATA_FIELDS = ("data", "stringData")
 _SECRET_KEY = re.compile(r"secret[_-]?key$", re.IGNORECASE)
 
 
 def redacted(kind: str, change: FieldChange) -> FieldChange:
     """Hide the secrets in a change to an object or to values, but show that they differ."""
     path = change.path
-    if kind == "Secret" and path[:1] and path[0] in _OF_SECRET:
-        old, new = (_without_leaves(side) for side in (change.old, change.new))
+    if kind == "Secret" and path[:1] and path[0] in _SECRET_DATA_FIELDS:
+        old, new = (_hide_all_strings(side) for side in (change.old, change.new))
     else:
-        old, new = (_clean(side, _key(path)) for side in (change.old, change.new))
+        old, new = (_hide_secrets(side, _describing_key(path)) for side in (change.old, change.new))
+    return hidden_change(path, old, new)
+
+
+def hidden_change(path: FieldPath, old: Any, new: Any) -> FieldChange:
+    """Create a change from hidden values, and mark it if hiding made them look equal."""
     if isinstance(old, str) and old == new:
-        new = OTHER if new == HIDDEN else f"{new} {OTHER}"
+        new = HIDDEN_CHANGED if new == HIDDEN else f"{new} {HIDDEN_CHANGED}"
     return FieldChange(path, old, new)
 
 
@@ -30,7 +35,7 @@ def is_secret_name(name: str) -> bool:
     return bool(SECRET_NAME.search(name) or _SECRET_KEY.search(name))
 
 
-def _key(path: FieldPath) -> str:
+def _describing_key(path: FieldPath) -> str:
     """Return the key that describes a value. For `env[NAME].value`, that is NAME."""
     name = str(path[-1]) if path else ""
     if "checksum" in name:  # such as checksum/secret
@@ -40,24 +45,26 @@ def _key(path: FieldPath) -> str:
     return name
 
 
-def _without_leaves(body: Any) -> Any:
+def _hide_all_strings(body: Any) -> Any:
     if isinstance(body, Mapping):
-        return {key: _without_leaves(value) for key, value in body.items()}
+        return {key: _hide_all_strings(value) for key, value in body.items()}
     return HIDDEN if isinstance(body, str) else body
 
 
-def _clean(body: Any, key: str) -> Any:
+def _hide_secrets(body: Any, key: str) -> Any:
     if isinstance(body, Mapping):
         name = body.get("name")
         return {
-            inner: _clean(value, str(name) if inner == "value" and name else str(inner))
-            for inner, value in body.items()
+            child_key: _hide_secrets(
+                value, str(name) if child_key == "value" and name else str(child_key)
+            )
+            for child_key, value in body.items()
         }
     if isinstance(body, list):
-        return [_clean(item, key) for item in body]
+        return [_hide_secrets(item, key) for item in body]
     if isinstance(body, str | int | float) and _may_be_secret(key, str(body)):
         return HIDDEN
-    return _clean_text(body, key) if isinstance(body, str) else body
+    return _hide_secret_lines(body, key) if isinstance(body, str) else body
 
 
 def _may_be_secret(name: str, value: str) -> bool:
@@ -67,14 +74,14 @@ def _may_be_secret(name: str, value: str) -> bool:
     return "PRIVATE KEY-----" in value
 
 
-def _clean_text(text: str, key: str) -> str:
-    found = dict(find_secrets(key, text, _may_be_secret))
-    if not found:
+def _hide_secret_lines(text: str, key: str) -> str:
+    names_by_line = dict(find_secrets(key, text, _may_be_secret))
+    if not names_by_line:
         return text
     lines = text.splitlines()
     if len(lines) == 1:
         return HIDDEN
     return "\n".join(
-        f"{found[number]}: {HIDDEN}" if number in found else line
+        f"{names_by_line[number]}: {HIDDEN}" if number in names_by_line else line
         for number, line in enumerate(lines)
     )

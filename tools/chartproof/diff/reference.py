@@ -39,67 +39,74 @@ class Source:
 
 
 @contextmanager
-def both(old: str, new: str, source: Source) -> Iterator[tuple[Chart, Chart]]:
+def load_charts(old: str, new: str, source: Source) -> Iterator[tuple[Chart, Chart]]:
     """Yield the charts for two references, then delete any downloads. Raises InputError."""
     with TemporaryDirectory(prefix="chartproof-") as folder:
         before = _load(old, new, Path(folder, "old"), source)
         yield before, _load(new, old, Path(folder, "new"), replace(source, version=None))
 
 
-def _load(reference: str, other: str, into: Path, source: Source) -> Chart:
-    """Load a chart, downloading or unpacking it to `into` if needed."""
+def _load(reference: str, other: str, destination: Path, source: Source) -> Chart:
+    """Load a chart, downloading or unpacking it to `destination` if needed."""
     path = Path(reference)
-    may_be_elsewhere = ":" in reference or (source.repo and "@" in reference)
-    if may_be_elsewhere and path.exists() and not reference.startswith(("/", "./", "../")):
+    may_be_remote = ":" in reference or (source.repo and "@" in reference)
+    if may_be_remote and path.exists() and not reference.startswith(("/", "./", "../")):
         raise InputError(
             f"{reference}: is also the name of a file or folder here;"
             f" remove that, or write ./{reference} to mean it"
         )
+
     if path.is_dir():
         return Chart.load(path)
-    into.mkdir()
+
+    destination.mkdir()
     if path.is_file():
-        return _unpacked(path, into)
+        return _unpack(path, destination)
     if reference.startswith(GIT):
-        around = Path(other) if Path(other).is_dir() else Path()
-        return _at_revision(reference.removeprefix(GIT), _beside(other), into, around)
+        work_dir = Path(other) if Path(other).is_dir() else Path()
+        return _load_revision(
+            reference.removeprefix(GIT), _path_in_repository(other), destination, work_dir
+        )
     if reference.startswith(OCI) or _URL.fullmatch(reference):
-        return _pulled(reference, into, replace(source, repo=None))
+        return _pull(reference, destination, replace(source, repo=None))
     if source.repo:
-        return _pulled(reference, into, source)
-    name, colon, below = reference.partition(":")
+        return _pull(reference, destination, source)
+
+    name, colon, chart_path = reference.partition(":")
     if colon:
-        return _at_revision(name, below, into, Path())
+        return _load_revision(name, chart_path, destination, Path())
     raise InputError(f"{reference}: no such file or folder; expected {FORMS}")
 
 
-def _unpacked(archive: Path, into: Path) -> Chart:
+def _unpack(archive: Path, destination: Path) -> Chart:
     """Unpack and load an archive. Cases can only be read from a folder."""
     try:
-        helm_sdk.expand(archive, into)
+        helm_sdk.expand(archive, destination)
     except helm_sdk.SdkError as error:
         raise InputError(f"{archive}: not a chart archive: {error}") from error
-    (folder,) = into.iterdir()
-    (into / ".git").mkdir(exist_ok=True)  # marks how far the paths of cases may lead
+
+    (folder,) = destination.iterdir()
+    (destination / ".git").mkdir(exist_ok=True)  # marks how far the paths of cases may lead
     # Helm ignores some files of a folder, but none of an archive.
     return replace(Chart.load(archive), path=folder)
 
 
-def _pulled(reference: str, into: Path, source: Source) -> Chart:
+def _pull(reference: str, destination: Path, source: Source) -> Chart:
     """Fetch an archive as `helm pull` does."""
-    name, version = _version(reference, source)
+    name, version = _split_version(reference, source)
     options = asdict(replace(source, version=version))
-    pull = partial(helm_sdk.pull, name, into, registry_config=registry_config(), **options)
+    pull = partial(helm_sdk.pull, name, destination, registry_config=registry_config(), **options)
     try:
         download(pull, INDEX_MIB if source.repo else ARCHIVE_MIB)
     except helm_sdk.SdkError as error:
         at = f" in {source.repo}" if source.repo else ""
         raise InputError(f"{reference}{at}: {error}") from error
-    (archive,) = into.glob("*.tgz")
-    return _unpacked(archive, into / "unpacked")
+
+    (archive,) = destination.glob("*.tgz")
+    return _unpack(archive, destination / "unpacked")
 
 
-def _version(reference: str, source: Source) -> tuple[str, str | None]:
+def _split_version(reference: str, source: Source) -> tuple[str, str | None]:
     """Split a reference into what Helm calls chart and version."""
     if tagged := _TAGGED.fullmatch(reference):
         return tagged["name"], tagged["version"].replace("_", "+")
@@ -109,7 +116,7 @@ def _version(reference: str, source: Source) -> tuple[str, str | None]:
     return reference, source.version if reference.startswith(OCI) else None
 
 
-def _beside(reference: str) -> str:
+def _path_in_repository(reference: str) -> str:
     """Return the other chart's path in its git repository. Raises InputError if it has none."""
     folder = Path(reference)
     if folder.is_dir():
@@ -117,35 +124,38 @@ def _beside(reference: str) -> str:
         if top is None:
             raise InputError(f"{folder}: git:REVISION needs a folder tracked by git")
         return path_in(top.resolve(), folder)
-    _, colon, below = reference.partition(":")
+
+    _, colon, chart_path = reference.partition(":")
     if colon and not reference.startswith(("git:", "oci:", "http:", "https:")):
-        return below
+        return chart_path
     raise InputError(
         f"git:REVISION needs the other chart to be a folder, found {reference}; use REVISION:PATH"
     )
 
 
-def _at_revision(revision: str, path: str, into: Path, around: Path) -> Chart:
-    """Load a chart from a revision of the repository that contains `around`. Raises InputError."""
-    tree = check_out(revision, into, around)
+def _load_revision(revision: str, path: str, destination: Path, work_dir: Path) -> Chart:
+    """Load a chart from a revision of the repository that contains `work_dir`. Raises InputError."""
+    tree = check_out(revision, destination, work_dir)
     if path.startswith(("./", "../")) or path == ".":
-        path = os.path.relpath(around.resolve() / path, Git(around).top)
+        path = os.path.relpath(work_dir.resolve() / path, Git(work_dir).top)
     if not is_chart(tree / path):
         raise InputError(f"{revision}:{path}: no Chart.yaml there{_charts_hint(tree)}")
     return load_checked_out(tree, path, revision)
 
 
-def check_out(revision: str, into: Path, around: Path) -> Path:
-    """Write a revision of the repository that contains `around` below `into`, and return its root.
+def check_out(revision: str, destination: Path, work_dir: Path) -> Path:
+    """Write a revision of the repository that contains `work_dir` below `destination`, and return its root.
 
     The whole tree is written, so that links work. The work tree and index don't change. Raises
     InputError.
     """
-    top = Git(around).top
+    top = Git(work_dir).top
     verify = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{object}}")
     if top is None or Git(top).try_output(*verify) is None:
-        raise InputError(f"{revision}: no such revision in the repository at {around.absolute()}")
-    tree, index = into / "tree", {"GIT_INDEX_FILE": str(into / "index")}
+        raise InputError(f"{revision}: no such revision in the repository at {work_dir.absolute()}")
+
+    tree = destination / "tree"
+    index = {"GIT_INDEX_FILE": str(destination / "index")}
     Git(top).output("read-tree", revision, env=index)
     (tree / ".git").mkdir(parents=True)  # marks how far links may lead
     # With --prefix instead, the .gitattributes of today's work tree would apply.

@@ -1,7 +1,8 @@
-"""Formats a verdict as text, JSON or a pull request comment."""
+"""Formats a verdict as text or JSON."""
 
 import json
 from collections.abc import Iterator
+from dataclasses import asdict
 from typing import Any
 
 from rich.console import Console
@@ -10,7 +11,6 @@ from rich.text import Text
 from chartproof.chart.chart import Chart
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level
-from chartproof.diff.markdown import markdown_of
 from chartproof.diff.verdict import Verdict
 from chartproof.diff.wording import (
     ROUTINE,
@@ -23,10 +23,8 @@ from chartproof.diff.wording import (
 )
 from chartproof.terminal import pluralize
 
-__all__ = ["json_of", "markdown_of", "print_verdict"]
-
 _STYLES = {Level.MAJOR: "bold red", Level.MINOR: "yellow", Level.PATCH: "cyan", Level.NONE: ""}
-_LISTED = 12
+_MAX_DIFFERENCES = 12
 """The most differences to print for one change."""
 
 
@@ -50,42 +48,46 @@ def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
 
     listed = f": {', '.join(verdict.cases)}" if verdict.cases else ""
     print_line(f"{format_charts(verdict)}, {pluralize(len(verdict.cases), 'case')}{listed}")
+
     for change in verdict.changes:
         if not change.is_routine:
             print_change(change)
+
     if routine := [change for change in verdict.changes if change.is_routine]:
         print_line(f"{ROUTINE}:")
         for change in routine:
             print_change(change)
+
     for skipped in verdict.skipped:
         print_line(f"skip   case {skipped.case}: the old chart rejects it")
         first, *others = skipped.reason.splitlines()
         more = f", and {len(others)} more" if others else ""
         print_line(f"       {first}{more}", "dim")
+
     for line in conclusion(verdict):
         print_line(line)
 
 
 def _details(change: Change, verdict: Verdict) -> Iterator[str]:
-    yield from map(format_difference, change.fields[:_LISTED])
-    if len(change.fields) > _LISTED:
-        yield f"and {len(change.fields) - _LISTED} more"
+    yield from map(format_difference, change.fields[:_MAX_DIFFERENCES])
+    if len(change.fields) > _MAX_DIFFERENCES:
+        yield f"and {len(change.fields) - _MAX_DIFFERENCES} more"
     yield from change.notes
     if cases := format_cases(change, verdict):
         yield f"in {cases}"
 
 
-def json_of(verdict: Verdict) -> str:
+def format_json(verdict: Verdict) -> str:
     """Format a verdict as JSON. Added fields have no `old`, and removed ones have no `new`."""
     report = {
-        "old": _chart(verdict.old),
-        "new": _chart(verdict.new),
+        "old": _chart_as_json(verdict.old),
+        "new": _chart_as_json(verdict.new),
         "level": str(verdict.level),
         "isRefused": verdict.is_refused,
         "neededVersion": None if verdict.needed is None else str(verdict.needed),
         "isBumpEnough": verdict.is_bump_enough,
         "cases": list(verdict.cases),
-        "skipped": [{"case": it.case, "reason": it.reason} for it in verdict.skipped],
+        "skipped": [asdict(skipped) for skipped in verdict.skipped],
         "changes": [
             {
                 "rule": change.rule,
@@ -96,7 +98,7 @@ def json_of(verdict: Verdict) -> str:
                 "isRefused": change.is_refused,
                 "isRoutine": change.is_routine,
                 "cases": list(change.cases),
-                "differences": [_difference(field) for field in change.fields],
+                "differences": [_difference_as_json(field) for field in change.fields],
                 "notes": list(change.notes),
             }
             for change in verdict.changes
@@ -105,11 +107,12 @@ def json_of(verdict: Verdict) -> str:
     return json.dumps(report, indent=2, ensure_ascii=False)
 
 
-def _chart(chart: Chart) -> dict[str, Any]:
+def _chart_as_json(chart: Chart) -> dict[str, Any]:
     app = chart.metadata.get("appVersion")
     return {"name": chart.name, "version": chart.version, "appVersion": app}
 
 
-def _difference(field: FieldChange) -> dict[str, Any]:
+def _difference_as_json(field: FieldChange) -> dict[str, Any]:
     sides = {"old": field.old, "new": field.new}
-    return {"path": field.name, **{key: it for key, it in sides.items() if it is not MISSING}}
+    present = {side: value for side, value in sides.items() if value is not MISSING}
+    return {"path": field.name, **present}

@@ -4,13 +4,13 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from chartproof.comparison import MISSING, FieldChange
-from chartproof.diff.change import Change, Level, step
+from chartproof.diff.change import Change, Level, bump_between
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.diff.upgrade import Upgrade
 from chartproof.kubernetes.references import Reference, references
 from chartproof.paths import Item, dig, each
 
-TEMPLATE: Mapping[str, tuple[str, ...]] = {
+WORKLOAD_TEMPLATE: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(
         ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController"),
         ("spec", "template"),
@@ -26,11 +26,13 @@ Target = tuple[str, str, str]
 
 def template_changes(pair: Pair) -> tuple[FieldChange, ...]:
     """Return the changes to a workload's pod template, with paths from the workload's root."""
-    path = TEMPLATE.get(pair.old.kind)
-    return tuple(it for it in pair.changes if path and it.path[: len(path)] == path)
+    path = WORKLOAD_TEMPLATE.get(pair.old.kind)
+    if path is None:
+        return ()
+    return tuple(change for change in pair.changes if change.path[: len(path)] == path)
 
 
-def restarts(upgrade: Upgrade) -> Iterator[Change]:
+def find_restarts(upgrade: Upgrade) -> Iterator[Change]:
     """Yield the workloads whose pods are replaced, or keep running with stale configuration.
 
     Kubernetes updates mounted files, but not environment variables or `subPath` mounts.
@@ -39,15 +41,19 @@ def restarts(upgrade: Upgrade) -> Iterator[Change]:
     for pair in upgrade.objects.same:
         label = pair.new.label
         read = [
-            it
-            for it in references(upgrade.new)
-            if it.target in changed and f"{it.manifest.kind}/{it.manifest.name}" == label
+            reference
+            for reference in references(upgrade.new)
+            if reference.target in changed
+            and f"{reference.manifest.kind}/{reference.manifest.name}" == label
         ]
+
         if changes := template_changes(pair):
-            rule, message = _replaced(pair.new)
-            notes = tuple(_traced(changes, [it.target for it in read], changed))
+            rule, message = _describe_rollout(pair.new)
+            notes = tuple(
+                _trace_checksums(changes, [reference.target for reference in read], changed)
+            )
             yield Change(rule, Level.PATCH, label, message, fields=changes, notes=notes)
-        elif pair.new.kind in TEMPLATE and pair.new.kind != "CronJob":
+        elif pair.new.kind in WORKLOAD_TEMPLATE and pair.new.kind != "CronJob":
             for reference in read:
                 if changed[reference.target] and _is_read_once(reference):
                     message = (
@@ -59,62 +65,79 @@ def restarts(upgrade: Upgrade) -> Iterator[Change]:
 
 def _changed_configuration(upgrade: Upgrade) -> dict[Target, bool]:
     """Return the ConfigMaps and Secrets that change, and whether more than metadata does."""
-    return {
-        (pair.old.kind, pair.old.key.namespace, pair.old.key.name): any(
-            change.path[0] != "metadata" for change in pair.changes
-        )
-        for pair in upgrade.objects.same
-        if pair.old.kind in ("ConfigMap", "Secret") and pair.changes
-    }
+    changed = {}
+    for pair in upgrade.objects.same:
+        key = pair.old.key
+        if key.kind in ("ConfigMap", "Secret") and pair.changes:
+            has_new_content = any(change.path[0] != "metadata" for change in pair.changes)
+            changed[key.kind, key.namespace, key.name] = has_new_content
+    return changed
 
 
-def _replaced(workload: Resource) -> tuple[str, str]:
+def _describe_rollout(workload: Resource) -> tuple[str, str]:
     """Return the rule and message for how a workload's pods are replaced."""
-    kind, later = workload.kind, "pods-follow-later"
+    kind = workload.kind
     field = "strategy" if kind == "Deployment" else "updateStrategy"
     strategy = dig(workload.body, "spec", field, "type")
+
+    later = "pods-follow-later"
     if kind == "CronJob":
         return later, "its next run uses the new template"
     if kind in ("ReplicaSet", "ReplicationController"):
         return later, "its pods keep running; only new pods use the new template"
     if strategy == "OnDelete":
         return later, "its pods keep running until someone deletes them (OnDelete)"
+
     count = dig(workload.body, "spec", "replicas")
-    pods = "its pod is" if count == 1 else f"its {count} pods are"
     if kind == "DaemonSet" or count is None:
         pods = "its pods are"
-    how = "replaced" if count == 1 else "replaced in a rolling update"
+    elif count == 1:
+        pods = "its pod is"
+    else:
+        pods = f"its {count} pods are"
+
     if strategy == "Recreate":
         how = "stopped before new ones start (Recreate)"
-    elif kind == "StatefulSet" and count not in (None, 1):
+    elif count == 1:
+        how = "replaced"
+    elif kind == "StatefulSet" and count is not None:
         partition = dig(workload.body, "spec", "updateStrategy", "rollingUpdate", "partition")
-        below = f", except those below {partition}" if partition else ""
-        how = f"replaced one at a time, highest ordinal first{below}"
+        exception = f", except those below {partition}" if partition else ""
+        how = f"replaced one at a time, highest ordinal first{exception}"
+    else:
+        how = "replaced in a rolling update"
     return "pods-replaced", f"{pods} {how}"
 
 
-def _traced(
+def _trace_checksums(
     changes: Sequence[FieldChange], read: Sequence[Target], changed: Mapping[Target, bool]
 ) -> Iterator[str]:
     """Trace changed checksum annotations to the ConfigMaps and Secrets that the pods read."""
     touched = list(dict.fromkeys(read))
     causes = [target for target in touched if changed[target]]
-    only = "" if causes else ", where only metadata changes"
     for change in changes:
         name = str(change.path[-1])
-        is_given = MISSING not in (change.old, change.new)
-        if is_given and change.path[-2:-1] == ("annotations",) and _CHECKSUM.search(name):
-            source = f"{_checksum_source(name, causes or touched)}{only}"
-            yield f"{name}: {source if touched else 'covers nothing that its pods read'}"
+        is_checksum = change.path[-2:-1] == ("annotations",) and _CHECKSUM.search(name)
+        if not is_checksum or MISSING in (change.old, change.new):
+            continue
+
+        if causes:
+            yield f"{name}: {_checksum_source(name, causes)}"
+        elif touched:
+            yield f"{name}: {_checksum_source(name, touched)}, where only metadata changes"
+        else:
+            yield f"{name}: covers nothing that its pods read"
 
 
 def _checksum_source(checksum: str, causes: Sequence[Target]) -> str:
     """Guess a checksum's source from its name, or else list all candidates."""
     word = re.split(r"[/._-]", checksum)[-1].lower()
-    by_name = [it for it in causes if word in re.split(r"[._-]", it[2].lower())]
-    by_kind = [it for it in causes if it[0].lower().startswith(word)]
+    objects = [(kind, name) for kind, _, name in causes]
+    by_name = [(kind, name) for kind, name in objects if word in re.split(r"[._-]", name.lower())]
+    by_kind = [(kind, name) for kind, name in objects if kind.lower().startswith(word)]
+
     matches = by_name or by_kind
-    names = " and ".join(f"{kind}/{name}" for kind, _, name in matches or causes)
+    names = " and ".join(f"{kind}/{name}" for kind, name in matches or objects)
     return f"covers {names}" if matches else f"may cover {names}"
 
 
@@ -125,6 +148,7 @@ def _is_read_once(reference: Reference) -> bool:
         return True
     if "volumes" not in path:
         return False
+
     at = path.index("volumes")
     volume = dig(body, *path[: at + 2], "name")
     return any(
@@ -135,32 +159,34 @@ def _is_read_once(reference: Reference) -> bool:
     )
 
 
-def images(upgrade: Upgrade) -> Iterator[Change]:
+def find_image_changes(upgrade: Upgrade) -> Iterator[Change]:
     """Yield each changed container image, rated by its tag."""
     for pair in (*upgrade.objects.same, *upgrade.objects.recreated):
         for change in template_changes(pair):
             old, new, path = change.old, change.new, change.path
             is_image = path[-1] == "image" and isinstance(path[-2], Item)
             if is_image and isinstance(old, str) and isinstance(new, str):
-                level, is_step = image_step(old, new)
-                bump = f": a {level} bump" if is_step else ""
+                level, is_from_tags = image_bump(old, new)
+                bump = f": a {level} bump" if is_from_tags else ""
                 message = f"{path[-2]} runs {new} instead of {old}{bump}"
                 yield Change("image-changes", level, pair.old.label, message)
 
 
-def image_step(old: str, new: str) -> tuple[Level, bool]:
+def image_bump(old: str, new: str) -> tuple[Level, bool]:
     """Rate an image change, and return whether the tags determined that."""
-    (old_name, old_tag), (new_name, new_tag) = _parts(old), _parts(new)
+    old_name, old_tag = _split_image(old)
+    new_name, new_tag = _split_image(new)
     if old_name == new_name and old_tag == new_tag:
         return Level.PATCH, False
+
     # Ignore variant suffixes, as in 15.4-alpine.
-    level = step(old_tag.partition("-")[0], new_tag.partition("-")[0])
+    level = bump_between(old_tag.partition("-")[0], new_tag.partition("-")[0])
     if old_name != new_name or level is None:
         return Level.MINOR, False
     return max(level, Level.PATCH), True
 
 
-def _parts(image: str) -> tuple[str, str]:
+def _split_image(image: str) -> tuple[str, str]:
     """Split an image reference into name and tag, dropping Docker Hub's default prefixes."""
     name = image.partition("@")[0]
     repository, colon, tag = name.rpartition(":")

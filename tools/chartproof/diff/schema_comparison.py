@@ -35,7 +35,7 @@ _BOUNDS = {
     "maxProperties": ("object", -1, inf),
 }
 """For each bound: the type it applies to, its stricter direction, and its default."""
-_TRIED = {"pattern": "string", "multipleOf": "number", "uniqueItems": "array"}
+_SAMPLED_KEYWORDS = {"pattern": "string", "multipleOf": "number", "uniqueItems": "array"}
 _SAMPLE_NUMBERS = (0, 1, -1, 2, 1.5, 65536)
 _SAMPLE_COLLECTIONS: tuple[Any, ...] = ([], ["a"], [1], {}, {"a": "b"})
 _SAMPLE_WORDS = ("", "a", "A", "0", "1", "a-b", "a_b", "a.b", "a b", "true")
@@ -50,7 +50,7 @@ _SAMPLES = (
     *_SAMPLE_FORMATS,
 )
 _ANYTHING: Schema = {}
-_LONGEST = 60
+_MAX_TEXT_LENGTH = 60
 
 
 @dataclass(frozen=True)
@@ -58,24 +58,24 @@ class Narrowing:
     """A keyword that is stricter in one schema, with its value in both.
 
     In `path`, `*` is any key and `[]` any list item. `witness` is a rejected example, as JSON.
-    Without `is_sure`, the keyword changed but may reject nothing.
+    Without `is_certain`, the keyword changed but may reject nothing.
     """
 
     path: FieldPath
     keyword: str
     wide: str
     narrow: str
-    is_sure: bool = True
+    is_certain: bool = True
     witness: str | None = None
 
-    def refusal(self) -> str:
+    def describe_narrowing(self) -> str:
         """Describe the change from the wide schema to the narrow one."""
         between = f"is {self.narrow} instead of {self.wide}"
-        if not self.is_sure:
+        if not self.is_certain:
             how = "changes" if self.keyword in COMBINED else between
             return f"{self.keyword} {how}: it may reject existing values"
         if self.witness is not None:
-            return f"now rejects {cut(self.witness)} ({self.keyword})"
+            return f"now rejects {truncate(self.witness)} ({self.keyword})"
         messages = {
             REFUSED: "is now rejected",
             REQUIRED: "is now required",
@@ -83,10 +83,10 @@ class Narrowing:
         }
         return messages.get(self.keyword, f"{self.keyword} {between}, which is stricter")
 
-    def permission(self) -> str:
+    def describe_widening(self) -> str:
         """Describe the change from the narrow schema to the wide one."""
         if self.witness is not None:
-            return f"now accepts {cut(self.witness)} ({self.keyword})"
+            return f"now accepts {truncate(self.witness)} ({self.keyword})"
         messages = {
             REQUIRED: "is now optional",
             CLOSED: "unknown keys are now accepted",
@@ -95,165 +95,204 @@ class Narrowing:
         return messages.get(self.keyword, wider)
 
 
-def cut(text: str) -> str:
+def truncate(text: str) -> str:
     """Truncate text to fit on a line."""
-    return text if len(text) <= _LONGEST else f"{text[:_LONGEST]}..."
+    return text if len(text) <= _MAX_TEXT_LENGTH else f"{text[:_MAX_TEXT_LENGTH]}..."
 
 
 @dataclass(frozen=True)
-class _Place:
+class _Node:
     """Both subschemas and both defaults for one value."""
 
     path: FieldPath
     wide: Any
     narrow: Any
-    given: tuple[Any, Any]
+    defaults: tuple[Any, Any]
 
-    def inner(self, step: str, wide: Any, narrow: Any) -> _Place:
+    def child(self, step: str, wide: Any, narrow: Any) -> _Node:
         """Step into a map or list."""
-        old, new = (it.get(step) if isinstance(it, Mapping) else None for it in self.given)
-        return _Place((*self.path, step), wide, narrow, (old, new))
+        old, new = (side.get(step) if isinstance(side, Mapping) else None for side in self.defaults)
+        return _Node((*self.path, step), wide, narrow, (old, new))
 
-    def take_both(self, kind: str) -> bool:
+    def both_accept(self, kind: str) -> bool:
         """Return whether both schemas accept a type. Integers count as numbers."""
         kinds = {"number", "integer"} if kind == "number" else {kind}
         return all(kinds & _types(side) for side in (self.wide, self.narrow))
 
 
 def narrowings(
-    wide: Schema, narrow: Schema, given: tuple[Any, Any] = (None, None)
+    wide: Schema, narrow: Schema, defaults: tuple[Any, Any] = (None, None)
 ) -> Iterator[Narrowing]:
     """Yield each keyword with which `narrow` rejects something that `wide` accepts.
 
-    `given` holds both sides' defaults. A required key with a default doesn't affect users.
+    `defaults` holds both sides' defaults. A required key with a default doesn't affect users.
     """
-    yield from _Comparison(wide, narrow).narrowings(_Place((), wide, narrow, given), frozenset())
+    yield from _Comparison(wide, narrow).narrowings(_Node((), wide, narrow, defaults), frozenset())
 
 
 class _Comparison:
     """Two root schemas, for resolving references and validating samples."""
 
     def __init__(self, wide: Schema, narrow: Schema) -> None:
-        self._wide, self._narrow = wide, narrow
-        self._accepting, self._refusing = (
-            validator_for(side, default=Draft202012Validator)(side) for side in (wide, narrow)
-        )
+        self._wide = wide
+        self._narrow = narrow
+        self._wide_validator = validator_for(wide, default=Draft202012Validator)(wide)
+        self._narrow_validator = validator_for(narrow, default=Draft202012Validator)(narrow)
         self._has_same_definitions = all(
-            wide.get(it) == narrow.get(it) for it in ("definitions", "$defs")
+            wide.get(keyword) == narrow.get(keyword) for keyword in ("definitions", "$defs")
         )
 
-    def narrowings(self, at: _Place, above: frozenset[tuple[int, int]]) -> Iterator[Narrowing]:
-        """Compare a value's schemas recursively. `above` detects reference cycles."""
-        if at.narrow is False and at.wide is not False:
-            yield Narrowing(at.path, REFUSED, "accepted", "refused")
-        if not isinstance(at.narrow, Mapping):
+    def narrowings(self, node: _Node, ancestors: frozenset[tuple[int, int]]) -> Iterator[Narrowing]:
+        """Compare a value's schemas recursively. `ancestors` detects reference cycles."""
+        if node.narrow is False and node.wide is not False:
+            yield Narrowing(node.path, REFUSED, "accepted", "refused")
+        if not isinstance(node.narrow, Mapping):
             return
-        wide = resolve(self._wide, at.wide if isinstance(at.wide, Mapping) else _ANYTHING)
-        narrow = resolve(self._narrow, at.narrow)
-        both = (id(wide), id(narrow))
-        if both in above or (wide == narrow and self._has_same_definitions):
-            return
-        at = replace(at, wide=wide, narrow=narrow)
-        yield from _read(at)
-        yield from self._tried(at)
-        for inner in _inside(at):
-            yield from self.narrowings(inner, above | {both})
 
-    def _tried(self, at: _Place) -> Iterator[Narrowing]:
+        wide = resolve(self._wide, node.wide if isinstance(node.wide, Mapping) else _ANYTHING)
+        narrow = resolve(self._narrow, node.narrow)
+        both = (id(wide), id(narrow))
+        if both in ancestors or (wide == narrow and self._has_same_definitions):
+            return
+
+        node = replace(node, wide=wide, narrow=narrow)
+        yield from _compare_keywords(node)
+        yield from self._compare_by_samples(node)
+        for child in _children(node):
+            yield from self.narrowings(child, ancestors | {both})
+
+    def _compare_by_samples(self, node: _Node) -> Iterator[Narrowing]:
         """Compare complex keywords by searching for a value that only one side accepts."""
-        for keyword, kind in _TRIED.items():
-            before, after = at.wide.get(keyword), at.narrow.get(keyword)
-            if after in (None, False, before) or not at.take_both(kind):
+        for keyword, kind in _SAMPLED_KEYWORDS.items():
+            before, after = node.wide.get(keyword), node.narrow.get(keyword)
+            if after in (None, False, before) or not node.both_accept(kind):
                 continue
-            witness = self._refused({keyword: before}, {keyword: after}, at) if before else None
-            is_sure = before is None or witness is not None
-            yield Narrowing(
-                at.path, keyword, _format_value(before), _format_value(after), is_sure, witness
+            witness = (
+                self._find_witness({keyword: before}, {keyword: after}, node) if before else None
             )
+            is_certain = before is None or witness is not None
+            yield Narrowing(
+                node.path, keyword, _format_value(before), _format_value(after), is_certain, witness
+            )
+
         for keyword in COMBINED:
-            if at.wide.get(keyword) != at.narrow.get(keyword):
-                alone = {key: at.narrow[key] for key in COMBINED if key in at.narrow}
-                if witness := self._refused(at.wide, alone, at):
-                    yield Narrowing(at.path, keyword, "", "", witness=witness)
-                elif alone:
-                    yield Narrowing(at.path, keyword, "this", "another one", is_sure=False)
+            if node.wide.get(keyword) != node.narrow.get(keyword):
+                combinators = {key: node.narrow[key] for key in COMBINED if key in node.narrow}
+                if witness := self._find_witness(node.wide, combinators, node):
+                    yield Narrowing(node.path, keyword, "", "", witness=witness)
+                elif combinators:
+                    yield Narrowing(node.path, keyword, "this", "another one", is_certain=False)
                 return
 
-    def _refused(self, wide: Schema, narrow: Schema, at: _Place) -> str | None:
+    def _find_witness(self, wide: Schema, narrow: Schema, node: _Node) -> str | None:
         """Return, as JSON, the shortest sample that only `wide` accepts on top of the defaults."""
-        accepting = self._accepting.evolve(schema=wide)
-        refusing = self._refusing.evolve(schema=narrow)
-        before, after = at.given
-        tried = [*_SAMPLES, *_named(wide), *_named(narrow)]
+        accepting = self._wide_validator.evolve(schema=wide)
+        refusing = self._narrow_validator.evolve(schema=narrow)
+        before, after = node.defaults
+
+        samples = [*_SAMPLES, *_mentioned_values(wide), *_mentioned_values(narrow)]
         if before is not None:
-            tried.append(before)
+            samples.append(before)
+
         found = [
             json.dumps(value)
-            for value in tried
+            for value in samples
             if _accepts(accepting, before, value) and not _accepts(refusing, after, value)
         ]
         return min(found, key=lambda text: (len(text), text), default=None)
 
 
-def _read(at: _Place) -> Iterator[Narrowing]:
+def _compare_keywords(node: _Node) -> Iterator[Narrowing]:
     """Compare types, enums, bounds, and required and allowed keys."""
-    wide, narrow, path = at.wide, at.narrow, at.path
+    wide, narrow = node.wide, node.narrow
     if _types(wide) - _types(narrow):
-        old, new = (_listed(side.get("type")) for side in (wide, narrow))
-        yield Narrowing(path, "type", old, new)
-    before, after = ([it["const"]] if "const" in it else it.get("enum") for it in (wide, narrow))
-    if after is not None and (before is None or any(one not in after for one in before)):
-        yield Narrowing(path, "enum", _listed(before), _listed(after))
-    for keyword, (kind, sign, unbound) in _BOUNDS.items():
-        bounds = wide.get(keyword), narrow.get(keyword)
-        # In draft 4, exclusiveMinimum is true or false.
-        loose, tight = (unbound if it is None or isinstance(it, bool) else it for it in bounds)
-        if sign * tight > sign * loose and at.take_both(kind):
-            yield Narrowing(path, keyword, _format_value(bounds[0]), _format_value(bounds[1]))
-    if not at.take_both("object"):
-        return
-    for key in narrow.get("required") or ():
-        old, new = at.inner(key, None, None).given
-        was_needed = key in (wide.get("required") or ()) and old is None
-        if new is None and not was_needed:
-            yield Narrowing((*path, str(key)), REQUIRED, "optional", "required")
-    if narrow.get(CLOSED) is False and wide.get(CLOSED) is not False:
-        yield Narrowing(path, CLOSED, "accepted", "refused")
+        yield Narrowing(
+            node.path,
+            "type",
+            _format_choices(wide.get("type")),
+            _format_choices(narrow.get("type")),
+        )
+
+    old_choices = _allowed_values(wide)
+    new_choices = _allowed_values(narrow)
+    if new_choices is not None and (
+        old_choices is None or any(choice not in new_choices for choice in old_choices)
+    ):
+        yield Narrowing(
+            node.path, "enum", _format_choices(old_choices), _format_choices(new_choices)
+        )
+
+    yield from _compare_bounds(node)
+    if node.both_accept("object"):
+        yield from _compare_keys(node)
 
 
-def _inside(at: _Place) -> Iterator[_Place]:
+def _allowed_values(schema: Schema) -> Any:
+    """Return the values that `const` or `enum` allows, or None if there is no such limit."""
+    return [schema["const"]] if "const" in schema else schema.get("enum")
+
+
+def _compare_bounds(node: _Node) -> Iterator[Narrowing]:
+    for keyword, (kind, sign, default) in _BOUNDS.items():
+        old, new = node.wide.get(keyword), node.narrow.get(keyword)
+        is_stricter = sign * _bound(new, default) > sign * _bound(old, default)
+        if is_stricter and node.both_accept(kind):
+            yield Narrowing(node.path, keyword, _format_value(old), _format_value(new))
+
+
+def _bound(value: Any, default: float) -> Any:
+    # In draft 4, exclusiveMinimum is true or false.
+    return default if value is None or isinstance(value, bool) else value
+
+
+def _compare_keys(node: _Node) -> Iterator[Narrowing]:
+    for key in node.narrow.get("required") or ():
+        old_default, new_default = node.child(key, None, None).defaults
+        was_required = key in (node.wide.get("required") or ()) and old_default is None
+        if new_default is None and not was_required:
+            yield Narrowing((*node.path, str(key)), REQUIRED, "optional", "required")
+
+    if node.narrow.get(CLOSED) is False and node.wide.get(CLOSED) is not False:
+        yield Narrowing(node.path, CLOSED, "accepted", "refused")
+
+
+def _children(node: _Node) -> Iterator[_Node]:
     """Yield the subschemas for list items, named properties and other properties."""
-    if "items" in at.narrow and at.take_both("array"):
-        yield at.inner("[]", at.wide.get("items"), at.narrow["items"])
-    if not at.take_both("object"):
+    if "items" in node.narrow and node.both_accept("array"):
+        yield node.child("[]", node.wide.get("items"), node.narrow["items"])
+    if not node.both_accept("object"):
         return
-    sides = at.wide, at.narrow
+
+    sides = node.wide, node.narrow
     before, after = (side.get("properties") or {} for side in sides)
     others_before, others = (side.get(CLOSED, True) for side in sides)
     patterns_before, patterns = (side.get("patternProperties") or {} for side in sides)
+
     for key in after:
-        inner = at.inner(key, before.get(key, others_before), after[key])
+        child = node.child(key, before.get(key, others_before), after[key])
         # A key that had no schema and no default is new, so nobody sets it yet.
-        if key in before or isinstance(others_before, Mapping) or inner.given[0] is not None:
-            yield inner
+        if key in before or isinstance(others_before, Mapping) or child.defaults[0] is not None:
+            yield child
+
     for key in before:
         if key not in after and not patterns:
-            yield at.inner(key, before[key], others)
+            yield node.child(key, before[key], others)
+
     if isinstance(others, Mapping) and others_before is not False:
-        yield at.inner("*", others_before, others)
-    for pattern, node in patterns.items():
-        node_before = patterns_before.get(pattern, others_before)
-        if node_before is not False:
-            yield at.inner(f"/{pattern}/", node_before, node)
+        yield node.child("*", others_before, others)
+    for pattern, schema in patterns.items():
+        schema_before = patterns_before.get(pattern, others_before)
+        if schema_before is not False:
+            yield node.child(f"/{pattern}/", schema_before, schema)
 
 
-def _types(node: Schema) -> set[str]:
-    given = node.get("type", _TYPES)
-    types = {given} if isinstance(given, str) else set(given)
+def _types(schema: Schema) -> set[str]:
+    declared = schema.get("type", _TYPES)
+    types = {declared} if isinstance(declared, str) else set(declared)
     return types | {"integer"} if "number" in types else types
 
 
-def _listed(values: Any) -> str:
+def _format_choices(values: Any) -> str:
     """Format a list of types or enum values."""
     if isinstance(values, str):
         return values
@@ -268,9 +307,9 @@ def _format_value(value: Any) -> str:
 
 
 def _accepts(validator: Any, default: Any, value: Any) -> bool:
-    is_laid_over = isinstance(default, Mapping) and isinstance(value, Mapping)
+    is_merged = isinstance(default, Mapping) and isinstance(value, Mapping)
     try:
-        validator.validate(merge(default, value) if is_laid_over else value)
+        validator.validate(merge(default, value) if is_merged else value)
     except ValidationError:
         return False
     except Exception:  # An unresolvable reference accepts anything.
@@ -278,11 +317,11 @@ def _accepts(validator: Any, default: Any, value: Any) -> bool:
     return True
 
 
-def _named(node: Any) -> Iterator[Any]:
+def _mentioned_values(node: Any) -> Iterator[Any]:
     """Yield the values that a schema mentions, and those around its bounds."""
     if isinstance(node, list):
         for item in node:
-            yield from _named(item)
+            yield from _mentioned_values(item)
     if not isinstance(node, Mapping):
         return
     for keyword, value in node.items():
@@ -295,4 +334,4 @@ def _named(node: Any) -> Iterator[Any]:
         elif keyword in ("minLength", "maxLength") and isinstance(value, int) and value < 1000:
             yield from ("a" * max(0, length) for length in (value - 1, value, value + 1))
         elif keyword not in ("properties", "patternProperties"):
-            yield from _named(value)
+            yield from _mentioned_values(value)

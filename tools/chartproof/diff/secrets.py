@@ -12,7 +12,7 @@ from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.comparison import FieldChange
 from chartproof.diff.change import Change
-from chartproof.diff.redaction import HIDDEN, OTHER, is_secret_name
+from chartproof.diff.redaction import HIDDEN, HIDDEN_CHANGED, hidden_change, is_secret_name
 from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import FieldPath
 
@@ -40,23 +40,23 @@ _WORD = re.compile(r"[a-z-]*|.{0,5}")
 """A secret such as `postgres` is also part of names and images, which must stay readable."""
 
 
-def secrets_of(releases: Iterable[Release]) -> list[str]:
+def collect_secrets(releases: Iterable[Release]) -> list[str]:
     """Return the passwords in Secrets and those that follow a flag, longest first."""
-    found = {secret for release in releases for secret in _secrets(release)}
-    return sorted(found - {"", "true", "false"}, key=lambda it: (-len(it), it))
+    found = {secret for release in releases for secret in _secrets_in(release)}
+    return sorted(found - {"", "true", "false"}, key=lambda secret: (-len(secret), secret))
 
 
 def without_secrets(change: Change, secrets: list[str]) -> Change:
-    """Hide the result of `secrets_of` in a change, and what looks like a secret in its fields."""
+    """Hide the result of `collect_secrets` in a change, and what looks like a secret in its fields."""
     return replace(
         change,
         message=_without_known(change.message, secrets),
         notes=tuple(_without_known(note, secrets) for note in change.notes),
-        fields=tuple(_hidden_field(field, secrets) for field in change.fields),
+        fields=tuple(_hide_field(field, secrets) for field in change.fields),
     )
 
 
-def _secrets(release: Release) -> Iterator[str]:
+def _secrets_in(release: Release) -> Iterator[str]:
     for manifest, path in texts(release):
         if is_secret_name(_label(manifest, path)):
             yield text_at(manifest, path).strip()
@@ -73,28 +73,27 @@ def _label(manifest: Manifest, path: FieldPath) -> str:
     return previous if previous.startswith("-") and "=" not in previous else ""
 
 
-def _hidden_field(field: FieldChange, secrets: list[str]) -> FieldChange:
+def _hide_field(field: FieldChange, secrets: list[str]) -> FieldChange:
     is_secret = any(map(_has_loose_name, field.path))
-    old, new = (_hidden(side, secrets, is_secret) for side in (field.old, field.new))
-    if isinstance(old, str) and old == new:
-        new = OTHER if new == HIDDEN else f"{new} {OTHER}"
-    return FieldChange(field.path, old, new)
+    old, new = (_hide(side, secrets, is_secret) for side in (field.old, field.new))
+    return hidden_change(field.path, old, new)
 
 
 def _has_loose_name(name: object) -> bool:
     return isinstance(name, str) and _LOOSE_NAME.search(name) is not None
 
 
-def _hidden(body: Any, secrets: list[str], is_secret: bool) -> Any:
+def _hide(body: Any, secrets: list[str], is_secret: bool) -> Any:
     if isinstance(body, Mapping):
         names = {"value": body.get("name")}  # a variable's name describes its value
         return {
-            key: _hidden(value, secrets, is_secret or _has_loose_name(names.get(key, key)))
+            key: _hide(value, secrets, is_secret or _has_loose_name(names.get(key, key)))
             for key, value in body.items()
         }
     if isinstance(body, list):
-        return [_hidden(item, secrets, is_secret) for item in body]
-    if not isinstance(body, str) or body in ("", HIDDEN, OTHER):
+        return [_hide(item, secrets, is_secret) for item in body]
+
+    if not isinstance(body, str) or body in ("", HIDDEN, HIDDEN_CHANGED):
         return body
     if is_secret or body.strip() in secrets:
         return HIDDEN

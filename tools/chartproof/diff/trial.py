@@ -10,7 +10,7 @@ from chartproof.diff.upgrade import Upgrade, render_parsed
 from chartproof.errors import ChartproofError
 from chartproof.paths import FieldPath
 
-_MARK = "chartproof-trial"
+_MARKER = "chartproof-trial"
 
 
 class Outcome(IntEnum):
@@ -23,9 +23,9 @@ class Outcome(IntEnum):
     NEVER_READ = 4
 
 
-def outcome(upgrade: Upgrade, path: FieldPath, default: Any) -> Outcome:
+def try_value(upgrade: Upgrade, path: FieldPath, default: Any) -> Outcome:
     """Set a non-default value at `path` in both charts, and classify the effect."""
-    other = _other(default)
+    other = _other_value(default)
     if refuses(upgrade, path, other) and refuses(upgrade, path, default):
         return Outcome.REFUSED
     if _bodies_with(upgrade.new, path, other) != _bodies(upgrade.new):
@@ -52,14 +52,16 @@ def _bodies_with(release: Release, path: FieldPath, value: Any) -> list[Mapping[
         return None
 
 
-def _other(value: Any) -> Any:
+def _other_value(value: Any) -> Any:
     """Return a different value of the same shape."""
     if isinstance(value, Mapping) and value:
-        return {key: _other(inner) for key, inner in value.items()}
+        return {key: _other_value(inner) for key, inner in value.items()}
     if isinstance(value, bool):
         return not value
     if isinstance(value, int | float):
         return value + 1
     if isinstance(value, str) or value is None:
-        return _MARK
-    return {_MARK: _MARK} if isinstance(value, Mapping) else [*value, _MARK]
+        return _MARKER
+    if isinstance(value, Mapping):
+        return {_MARKER: _MARKER}
+    return [*value, _MARKER]

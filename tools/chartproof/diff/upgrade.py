@@ -12,8 +12,8 @@ from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.pinning import Draw, render_pinned
 from chartproof.chart.release import Release
-from chartproof.diff.baseline import split
-from chartproof.diff.pairing import Pairing, Resource, pair, with_string_data_merged
+from chartproof.diff.baseline import split_upgrade
+from chartproof.diff.pairing import Pairing, Resource, pair_objects, with_string_data_merged
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.hooks import INSTALL, events, is_deleted
 
@@ -47,9 +47,9 @@ def simulate_install(chart: Chart, case: Case, variant: int = 0) -> Release:
 def simulate_upgrade(installed: Release, chart: Chart, case: Case) -> Upgrade:
     """Render a case as an upgrade of `installed`. Raises the same errors as `render`."""
     new = render_upgrade(installed, chart, case.values)
-    baseline = new if chart.contents == installed.chart.contents else _baseline(installed)
-    routine, objects = split(_objects(installed), _objects(baseline), _objects(new))
-    hooks = pair(_hooks(baseline), _hooks(new), may_be_renamed=False)
+    baseline = new if chart.contents == installed.chart.contents else _render_baseline(installed)
+    routine, objects = split_upgrade(_objects(installed), _objects(baseline), _objects(new))
+    hooks = pair_objects(_hooks(baseline), _hooks(new), may_be_renamed=False)
     return Upgrade(case, installed, baseline, new, objects, routine, hooks)
 
 
@@ -83,13 +83,17 @@ def _first_equal(document: Manifest) -> Manifest:
     return document
 
 
-def applied(release: Release) -> list[Manifest]:
+def applied_objects(release: Release) -> list[Manifest]:
     """Return the objects that an install or upgrade leaves in the cluster, including hooks."""
     running = UPGRADE_EVENTS if release.options.is_upgrade else _INSTALL_EVENTS
-    return [it for it in release.manifests if events(it) & running and not is_deleted(it)]
+    return [
+        manifest
+        for manifest in release.manifests
+        if events(manifest) & running and not is_deleted(manifest)
+    ]
 
 
-def _baseline(installed: Release) -> Release:
+def _render_baseline(installed: Release) -> Release:
     try:
         # The install has already validated these values.
         return render_upgrade(installed, installed.chart.without_schema, installed.values)
@@ -98,11 +102,13 @@ def _baseline(installed: Release) -> Release:
 
 
 def _objects(release: Release) -> list[Resource]:
-    return [Resource.of(it) for it in release.manifests if not it.is_hook]
+    return [
+        Resource.from_manifest(manifest) for manifest in release.manifests if not manifest.is_hook
+    ]
 
 
 def _hooks(release: Release) -> list[Resource]:
-    return [Resource.of(it) for it in release.hooks]
+    return [Resource.from_manifest(manifest) for manifest in release.hooks]
 
 
 @lru_cache(maxsize=8)
@@ -113,7 +119,7 @@ def _may_look_up(chart: Chart) -> bool:
 
 def _as_stored(release: Release) -> Iterator[str]:
     """Yield the release's objects as JSON, as the API server would return them."""
-    for manifest in applied(release):
+    for manifest in applied_objects(release):
         if manifest.api_version and manifest.kind and manifest.name:
             metadata = {"namespace": manifest.namespace, **manifest.metadata}
             body = {**with_string_data_merged(manifest.body), "metadata": metadata}

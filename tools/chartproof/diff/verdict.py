@@ -7,20 +7,20 @@ from functools import partial
 
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.diff.addresses import addresses
-from chartproof.diff.cases import CaseSelection, cases_of_both
+from chartproof.diff.addresses import find_broken_addresses
+from chartproof.diff.cases import CaseSelection, select_cases
 from chartproof.diff.change import Change, Level, merge_cases, needed_version
-from chartproof.diff.credentials import credentials
-from chartproof.diff.failures import format_error, render_failure, reuse_values
-from chartproof.diff.invalid import invalid_objects
-from chartproof.diff.loss import losses, scale, volumes
+from chartproof.diff.credentials import find_replaced_secrets
+from chartproof.diff.failures import find_reuse_values_failure, format_error, render_failure
+from chartproof.diff.invalid import find_invalid_objects
+from chartproof.diff.loss import find_abandoned_claims, find_removed_objects, find_scale_downs
 from chartproof.diff.metadata import metadata_changes
-from chartproof.diff.objects import hooks, objects, refusals
-from chartproof.diff.restarts import images, restarts
-from chartproof.diff.schema import definitions, schema_changes
-from chartproof.diff.secrets import secrets_of, without_secrets
+from chartproof.diff.objects import find_changed_hooks, find_changed_objects, find_immutable_changes
+from chartproof.diff.restarts import find_image_changes, find_restarts
+from chartproof.diff.schema import find_crd_changes, schema_changes
+from chartproof.diff.secrets import collect_secrets, without_secrets
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
-from chartproof.diff.values import ignored_values, value_changes
+from chartproof.diff.values import find_ignored_values, value_changes
 from chartproof.errors import ChartproofError, InputError
 from chartproof.semver import Version
 from chartproof.threads import parallel_map
@@ -28,28 +28,28 @@ from chartproof.threads import parallel_map
 Check = Callable[[Upgrade], Iterator[Change]]
 
 OBJECT_CHECKS: Sequence[Check] = (
-    refusals,
-    losses,
-    volumes,
-    scale,
-    addresses,
-    images,
-    restarts,
-    objects,
+    find_immutable_changes,
+    find_removed_objects,
+    find_abandoned_claims,
+    find_scale_downs,
+    find_broken_addresses,
+    find_image_changes,
+    find_restarts,
+    find_changed_objects,
 )
 """The checks that run twice on each case: on its routine changes, and on the others."""
 RELEASE_CHECKS: Sequence[Check] = (
-    invalid_objects,
-    credentials,
-    hooks,
-    definitions,
-    ignored_values,
-    reuse_values,
+    find_invalid_objects,
+    find_replaced_secrets,
+    find_changed_hooks,
+    find_crd_changes,
+    find_ignored_values,
+    find_reuse_values_failure,
 )
 """The checks that run once on each case."""
 
 _REPORTED_ONCE = ("value-removed", "value-renamed", "value-retyped", "default-removed")
-TRIALS = 6
+_MAX_TRIAL_CASES = 6
 """How many cases to test a removed value in. Each costs up to four renders."""
 
 
@@ -75,8 +75,8 @@ class Verdict:
     def level(self) -> Level:
         """The highest level of any change. Any changed file is at least a patch."""
         level = max((change.level for change in self.changes), default=Level.NONE)
-        is_other = self.old.files != self.new.files
-        return max(level, Level.PATCH) if is_other else level
+        has_changed_files = self.old.files != self.new.files
+        return max(level, Level.PATCH) if has_changed_files else level
 
     @property
     def needed(self) -> Version | None:
@@ -99,17 +99,26 @@ class Verdict:
 
 
 def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = None) -> Verdict:
-    """Rate an upgrade. Raises InputError for an unknown case or missing subcharts."""
+    """Rate an upgrade. Raises InputError for an unknown case or missing subcharts.
+
+    Example:
+        old, new = Chart.load("shop-1.0.0.tgz"), Chart.load("shop")
+        verdict = compare_charts(old, new)
+        for change in verdict.changes:
+            print(change.level, change.subject, change.message)
+        assert verdict.is_bump_enough
+    """
     for chart in (old, new):
         if missing := chart.missing_dependencies:
             names, path = ", ".join(missing), shlex.quote(str(chart.path))
             raise InputError(
                 f"{chart.path / 'charts'}: lacks {names}: run helm dependency build {path}"
             )
+
     upgrades: list[Upgrade] = []
     skipped: list[Skipped] = []
     by_case: list[tuple[str, Sequence[Change]]] = []
-    cases = cases_of_both(old, new, selection or CaseSelection())
+    cases = select_cases(old, new, selection or CaseSelection())
     outcomes = parallel_map(partial(_compare_case, old, new), cases)
     for case, outcome in zip(cases, outcomes, strict=True):
         if isinstance(outcome, Skipped):
@@ -119,25 +128,29 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
         by_case.append((case.name, changes))
         if upgrade is not None:
             upgrades.append(upgrade)
+
     compared = [name for name, _ in by_case]
-    of_charts = [*metadata_changes(old, new), *_of_values(old, new, upgrades)]
-    merged = merge_cases([*by_case, ("", of_charts)])
-    secrets = secrets_of(release for it in upgrades for release in (it.old, it.new))
-    return Verdict(old, new, [without_secrets(it, secrets) for it in merged], compared, skipped)
+    chart_changes = [*metadata_changes(old, new), *_compare_values(old, new, upgrades)]
+    merged = merge_cases([*by_case, ("", chart_changes)])
+    secrets = collect_secrets(
+        release for upgrade in upgrades for release in (upgrade.old, upgrade.new)
+    )
+    hidden = [without_secrets(change, secrets) for change in merged]
+    return Verdict(old, new, hidden, compared, skipped)
 
 
-def _of_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list[Change]:
-    defaults = list(value_changes(old, new, upgrades[:TRIALS]))
+def _compare_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list[Change]:
+    default_changes = list(value_changes(old, new, upgrades[:_MAX_TRIAL_CASES]))
     # A removed or retyped key also narrows the schema. Report it only once.
-    reported = {change.field for change in defaults if change.rule in _REPORTED_ONCE}
-    of_schema = [it for it in schema_changes(old, new) if not _is_reported(it, reported)]
-    return defaults + of_schema
+    reported = {change.field for change in default_changes if change.rule in _REPORTED_ONCE}
+    schema = [change for change in schema_changes(old, new) if not _is_reported(change, reported)]
+    return default_changes + schema
 
 
 def _is_reported(change: Change, reported: set[str]) -> bool:
     if change.rule not in ("value-refused", "value-narrowed", "value-required"):
         return False
-    return any(f"{change.field}.".startswith((f"{it}.", f"{it}[")) for it in reported)
+    return any(f"{change.field}.".startswith((f"{field}.", f"{field}[")) for field in reported)
 
 
 def _compare_case(
@@ -152,7 +165,8 @@ def _compare_case(
         upgrade = simulate_upgrade(installed, new, case)
     except ChartproofError as error:
         failure = render_failure(error, installed, new)
-        return None, [without_secrets(failure, secrets_of([installed]))]
+        return None, [without_secrets(failure, collect_secrets([installed]))]
+
     changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]
     return upgrade, [*changes, *_routine_changes(upgrade)]
 
@@ -161,7 +175,7 @@ def _routine_changes(upgrade: Upgrade) -> Iterator[Change]:
     routine = replace(upgrade, objects=upgrade.routine)
     for check in OBJECT_CHECKS:
         for change in check(routine):
-            # `credentials` already names each replaced key of a Secret.
+            # `find_replaced_secrets` already names each replaced key of a Secret.
             is_secret = change.rule == "object-changes" and change.subject.startswith("Secret/")
             if not is_secret:
                 yield change.as_routine()

@@ -8,7 +8,7 @@ from typing import Any
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level, is_digest
 from chartproof.diff.failures import REUSE_VALUES
-from chartproof.diff.schema_comparison import cut
+from chartproof.diff.schema_comparison import truncate
 from chartproof.diff.verdict import Verdict
 from chartproof.terminal import pluralize, sanitize
 from chartproof.text_diff import NEW, OLD, PATH, Line, difference
@@ -31,13 +31,14 @@ def format_charts(verdict: Verdict) -> str:
 def conclusion(verdict: Verdict) -> Iterator[str]:
     """Yield the level, any failing cases, and whether the version bump is large enough."""
     counts = Counter(change.level for change in verdict.changes)
-    steps = (Level.MAJOR, Level.MINOR, Level.PATCH)
-    summary = ", ".join(f"{counts[level]} {level}" for level in steps if counts[level])
+    levels = (Level.MAJOR, Level.MINOR, Level.PATCH)
+    summary = ", ".join(f"{counts[level]} {level}" for level in levels if counts[level])
     if not summary and verdict.level is Level.PATCH:
         summary = "files change, but a running release does not"
         if any(change.is_routine for change in verdict.changes):
             summary = "files change, but a running release only as in every upgrade"
     yield f"verdict: {verdict.level}" + (f" ({summary})" if summary else "")
+
     if not verdict.cases:
         yield "no release was compared: the old chart rejects every case; pass --values"
     if refused := [change for change in verdict.changes if change.is_refused]:
@@ -45,6 +46,7 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
         yield f"the upgrade fails in {', '.join(cases)}"
     if any(change.rule == REUSE_VALUES for change in verdict.changes):
         yield "the upgrade fails with --reuse-values"
+
     version = verdict.new.version
     if verdict.level is Level.NONE:
         scope = " in the chart" if verdict.changes else ""
@@ -69,38 +71,41 @@ def format_cases(change: Change, verdict: Verdict) -> str:
 def format_difference(field: FieldChange) -> str:
     """Write a difference in one line."""
     name = f"{field.name}: " if field.path else ""
-    if lines := _compared(field):
+    if lines := _line_diff(field):
         if isinstance(field.old, list):
-            return name + ", ".join(cut(f"{it.mark}{it.text}") for it in lines)
-        removed, added = (sum(it.mark == mark for it in lines) for mark in (OLD, NEW))
+            return name + ", ".join(truncate(f"{line.mark}{line.text}") for line in lines)
+        removed = sum(line.mark == OLD for line in lines)
+        added = sum(line.mark == NEW for line in lines)
         return f"{name}{pluralize(removed, 'line')} removed, {added} added"
-    sides = (
-        f'"{it[:8]}..."' if is_digest(it) else cut(_value(it)) for it in (field.old, field.new)
-    )
-    return name + " -> ".join(sides)
+
+    return f"{name}{_abbreviate(field.old)} -> {_abbreviate(field.new)}"
+
+
+def _abbreviate(value: Any) -> str:
+    return f'"{value[:8]}..."' if is_digest(value) else truncate(_format_value(value))
 
 
 def diff_lines(field: FieldChange) -> Iterator[str]:
     """Write a difference as lines of a diff, under its path."""
     yield f"@ {field.name}"
-    if lines := _compared(field):
+    if lines := _line_diff(field):
         yield from (str(line) for line in lines)
         return
     for mark, side in ((OLD, field.old), (NEW, field.new)):
         if side is not MISSING:
-            yield f"{mark} {_value(side)}"
+            yield f"{mark} {_format_value(side)}"
 
 
-def _compared(field: FieldChange) -> list[Line]:
+def _line_diff(field: FieldChange) -> list[Line]:
     """Diff multi-line strings or lists. Return [] for anything else."""
     old, new = field.old, field.new
     if isinstance(old, str) and isinstance(new, str) and "\n" in old + new:
         return [line for line in difference(old, new) if line.mark != PATH]
     if isinstance(old, list) and isinstance(new, list):
-        before, after = ("\n".join(map(_value, side)) for side in (old, new))
+        before, after = ("\n".join(map(_format_value, side)) for side in (old, new))
         return [line for line in difference(before, after) if line.mark in (OLD, NEW)]
     return []
 
 
-def _value(value: Any) -> str:
+def _format_value(value: Any) -> str:
     return "nothing" if value is MISSING else json.dumps(value, ensure_ascii=False)

@@ -133,7 +133,8 @@ def _type_problem(schema: Schema, value: Any) -> str | None:
     if found in expected or (found == "integer" and expected == ["number"]):
         return None
     advice = ": quote it" if expected == ["string"] and isinstance(value, int | float) else ""
-    return f"is {_TYPE_NAMES.get(found, f'a {found}')} where {' or '.join(expected)} is expected{advice}"
+    actual = _TYPE_NAMES.get(found, f"a {found}")
+    return f"is {actual} where {' or '.join(expected)} is expected{advice}"
 
 
 def _range_problems(schema: Schema, value: Any) -> Iterator[str]:

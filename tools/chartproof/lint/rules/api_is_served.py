@@ -86,11 +86,12 @@ def _find_removal(api: tuple[str, str], current: Schemas) -> Schemas | None:
 
 
 def _not_served(manifest: Manifest, current: Schemas) -> Finding:
+    version = format_version(current.version)
     kinds = {kind for api_version, kind in current.kinds if api_version == manifest.api_version}
     return Finding.at(
         manifest,
         ("apiVersion",),
-        f"Kubernetes {format_version(current.version)} has no {manifest.api_version} {manifest.kind}, "
+        f"Kubernetes {version} has no {manifest.api_version} {manifest.kind}, "
         f"{_alternative(manifest.kind, current)}",
         hint=nearest(manifest.kind, kinds),
     )
