@@ -46,8 +46,8 @@ def load_charts(old: str, new: str, source: Source) -> Iterator[tuple[Chart, Cha
         yield before, _load(new, old, Path(folder, "new"), replace(source, version=None))
 
 
-def _load(reference: str, other: str, destination: Path, source: Source) -> Chart:
-    """Load a chart, downloading or unpacking it to `destination` if needed."""
+def _load(reference: str, other: str, target: Path, source: Source) -> Chart:
+    """Load a chart, downloading or unpacking it to `target` if needed."""
     path = Path(reference)
     may_be_remote = ":" in reference or (source.repo and "@" in reference)
     if may_be_remote and path.exists() and not reference.startswith(("/", "./", "../")):
@@ -59,51 +59,49 @@ def _load(reference: str, other: str, destination: Path, source: Source) -> Char
     if path.is_dir():
         return Chart.load(path)
 
-    destination.mkdir()
+    target.mkdir()
     if path.is_file():
-        return _unpack(path, destination)
+        return _unpack(path, target)
     if reference.startswith(GIT):
-        work_dir = Path(other) if Path(other).is_dir() else Path()
-        return _load_revision(
-            reference.removeprefix(GIT), _path_in_repository(other), destination, work_dir
-        )
+        cwd = Path(other) if Path(other).is_dir() else Path()
+        return _load_revision(reference.removeprefix(GIT), _path_in_repository(other), target, cwd)
     if reference.startswith(OCI) or _URL.fullmatch(reference):
-        return _pull(reference, destination, replace(source, repo=None))
+        return _pull(reference, target, replace(source, repo=None))
     if source.repo:
-        return _pull(reference, destination, source)
+        return _pull(reference, target, source)
 
     name, colon, chart_path = reference.partition(":")
     if colon:
-        return _load_revision(name, chart_path, destination, Path())
+        return _load_revision(name, chart_path, target, Path())
     raise InputError(f"{reference}: no such file or folder; expected {FORMS}")
 
 
-def _unpack(archive: Path, destination: Path) -> Chart:
+def _unpack(archive: Path, target: Path) -> Chart:
     """Unpack and load an archive. Cases can only be read from a folder."""
     try:
-        helm_sdk.expand(archive, destination)
+        helm_sdk.expand(archive, target)
     except helm_sdk.SdkError as error:
         raise InputError(f"{archive}: not a chart archive: {error}") from error
 
-    (folder,) = destination.iterdir()
-    (destination / ".git").mkdir(exist_ok=True)  # marks how far the paths of cases may lead
+    (folder,) = target.iterdir()
+    (target / ".git").mkdir(exist_ok=True)  # marks how far the paths of cases may lead
     # Helm ignores some files of a folder, but none of an archive.
     return replace(Chart.load(archive), path=folder)
 
 
-def _pull(reference: str, destination: Path, source: Source) -> Chart:
+def _pull(reference: str, target: Path, source: Source) -> Chart:
     """Fetch an archive as `helm pull` does."""
     name, version = _split_version(reference, source)
     options = asdict(replace(source, version=version))
-    pull = partial(helm_sdk.pull, name, destination, registry_config=registry_config(), **options)
+    pull = partial(helm_sdk.pull, name, target, registry_config=registry_config(), **options)
     try:
         download(pull, INDEX_MIB if source.repo else ARCHIVE_MIB)
     except helm_sdk.SdkError as error:
         at = f" in {source.repo}" if source.repo else ""
         raise InputError(f"{reference}{at}: {error}") from error
 
-    (archive,) = destination.glob("*.tgz")
-    return _unpack(archive, destination / "unpacked")
+    (archive,) = target.glob("*.tgz")
+    return _unpack(archive, target / "unpacked")
 
 
 def _split_version(reference: str, source: Source) -> tuple[str, str | None]:
@@ -133,29 +131,29 @@ def _path_in_repository(reference: str) -> str:
     )
 
 
-def _load_revision(revision: str, path: str, destination: Path, work_dir: Path) -> Chart:
-    """Load a chart from a revision of the repository that contains `work_dir`. Raises InputError."""
-    tree = check_out(revision, destination, work_dir)
+def _load_revision(revision: str, path: str, target: Path, cwd: Path) -> Chart:
+    """Load a chart from a revision of the repository that contains `cwd`. Raises InputError."""
+    tree = check_out(revision, target, cwd)
     if path.startswith(("./", "../")) or path == ".":
-        path = os.path.relpath(work_dir.resolve() / path, Git(work_dir).top)
+        path = os.path.relpath(cwd.resolve() / path, Git(cwd).top)
     if not is_chart(tree / path):
         raise InputError(f"{revision}:{path}: no Chart.yaml there{_charts_hint(tree)}")
     return load_checked_out(tree, path, revision)
 
 
-def check_out(revision: str, destination: Path, work_dir: Path) -> Path:
-    """Write a revision of the repository that contains `work_dir` below `destination`, and return its root.
+def check_out(revision: str, target: Path, cwd: Path) -> Path:
+    """Write a revision of the repository that contains `cwd` below `target`, and return its root.
 
     The whole tree is written, so that links work. The work tree and index don't change. Raises
     InputError.
     """
-    top = Git(work_dir).top
+    top = Git(cwd).top
     verify = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{object}}")
     if top is None or Git(top).try_output(*verify) is None:
-        raise InputError(f"{revision}: no such revision in the repository at {work_dir.absolute()}")
+        raise InputError(f"{revision}: no such revision in the repository at {cwd.absolute()}")
 
-    tree = destination / "tree"
-    index = {"GIT_INDEX_FILE": str(destination / "index")}
+    tree = target / "tree"
+    index = {"GIT_INDEX_FILE": str(target / "index")}
     Git(top).output("read-tree", revision, env=index)
     (tree / ".git").mkdir(parents=True)  # marks how far links may lead
     # With --prefix instead, the .gitattributes of today's work tree would apply.

@@ -47,7 +47,7 @@ def collect_secrets(releases: Iterable[Release]) -> list[str]:
 
 
 def without_secrets(change: Change, secrets: list[str]) -> Change:
-    """Hide the result of `collect_secrets` in a change, and what looks like a secret in its fields."""
+    """Hide the known `secrets` in a change, and whatever looks like one in its fields."""
     return replace(
         change,
         message=_without_known(change.message, secrets),
