@@ -79,8 +79,8 @@ def test_invalid_schema_is_an_input_error(run: Run, charts: Sequence[Path]) -> N
     (charts[1] / "values.schema.json").write_text('{"type": 1}')
     ended = run(*charts)
     assert (ended.code, ended.out) == (2, "")
-    told = "values.schema.json of shop: invalid JSON schema at $.type: 1 is not valid"
-    assert ended.err.startswith(f"{charts[1]}: {told}")
+    expected = "values.schema.json of shop: invalid JSON schema at $.type: 1 is not valid"
+    assert ended.err.startswith(f"{charts[1]}: {expected}")
 
 
 def test_unknown_reference_is_an_input_error(run: Run, charts: Sequence[Path]) -> None:

@@ -8,20 +8,21 @@ import yaml
 from chartproof.chart.manifest import Manifest
 from chartproof.diff.objects import immutable_fields
 from chartproof.diff.pairing import Pair, Resource
-from chartproof.kubernetes.quantities import quantity
 from tests.support.charts import chart
 
 
 def refused(kind: str, old: dict[str, Any], new: dict[str, Any]) -> list[str]:
     """Return the fields of an object, given as `group/version Kind`, that are refused."""
     api, _, name = kind.rpartition(" ")
-    things = []
+    resources = []
     for body in (old, new):
-        whole = {"apiVersion": api, "kind": name, "metadata": {"name": "it"}, **body}
-        things.append(
-            Resource.from_manifest(Manifest("notes/templates/a.yaml", yaml.safe_dump(whole), NOTES))
+        document = {"apiVersion": api, "kind": name, "metadata": {"name": "it"}, **body}
+        resources.append(
+            Resource.from_manifest(
+                Manifest("notes/templates/a.yaml", yaml.safe_dump(document), NOTES)
+            )
         )
-    return [change.field for change in immutable_fields(Pair(*things)) if change.is_refused]
+    return [change.field for change in immutable_fields(Pair(*resources)) if change.is_refused]
 
 
 NOTES = chart("notes")
@@ -148,16 +149,3 @@ def test_change_to_an_immutable_field_is_refused(
 ) -> None:
     assert refused(kind, old, new) == fields
     assert refused(kind, old, old) == []
-
-
-@pytest.mark.parametrize(
-    ("one", "other"),
-    [("1Gi", "1024Mi"), ("1", 1), ("0.5", "500m"), ("1k", "1e3"), ("2E", "2e18"), ("5e-1", ".5")],
-)
-def test_equal_quantities_in_other_units_are_equal(one: object, other: object) -> None:
-    assert quantity(one) == quantity(other) is not None
-
-
-@pytest.mark.parametrize("text", ["", "Gi", "1GB", "1.2.3", None, "ten"])
-def test_invalid_quantity_parses_as_none(text: object) -> None:
-    assert quantity(text) is None

@@ -31,15 +31,15 @@ def rules(verdict: Verdict) -> set[str]:
 
 
 @pytest.mark.parametrize(
-    "fault", ["resources: {limits: {memory: 128MiB}}", "env: [{name: A, value: 1}]"]
+    "field", ["resources: {limits: {memory: 128MiB}}", "env: [{name: A, value: 1}]"]
 )
-def test_newly_invalid_object_fails_the_upgrade(fault: str, tmp_path: Path) -> None:
-    verdict = compare(tmp_path, POD % ("a", VALID), POD % ("b", f"{VALID}\n      {fault}"))
+def test_newly_invalid_object_fails_the_upgrade(field: str, tmp_path: Path) -> None:
+    verdict = compare(tmp_path, POD % ("a", VALID), POD % ("b", f"{VALID}\n      {field}"))
     assert "object-invalid" in rules(verdict)
     assert verdict.is_refused
 
 
-def test_fault_of_both_charts_is_not_reported(tmp_path: Path) -> None:
+def test_violation_in_both_charts_is_not_reported(tmp_path: Path) -> None:
     verdict = compare(tmp_path, POD % ("a", "image: ''"), POD % ("b", "image: ''"))
     assert "object-invalid" not in rules(verdict)
 

@@ -1,4 +1,4 @@
-"""Each planted upgrade gets the right verdict, in the right words."""
+"""Each upgrade in upgrades/ gets the expected level and report."""
 
 from dataclasses import replace
 from pathlib import Path

@@ -58,11 +58,11 @@ def colors(old: str, new: str, source: Source | None = None) -> tuple[str, str]:
         ("HEAD:./charts/shop", "charts/shop"),
     ],
 )
-def test_a_revision_is_held_against_the_folder_as_it_is(old: str, new: str) -> None:
+def test_revision_is_compared_with_the_work_tree(old: str, new: str) -> None:
     assert colors(old, new) == ("red", "green")
 
 
-def test_a_path_is_that_of_the_repository_wherever_one_stands(
+def test_revision_path_resolves_from_a_subfolder(
     repository: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     commit(repository)
@@ -72,14 +72,14 @@ def test_a_path_is_that_of_the_repository_wherever_one_stands(
     assert colors("git:v1.0.0", "shop") == ("red", "green")
 
 
-def test_a_revision_is_one_of_the_charts_own_repository(
+def test_revision_is_looked_up_in_the_charts_repository(
     repository: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
     assert colors("git:v1.0.0", str(repository / "charts/shop")) == ("red", "green")
 
 
-def test_the_work_tree_and_its_index_stay_as_they_are(repository: Path) -> None:
+def test_loading_a_revision_leaves_work_tree_and_index_unchanged(repository: Path) -> None:
     (repository / "charts/shop/new.yaml").write_text("")
     git(repository, "add", "charts/shop/new.yaml")
     before = git(repository, "status", "--porcelain")
@@ -87,7 +87,7 @@ def test_the_work_tree_and_its_index_stay_as_they_are(repository: Path) -> None:
     assert git(repository, "status", "--porcelain") == before != ""
 
 
-def test_the_cases_of_a_revision_come_along_whatever_an_export_would_leave_out(
+def test_revision_keeps_cases_that_are_marked_export_ignore(
     repository: Path,
 ) -> None:
     (repository / ".gitattributes").write_text("ci export-ignore\n")
@@ -97,7 +97,7 @@ def test_the_cases_of_a_revision_come_along_whatever_an_export_would_leave_out(
         assert before.case("blue").values == {"color": "blue"}
 
 
-def test_what_a_chart_links_to_and_depends_on_is_that_of_the_revision(repository: Path) -> None:
+def test_links_and_local_dependencies_come_from_the_revision(repository: Path) -> None:
     chart = repository / "charts/shop"
     (repository / "schema.json").write_text('{"type": "object"}')
     (chart / "values.schema.json").symlink_to("../../schema.json")
@@ -116,7 +116,7 @@ def test_what_a_chart_links_to_and_depends_on_is_that_of_the_revision(repository
 PAINT = "apiVersion: v2\nname: paint\nversion: 1.0.0\n"
 
 
-def test_a_chart_is_unpacked_for_its_cases_and_gone_afterwards(
+def test_archive_is_unpacked_for_its_cases_and_cleaned_up(
     repository: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     archive = helm_sdk.package(repository / "charts/shop", tmp_path, None, None)
@@ -148,7 +148,7 @@ def keys(old: str, new: str, source: Source) -> tuple[str, str]:
 
 
 @pytest.mark.needs("web", "helm4")
-def test_charts_of_a_classic_repository_go_by_name_and_version(published: str) -> None:
+def test_repository_chart_is_selected_by_name_and_version(published: str) -> None:
     source = Source(repo=published)
     assert keys("shop@1.0.0", "shop@1.1.0", source) == ("a", "b")
     assert keys("shop@1.0.0", "shop", source) == ("a", "b")
@@ -157,17 +157,19 @@ def test_charts_of_a_classic_repository_go_by_name_and_version(published: str) -
 
 
 @pytest.mark.needs("web", "helm4")
-def test_what_a_repository_does_not_have_is_reported_with_its_address(published: str) -> None:
-    with pytest.raises(InputError) as told:
+def test_missing_repository_chart_is_reported_with_its_url(published: str) -> None:
+    with pytest.raises(InputError) as error:
         keys("shop@3.0.0", "shop", Source(repo=published))
-    assert str(told.value).startswith(f"shop@3.0.0 in {published}: ")
-    assert 'chart "shop" version "3.0.0" not found' in str(told.value)
+    assert str(error.value).startswith(f"shop@3.0.0 in {published}: ")
+    assert 'chart "shop" version "3.0.0" not found' in str(error.value)
     with pytest.raises(InputError, match=r"shop-9\.tgz: .*404"):
         keys(f"{published}/shop-9.tgz", "shop", Source(repo=published))
 
 
 @pytest.mark.needs("web", "helm4")
-def test_subcharts_that_git_does_not_hold_are_fetched(published: str, repository: Path) -> None:
+def test_uncommitted_subcharts_of_a_revision_are_downloaded(
+    published: str, repository: Path
+) -> None:
     chart = repository / "charts/shop"
     asks = "apiVersion: v2\nname: mall\nversion: 1.0.0\ndependencies:\n  - name: shop\n"
     (chart / "Chart.yaml").write_text(f"{asks}    version: 1.0.0\n    repository: {published}\n")
@@ -197,7 +199,7 @@ def test_missing_subchart_is_downloaded_in_its_locked_version_and_replaced_once_
 
 
 @pytest.mark.needs("web")
-def test_a_huge_download_ends_in_one_line(tmp_path: Path) -> None:
+def test_download_over_the_size_limit_is_an_input_error(tmp_path: Path) -> None:
     with (tmp_path / "shop.tgz").open("wb") as sparse:
         sparse.truncate(1_500_000_000)
     with web_server(tmp_path) as url, pytest.raises(InputError, match=r"^.* limit of 512 MiB$"):
@@ -214,11 +216,11 @@ class Guarded(SimpleHTTPRequestHandler):
             super().do_GET()
 
     def log_message(self, *_: object) -> None:
-        """Say nothing."""
+        """Keep the log quiet."""
 
 
 @pytest.mark.needs("helm4")
-def test_a_classic_repository_is_open_to_a_name_and_password(tmp_path: Path) -> None:
+def test_private_repository_accepts_username_and_password(tmp_path: Path) -> None:
     packed(tmp_path)
     subprocess.run([HELM4.path(), "repo", "index", tmp_path], check=True, capture_output=True)
     with ThreadingHTTPServer(("127.0.0.1", 0), partial(Guarded, directory=tmp_path)) as server:
@@ -234,7 +236,7 @@ def test_a_classic_repository_is_open_to_a_name_and_password(tmp_path: Path) -> 
 
 
 @pytest.mark.needs("registry", "helm3")
-def test_charts_of_a_registry_go_by_tag_digest_or_version(tmp_path: Path) -> None:
+def test_registry_chart_is_selected_by_tag_digest_or_version(tmp_path: Path) -> None:
     with registry(tmp_path / "registry") as host:
         digests = []
         for version, key in (("1.0.0", "a"), ("1.1.0+x.2", "b")):
@@ -253,7 +255,7 @@ def test_charts_of_a_registry_go_by_tag_digest_or_version(tmp_path: Path) -> Non
 
 @pytest.mark.usefixtures("repository")
 @pytest.mark.parametrize(
-    ("old", "told"),
+    ("old", "message"),
     [
         ("charts/shopp", "charts/shopp: no such file or folder; expected a folder, an archive"),
         ("charts", "charts: not a chart, it has no Chart.yaml"),
@@ -264,31 +266,31 @@ def test_charts_of_a_registry_go_by_tag_digest_or_version(tmp_path: Path) -> Non
         ("--upload-pack=x:charts/shop", "--upload-pack=x: no such revision"),
     ],
 )
-def test_a_reference_that_leads_nowhere_is_reported(old: str, told: str) -> None:
+def test_invalid_reference_is_an_input_error(old: str, message: str) -> None:
     Path("schema.json").write_text("{}")
     with pytest.raises(InputError) as error:
         colors(old, "charts/shop")
-    assert str(error.value).startswith(told)
+    assert str(error.value).startswith(message)
 
 
 @pytest.mark.usefixtures("repository")
-def test_a_revision_without_a_path_needs_a_folder_beside_it(tmp_path: Path) -> None:
-    with pytest.raises(InputError) as told:
+def test_revision_without_path_needs_the_other_chart_to_be_a_tracked_folder(tmp_path: Path) -> None:
+    with pytest.raises(InputError) as error:
         colors("git:v1.0.0", "git:HEAD")
-    assert "git:REVISION needs the other chart to be a folder" in str(told.value)
+    assert "git:REVISION needs the other chart to be a folder" in str(error.value)
     outside = write_chart(tmp_path / "outside", {}).path
     with pytest.raises(InputError, match="outside: git:REVISION needs a folder tracked by git"):
         colors("git:v1.0.0", str(outside))
 
 
 @pytest.mark.usefixtures("repository")
-def test_a_folder_is_read_where_it_is() -> None:
+def test_folder_is_loaded_in_place() -> None:
     with load_charts("charts/shop", "charts/shop", Source()) as (before, _):
         assert before.path == Path("charts/shop")
 
 
 @pytest.mark.needs("registry", "helm4")
-def test_a_private_registry_is_open_to_who_has_logged_in_with_helm(
+def test_private_registry_accepts_helm_login_or_password(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     archive = packed(tmp_path)
@@ -314,7 +316,7 @@ def test_a_private_registry_is_open_to_who_has_logged_in_with_helm(
 
 
 @pytest.mark.needs("registry", "helm4")
-def test_a_certificate_of_an_authority_of_ones_own_is_taken_by_ssl_cert_file(
+def test_private_certificate_authority_is_trusted_through_ssl_cert_file(
     tmp_path: Path,
 ) -> None:
     archive = packed(tmp_path)

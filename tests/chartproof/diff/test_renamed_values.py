@@ -25,6 +25,8 @@ from chartproof.diff.values import guess_new_name
 def test_removed_value_matches_the_most_similar_added_one_or_none(
     gone: str, default: Any, added: dict[str, Any], found: str | None
 ) -> None:
-    offers = [(tuple(".".join(map(str, path)).split(".")), value) for path, value in paths(added)]
-    near = guess_new_name((tuple(gone.split(".")), default), offers)
-    assert (near and ".".join(map(str, near))) == found
+    candidates = [
+        (tuple(".".join(map(str, path)).split(".")), value) for path, value in paths(added)
+    ]
+    guess = guess_new_name((tuple(gone.split(".")), default), candidates)
+    assert (guess and ".".join(map(str, guess))) == found

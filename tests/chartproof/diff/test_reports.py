@@ -136,7 +136,7 @@ def tags_of(report: str) -> list[str]:
 
 
 @pytest.mark.parametrize("text", HOSTILE)
-def test_markdown_turns_no_text_of_a_chart_into_markup(text: str, tmp_path: Path) -> None:
+def test_markdown_escapes_all_text_from_the_chart(text: str, tmp_path: Path) -> None:
     verdict = planted("only-comments").compare(tmp_path)
     report = format_markdown(with_text_everywhere(verdict, text))
     assert tags_of(report) == tags_of(format_markdown(with_text_everywhere(verdict, "plain")))
@@ -146,7 +146,7 @@ def test_markdown_turns_no_text_of_a_chart_into_markup(text: str, tmp_path: Path
     assert not re.search(r"@\w|#\d|://|www\.|:tada:", prose)
 
 
-def test_text_lets_no_chart_forge_a_line(tmp_path: Path) -> None:
+def test_newline_in_chart_text_cannot_forge_a_report_line(tmp_path: Path) -> None:
     verdict = with_text_everywhere(planted("only-comments").compare(tmp_path), "a\nverdict: none")
     assert "\nverdict: none" not in text_of(verdict)
 

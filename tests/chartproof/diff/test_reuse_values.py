@@ -30,7 +30,7 @@ def test_guarded_new_value_passes(tmp_path: Path) -> None:
     assert failures(tmp_path, {}, new) == []
 
 
-def test_old_default_is_still_there(tmp_path: Path) -> None:
+def test_value_with_an_old_default_passes(tmp_path: Path) -> None:
     new = {"values.yaml": f"{STATS}\nport: 1", "templates/a.yaml": UNGUARDED}
     assert failures(tmp_path, {"values.yaml": STATS}, new) == []
 

@@ -1,4 +1,4 @@
-"""Cached results are what lint found, and anything that may change them makes it lint again."""
+"""The lint cache: it returns the same results, and any change of its inputs invalidates it."""
 
 import json
 import os
@@ -76,7 +76,7 @@ def test_cached_results_are_reported_in_every_format(run: Run, linted: Mock) -> 
     assert "chart/templates/service.yaml:6: error" in cached[0].out
 
 
-def test_a_change_of_the_chart_is_linted(run: Run, linted: Mock) -> None:
+def test_editing_any_chart_file_invalidates_the_cache(run: Run, linted: Mock) -> None:
     write("chartproof.yaml", "cases: {more: {values: ../more.yaml, objects: ../object.yaml}}")
     changes = {
         "templates/service.yaml": SERVICE.replace("web", "shop"),
@@ -101,7 +101,7 @@ def test_a_change_of_the_chart_is_linted(run: Run, linted: Mock) -> None:
     assert linted.call_count == count + 1
 
 
-def test_a_change_beside_the_chart_is_linted(run: Run, linted: Mock) -> None:
+def test_editing_a_file_outside_the_chart_invalidates_the_cache(run: Run, linted: Mock) -> None:
     write("chartproof.yaml", "cases: {more: {values: ../more.yaml, objects: ../object.yaml}}")
     run("-f", "more.yaml")
     write("../more.yaml", "port: 99\n")
@@ -113,7 +113,7 @@ def test_a_change_beside_the_chart_is_linted(run: Run, linted: Mock) -> None:
     assert linted.call_count == 4
 
 
-def test_other_options_and_another_chartproof_are_another_lint(
+def test_other_options_or_chartproof_version_invalidate_the_cache(
     run: Run, linted: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     run()
@@ -121,12 +121,12 @@ def test_other_options_and_another_chartproof_are_another_lint(
     for count, option in enumerate(options, 2):
         assert run(option) == run(option)
         assert linted.call_count == count
-    monkeypatch.setattr(cache, "_program", lambda: ["a later one"])
+    monkeypatch.setattr(cache, "_program_identity", lambda: ["a later one"])
     run()
     assert linted.call_count == count + 1
 
 
-def test_the_same_chart_elsewhere_is_reported_with_its_own_paths(run: Run, linted: Mock) -> None:
+def test_copy_of_a_chart_does_not_share_its_cache(run: Run, linted: Mock) -> None:
     run()
     shutil.copytree("chart", "copy/chart")
     os.chdir("copy")
@@ -134,7 +134,7 @@ def test_the_same_chart_elsewhere_is_reported_with_its_own_paths(run: Run, linte
     assert linted.call_count == 2
 
 
-def test_a_damaged_result_is_linted_again(run: Run, linted: Mock) -> None:
+def test_damaged_cache_file_is_a_miss(run: Run, linted: Mock) -> None:
     first = run()
     (entry,) = Path("results").iterdir()
     entry.write_bytes(entry.read_bytes()[:-9])
@@ -142,13 +142,13 @@ def test_a_damaged_result_is_linted_again(run: Run, linted: Mock) -> None:
     assert linted.call_count == 2
 
 
-def test_what_cannot_be_linted_is_not_cached(run: Run) -> None:
+def test_input_error_is_not_cached(run: Run) -> None:
     write("chartproof.yaml", "waivers: [{rule: no-such-rule, reason: none}]\n")
     assert [run().code, run().code] == [2, 2]
     assert not Path("results").exists()
 
 
-def test_a_chart_that_is_edited_during_the_run_is_not_cached(run: Run, linted: Mock) -> None:
+def test_chart_edited_during_the_run_is_not_cached(run: Run, linted: Mock) -> None:
     def edit(*_: object, **__: object) -> object:
         write("ci/other-values.yaml", "port: 80\n")
         return DEFAULT
@@ -158,7 +158,7 @@ def test_a_chart_that_is_edited_during_the_run_is_not_cached(run: Run, linted: M
     assert not Path("results").exists()
 
 
-def test_new_values_from_a_pipe_are_linted(run: Run, linted: Mock) -> None:
+def test_new_values_from_a_pipe_invalidate_the_cache(run: Run, linted: Mock) -> None:
     os.mkfifo("pipe")
     for count in (1, 2):
         with ThreadPoolExecutor() as pool:
@@ -167,7 +167,7 @@ def test_new_values_from_a_pipe_are_linted(run: Run, linted: Mock) -> None:
         assert linted.call_count == count
 
 
-def test_an_archive_is_cached_too(run: Run, linted: Mock) -> None:
+def test_archive_is_cached_until_it_changes(run: Run, linted: Mock) -> None:
     for version in ("1.0.0", "2.0.0"):
         helm_sdk.package(Path("chart"), Path("dist"), version, None)
     shutil.rmtree("chart")
@@ -180,9 +180,7 @@ def test_an_archive_is_cached_too(run: Run, linted: Mock) -> None:
 
 
 @pytest.mark.parametrize("target", ["/dev/zero", "/usr", "."])
-def test_a_link_that_helm_ignores_is_not_followed_endlessly(
-    run: Run, linted: Mock, target: str
-) -> None:
+def test_helmignored_link_is_not_followed(run: Run, linted: Mock, target: str) -> None:
     write(".helmignore", "one\nother\n")
     before = run()
     for name in ("one", "other"):

@@ -1,4 +1,4 @@
-"""Lint renders keys, certificates and hashes that are made already."""
+"""Lint replaces the slow functions that generate keys, certificates and hashes."""
 
 from pathlib import Path
 
@@ -28,7 +28,7 @@ PAIR = "{{ $c := %s }}{{ (buildCustomCert (b64enc $c.Cert) (b64enc $c.Key)).Key 
         ("{{ `genCA bcrypt` }} bcrypt", "genCA bcrypt bcrypt"),
     ],
 )
-def test_a_key_is_made_already_and_of_the_same_kind(
+def test_fake_key_is_constant_and_has_the_real_format(
     tmp_path: Path, template: str, kind: str
 ) -> None:
     chart = write_chart(tmp_path, {"templates/a.txt": template, "values.yaml": "days: 9"})
@@ -42,7 +42,7 @@ def test_a_key_is_made_already_and_of_the_same_kind(
     assert made.files == chart.files
 
 
-def test_arguments_count_as_read_and_a_hash_of_nothing_as_a_fault(tmp_path: Path) -> None:
+def test_fake_functions_still_read_and_check_their_arguments(tmp_path: Path) -> None:
     template = """\
 {{ $ca := genCA `a` 9 -}}
 a: {{ (genSignedCert .Values.name nil nil 9 (genCA .Values.above .Values.days)).Cert | b64enc }}
@@ -51,19 +51,27 @@ c: {{ .Values.login | htpasswd .Values.user }}
 """
     values = "{name: a, above: b, days: 9, password: c, login: d, user: e}"
     files = {"templates/a.yaml": template, "values.yaml": values}
-    found = [it for it in lint(write_chart(tmp_path, files), [Case("it")]) if it.rule != HELM]
-    assert [it.message for it in found if it.rule == "value-is-read"] == []
-    assert any(it.message.startswith("null for password breaks") for it in found)
+    found = [
+        finding
+        for finding in lint(write_chart(tmp_path, files), [Case("it")])
+        if finding.rule != HELM
+    ]
+    assert [finding.message for finding in found if finding.rule == "value-is-read"] == []
+    assert any(finding.message.startswith("null for password breaks") for finding in found)
 
 
-def test_lint_tells_where_a_key_cannot_be_made(tmp_path: Path) -> None:
+def test_invalid_argument_of_real_function_is_reported(tmp_path: Path) -> None:
     files = {"templates/a.yaml": "a: {{ (genCA .Values.name 9).Cert | b64enc }}", "values.yaml": ""}
-    (finding,) = (it for it in lint(write_chart(tmp_path, files), [Case("it")]) if it.rule != HELM)
+    (finding,) = (
+        finding
+        for finding in lint(write_chart(tmp_path, files), [Case("it")])
+        if finding.rule != HELM
+    )
     assert finding.rule == "templates-render"
     assert "genCA" in finding.message
 
 
-def test_a_generated_key_is_not_mistaken_for_the_chart_version(tmp_path: Path) -> None:
+def test_generated_key_is_not_reported_as_immutable_change(tmp_path: Path) -> None:
     pod = "{apiVersion: v1, kind: Pod, spec: {hostname: {{ genPrivateKey `ecdsa` | sha1sum }}}}"
     findings = lint(write_chart(tmp_path, {"templates/a.yaml": pod}), [Case("it")])
-    assert "immutable-field-carries-no-version" not in {it.rule for it in findings}
+    assert "immutable-field-carries-no-version" not in {finding.rule for finding in findings}

@@ -41,7 +41,7 @@ def severities(rule: str, template: str, values: str = "") -> list[str]:
 def test_helm_create_chart_passes_strict_and_deep(version: str, tmp_path: Path) -> None:
     Helm(HELMS[version], tmp_path / "helm")("create", tmp_path / "starter")
     findings = lint(Chart.load(tmp_path / "starter"), [DEFAULTS], LintOptions(deep=True))
-    assert [it for it in findings if it.severity is not Severity.NOTE] == []
+    assert [finding for finding in findings if finding.severity is not Severity.NOTE] == []
 
 
 @pytest.mark.parametrize(
@@ -136,7 +136,9 @@ def test_value_encoded_with_a_random_one_is_not_called_dead(tmp_path: Path) -> N
     )
     files = {"values.yaml": "conf: {host: a, port: 1}\ndead: 1", "templates/a.yaml": template}
     findings = found_with("value-is-read", write_chart(tmp_path, files))
-    assert [it.field for it in findings if it.severity is Severity.WARNING] == ["dead"]
+    assert [finding.field for finding in findings if finding.severity is Severity.WARNING] == [
+        "dead"
+    ]
 
 
 @pytest.mark.parametrize("subchart", ["shop", "workshop"])
@@ -165,7 +167,9 @@ def test_refused_case_is_an_error_however_it_is_written(tmp_path: Path, case: st
     }
     chart = write_chart(tmp_path, files)
     findings = lint(chart, [DEFAULTS, *chart.cases()])
-    assert [it.cases for it in findings if it.severity is Severity.ERROR] == [("ha",)]
+    assert [finding.cases for finding in findings if finding.severity is Severity.ERROR] == [
+        ("ha",)
+    ]
 
 
 def test_refused_defaults_are_an_error_if_no_case_renders(tmp_path: Path) -> None:
@@ -175,7 +179,9 @@ def test_refused_defaults_are_an_error_if_no_case_renders(tmp_path: Path) -> Non
     }
     chart = write_chart(tmp_path, files)
     findings = lint(chart, [DEFAULTS, *chart.cases()])
-    assert [it.cases for it in findings if it.severity is Severity.ERROR] == [("defaults",)]
+    assert [finding.cases for finding in findings if finding.severity is Severity.ERROR] == [
+        ("defaults",)
+    ]
 
 
 @pytest.mark.parametrize(
@@ -200,7 +206,7 @@ def test_missing_sub_path_is_an_error_if_misspelled_or_opened(
         ("release-name", "mon-keyring", "error"),
     ],
 )
-def test_missing_object_may_be_a_siblings_if_the_chart_uses_fixed_names(
+def test_missing_object_is_a_warning_if_the_chart_uses_fixed_names(
     prefix: str, name: str, expected: str
 ) -> None:
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: %s-key-%d}\n---\n"
@@ -210,7 +216,7 @@ def test_missing_object_may_be_a_siblings_if_the_chart_uses_fixed_names(
 
 
 @pytest.mark.parametrize(("component", "expected"), [("kube-scheduler", []), ("web", ["error"])])
-def test_selector_for_a_part_of_kubernetes_needs_no_target(
+def test_selector_for_cluster_component_needs_no_target(
     component: str, expected: list[str]
 ) -> None:
     service = SERVICE.replace("app: web", f"component: {component}")

@@ -161,7 +161,9 @@ def test_error_that_a_case_reports_is_not_repeated(tmp_path: Path) -> None:
     files = {"values.yaml": "a: false", "templates/a.yaml": when(".Values.a", BAD_MOUNT)}
     cases = [DEFAULTS, Case("on", sets=("a=true",))]
     findings = lint(write_chart(tmp_path, files), cases, LintOptions(deep=True))
-    assert [it.cases for it in findings if it.severity is Severity.ERROR] == [("on",)]
+    assert [finding.cases for finding in findings if finding.severity is Severity.ERROR] == [
+        ("on",)
+    ]
 
 
 @pytest.mark.parametrize("deep", [True, False])

@@ -1,4 +1,4 @@
-"""Other programs read what lint writes."""
+"""Lint reports as JSON, SARIF, JUnit and GitHub annotations."""
 
 import json
 from xml.etree import ElementTree as Xml
@@ -27,7 +27,7 @@ def test_json_has_every_field() -> None:
     assert (note["message"], note["severity"], note["line"]) == ("look", "note", None)
 
 
-def test_sarif_places_a_finding_and_explains_its_rule() -> None:
+def test_sarif_has_location_and_rule_documentation() -> None:
     log = json.loads(as_sarif([ERROR, NOTE]))
     (run,) = log["runs"]
     error, note = run["results"]
@@ -44,7 +44,7 @@ def test_sarif_places_a_finding_and_explains_its_rule() -> None:
     assert helps == {rule.id: rule.documentation for rule in EXPLAINED.values()}
 
 
-def test_sarif_tells_how_severe_a_rule_can_get() -> None:
+def test_sarif_default_level_is_the_rules_worst_severity() -> None:
     (run,) = json.loads(as_sarif([]))["runs"]
     levels = {it["id"]: it["defaultConfiguration"] for it in run["tool"]["driver"]["rules"]}
     assert levels["reference-names-an-object"] == {"level": "error"}
@@ -61,7 +61,7 @@ def test_junit_fails_for_errors_and_passes_notes() -> None:
     assert [child.tag for child in passed] == ["system-out"]
 
 
-def test_junit_stays_xml_whatever_a_message_holds() -> None:
+def test_junit_replaces_characters_that_xml_forbids() -> None:
     suite = Xml.fromstring(as_junit([Finding("a\x1bb\x00c")]))  # noqa: S314 - our own text
     assert suite[0][0].get("message") == "a\ufffdb\ufffdc"
 
@@ -74,13 +74,13 @@ def test_github_annotations_are_escaped() -> None:
     ]
 
 
-def test_json_gives_the_reason_of_what_is_waived() -> None:
+def test_json_has_the_reason_of_waived_findings() -> None:
     note, error = json.loads(as_json([NOTE], [WAIVED]))
     assert (note["message"], note["waived"]) == ("look", None)
     assert (error["line"], error["waived"]) == (7, "another team's")
 
 
-def test_sarif_suppresses_what_is_waived() -> None:
+def test_sarif_suppresses_waived_findings() -> None:
     (run,) = json.loads(as_sarif([NOTE], [WAIVED]))["runs"]
     note, error = run["results"]
     assert "suppressions" not in note
@@ -88,7 +88,7 @@ def test_sarif_suppresses_what_is_waived() -> None:
     assert error["suppressions"] == [{"kind": "external", "justification": "another team's"}]
 
 
-def test_junit_skips_what_is_waived() -> None:
+def test_junit_skips_waived_findings() -> None:
     suite = Xml.fromstring(as_junit([NOTE], [WAIVED]))  # noqa: S314 - our own text
     counts = [suite.get(name) for name in ("tests", "failures", "skipped")]
     assert counts == ["2", "0", "1"]
@@ -99,5 +99,5 @@ def test_junit_skips_what_is_waived() -> None:
     ]
 
 
-def test_github_annotates_nothing_that_is_waived() -> None:
+def test_github_omits_waived_findings() -> None:
     assert as_github([NOTE], [WAIVED]) == as_github([NOTE])

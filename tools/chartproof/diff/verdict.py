@@ -102,7 +102,8 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
     """Rate an upgrade. Raises InputError for an unknown case or missing subcharts.
 
     Example:
-        old, new = Chart.load("shop-1.0.0.tgz"), Chart.load("shop")
+        old = Chart.load(Path("shop-1.0.0.tgz"))
+        new = Chart.load(Path("shop"))
         verdict = compare_charts(old, new)
         for change in verdict.changes:
             print(change.level, change.subject, change.message)

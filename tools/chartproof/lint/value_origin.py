@@ -90,7 +90,8 @@ def _marked_path(release: Release, text: str) -> FieldPath | None:
     if marker is None:
         return None
     paths = [path for path, _ in _strings(release)]
-    return dig(paths, int(marker[1]))
+    index = int(marker[1])
+    return paths[index] if index < len(paths) else None
 
 
 def _render(release: Release, changes: Changes) -> Release | None:

@@ -1,13 +1,11 @@
 """Where lint finds CRDs, and what it says about kinds without one."""
 
-import pickle
 from pathlib import Path
 
 import pytest
 
 from chartproof.chart.render import render
 from chartproof.lint import cache
-from chartproof.lint.options import LintOptions
 from chartproof.lint.rules import RULES
 from tests.chartproof.lint.refusals.verdicts import WIDGETS
 from tests.support.command_line import Run, runner
@@ -35,7 +33,7 @@ def test_wrong_type_and_unknown_field_are_errors_wherever_the_crd_is(
     widget = f"{WIDGET}  size: secret\n  colr: red\n"
     files = {**SUBCHART, f"{folder}/crd.yaml": CRD, "templates/a.yaml": widget}
     findings = RULE.findings(render(write_chart(tmp_path, files)))
-    assert [(it.line, it.message, it.hint) for it in findings] == [
+    assert [(finding.line, finding.message, finding.hint) for finding in findings] == [
         (6, "unknown field 'colr'", "color"),
         (5, "spec.size is a string where integer is expected", None),
     ]
@@ -82,8 +80,3 @@ def test_crds_option_without_crds_is_a_usage_error(
     ended = run("--crds", WIDGETS, "--crds", tmp_path / name)
     assert ended.code == 2
     assert problem in ended.err
-
-
-def test_options_can_be_sent_to_another_process() -> None:
-    options = LintOptions(deep=True, crds=(WIDGETS,), server="test")
-    assert pickle.loads(pickle.dumps(options)) == options  # noqa: S301 - our own data

@@ -111,7 +111,9 @@ def test_expired_login_is_an_input_error(lint: Lint) -> None:
         ("Required value", "Required value"),
     ],
 )
-def test_cause_loses_its_value_and_keeps_the_path_that_exists(message: str, expected: str) -> None:
+def test_cause_omits_the_value_and_points_to_the_closest_existing_field(
+    message: str, expected: str
+) -> None:
     field = "spec.items[0].labels[a.b].gone"
     status = {"details": {"causes": [{"field": field, "message": message}]}}
     body = {"spec": {"items": [{"labels": {"a.b": 1}}]}}

@@ -71,7 +71,7 @@ def test_schema_that_helm_refuses_is_reported(
 ) -> None:
     findings = found_with(SCHEMA_RULE, with_schema(tmp_path, place, schema))
     expected = [(severity, str(tmp_path / place / "values.schema.json"))] if severity else []
-    assert [(it.severity, it.template) for it in findings] == expected
+    assert [(finding.severity, finding.template) for finding in findings] == expected
 
 
 @pytest.mark.parametrize(("value", "is_refused"), OUTPUTS)
@@ -92,7 +92,7 @@ def test_output_that_is_not_utf8_names_the_file_and_the_line_that_reads_it(tmp_p
 
 
 @pytest.mark.needs("helm3", "helm4")
-def test_both_helms_agree_with_the_tables(tmp_path: Path) -> None:
+def test_helm_3_and_4_refuse_the_same_charts(tmp_path: Path) -> None:
     def is_refused_by_both(chart: Chart) -> bool:
         helms = (Helm(tool, tmp_path / "home") for tool in (HELM3, HELM4))
         return all(helm.run("template", chart.path).returncode for helm in helms)

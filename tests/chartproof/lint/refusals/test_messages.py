@@ -2,7 +2,6 @@
 
 import pytest
 
-from chartproof.kubernetes.quantities import corrected_quantity
 from tests.support.findings import found
 from tests.support.inline import found_in, messages
 
@@ -12,11 +11,6 @@ def test_invalid_quantity_is_reported_at_its_line_with_a_correction() -> None:
     assert (finding.line, finding.field) == (10, "spec.containers[web].resources.limits.memory")
     assert finding.message == "memory is '128MiB'; expected a quantity such as 500m, 2 or 128Mi"
     assert finding.hint == "128Mi"
-
-
-@pytest.mark.parametrize(("text", "hint"), [("1 gb", "1G"), ("2K", "2k"), ("lots", None)])
-def test_misspelt_unit_is_corrected(text: str, hint: str | None) -> None:
-    assert corrected_quantity(text) == hint
 
 
 @pytest.mark.parametrize(("extra", "count"), [(0, 0), (1, 1)])

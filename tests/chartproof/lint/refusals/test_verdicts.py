@@ -32,5 +32,5 @@ def messages(tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[str]]:
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row.name)
-def test_offline_verdict_equals_the_table(row: Row, messages: dict[str, list[str]]) -> None:
+def test_offline_verdict_matches_the_api_server(row: Row, messages: dict[str, list[str]]) -> None:
     assert len(messages[row.name]) == int(row.is_refused), (row.change, messages[row.name])

@@ -15,12 +15,12 @@ from tests.support.inline import found_with, write_chart
 EXAMPLES = examples()
 
 
-def test_every_rule_has_an_example_and_nothing_else_has() -> None:
+def test_every_rule_has_an_example() -> None:
     assert set(EXAMPLES) == set(RULES)
 
 
 @pytest.mark.parametrize("rule", EXAMPLES)
-def test_an_example_has_one_fault_and_its_change_fixes_it(rule: str, tmp_path: Path) -> None:
+def test_example_has_one_finding_that_its_fix_removes(rule: str, tmp_path: Path) -> None:
     def found(folder: str, files: dict[str, str], values: dict[str, Any]) -> list[Finding]:
         chart = write_chart(tmp_path / folder, files)
         return [*RULES[rule].findings(render(chart, values)), *found_with(rule, chart, values)]
@@ -31,8 +31,8 @@ def test_an_example_has_one_fault_and_its_change_fixes_it(rule: str, tmp_path: P
     assert finding.severity in RULES[rule].severities
     fixed = {name: text.replace(mistake, fix) for name, text in files.items()}
     left = found("good", fixed, EXAMPLES[rule].get("fixed_values", {}))
-    assert {it.severity for it in left} <= {Severity.NOTE}
+    assert {finding.severity for finding in left} <= {Severity.NOTE}
 
 
-def test_the_page_is_what_make_docs_makes() -> None:
+def test_rules_page_matches_make_docs() -> None:
     assert PAGE.read_text() == page(), "run: make docs"

@@ -1,4 +1,4 @@
-"""How far apart versions are, and which one may follow."""
+"""The bump between two versions, and the version that a change needs."""
 
 import pytest
 
@@ -27,7 +27,7 @@ MAJOR, MINOR, PATCH, NONE = Level.MAJOR, Level.MINOR, Level.PATCH, Level.NONE
         ("1.0.0", "1.0.0.1", None),
     ],
 )
-def test_step_between_two_versions_is_the_highest_changed_part(
+def test_bump_between_versions_is_the_highest_changed_part(
     old: str, new: str, level: Level | None
 ) -> None:
     assert bump_between(old, new) is level

@@ -63,7 +63,7 @@ def compare(folder: Path, old: str, new: str, **files: str) -> Verdict:
     return compare_charts(before, after)
 
 
-def own(verdict: Verdict) -> list[tuple[str, str]]:
+def non_routine(verdict: Verdict) -> list[tuple[str, str]]:
     return [(it.rule, it.subject) for it in verdict.changes if not it.is_routine]
 
 
@@ -126,7 +126,7 @@ def test_kept_secret_is_no_change(name: str, tmp_path: Path) -> None:
 def test_regenerated_password_changes_the_url_and_checksum_derived_from_it(tmp_path: Path) -> None:
     checksum = pod(annotation="{{ sha256sum $password }}")
     verdict = compare(tmp_path, url(kept(), "db") + checksum, url(RANDOM, "db") + checksum)
-    assert set(own(verdict)) >= {
+    assert set(non_routine(verdict)) >= {
         ("secret-replaced", "Secret/login"),
         ("secret-replaced", "Secret/address"),
         ("pods-replaced", "Deployment/web"),
@@ -136,20 +136,20 @@ def test_regenerated_password_changes_the_url_and_checksum_derived_from_it(tmp_p
 @pytest.mark.parametrize("password", [kept(), RANDOM], ids=["kept", "generated"])
 def test_change_beside_a_generated_part_is_a_patch(password: str, tmp_path: Path) -> None:
     verdict = compare(tmp_path, url(password, "db"), url(password, "other"))
-    assert own(verdict) == [("object-changes", "Secret/address")]
+    assert non_routine(verdict) == [("object-changes", "Secret/address")]
     assert verdict.level is Level.PATCH
 
 
 def test_change_beside_a_random_part_of_a_tpl_value_is_reported(tmp_path: Path) -> None:
     old, new = pod("a-{{ tpl .Values.note . }}"), pod("b-{{ tpl .Values.note . }}")
     verdict = compare(tmp_path, old, new, values="note: '{{ randAlpha 5 }}'")
-    assert own(verdict) == [("pods-replaced", "Deployment/web")]
+    assert non_routine(verdict) == [("pods-replaced", "Deployment/web")]
 
 
 def test_snapshot_mask_hides_no_change(tmp_path: Path) -> None:
     masks = "masks: [{object: Deployment/web, paths: [/spec]}]"
     verdict = compare(tmp_path, pod("a"), pod("b"), chartproof=masks)
-    assert own(verdict) == [("pods-replaced", "Deployment/web")]
+    assert non_routine(verdict) == [("pods-replaced", "Deployment/web")]
 
 
 def test_secret_that_becomes_an_install_hook_is_deleted(tmp_path: Path) -> None:
@@ -185,13 +185,13 @@ ROUTINE = {
 
 
 @pytest.mark.parametrize("name", ROUTINE)
-def test_what_every_upgrade_does_is_shown_but_raises_no_level(name: str, tmp_path: Path) -> None:
+def test_routine_change_is_shown_but_does_not_raise_the_level(name: str, tmp_path: Path) -> None:
     template, values = ROUTINE[name], "note: '{{ randAlpha 5 }}'"
     same = compare(tmp_path, template, template, values=values)
     assert (same.level, same.is_bump_enough) == (Level.NONE, True)
     assert "Every upgrade of this chart does this" in text_of(same)
     edited = compare(tmp_path, template, f"# edited\n{template}", values=values)
-    assert own(edited) == []
+    assert non_routine(edited) == []
     assert text_of(edited).count("\ninfo ") == text_of(same).count("\ninfo ")
 
 

@@ -13,7 +13,7 @@ from chartproof.diff.schema_comparison import narrowings
 Schema = dict[str, Any]
 
 
-def told(wide: Schema, narrow: Schema, old: Any = None, new: Any = None) -> list[str]:
+def describe(wide: Schema, narrow: Schema, old: Any = None, new: Any = None) -> list[str]:
     """Write each narrowing as path, keyword, and what shows it."""
     return [
         f"{'.'.join(map(str, it.path))} {it.keyword} {it.witness or f'{it.wide} -> {it.narrow}'}"
@@ -43,16 +43,14 @@ def told(wide: Schema, narrow: Schema, old: Any = None, new: Any = None) -> list
         ({"not": {"const": ""}}, {}, []),
     ],
 )
-def test_a_keyword_that_narrows_is_reported(
-    wide: Schema, narrow: Schema, expected: list[str]
-) -> None:
-    assert told(wide, narrow) == expected
+def test_stricter_keyword_is_reported(wide: Schema, narrow: Schema, expected: list[str]) -> None:
+    assert describe(wide, narrow) == expected
 
 
 def test_removed_key_of_a_closed_object_is_refused() -> None:
     wide = {"properties": {"a": {"type": "string"}, "b": {}}}
     narrow = {"properties": {"a": {"type": "string"}}, "additionalProperties": False}
-    assert told(wide, narrow) == [
+    assert describe(wide, narrow) == [
         " additionalProperties accepted -> refused",
         "b value accepted -> refused",
     ]
@@ -60,15 +58,15 @@ def test_removed_key_of_a_closed_object_is_refused() -> None:
 
 def test_new_key_narrows_only_if_it_was_set_before() -> None:
     narrow = {"properties": {"a": {"type": "string"}}}
-    assert told({}, narrow) == []
-    assert told({}, narrow, old={"a": 1}) == ["a type any -> string"]
+    assert describe({}, narrow) == []
+    assert describe({}, narrow, old={"a": 1}) == ["a type any -> string"]
 
 
 def test_required_key_with_a_default_does_not_narrow() -> None:
     narrow = {"required": ["a"]}
-    assert told({}, narrow, new={"a": 1}) == []
-    assert told({}, narrow, new={"a": None}) == ["a required optional -> required"]
-    assert told(narrow, narrow | {"title": "x"}, old={"a": 1}) == [
+    assert describe({}, narrow, new={"a": 1}) == []
+    assert describe({}, narrow, new={"a": None}) == ["a required optional -> required"]
+    assert describe(narrow, narrow | {"title": "x"}, old={"a": 1}) == [
         "a required optional -> required"
     ]
 
@@ -78,16 +76,16 @@ def test_references_are_resolved_on_both_sides_even_if_circular() -> None:
         node = {"properties": {"left": {"$ref": "#/$defs/node"}, "size": {"type": kind}}}
         return {"$ref": "#/$defs/node", "$defs": {"node": node}}
 
-    assert told(tree("number"), tree("number")) == []
-    assert told(tree("number"), tree("integer")) == ["size type number -> integer"]
+    assert describe(tree("number"), tree("number")) == []
+    assert describe(tree("number"), tree("integer")) == ["size type number -> integer"]
     nested = {"$ref": "#/$defs/list", "$defs": {"list": {"items": {"$ref": "#/$defs/list"}}}}
-    assert told({}, nested) == []
+    assert describe({}, nested) == []
 
 
 def test_sample_map_is_merged_into_the_defaults() -> None:
     needs = {"allOf": [{"required": ["a"]}]}
-    assert told({}, needs, new={"a": 1}) == [" allOf this -> another one?"]
-    assert told({}, needs) == [" allOf {}"]
+    assert describe({}, needs, new={"a": 1}) == [" allOf this -> another one?"]
+    assert describe({}, needs) == [" allOf {}"]
 
 
 VALUES = st.recursive(

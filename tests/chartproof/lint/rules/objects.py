@@ -1,0 +1,17 @@
+"""Objects that the tests of several rules use."""
+
+_POD = """\
+apiVersion: v1
+kind: Pod
+metadata: {name: web, labels: LABELS}
+spec:
+  containers:
+    - name: main
+      image: main:1
+      CONTAINER
+"""
+
+
+def pod(container: str = "env: []", labels: str = "{}") -> str:
+    """Return a Pod whose only container has one more line of YAML."""
+    return _POD.replace("CONTAINER", container).replace("LABELS", labels)
