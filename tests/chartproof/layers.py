@@ -1,8 +1,9 @@
 """The layers of chartproof. `python -m tests.chartproof.layers` draws them."""
 
-import ast
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
+
+from tests.support.imports import read_imports
 
 SOURCE = Path(__file__).parents[2] / "tools" / "chartproof"
 COMMANDS = ("lint", "testing", "docs", "publish", "diff")
@@ -19,24 +20,8 @@ def package_of(module: str) -> str:
 
 
 def imports() -> Mapping[str, set[str]]:
-    """Give every module of chartproof with those that it imports, wherever in its text."""
-    files = {_name(file): file for file in SOURCE.rglob("*.py") if "templates" not in file.parts}
-    found = {name: set(_imported(file, files)) for name, file in files.items()}
-    return {name: imported & files.keys() for name, imported in found.items()}
-
-
-def _name(file: Path) -> str:
-    parts = file.relative_to(SOURCE.parent).with_suffix("").parts
-    return ".".join(parts).removesuffix(".__init__")
-
-
-def _imported(file: Path, modules: Mapping[str, Path]) -> Iterator[str]:
-    for node in ast.walk(ast.parse(file.read_text())):
-        if isinstance(node, ast.Import):
-            yield from (one.name for one in node.names)
-        elif isinstance(node, ast.ImportFrom):
-            names = (f"{node.module}.{one.name}" for one in node.names)
-            yield from (name if name in modules else str(node.module) for name in names)
+    """Map every module of chartproof to those that it imports."""
+    return read_imports(SOURCE)
 
 
 def graph() -> str:

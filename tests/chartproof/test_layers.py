@@ -1,8 +1,7 @@
 """chartproof is made of layers, and a reader of one need not know those that use it."""
 
-from graphlib import TopologicalSorter
-
 from tests.chartproof.layers import COMMANDS, LAYERS, SOURCE, graph, imports, package_of
+from tests.support.imports import find_circle
 
 
 def test_package_imports_only_from_those_above_it() -> None:
@@ -26,7 +25,7 @@ def test_no_command_imports_another() -> None:
 
 
 def test_no_modules_import_each_other_in_a_circle() -> None:
-    TopologicalSorter(imports()).prepare()  # raises an error that names them
+    assert find_circle(imports()) == []
 
 
 def test_the_graph_for_contributors_is_drawn_from_the_imports() -> None:
