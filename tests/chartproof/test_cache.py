@@ -11,7 +11,7 @@ import pytest
 from chartproof.cache import cache_dir, locked
 
 
-def test_the_cache_is_where_the_environment_says(
+def test_cache_folder_comes_from_the_environment(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.setenv("CHARTPROOF_CACHE", str(tmp_path / "elsewhere"))
@@ -29,7 +29,7 @@ def hold(lock: Path, held: Path) -> None:
         time.sleep(60)
 
 
-def test_a_lock_goes_with_a_process_that_was_killed(tmp_path: Path) -> None:
+def test_lock_is_released_when_its_holder_is_killed(tmp_path: Path) -> None:
     lock, held = tmp_path / "lock", tmp_path / "held"
     process = multiprocessing.get_context("spawn").Process(target=hold, args=(lock, held))
     process.start()

@@ -1,4 +1,4 @@
-"""chartproof is made of layers, and a reader of one need not know those that use it."""
+"""The packages of chartproof import each other in one direction only."""
 
 from tests.chartproof.layers import COMMANDS, LAYERS, SOURCE, graph, imports, package_of
 from tests.support.imports import find_circle
@@ -28,5 +28,5 @@ def test_no_modules_import_each_other_in_a_circle() -> None:
     assert find_circle(imports()) == []
 
 
-def test_the_graph_for_contributors_is_drawn_from_the_imports() -> None:
+def test_graph_for_contributors_is_drawn_from_the_imports() -> None:
     assert graph() in (SOURCE.parents[1] / "CONTRIBUTING.md").read_text()

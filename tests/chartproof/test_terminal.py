@@ -1,4 +1,4 @@
-"""What a chart, a registry or a program says reaches a terminal as text, and without passwords."""
+"""Untrusted text reaches a terminal escaped, and without passwords."""
 
 from io import StringIO
 
@@ -23,11 +23,11 @@ CLEAR = "\x1b[2J"
         ("a\tb\nc é 漢", "a\tb\nc é 漢"),
     ],
 )
-def test_what_a_terminal_would_obey_is_shown(text: str, shown: str) -> None:
+def test_control_characters_are_escaped(text: str, shown: str) -> None:
     assert sanitize(text) == shown
 
 
-def test_a_finding_cannot_wipe_the_terminal() -> None:
+def test_control_characters_in_a_finding_are_escaped() -> None:
     out = StringIO()
     finding = Finding(CLEAR, rule=CLEAR, object=CLEAR, field=CLEAR, template=CLEAR, hint=CLEAR)
     text = TextReport(console=Console(file=out, soft_wrap=True))
@@ -37,7 +37,7 @@ def test_a_finding_cannot_wipe_the_terminal() -> None:
 
 
 @pytest.mark.parametrize(
-    ("said", "told"),
+    ("message", "expected"),
     [
         ("pip: https://user:token@mirror/simple failed", "pip: https://***@mirror/simple failed"),
         ("git push https://token@host/a.git", "git push https://***@host/a.git"),
@@ -45,5 +45,7 @@ def test_a_finding_cannot_wipe_the_terminal() -> None:
         (CLEAR, r"\x1b[2J"),
     ],
 )
-def test_an_error_tells_no_password_and_gives_no_order(said: str, told: str) -> None:
-    assert str(ChartproofError(said)) == told
+def test_error_message_masks_passwords_and_escapes_control_characters(
+    message: str, expected: str
+) -> None:
+    assert str(ChartproofError(message)) == expected

@@ -1,4 +1,4 @@
-"""A difference shows old and new with their path, and the template line they come from."""
+"""Snapshot diffs show the changed paths, and the template lines that cause them."""
 
 from pathlib import Path
 from textwrap import dedent
@@ -51,7 +51,7 @@ def paths(old: str, new: str) -> list[str]:
     return [line for line in shown(old, new) if line.startswith("@")]
 
 
-def test_a_changed_value_shows_its_path_old_new_and_three_lines_around() -> None:
+def test_changed_value_is_shown_with_its_path_and_three_lines_of_context() -> None:
     assert shown(DEPLOYMENT, DEPLOYMENT.replace("replicas: 1", "replicas: 3")) == [
         "@ spec.replicas",
         "    labels:",
@@ -65,21 +65,21 @@ def test_a_changed_value_shows_its_path_old_new_and_three_lines_around() -> None
     ]
 
 
-def test_a_removed_line_goes_by_the_path_it_had() -> None:
+def test_removed_line_is_headed_by_its_old_path() -> None:
     assert shown(DEPLOYMENT, DEPLOYMENT.replace("  replicas: 1\n", ""))[0] == "@ spec.replicas"
 
 
-def test_changes_close_together_go_by_the_path_to_them_all() -> None:
+def test_adjacent_changes_are_headed_by_their_common_path() -> None:
     changed = DEPLOYMENT.replace("web:1", "web:2").replace("- --verbose", "- --quiet")
     assert paths(DEPLOYMENT, changed) == ["@ spec.template.spec.containers[web]"]
 
 
-def test_changes_a_line_apart_are_shown_together_with_both_paths() -> None:
+def test_nearby_changes_share_a_hunk_with_both_paths() -> None:
     changed = DEPLOYMENT.replace("apps/v1", "apps/v2").replace("  name: web", "  name: shop")
     assert paths(DEPLOYMENT, changed) == ["@ apiVersion, metadata.name"]
 
 
-def test_changes_far_apart_are_shown_apart() -> None:
+def test_distant_changes_get_separate_hunks() -> None:
     changed = DEPLOYMENT.replace("name: shop", "name: store").replace("proxy:1", "proxy:2")
     assert paths(DEPLOYMENT, changed) == [
         "@ metadata.labels[app.kubernetes.io/name]",
@@ -87,12 +87,12 @@ def test_changes_far_apart_are_shown_apart() -> None:
     ]
 
 
-def test_a_removed_item_goes_by_its_name() -> None:
+def test_removed_list_item_is_identified_by_name() -> None:
     without_proxy = DEPLOYMENT[: DEPLOYMENT.index("        - name: proxy")]
     assert paths(DEPLOYMENT, without_proxy) == ["@ spec.template.spec.containers[proxy]"]
 
 
-def test_a_line_of_a_text_has_the_path_of_the_text() -> None:
+def test_change_in_a_multiline_string_has_the_path_of_the_string() -> None:
     changed = DEPLOYMENT.replace("echo two", "echo three")
     assert paths(DEPLOYMENT, changed) == ["@ spec.template.spec.containers[web].command[2]"]
 
@@ -110,7 +110,7 @@ def test_a_line_of_a_text_has_the_path_of_the_text() -> None:
         ("Thank you, VALUE.\n", ""),
     ],
 )
-def test_a_change_is_headed_by_its_path(text: str, path: str) -> None:
+def test_change_is_headed_by_its_path(text: str, path: str) -> None:
     old, new = (text.replace("VALUE", it) for it in ("one", "two"))
     assert paths(old, new) == [f"@ {path}".strip()]
 
@@ -146,7 +146,7 @@ VALUES = "{web: {replicas: 2}, image: {name: web, tag: '1'}}"
 
 
 @pytest.mark.parametrize(
-    ("parts", "told"),
+    ("parts", "expected"),
     [
         (("spec", "replicas"), "templates/web.yaml:6, reads values at web.replicas"),
         (
@@ -160,12 +160,14 @@ VALUES = "{web: {replicas: 2}, image: {name: web, tag: '1'}}"
         (("spec", "gone"), "templates/web.yaml:5"),
     ],
 )  # fmt: skip
-def test_the_line_and_its_values_are_named(tmp_path: Path, parts: FieldPath, told: str) -> None:
+def test_cause_names_the_template_line_and_the_values_it_reads(
+    tmp_path: Path, parts: FieldPath, expected: str
+) -> None:
     web = write_chart(tmp_path, {"templates/web.yaml": TEMPLATE, "values.yaml": VALUES})
-    assert cause(render(web).get("Deployment", "web"), parts, web.path) == told
+    assert cause(render(web).get("Deployment", "web"), parts, web.path) == expected
 
 
-def test_items_go_by_name_or_by_number() -> None:
+def test_indexed_resolves_items_by_name_or_index() -> None:
     body = {"a": [{"name": "x"}, {"b/c": 1}]}
     assert indexed(("a", Item("x")), body) == ("a", 0)
     assert indexed(("a", Item("1"), "b/c"), body) == ("a", 1, "b/c")
@@ -175,7 +177,7 @@ def test_items_go_by_name_or_by_number() -> None:
     assert indexed(("a", Item("1")), {"a": "text"}) == ("a",)
 
 
-def test_what_is_in_no_field_has_no_line() -> None:
+def test_missing_field_has_no_cause() -> None:
     notes: Chart = chart("notes")
     (manifest,) = render(notes).manifests
     assert cause(manifest, ("gone",), notes.path) is None
@@ -192,13 +194,13 @@ def test_what_is_in_no_field_has_no_line() -> None:
         ("a: 1\nb: 2\nc: 3\n", []),
     ],
 )
-def test_only_the_fields_that_are_new_or_changed_are_traced(
+def test_new_paths_lists_only_added_and_changed_fields(
     new: str, found: list[tuple[str, ...]]
 ) -> None:
     assert new_paths("a: 1\nb: 2\nc: 3\n", new) == found
 
 
-def test_what_stands_twice_in_its_file_is_traced_to_neither_template(tmp_path: Path) -> None:
+def test_duplicate_object_has_no_cause(tmp_path: Path) -> None:
     template = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: NAME\ntype: {{ .Values.type }}\n"
     template_of_two = template.replace("NAME", "two")
     tried = {
@@ -209,16 +211,16 @@ def test_what_stands_twice_in_its_file_is_traced_to_neither_template(tmp_path: P
     write_chart(tmp_path, tried)
     explanation = Explanation(Chart.load(tmp_path), Case("it"))
 
-    def told(name: str) -> list[str]:
+    def causes(name: str) -> list[str]:
         new = template.replace("NAME", name).replace("{{ .Values.type }}", "b")
         old = new.replace("type: b", "type: a")
         return list(explanation.causes(f"{name}-secret.yaml", old, new, tmp_path))
 
-    assert told("one") == ["type is from templates/one.yaml:5, reads values at type"]
-    assert told("two") == told("three") == []
+    assert causes("one") == ["type is from templates/one.yaml:5, reads values at type"]
+    assert causes("two") == causes("three") == []
 
 
-def test_a_changed_field_that_no_line_renders_is_not_reported(tmp_path: Path) -> None:
+def test_changed_field_that_no_line_renders_is_not_reported(tmp_path: Path) -> None:
     write_chart(tmp_path, {"templates/one.yaml": "{kind: Secret, metadata: {name: one}}"})
     explanation = Explanation(Chart.load(tmp_path), Case("it"))
     old = "kind: Secret\nmetadata:\n  name: two\nlast: 1\n"

@@ -50,7 +50,7 @@ def depend_on(folder: Path | str) -> None:
         ("docs c --check", "c/README.md", "../private/token"),
     ],
 )
-def test_a_link_out_of_the_clone_is_refused(run: Run, command: str, name: str, target: str) -> None:
+def test_link_out_of_the_clone_is_refused(run: Run, command: str, name: str, target: str) -> None:
     link("c/charts/renamed", "sub")
     link(name, target)
     code, out, err = run(*command.split())
@@ -58,12 +58,12 @@ def test_a_link_out_of_the_clone_is_refused(run: Run, command: str, name: str, t
     assert f"leads to {Path(target).resolve()}" in err
 
 
-def test_a_case_takes_no_values_from_outside_the_clone(run: Run) -> None:
+def test_case_takes_no_values_from_outside_the_clone(run: Run) -> None:
     Path("c/chartproof.yaml").write_text("cases: {a: {values: ../../private/token}}")
     assert "leads to" in run("render", "c", "--case", "a").err
 
 
-def test_a_case_takes_no_values_from_outside_its_archive(run: Run, tmp_path: Path) -> None:
+def test_case_takes_no_values_from_outside_its_archive(run: Run, tmp_path: Path) -> None:
     Path("sub/chartproof.yaml").write_text(f"cases:\n a:\n  values: {tmp_path}/private/token")
     run("package", "sub", "--allow-dirty")
     assert "leads to" in run("diff", "sub-1.0.0.tgz", "sub-1.0.0.tgz").err
@@ -75,7 +75,7 @@ def test_links_within_the_clone_are_followed(run: Run) -> None:
     assert run("render", "c").code == 0
 
 
-def test_a_chart_may_be_the_root_of_its_clone(run: Run) -> None:
+def test_chart_may_be_the_root_of_its_clone(run: Run) -> None:
     commit(Path("c"))
     assert run("render", "c").code == 0
 
@@ -108,7 +108,7 @@ def test_dependency_outside_the_clone_comes_from_charts_with_a_note(run: Run) ->
     assert "sub is read from its copy in charts/" in run("lint", "c").out
 
 
-def test_a_dependency_of_a_revision_cannot_link_out_of_it(run: Run) -> None:
+def test_dependency_of_a_revision_cannot_link_out_of_it(run: Run) -> None:
     link("sub/file", "../private/token")
     depend_on("../sub")
     assert "leads to" in run("diff", "HEAD:c", "HEAD:c").err

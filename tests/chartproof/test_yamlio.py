@@ -12,29 +12,29 @@ from chartproof import yamlio
         ("{a: 2024-01-01, b: 12:30, c: =, d: 'yes'}", ["2024-01-01", "12:30", "=", "yes"]),
     ],
 )
-def test_plain_scalars_are_what_kubernetes_reads(text: str, body: list[object]) -> None:
+def test_plain_scalars_are_parsed_as_kubernetes_parses_them(text: str, body: list[object]) -> None:
     assert list(yamlio.load(text).values()) == body
 
 
-def test_a_part_that_is_used_over_and_over_is_built_once() -> None:
+def test_aliases_are_not_expanded_on_load() -> None:
     levels = ["a0: &a0 [x, x]"]
     levels += [f"a{n}: &a{n} [*a{n - 1}, *a{n - 1}, *a{n - 1}, *a{n - 1}]" for n in range(1, 30)]
     assert len(yamlio.load("\n".join(levels))) == 30
 
 
 @pytest.mark.parametrize("text", ["y", "N", "off", "0o17", "1e3", "2020-01-01", "=", "1:30", "~"])
-def test_text_that_could_be_something_else_is_written_as_text(text: str) -> None:
+def test_ambiguous_strings_survive_a_round_trip(text: str) -> None:
     assert yamlio.load(yamlio.dump({"a": text})) == {"a": text}
 
 
-def test_an_anchor_may_be_given_again_as_yaml_allows() -> None:
+def test_redefined_anchor_is_accepted() -> None:
     text = "a: &it {k: 1}\nb: *it\nc: &it {k: 2, k: 3}\n"
     assert yamlio.duplicate_keys(text) == [yamlio.DuplicateKey(("c", "k"), 3, 3)]
     assert yamlio.line_of(text, ("c", "k")) == 3
     assert yamlio.load(text)["b"] == {"k": 1}
 
 
-def test_a_text_that_aliases_inflate_is_known_by_its_size() -> None:
+def test_excessive_aliasing_is_detected() -> None:
     levels = [f"a{n}: &a{n} [{', '.join([f'*a{n - 1}'] * 9)}]" for n in range(1, 8)]
     assert yamlio.is_inflated(yamlio.load("\n".join(["a0: &a0 [x]", *levels])))
     assert yamlio.is_inflated(yamlio.load("a: &a\n  b: [*a]"))
@@ -43,5 +43,5 @@ def test_a_text_that_aliases_inflate_is_known_by_its_size() -> None:
 
 
 @pytest.mark.parametrize(("path", "line"), [("ab", 1), ("ac", 4), ("d", 5), ("x", 1)])
-def test_a_key_is_found_in_the_last_document_that_has_it(path: str, line: int) -> None:
+def test_key_is_found_in_the_last_document_that_has_it(path: str, line: int) -> None:
     assert yamlio.line_of("a: {b: 1}\nd: 1\n---\na: {c: 1}\nd: 2\n", tuple(path)) == line

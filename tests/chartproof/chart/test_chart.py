@@ -1,4 +1,4 @@
-"""A chart is read once; what cannot be read is told by its place."""
+"""Loading a chart, and reporting unreadable files by line."""
 
 import shutil
 from pathlib import Path
@@ -22,7 +22,7 @@ def test_chart_exposes_name_version_values_and_schema() -> None:
     assert chart("notes").schema is None
 
 
-def test_a_packed_chart_renders_like_its_folder(tmp_path: Path) -> None:
+def test_packed_chart_renders_like_its_folder(tmp_path: Path) -> None:
     folder = chart("subcharts-by-condition")
     packed = tmp_path / "packed.tgz"
     packed.write_bytes(folder.archive)
@@ -55,23 +55,23 @@ def test_path_that_is_not_a_chart_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("file", "text", "said"),
+    ("file", "text", "expected"),
     [
         ("values.yaml", "a: 1\nb: c: d\n", "2:5: mapping values are not allowed in this context"),
         ("Chart.yaml", "name: {\n", "1:8: did not find expected node content"),
     ],
 )
-def test_a_chart_with_broken_yaml_is_reported_by_line_and_column(
-    tmp_path: Path, file: str, text: str, said: str
+def test_chart_with_broken_yaml_is_reported_by_line_and_column(
+    tmp_path: Path, file: str, text: str, expected: str
 ) -> None:
     broken = shutil.copytree(CHARTS / "notes", tmp_path / "chart")
     (broken / file).write_text(text)
     with pytest.raises(InputError) as caught:
         Chart.load(broken)
-    assert str(caught.value).startswith(f"{broken / file}:{said}\n")
+    assert str(caught.value).startswith(f"{broken / file}:{expected}\n")
 
 
-def test_a_chart_without_a_version_is_refused(tmp_path: Path) -> None:
+def test_chart_without_a_version_is_refused(tmp_path: Path) -> None:
     (tmp_path / "Chart.yaml").write_text("apiVersion: v2\nname: unversioned\n")
     with pytest.raises(InputError, match=r"chart\.metadata\.version is required"):
         Chart.load(tmp_path)
@@ -96,18 +96,18 @@ def test_aliased_subchart_file_is_located_in_the_subchart_folder() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "content", "said"),
+    ("name", "content", "expected"),
     [
         ("values.yaml", b"a: caf\xe9", r"odd/values\.yaml: not UTF-8 text"),
         (".helmignore", b"a\n**/b", r"odd/\.helmignore:2: double-star"),
     ],
 )
 def test_load_error_names_the_unreadable_file(
-    tmp_path: Path, name: str, content: bytes, said: str
+    tmp_path: Path, name: str, content: bytes, expected: str
 ) -> None:
     write_chart(tmp_path / "odd", {})
     (tmp_path / "odd" / name).write_bytes(content)
-    with pytest.raises(InputError, match=said):
+    with pytest.raises(InputError, match=expected):
         Chart.load(tmp_path / "odd")
 
 
@@ -118,6 +118,6 @@ def test_excessive_nesting_is_refused_with_the_file_name(tmp_path: Path, file: s
         assert write_chart(tmp_path / "odd", {file: nested}).values
 
 
-def test_a_byte_order_mark_is_not_part_of_the_first_comment(tmp_path: Path) -> None:
+def test_byte_order_mark_is_not_part_of_the_first_comment(tmp_path: Path) -> None:
     marked = write_chart(tmp_path, {"values.yaml": "\ufeff# -- first"})
     assert marked.files["shop/values.yaml"] == read_text(tmp_path / "values.yaml") == "# -- first"

@@ -1,4 +1,4 @@
-"""chartproof.yaml: the cases it makes, and how each mistake in it is told."""
+"""The cases of chartproof.yaml, and the errors for mistakes in it."""
 
 import json
 from collections.abc import Callable
@@ -181,13 +181,13 @@ def test_expect_failure_sets_the_expected_message(read: Read) -> None:
 MISTAKES = yamlio.load(Path(__file__).with_name("config_mistakes.yaml").read_text())
 
 
-@pytest.mark.parametrize("mistake", MISTAKES, ids=lambda mistake: mistake["said"])
+@pytest.mark.parametrize("mistake", MISTAKES, ids=lambda mistake: mistake["message"])
 def test_config_mistake_is_reported_by_line_and_keys(
     read: Read, tmp_path: Path, mistake: dict[str, str]
 ) -> None:
     with pytest.raises(InputError) as caught:
         read(mistake["file"])
-    expected = mistake["said"].replace("FOLDER", str(tmp_path))
+    expected = mistake["message"].replace("FOLDER", str(tmp_path))
     assert str(caught.value) == f"{tmp_path}/chartproof.yaml:{expected}"
 
 

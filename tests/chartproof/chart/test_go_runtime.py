@@ -1,4 +1,4 @@
-"""`chartproof lint` starts anew with settings for Go, and nothing else ever does."""
+"""Only commands that render a lot restart with Go's settings."""
 
 import os
 import sys

@@ -1,4 +1,4 @@
-"""The facts about the SDK that chartproof's engine is built on, and that a release may change."""
+"""Behavior of the Helm SDK that chartproof relies on, and that a release may change."""
 
 import os
 from concurrent.futures import ThreadPoolExecutor
@@ -15,7 +15,7 @@ from tests.support.charts import chart
 SEEN = "capabilities/templates/seen.yaml"
 
 
-def test_the_private_call_still_takes_the_capabilities() -> None:
+def test_private_sdk_call_accepts_capabilities() -> None:
     options = RenderOptions(kube_version="1.27.3", api_versions=("example.com/v1",))
     seen = yamlio.load(helm_sdk.render(chart("capabilities").archive, {}, options).files[SEEN])
     assert seen["data"]["kubeVersion"] == "v1.27.3"
@@ -30,7 +30,7 @@ def test_disabled_subchart_is_rendered_again_when_enabled() -> None:
     assert helm_sdk.render(archive, {}, RenderOptions()) == enabled
 
 
-def test_values_that_a_template_sets_are_gone_in_the_next_render(tmp_path: Path) -> None:
+def test_values_set_by_a_template_do_not_leak_into_the_next_render(tmp_path: Path) -> None:
     counting = 'seen: {{ .Values.nested.count }}{{ $_ := set .Values.nested "count" 2 }}\n'
     files = {
         "Chart.yaml": "{apiVersion: v2, name: counting, version: 1.0.0}",

@@ -65,7 +65,7 @@ def test_masked_field_is_not_proposed_again(random_chart: Chart) -> None:
     assert missing(random_chart, LOGIN, WEB) == []
 
 
-def test_an_object_with_a_random_name_cannot_be_masked(random_chart: Chart) -> None:
+def test_object_with_a_random_name_cannot_be_masked(random_chart: Chart) -> None:
     template = random_chart.path / "templates" / "all.yaml"
     template.write_text("kind: Job\nmetadata: {name: 'a{{ randNumeric 18 }}'}\n")
     found = missing(Chart.load(random_chart.path))
@@ -112,7 +112,7 @@ def test_proposed_masks_are_valid_configuration() -> None:
 
 
 @pytest.mark.parametrize("time", ['now | date "20060102150405"', 'date "01-02" now', "now.Year"])
-def test_the_time_is_random_even_within_one_second(tmp_path: Path, time: str) -> None:
+def test_current_time_counts_as_random(tmp_path: Path, time: str) -> None:
     job = 'kind: Job\nspec: {{ "now" }}{{ .Values.now }}\nmetadata:\n  name: x-{{ ' + time + " }}"
     chart = write_chart(tmp_path, {"templates/a.yaml": job})
     mask = Mask("Job/x-*", ("/metadata/name",))

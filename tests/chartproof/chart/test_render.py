@@ -77,7 +77,7 @@ def test_hooks_come_last_and_unknown_events_are_dropped() -> None:
     assert release.get("Job", "migrate").hook_events == ["pre-install", "pre-upgrade"]
 
 
-def test_kinds_that_helm_does_not_know_come_last_by_name() -> None:
+def test_unknown_kinds_are_sorted_last_by_name() -> None:
     release = render(chart("crds"))
     assert [manifest.kind for manifest in release.manifests] == ["Service", "Binding", "Queue"]
 
@@ -100,7 +100,7 @@ def test_comment_only_and_blank_documents_are_not_objects() -> None:
     assert "# Nothing but words." in str(release)
 
 
-def test_the_items_of_a_list_are_objects() -> None:
+def test_items_of_a_list_are_objects() -> None:
     release = render(chart("list-of-documents"), options=RenderOptions(release="r"))
     assert names(release.manifests) == [
         "ConfigMap/r-fourth",
@@ -142,7 +142,7 @@ def test_subchart_renders_only_if_its_condition_is_true() -> None:
     assert names(alone.manifests) == ["ConfigMap/release-name-subcharts-by-condition"]
 
 
-def test_a_subchart_sees_its_own_values_and_the_global_ones() -> None:
+def test_subchart_sees_its_own_values_and_the_global_ones() -> None:
     release = render(chart("subcharts-by-condition"), {"global": {"shared": "given"}})
     assert release.get("ConfigMap", "cache").body["data"] == {"shared": "given", "own": "cache"}
 
@@ -152,12 +152,12 @@ def test_lookup_finds_nothing_without_a_cluster() -> None:
     assert secret.body["stringData"] == {"password": "new"}
 
 
-def test_an_object_is_found_by_its_full_or_its_short_name() -> None:
+def test_object_is_found_by_its_full_or_its_short_name() -> None:
     release = render(chart("hooks"), options=RenderOptions(release="demo"))
     assert release.get("Job", "migrate") is release.get("Job", "demo-migrate")
 
 
-def test_the_short_name_leaves_out_release_chart_and_override() -> None:
+def test_short_name_leaves_out_release_chart_and_override() -> None:
     parent = chart("subcharts-by-condition")
     assert render(parent).manifests[-1].short_name == "subcharts-by-condition"
     given = render(parent, {"fullnameOverride": "release-name-subcharts"})
@@ -181,7 +181,7 @@ def test_manifests_know_their_template_and_namespace() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "options", "said"),
+    ("name", "options", "expected"),
     [
         ("notes", RenderOptions(release="Not_Valid"), "--release Not_Valid: invalid release name"),
         ("notes", RenderOptions(kube_version="latest"), "--kube-version latest: not a version"),
@@ -195,11 +195,11 @@ def test_manifests_know_their_template_and_namespace() -> None:
     ],
 )
 def test_render_refuses_what_the_helm_cli_refuses(
-    name: str, options: RenderOptions, said: str
+    name: str, options: RenderOptions, expected: str
 ) -> None:
     with pytest.raises(InputError) as caught:
         render(chart(name), options=options)
-    assert said in str(caught.value)
+    assert expected in str(caught.value)
 
 
 FAULTS = {
@@ -233,7 +233,7 @@ FAULTS = {
 
 
 @pytest.mark.parametrize("fault", FAULTS)
-def test_a_template_that_fails_is_reported_by_file_line_and_value(fault: str) -> None:
+def test_template_that_fails_is_reported_by_file_line_and_value(fault: str) -> None:
     failing = chart("failing-templates")
     with pytest.raises(TemplateError) as caught:
         render(failing, {"fault": fault})
@@ -251,14 +251,14 @@ def test_template_syntax_error_is_reported_at_the_opening_line() -> None:
 
 
 @pytest.mark.parametrize(
-    ("fault", "said"),
+    ("fault", "expected"),
     [
         ("fail", "17:12: this cannot be\nand that neither"),
         ("required", "19:12: password is needed"),
     ],
 )
-def test_fail_and_required_raise_values_error(fault: str, said: str) -> None:
-    with pytest.raises(ValuesError, match=f"templates/all.yaml:{said}"):
+def test_fail_and_required_raise_values_error(fault: str, expected: str) -> None:
+    with pytest.raises(ValuesError, match=f"templates/all.yaml:{expected}"):
         render(chart("failing-templates"), {"fault": fault})
 
 
@@ -326,13 +326,13 @@ SCHEMA_FAULTS = [
 ]
 
 
-@pytest.mark.parametrize(("values", "said"), SCHEMA_FAULTS)
+@pytest.mark.parametrize(("values", "expected"), SCHEMA_FAULTS)
 def test_values_that_break_the_schema_are_reported_by_their_path(
-    values: dict[str, object], said: str
+    values: dict[str, object], expected: str
 ) -> None:
     with pytest.raises(ValuesError) as caught:
         render(chart("strict-schema"), values)
-    assert str(caught.value) == said
+    assert str(caught.value) == expected
 
 
 def test_values_of_a_subchart_are_reported_by_their_path_in_the_parent() -> None:
@@ -407,12 +407,12 @@ def test_integer_from_set_reaches_templates_as_integer(
     assert {it.kind[:7] for it in render(chart).manifests} == {"Float64"}
 
 
-def test_an_unknown_function_names_the_built_in_helm(tmp_path: Path) -> None:
+def test_unknown_function_names_the_built_in_helm(tmp_path: Path) -> None:
     with pytest.raises(TemplateError, match=r"renders with Helm 4\.\d.* upgrade helm-python-sdk"):
         render(write_chart(tmp_path, {"templates/a.yaml": "{{ fromTheFuture }}"}))
 
 
-def test_a_yaml_bomb_in_a_template_is_rejected(tmp_path: Path) -> None:
+def test_yaml_bomb_in_a_template_is_rejected(tmp_path: Path) -> None:
     levels = "".join(f"\na{n + 1}: &a{n + 1} [{f'*a{n}, ' * 9}]" for n in range(8))
     with pytest.raises(ManifestError, match="excessive aliasing"):
         render(write_chart(tmp_path, {"templates/a.yaml": f"a0: &a0 [x]{levels}"})).parse()

@@ -1,4 +1,4 @@
-"""Which line of a template is said to have written a field."""
+"""Tracing a rendered field to its template line."""
 
 from pathlib import Path
 
@@ -26,7 +26,7 @@ spec:
 @pytest.mark.parametrize(
     "name", ['"web.volumes"', '(printf "web.%s" "volumes")', '(print "web." "volumes")', '"outer"']
 )
-def test_a_field_is_traced_only_to_included_partials(tmp_path: Path, name: str) -> None:
+def test_field_is_traced_only_to_included_partials(tmp_path: Path, name: str) -> None:
     files = {
         "templates/pod.yaml": POD % name,
         "templates/_outer.tpl": '{{ define "outer" }}{{ include "web.volumes" . }}{{ end }}',

@@ -269,7 +269,7 @@ def test_lint_sees_no_nil_in_the_substitute_for_a_certificate(tmp_path: Path) ->
     assert "text-is-filled-in" not in {it.rule for it in lint(chart, suite_cases(tmp_path))}
 
 
-def test_rules_of_whole_releases_exist() -> None:
+def test_whole_release_rules_name_existing_rules() -> None:
     assert RULES.keys() >= RULES_OF_WHOLE_RELEASES
 
 

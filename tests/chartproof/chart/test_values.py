@@ -1,4 +1,4 @@
-"""Values are merged as Helm merges them, and faults in them are told by their place."""
+"""Values merge as in Helm, and errors in them have a location."""
 
 import json
 import subprocess
@@ -104,7 +104,7 @@ def test_later_files_win_and_null_removes_a_default(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "said"),
+    ("text", "expected"),
     [
         ("a: 1\nb: [1, 2\n", ":2:9: did not find expected ',' or ']'\n     2 | b: [1, 2"),
         (
@@ -120,13 +120,13 @@ def test_later_files_win_and_null_removes_a_default(tmp_path: Path) -> None:
     ],
 )
 def test_invalid_values_file_is_reported_by_line_and_column(
-    tmp_path: Path, text: str, said: str
+    tmp_path: Path, text: str, expected: str
 ) -> None:
     file = tmp_path / "values.yaml"
     file.write_text(text)
     with pytest.raises(InputError) as caught:
         load_values([file])
-    assert str(caught.value) == f"{file}{said}"
+    assert str(caught.value) == f"{file}{expected}"
 
 
 def test_missing_values_file_is_named_in_the_error(tmp_path: Path) -> None:
@@ -147,7 +147,7 @@ def test_binary_values_file_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("expression", "said"),
+    ("expression", "expected"),
     [
         ("replicas", '--set replicas: key "replicas" has no value'),
         ("list={a,b", "--set list={a,b: list must terminate with '}'"),
@@ -155,10 +155,10 @@ def test_binary_values_file_is_refused(tmp_path: Path) -> None:
         ("map[0]=1", "--set map[0]=1: [0] needs a list, found {'a': 1, 'b': {'c': 2}}"),
     ],
 )
-def test_invalid_set_expression_is_refused(below: Path, expression: str, said: str) -> None:
+def test_invalid_set_expression_is_refused(below: Path, expression: str, expected: str) -> None:
     with pytest.raises(InputError) as caught:
         load_values([below], [expression])
-    assert str(caught.value) == said
+    assert str(caught.value) == expected
 
 
 def test_set_string_and_set_file_override_other_values(tmp_path: Path) -> None:

@@ -59,9 +59,7 @@ def plant_faults(chart: Path) -> None:
 
 
 @pytest.mark.slow
-def test_the_workflows_find_what_is_wrong_and_nothing_in_a_new_chart(
-    machine: Machine, shop: Path
-) -> None:
+def test_ci_templates_pass_a_new_chart_and_fail_a_broken_one(machine: Machine, shop: Path) -> None:
     install, check = action_steps(ACTION, {"changed-since": "HEAD"})
     (shop / "pip.py").write_text("open('harmed', 'w').close()")
     # The origin of this checkout may be on the internet.
@@ -134,10 +132,10 @@ def test_pre_commit_runs_the_hooks_from_a_clone(machine: Machine, shop: Path) ->
     (shop / ".pre-commit-config.yaml").write_text(json.dumps({"repos": [repository]}))
     plant_faults(shop / "chart")
     commit(shop)
-    said = run()
-    assert said.count("Failed\n") == 3, said
-    assert said.count("- exit code: 1\n") == 2
-    assert said.count("- files were modified by this hook") == 1
+    output = run()
+    assert output.count("Failed\n") == 3, output
+    assert output.count("- exit code: 1\n") == 2
+    assert output.count("- files were modified by this hook") == 1
     assert "Passed" in run("chartproof-docs")
 
 
@@ -149,7 +147,9 @@ def test_pre_commit_runs_the_hooks_from_a_clone(machine: Machine, shop: Path) ->
         ("vendor.github-workflows", WORKFLOW),
     ],
 )
-def test_the_services_schemas_accept_the_files(schema: str, file: Path | str, shop: Path) -> None:
+def test_ci_templates_match_the_github_and_gitlab_schemas(
+    schema: str, file: Path | str, shop: Path
+) -> None:
     words = ["check_jsonschema", "--builtin-schema", schema, str(shop / file)]
     done = subprocess.run([sys.executable, "-m", *words], capture_output=True, text=True)
     assert done.returncode == 0, done.stdout

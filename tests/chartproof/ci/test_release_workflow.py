@@ -42,7 +42,7 @@ def worker_images(chart: Path, image: dict[str, str]) -> set[str]:
     return {image for image in images if not image.startswith("docker.io/library/")}
 
 
-def test_the_tag_must_match_the_chart_and_both_wheels(tmp_path: Path) -> None:
+def test_tag_must_match_the_versions_of_chart_and_wheels(tmp_path: Path) -> None:
     github = {"GITHUB_ENV": str(tmp_path / "env"), "GITHUB_REPOSITORY": "Owner/Repo"}
     wrong = run_step("Check the version", ROOT, GITHUB_REF_NAME="rabbitmq-workers-0.0.1", **github)
     right = run_step("Check the version", ROOT, GITHUB_REF_NAME=TAG, **github)
@@ -136,7 +136,7 @@ def test_pinning_fails_if_the_build_reported_no_digest(tmp_path: Path) -> None:
     assert "the digest is '', expected sha256:HEX" in result.stderr
 
 
-def test_the_notes_are_one_section_of_the_changelog(tmp_path: Path) -> None:
+def test_release_notes_are_the_versions_changelog_section(tmp_path: Path) -> None:
     log = "## [Unreleased]\n- next\n## [1.1.0] - 2030-01-02\n### Added\n- new\n## [1.0.0]\n- old\n"
     (tmp_path / "CHANGELOG.md").write_text(log)
     run_step("Write the release notes", tmp_path, VERSION="1.1.0").check_returncode()

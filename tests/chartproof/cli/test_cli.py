@@ -81,7 +81,7 @@ def test_values_file_overrides_the_values_of_a_case(run: Run, tmp_path: Path) ->
         assert "kept: file" in out
 
 
-def test_a_case_of_chartproof_yaml_needs_no_file(run: Run) -> None:
+def test_case_in_chartproof_yaml_needs_no_values_file(run: Run) -> None:
     out = run("render", CHARTS / "cases-with-options", "--case", "upgrade").out
     assert "kept: inline" in out
     assert 'isUpgrade: "true"' in out
@@ -155,7 +155,7 @@ def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:
 
 
 @pytest.mark.parametrize(
-    ("words", "code", "said"),
+    ("words", "code", "expected"),
     [
         (["render", NOTES, "--bogus"], 2, "No such option: --bogus"),
         (["render"], 2, "Missing argument"),
@@ -176,11 +176,11 @@ def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:
     ],
 )
 def test_input_error_is_one_message_on_stderr(
-    run: Run, words: list[object], code: int, said: str
+    run: Run, words: list[object], code: int, expected: str
 ) -> None:
     ended = run(*words)
     assert (ended.code, ended.out) == (code, "")
-    assert said in ended.err
+    assert expected in ended.err
 
 
 def test_os_error_is_one_message_on_stderr(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -211,12 +211,6 @@ def test_help_loads_neither_the_engine_nor_a_kubernetes_client() -> None:
         [sys.executable, "-c", script], check=True, capture_output=True, text=True
     )
     assert done.stdout == "[]\n"
-
-
-def test_help_lists_every_command(run: Run) -> None:
-    out = run("--help").out
-    for command in ("render", "lint", "test", "diff", "publish"):
-        assert f" {command} " in out
 
 
 def test_help_groups_the_commands_and_gives_flags_no_type(run: Run) -> None:

@@ -34,7 +34,7 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def run(*words: str | Path, cwd: Path | None = None) -> subprocess.CompletedProcess[str]:
-    """Run a program and return what it said."""
+    """Run a program and return its output."""
     typed = list(map(str, words))
     return subprocess.run(typed, cwd=cwd, capture_output=True, text=True, check=False)
 
@@ -102,7 +102,7 @@ def test_kubeconform_accepts_every_object_of_every_case(project: Path, version: 
     assert summary["skipped"] == 0
 
 
-def test_every_key_is_guarded_by_the_schema(project: Path) -> None:
+def test_new_chart_schema_guards_every_key(project: Path) -> None:
     chart = Chart.load(project / "chart")
 
     def maps(schema: dict[str, object], path: tuple[str, ...]) -> list[tuple[str, ...]]:
@@ -148,7 +148,7 @@ def test_longest_chart_name_passes_lint(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "said"),
+    ("name", "expected"),
     [
         ("My_Shop", "did you mean my-shop?"),
         ("myShop", "did you mean my-shop?"),
@@ -159,11 +159,11 @@ def test_longest_chart_name_passes_lint(tmp_path: Path) -> None:
     ],
 )
 def test_invalid_chart_name_is_refused_with_a_suggestion(
-    tmp_path: Path, name: str, said: str
+    tmp_path: Path, name: str, expected: str
 ) -> None:
     with pytest.raises(InputError) as refused:
         create(tmp_path / name)
-    assert said in str(refused.value)
+    assert expected in str(refused.value)
     assert not list(tmp_path.iterdir())
 
 
@@ -187,7 +187,7 @@ def test_failed_creation_leaves_no_files(tmp_path: Path, monkeypatch: pytest.Mon
     assert not list(tmp_path.iterdir())
 
 
-def test_the_command_lists_the_files_it_wrote(tmp_path: Path) -> None:
+def test_new_lists_the_files_it_wrote(tmp_path: Path) -> None:
     folder = tmp_path / "charts" / "jobs"
     done = CliRunner().invoke(app, ["new", str(folder)])
     assert done.exit_code == 0

@@ -88,7 +88,7 @@ def test_value_missing_from_every_table_gives_a_warning(folder: Path) -> None:
     assert f"{folder}/README.md: no table shows port" in warnings
 
 
-def test_a_chart_without_values_has_an_empty_table(tmp_path: Path) -> None:
+def test_chart_without_values_has_an_empty_table(tmp_path: Path) -> None:
     metadata = "{apiVersion: v2, name: shop, version: 1.0.0, description: It sells.}"
     folder = write_chart(tmp_path, {"Chart.yaml": metadata}).path
     assert [edit.new for edit in document(folder).edits] == [
@@ -136,6 +136,6 @@ def test_symlink_is_not_written_unless_its_target_is_given(folder: Path) -> None
     assert "`replicas`" in elsewhere.read_text()
 
 
-def test_a_byte_order_mark_hides_no_description(folder: Path) -> None:
+def test_byte_order_mark_hides_no_description(folder: Path) -> None:
     (folder / "values.yaml").write_text(VALUES, "utf-8-sig")
     assert document(folder).values[0].description == "Pods"

@@ -18,7 +18,7 @@ def value(name: str, default: object = 1, description: str = "Text", section: st
     return Value(tuple(name.split(".")), 1, default, description, "int", None, section)
 
 
-def test_a_row_has_an_anchor_to_link_to() -> None:
+def test_row_has_an_anchor_to_link_to() -> None:
     assert tables([value("image.tag")], {}, 3) == (
         f'{HEAD}| <a id="values.image.tag"></a>`image.tag` | int | `1` | Text |'
     )

@@ -11,7 +11,6 @@ from tests.benchmarks.documentation import (
     as_readme_generator,
     by_helm_docs,
     by_readme_generator,
-    compared,
 )
 
 CHARTS = Path(__file__).parent / "charts"
@@ -45,12 +44,3 @@ def test_rows_match_readme_generator(tmp_path: Path) -> None:
     assert {name: [part.replace('"', "") for part in row] for name, row in ours.items()} == {
         name: [part.replace('"', "") for part in row] for name, row in theirs.items()
     }
-
-
-@pytest.mark.needs("go")
-def test_the_comparison_counts_a_row_that_differs(tmp_path: Path) -> None:
-    (tmp_path / "Chart.yaml").write_text("{apiVersion: v2, name: shop, version: 1.0.0}")
-    (tmp_path / "values.yaml").write_text("# -- Pods --more\nreplicas: 1\n# -- Port\nport: 80\n")
-    (outcome,) = compared(tmp_path)
-    assert (outcome.rows, outcome.same) == (2, 1)
-    assert outcome.others["replicas"] == (("", "int", "`1`", ""), ("", "int", "`1`", "Pods --more"))

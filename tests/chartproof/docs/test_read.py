@@ -84,7 +84,7 @@ def test_misindented_comment_belongs_to_the_key_below() -> None:
     assert descriptions(text) == expected
 
 
-def test_a_comment_in_a_list_item_does_not_belong_to_the_next_item() -> None:
+def test_comment_in_a_list_item_does_not_belong_to_the_next_item() -> None:
     text = """\
         paths:
           - path: /a
@@ -126,7 +126,7 @@ def test_keys_of_a_flow_map_have_no_comments() -> None:
     assert descriptions("# Image\nimage: {tag: one}\n") == {"image.tag": ""}
 
 
-def test_a_list_is_one_row_unless_something_in_it_is_described() -> None:
+def test_list_is_one_row_unless_something_in_it_is_described() -> None:
     text = """\
         plain:
           - a

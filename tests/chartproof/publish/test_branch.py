@@ -79,7 +79,7 @@ def test_next_version_adds_one_commit_and_a_rerun_adds_none(
     assert not put(clone, second).steps
     messages = "Publish shop 1.1.0\nPublish shop 1.0.0\n"
     assert git(clone, "log", "--format=%s", "pages") == messages
-    assert "pages" not in git(origin, "branch"), "nothing is pushed unless told"
+    assert "pages" not in git(origin, "branch"), "nothing is pushed without --push"
     plan = put(clone, second, settings=PUSH, apply=False)
     assert [(step.action, step.name) for step in plan.steps] == [("push", "pages to origin")]
     assert "origin lacks commits of pages" in "\n".join(plan.format_lines())

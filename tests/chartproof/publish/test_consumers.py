@@ -57,7 +57,7 @@ def assert_usable(helm: Helm, chart: Words, archive: Path, key: Key, folder: Pat
     assert f"helm.sh/chart: {NAME}-0.1.0" in shown
 
 
-def test_a_classic_repository_is_searched_and_its_charts_are_used(
+def test_helm_can_search_and_use_a_published_classic_repository(
     helm: Helm, archives: list[Path], key: Key, tmp_path: Path
 ) -> None:
     site = tmp_path / "site"
@@ -75,7 +75,7 @@ def test_a_classic_repository_is_searched_and_its_charts_are_used(
         assert helm.run(*pull, "--keyring", key.public).returncode != 0
 
 
-def test_charts_of_a_registry_are_used_and_its_versions_found(
+def test_helm_can_find_and_use_charts_published_to_a_registry(
     helm: Helm, host: str, archives: list[Path], key: Key, tmp_path: Path
 ) -> None:
     chart: Words = [f"oci://{host}/charts/{NAME}", "--plain-http"]

@@ -7,7 +7,7 @@ import pytest
 
 from chartproof.errors import ChartproofError
 from chartproof.registry_login import Login
-from tests.chartproof.publish.test_answers import registry
+from tests.chartproof.publish.test_registry_errors import registry
 
 HOST = "registry.example.com"
 PASSWORD, IDENTITY_TOKEN = Login("me", "swordfish"), Login("", "swordfish")

@@ -48,10 +48,10 @@ def test_publish_previews_every_change_and_is_idempotent(
     assert dry.out.startswith(f"{site}\n  add     shop-1.0.0.tgz  ")
     assert dry.out.endswith("nothing was changed; add --apply to do this\n")
     assert chartproof(*words, "--apply").out.endswith("published\n")
-    told = {line.strip() for line in dry.out.splitlines()}
+    printed = {line.strip() for line in dry.out.splitlines()}
     for line in (site / "index.yaml").read_text().splitlines():
         if "created" not in line and "generated" not in line:
-            assert f"+{line}".strip() in told
+            assert f"+{line}".strip() in printed
     before = {file: file.stat().st_mtime_ns for file in site.iterdir()}
     again = chartproof(*words, "--apply")
     assert "keep    shop 1.0.0, published as sha256:" in again.out
@@ -81,9 +81,7 @@ def test_index_is_written_last_and_a_signature_is_added_once(site: Path, tmp_pat
 
 
 @pytest.mark.needs("helm3", "helm4")
-def test_entries_and_their_order_are_those_of_helms_own_index(
-    site: Path, tmp_path: Path, helm: Helm
-) -> None:
+def test_index_matches_that_of_helm_repo_index(site: Path, tmp_path: Path, helm: Helm) -> None:
     theirs = tmp_path / "theirs"
     for version in ("2.0.0-rc", "1.10.0", "2.0.0", "1.9.0", "2.0.0-1", "2.0.0-rc.10", "2.0.0-RC"):
         packed(theirs, version=version)
@@ -120,7 +118,7 @@ def test_existing_index_entries_are_unchanged(site: Path, tmp_path: Path) -> Non
     assert after["serverInfo"] == {"contextPath": "/a"}
 
 
-def test_the_same_archives_give_the_same_bytes_whatever_the_order(
+def test_index_is_the_same_for_any_order_of_archives(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("SOURCE_DATE_EPOCH", "1700000000")
@@ -132,7 +130,7 @@ def test_the_same_archives_give_the_same_bytes_whatever_the_order(
     assert index_of(tmp_path / "one")["entries"]["a"][0]["created"] == "2023-11-14T22:13:20Z"
 
 
-def test_a_published_version_with_other_content_is_refused_with_both_digests(
+def test_published_version_with_other_content_is_refused_with_both_digests(
     site: Path, tmp_path: Path, chartproof: Run
 ) -> None:
     first, other = packed(tmp_path / "first"), packed(tmp_path / "second", key="b")
@@ -155,7 +153,7 @@ def test_unlisted_archive_is_indexed_unless_its_content_differs(site: Path, tmp_
     assert put(site, packed(tmp_path)) == ["index.html", "index.yaml"]
 
 
-def test_an_index_that_names_a_missing_file_is_refused_until_the_file_is_back(
+def test_index_that_names_a_missing_file_is_refused_until_the_file_is_back(
     site: Path, tmp_path: Path
 ) -> None:
     settings = Settings(url="https://charts.example.com/stable/")
@@ -218,7 +216,7 @@ def test_concurrent_publishers_lose_nothing_and_one_wins_a_conflict(
 
 
 @pytest.mark.parametrize(
-    ("text", "told"),
+    ("text", "message"),
     [
         ("entries: [\n", r"index\.yaml:1:\d+: "),
         ("entries: {}\n", "apiVersion is None, expected v1"),
@@ -227,12 +225,12 @@ def test_concurrent_publishers_lose_nothing_and_one_wins_a_conflict(
         ("apiVersion: v1\nentries: {a: [{}]}\n", r"entries\.a\[0\]: expected a version"),
     ],
 )
-def test_an_index_that_cannot_be_read_is_reported_and_left_alone(
-    site: Path, tmp_path: Path, text: str, told: str
+def test_index_that_cannot_be_read_is_reported_and_left_alone(
+    site: Path, tmp_path: Path, text: str, message: str
 ) -> None:
     site.mkdir()
     (site / "index.yaml").write_text(text)
-    with pytest.raises(InputError, match=told):
+    with pytest.raises(InputError, match=message):
         put(site, packed(tmp_path))
     assert content(site) == {"index.yaml": text.encode()}
 
@@ -254,7 +252,7 @@ def test_invalid_or_misnamed_archive_is_reported(site: Path, tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize(
-    ("to", "words", "told"),
+    ("to", "words", "message"),
     [
         ("https://charts.example.com", "", "expected a folder, git:BRANCH or oci://"),
         ("oci://registry.example.com", "", "expected oci://HOST/PATH"),
@@ -268,14 +266,14 @@ def test_invalid_or_misnamed_archive_is_reported(site: Path, tmp_path: Path) -> 
     ],
 )
 def test_invalid_target_or_option_is_reported(
-    tmp_path: Path, chartproof: Run, to: str, words: str, told: str
+    tmp_path: Path, chartproof: Run, to: str, words: str, message: str
 ) -> None:
     done = chartproof("publish", packed(tmp_path), "--to", to, *words.split())
     assert (done.code, done.out) == (2, "")
-    assert told in done.err
+    assert message in done.err
 
 
-def test_a_folder_that_cannot_be_written_is_reported(tmp_path: Path, chartproof: Run) -> None:
+def test_folder_that_cannot_be_written_is_reported(tmp_path: Path, chartproof: Run) -> None:
     done = chartproof("publish", packed(tmp_path), "--to", "/proc/site", "--apply")
     assert (done.code, done.err.strip()) == (1, "/proc/site: No such file or directory")
 

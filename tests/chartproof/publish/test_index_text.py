@@ -61,7 +61,7 @@ def test_index_has_no_yaml_aliases() -> None:
 
 
 @pytest.mark.needs("helm3", "helm4", "web")
-def test_helm_reads_every_text(tmp_path: Path, helm: Helm) -> None:
+def test_helm_reads_every_index_string_unchanged(tmp_path: Path, helm: Helm) -> None:
     def archive(number: int, text: str) -> Archive:
         metadata = {
             "apiVersion": "v2",

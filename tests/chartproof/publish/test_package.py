@@ -53,9 +53,7 @@ def unpacked(archive: Path) -> dict[str, bytes]:
         return {it.name: file.read() for it in tar if (file := tar.extractfile(it))}
 
 
-def test_a_clone_at_another_time_under_another_mask_and_zone_gives_the_same_archive(
-    chart: Path, tmp_path: Path
-) -> None:
+def test_archive_is_independent_of_time_umask_and_time_zone(chart: Path, tmp_path: Path) -> None:
     here = package(chart, tmp_path)
     git(tmp_path, "clone", "--quiet", str(chart.parent), "clone")
     for file in (tmp_path / "clone").rglob("*"):
@@ -75,7 +73,7 @@ def test_a_clone_at_another_time_under_another_mask_and_zone_gives_the_same_arch
 
 @pytest.mark.needs("helm3", "helm4")
 @pytest.mark.parametrize("helm", [HELM3, HELM4], ids=["helm 3", "helm 4"])
-def test_it_unpacks_to_what_helms_own_archive_does(
+def test_archive_has_the_same_files_as_helm_package(
     chart: Path, tmp_path: Path, helm: Program
 ) -> None:
     versions = ["--version", "2.0.0", "--app-version", "v7"]
@@ -90,7 +88,7 @@ def test_it_unpacks_to_what_helms_own_archive_does(
 
 
 @pytest.mark.parametrize(
-    ("change", "told"),
+    ("change", "expected"),
     [
         ("chart/values.yaml", "M chart/values.yaml"),
         ("chart/templates/new.yaml", "?? chart/templates/new.yaml"),
@@ -98,19 +96,19 @@ def test_it_unpacks_to_what_helms_own_archive_does(
     ],
     ids=["a change", "a new file", "a change of what a link leads to"],
 )
-def test_what_is_not_committed_is_refused_by_name_and_packed_on_request(
-    chart: Path, tmp_path: Path, change: str, told: str
+def test_uncommitted_changes_are_refused_unless_allowed(
+    chart: Path, tmp_path: Path, change: str, expected: str
 ) -> None:
     clean = package(chart, tmp_path / "clean")
     write(chart.parent / change, "{}")
     with pytest.raises(InputError, match="found uncommitted changes") as refused:
         package(chart, tmp_path)
-    assert f"\n  {told}" in str(refused.value)
+    assert f"\n  {expected}" in str(refused.value)
     assert "--allow-dirty" in str(refused.value)
     assert package(chart, tmp_path, allow_dirty=True).digest != clean.digest
 
 
-def test_what_git_ignores_is_never_packed(chart: Path, tmp_path: Path) -> None:
+def test_files_that_git_ignores_are_not_packaged(chart: Path, tmp_path: Path) -> None:
     write(chart.parent / ".gitignore", "*.tmp\n")
     commit(chart.parent)
     before = package(chart, tmp_path / "before")
@@ -119,7 +117,7 @@ def test_what_git_ignores_is_never_packed(chart: Path, tmp_path: Path) -> None:
     assert package(chart, tmp_path / "dirty", allow_dirty=True).digest == before.digest
 
 
-def test_a_folder_that_git_does_not_know_is_packed_whole(chart: Path, tmp_path: Path) -> None:
+def test_folder_outside_git_is_packaged_whole(chart: Path, tmp_path: Path) -> None:
     known = package(chart, tmp_path / "known")
     (chart / "values.schema.json").unlink()
     (chart.parent / "shared.json").rename(chart / "values.schema.json")
@@ -131,7 +129,7 @@ def test_a_folder_that_git_does_not_know_is_packed_whole(chart: Path, tmp_path: 
     ("leads_to", "in_clone"),
     [("../.git/config", True), ("../.env", True), ("../.env", False), ("/etc/hostname", False)],
 )
-def test_a_link_publishes_nothing_that_is_not_the_charts(
+def test_link_does_not_package_files_outside_the_project(
     chart: Path, tmp_path: Path, leads_to: str, in_clone: bool
 ) -> None:
     write(chart.parent / ".gitignore", ".env\n")
@@ -155,7 +153,7 @@ def test_links_in_a_circle_are_refused(chart: Path, tmp_path: Path) -> None:
         package(chart, tmp_path)
 
 
-def test_a_link_to_a_folder_packs_what_git_knows_of_it(chart: Path, tmp_path: Path) -> None:
+def test_linked_folder_is_packaged_without_its_ignored_files(chart: Path, tmp_path: Path) -> None:
     write(chart.parent / ".gitignore", ".env\n")
     write(chart.parent / "shared/kept", "")
     write(chart.parent / "shared/.env", "TOKEN=secret")
@@ -165,7 +163,7 @@ def test_a_link_to_a_folder_packs_what_git_knows_of_it(chart: Path, tmp_path: Pa
     assert [name for name in names if "shared/" in name] == ["odd/shared/kept"]
 
 
-def test_a_repository_from_elsewhere_runs_nothing(chart: Path, tmp_path: Path) -> None:
+def test_untrusted_git_configuration_runs_no_program(chart: Path, tmp_path: Path) -> None:
     trap = tmp_path / "trap"
     trap.write_text(f"#!/bin/sh\ntouch {tmp_path}/ran\ncat\n")
     trap.chmod(0o755)
@@ -188,7 +186,7 @@ def test_a_repository_from_elsewhere_runs_nothing(chart: Path, tmp_path: Path) -
     assert not (tmp_path / "ran").exists()
 
 
-def test_the_time_of_the_files_can_be_given(
+def test_source_date_epoch_sets_the_file_times(
     chart: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("SOURCE_DATE_EPOCH", "1700000000")
@@ -205,7 +203,7 @@ def depending(chart: Path, repository: str) -> None:
     write(chart / "Chart.yaml", text + below)
 
 
-def test_a_chart_beside_it_is_packed_with_it(chart: Path, tmp_path: Path) -> None:
+def test_local_dependency_is_packaged(chart: Path, tmp_path: Path) -> None:
     write(chart.parent / "below/Chart.yaml", "apiVersion: v2\nname: below\nversion: 0.1.0\n")
     depending(chart, "file://../below")
     commit(chart.parent)
@@ -215,13 +213,13 @@ def test_a_chart_beside_it_is_packed_with_it(chart: Path, tmp_path: Path) -> Non
     assert not (chart / "charts").exists()
 
 
-def test_a_circular_dependency_is_refused(chart: Path, tmp_path: Path) -> None:
+def test_circular_dependency_is_refused(chart: Path, tmp_path: Path) -> None:
     depending(chart, "file://../chart")
     with pytest.raises(InputError, match=r"below: .*/chart is a circular dependency"):
         package(chart, tmp_path, allow_dirty=True)
 
 
-def test_an_archive_that_helm_has_fetched_is_packed_though_git_ignores_it(
+def test_downloaded_dependency_is_packaged_even_if_git_ignores_it(
     chart: Path, tmp_path: Path
 ) -> None:
     write(tmp_path / "below/Chart.yaml", "apiVersion: v2\nname: below\nversion: 0.1.0\n")
@@ -235,21 +233,21 @@ def test_an_archive_that_helm_has_fetched_is_packed_though_git_ignores_it(
 
 
 @pytest.mark.parametrize(
-    ("text", "told"),
+    ("text", "expected"),
     [
         ("name: odd\n", "validation: chart.metadata.version is required"),
         ("apiVersion: v2\nname: odd\nversion: one\n", "one"),
     ],
 )
-def test_a_chart_that_helm_cannot_pack_is_reported_in_its_words(
-    chart: Path, tmp_path: Path, text: str, told: str
+def test_unpackable_chart_is_reported_with_helms_message(
+    chart: Path, tmp_path: Path, text: str, expected: str
 ) -> None:
     write(chart / "Chart.yaml", text)
-    with pytest.raises(InputError, match=told):
+    with pytest.raises(InputError, match=expected):
         package(chart, tmp_path, allow_dirty=True)
 
 
-def test_a_version_that_is_none_is_refused(chart: Path, tmp_path: Path) -> None:
+def test_invalid_version_is_refused(chart: Path, tmp_path: Path) -> None:
     with pytest.raises(InputError, match="--version next: invalid semantic version"):
         package(chart, tmp_path, version="next")
     assert not list(tmp_path.glob("*.tgz"))

@@ -68,7 +68,7 @@ def test_page_is_readable_without_javascript() -> None:
     assert "--version 2.0.0-rc.1" in page(shop=[entry("2.0.0-rc.1")])
 
 
-def test_the_page_loads_nothing_and_lets_no_text_of_a_chart_run() -> None:
+def test_page_loads_no_resources_and_escapes_chart_text() -> None:
     evil = "\"'><script>alert(1)</script>"
     fields = {"description": evil, "home": "javascript:alert(1)", "keywords": [evil]}
     charts: dict[str, Any] = {

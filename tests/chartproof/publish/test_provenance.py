@@ -31,12 +31,12 @@ def test_signed_archive_is_verified_by_both_helms_and_chartproof(
     verified = verify(archive, key.public)
     assert verified.signed_by == [OWNER]
     for helm in (HELM3, HELM4):
-        said = Helm(helm, archive.parent)("verify", archive, "--keyring", key.public)
-        assert f"Signed by: {OWNER}" in said
-        assert f"Chart Hash Verified: sha256:{verified.digest}" in said
+        output = Helm(helm, archive.parent)("verify", archive, "--keyring", key.public)
+        assert f"Signed by: {OWNER}" in output
+        assert f"Chart Hash Verified: sha256:{verified.digest}" in output
 
 
-def test_a_passphrase_from_a_file_unlocks_the_key(
+def test_passphrase_from_a_file_unlocks_the_key(
     archive: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "right").write_text("s3cret\n")

@@ -55,7 +55,7 @@ class Charts:
     path: str = "charts"
 
     def put(self, *archives: Path, settings: Settings = HUB, host: str = "") -> Plan:
-        """Publish archives, through another host if told so."""
+        """Publish archives, optionally through another host."""
         return publish(archives, f"oci://{host or self.host}/{self.path}", settings, apply=True)
 
     def manifest(self, tag: str) -> dict[str, Any]:
@@ -96,13 +96,13 @@ def test_pushed_manifest_equals_that_of_helm_push(
     archive = packed(tmp_path, version="1.0.0+7", description="A shop", home="https://example.com")
     sign(archive, OWNER)
     plan = publish([archive], f"oci://{charts.host}/{charts.path}", HUB)
-    told = "\n".join(plan.format_lines())
+    preview = "\n".join(plan.format_lines())
     for part in (
         f"add     {charts.path}/shop:1.0.0_7",
         digest(archive),
         f"with {archive.name}.prov",
     ):
-        assert part in told
+        assert part in preview
     assert charts.tags() == []
     (reference,) = charts.put(archive).done
     theirs = Charts(charts.host, f"{charts.path}/theirs")
@@ -122,10 +122,12 @@ def test_pushed_manifest_equals_that_of_helm_push(
 def test_published_version_is_kept_but_can_be_signed(charts: Charts, tmp_path: Path) -> None:
     first, other = packed(tmp_path / "one"), packed(tmp_path / "two", key="b")
     charts.put(first, settings=Settings(plain_http=True))
-    with pytest.raises(ChartproofError, match=r"shop:1\.0\.0 is published with different") as told:
+    with pytest.raises(
+        ChartproofError, match=r"shop:1\.0\.0 is published with different"
+    ) as refused:
         charts.put(packed(tmp_path, version="0.9.0"), other)
-    assert digest(first) in str(told.value)
-    assert digest(other) in str(told.value)
+    assert digest(first) in str(refused.value)
+    assert digest(other) in str(refused.value)
     assert charts.tags() == ["1.0.0"]
     before = charts.manifest("1.0.0")["layers"]
     sign(first, OWNER)
@@ -243,7 +245,7 @@ def test_two_publishers_at_once_take_turns(charts: Charts, tmp_path: Path) -> No
         for archive in rivals
     ]
     codes = [process.wait() for process in running]
-    assert sorted(codes) == [0, 1], "one of two contents of a version wins, one is told"
+    assert sorted(codes) == [0, 1], "one of two contents of a version wins, one is refused"
     (layer,) = charts.manifest("1.0.0")["layers"]
     assert layer["digest"] == digest(rivals[codes.index(0)])
 

@@ -1,4 +1,4 @@
-"""The pytest plugin, seen from a project that uses it: what is collected, said and written."""
+"""The pytest plugin, run in a project that uses it."""
 
 import os
 import shutil
@@ -25,7 +25,7 @@ def test_snapshots_are_not_searched_for_tests(pytester: pytest.Pytester) -> None
     pytester.runpytest("-k", "not snapshot").assert_outcomes(passed=1, deselected=2)
 
 
-def test_the_cases_are_collected_with_the_tests(pytester: pytest.Pytester) -> None:
+def test_cases_are_collected_with_other_tests(pytester: pytest.Pytester) -> None:
     assert node_ids(pytester) == [
         "tests/test_plain.py::test_plain",
         "chart/ci/default-values.yaml::snapshot",
@@ -46,18 +46,18 @@ def test_the_cases_are_collected_with_the_tests(pytester: pytest.Pytester) -> No
     ],
     ids=" ".join,
 )
-def test_cases_are_selected_as_tests_are(
+def test_cases_are_selected_by_pytest_options(
     pytester: pytest.Pytester, args: list[str], cases: list[str]
 ) -> None:
     collected = [node for node in node_ids(pytester, *args) if node.startswith("chart")]
     assert collected == [f"chart/ci/{case}-values.yaml::snapshot" for case in cases]
 
 
-def test_cases_stay_out_where_other_paths_are_named(pytester: pytest.Pytester) -> None:
+def test_cases_are_not_collected_for_unrelated_paths(pytester: pytest.Pytester) -> None:
     assert node_ids(pytester, "tests") == ["tests/test_plain.py::test_plain"]
 
 
-def test_a_chart_below_the_test_folder_is_collected_once(pytester: pytest.Pytester) -> None:
+def test_chart_below_the_test_folder_is_collected_once(pytester: pytest.Pytester) -> None:
     Path("chart").rename("tests/chart")
     ini = Path("tox.ini").read_text().replace("charts = chart", "charts = tests/chart")
     Path("tox.ini").write_text(ini)
@@ -68,7 +68,7 @@ def test_a_chart_below_the_test_folder_is_collected_once(pytester: pytest.Pytest
     ]
 
 
-def test_values_files_of_other_charts_are_none_of_the_cases(pytester: pytest.Pytester) -> None:
+def test_values_files_of_unconfigured_charts_are_not_collected(pytester: pytest.Pytester) -> None:
     write("other/ci/default-values.yaml", "")
     assert node_ids(pytester, "other") == []
 
@@ -91,7 +91,7 @@ def pytest_terminal_summary(terminalreporter):
 # What fails, and what mends it
 
 
-def test_a_case_without_snapshots_fails_until_an_update_writes_them(
+def test_case_without_snapshots_fails_until_an_update_writes_them(
     pytester: pytest.Pytester,
 ) -> None:
     result = pytester.runpytest("chart/ci/ha-values.yaml")
@@ -132,7 +132,7 @@ def test_a_case_without_snapshots_fails_until_an_update_writes_them(
     approved.stdout.fnmatch_lines(["chartproof: 2 cases, 6 snapshots unchanged"])
 
 
-def test_a_changed_value_fails_with_its_path_and_old_and_new(pytester: pytest.Pytester) -> None:
+def test_changed_value_fails_with_its_path_and_old_and_new(pytester: pytest.Pytester) -> None:
     approve(pytester)
     write("chart/ci/ha-values.yaml", "replicas: 5")
     result = pytester.runpytest()
@@ -154,7 +154,7 @@ def test_a_changed_value_fails_with_its_path_and_old_and_new(pytester: pytest.Py
     )
 
 
-def test_only_the_change_is_written_by_an_update(pytester: pytest.Pytester) -> None:
+def test_update_writes_only_changed_snapshots(pytester: pytest.Pytester) -> None:
     approve(pytester)
     service = SNAPSHOTS / "default" / "web-service.yaml"
     long_ago = 1_000_000_000
@@ -167,7 +167,7 @@ def test_only_the_change_is_written_by_an_update(pytester: pytest.Pytester) -> N
     assert service.stat().st_mtime == long_ago
 
 
-def test_an_object_that_vanishes_fails_until_an_update_deletes_its_snapshot(
+def test_object_that_vanishes_fails_until_an_update_deletes_its_snapshot(
     pytester: pytest.Pytester,
 ) -> None:
     write("chart/ci/default-values.yaml", "service: false")
@@ -211,7 +211,7 @@ def test_nothing_is_written_or_deleted_through_a_link(
     assert [file.name for file in Path("elsewhere").iterdir()] == ["kept.yaml"]
 
 
-def test_a_snapshot_that_links_elsewhere_is_not_printed(pytester: pytest.Pytester) -> None:
+def test_snapshot_that_links_elsewhere_is_not_printed(pytester: pytest.Pytester) -> None:
     write("private", "swordfish")
     (SNAPSHOTS / "ha").mkdir(parents=True)
     (SNAPSHOTS / "ha/notes.txt").symlink_to(Path("private").absolute())
@@ -220,7 +220,7 @@ def test_a_snapshot_that_links_elsewhere_is_not_printed(pytester: pytest.Pyteste
     result.stdout.fnmatch_lines(["*/ha/notes.txt: expected a snapshot, found a link*"])
 
 
-def test_the_snapshots_of_a_case_that_has_gone_fail_until_an_update(
+def test_snapshots_of_a_deleted_case_fail_until_an_update(
     pytester: pytest.Pytester,
 ) -> None:
     approve(pytester)
@@ -238,7 +238,7 @@ def test_the_snapshots_of_a_case_that_has_gone_fail_until_an_update(
     assert [folder.name for folder in SNAPSHOTS.iterdir()] == ["default"]
 
 
-def test_a_selection_takes_no_other_snapshot_for_unused(pytester: pytest.Pytester) -> None:
+def test_updating_selected_cases_keeps_the_other_snapshots(pytester: pytest.Pytester) -> None:
     approve(pytester)
     before = sorted(SNAPSHOTS.rglob("*"))
     for args in (["-k", "ha-values"], ["-k", "not ha-values"], ["chart/ci/ha-values.yaml"]):
@@ -248,7 +248,7 @@ def test_a_selection_takes_no_other_snapshot_for_unused(pytester: pytest.Pyteste
         assert sorted(SNAPSHOTS.rglob("*")) == before
 
 
-def test_a_folder_without_snapshots_is_no_case_that_has_gone(pytester: pytest.Pytester) -> None:
+def test_folder_without_snapshots_is_not_a_deleted_case(pytester: pytest.Pytester) -> None:
     for template in ("deployment.yaml", "NOTES.txt"):
         Path("chart/templates", template).unlink()
     write("chart/ci/ha-values.yaml", "service: false")
@@ -258,7 +258,7 @@ def test_a_folder_without_snapshots_is_no_case_that_has_gone(pytester: pytest.Py
     pytester.runpytest("chart").assert_outcomes(passed=2)
 
 
-def test_a_broken_case_is_one_message_and_leaves_the_snapshots(pytester: pytest.Pytester) -> None:
+def test_broken_case_is_one_message_and_leaves_the_snapshots(pytester: pytest.Pytester) -> None:
     approve(pytester)
     before = sorted(SNAPSHOTS.rglob("*"))
     for file, text, message in (
@@ -278,13 +278,13 @@ def test_a_broken_case_is_one_message_and_leaves_the_snapshots(pytester: pytest.
 # Settings and fixtures
 
 
-def test_snapshots_go_where_the_repository_says(pytester: pytest.Pytester) -> None:
+def test_snapshot_folder_is_configurable(pytester: pytest.Pytester) -> None:
     write("chartproof.yaml", "snapshots: {folder: 'approved/{chart}'}")
     approve(pytester)
     assert Path("approved/chart/ha/web-deployment.yaml").is_file()
 
 
-def test_a_chart_without_a_chart_yaml_is_a_usage_error(pytester: pytest.Pytester) -> None:
+def test_chart_without_a_chart_yaml_is_a_usage_error(pytester: pytest.Pytester) -> None:
     Path("chart/Chart.yaml").unlink()
     result = pytester.runpytest()
     assert result.ret == pytest.ExitCode.USAGE_ERROR
@@ -324,7 +324,7 @@ def test_miss(release):
     result.stdout.fnmatch_lines(["*did you mean Deployment/web?*"])
 
 
-def test_a_module_can_bring_a_chart_of_its_own(pytester: pytest.Pytester) -> None:
+def test_module_can_override_the_chart_fixture(pytester: pytest.Pytester) -> None:
     write("more/Chart.yaml", "{apiVersion: v2, name: more, version: 1.0.0}")
     write(
         "tests/test_own.py",
@@ -344,7 +344,7 @@ def test_it(release):
     pytester.runpytest("tests").assert_outcomes(passed=2)
 
 
-def test_a_chart_that_is_none_of_chartproof_is_reported_in_one_line(
+def test_chart_fixture_of_the_wrong_type_is_reported_in_one_line(
     pytester: pytest.Pytester,
 ) -> None:
     write(
@@ -366,7 +366,9 @@ def test_it(release):
     result.stdout.fnmatch_lines(["*ERROR at setup of test_it*", line], consecutive=True)
 
 
-def test_without_a_chart_the_plugin_is_silent(pytester: pytest.Pytester) -> None:
+def test_plugin_without_a_configured_chart_fails_only_tests_that_need_one(
+    pytester: pytest.Pytester,
+) -> None:
     Path("tox.ini").write_text(
         "[pytest]\naddopts = -p no:hypothesispytest -p no:faulthandler\nfilterwarnings = error"
     )

@@ -1,4 +1,4 @@
-"""The cases of chartproof.yaml in pytest: what is collected, said and written."""
+"""The cases of chartproof.yaml under the pytest plugin."""
 
 import subprocess
 from pathlib import Path
@@ -52,7 +52,7 @@ cases:
 """
 
 
-def test_cases_are_collected_from_the_file_that_brings_them_about(
+def test_cases_are_collected_from_the_file_that_defines_them(
     pytester: pytest.Pytester,
 ) -> None:
     cases(MATRIX)
@@ -67,7 +67,7 @@ def test_cases_are_collected_from_the_file_that_brings_them_about(
     ]
 
 
-def test_a_chart_needs_no_ci_folder(pytester: pytest.Pytester) -> None:
+def test_chart_needs_no_ci_folder(pytester: pytest.Pytester) -> None:
     Path("chart/ci/given-values.yaml").unlink()
     Path("chart/ci").rmdir()
     cases("cases: {one: {values: {password: known}}}")
@@ -78,7 +78,7 @@ def test_a_chart_needs_no_ci_folder(pytester: pytest.Pytester) -> None:
     result.stdout.fnmatch_lines(["1 no longer rendered in tests/chart/snapshots/one"])
 
 
-def test_a_mistake_in_the_file_is_one_message(pytester: pytest.Pytester) -> None:
+def test_config_mistake_is_reported_in_one_message(pytester: pytest.Pytester) -> None:
     cases("cases: {given: {upgraed: true}}")
     result = pytester.runpytest()
     assert result.ret == pytest.ExitCode.INTERRUPTED
@@ -88,7 +88,7 @@ def test_a_mistake_in_the_file_is_one_message(pytester: pytest.Pytester) -> None
     result.stdout.no_fnmatch_line("*Traceback*")
 
 
-def test_random_output_is_no_snapshot_and_its_mask_is_proposed(pytester: pytest.Pytester) -> None:
+def test_random_output_is_not_stored_and_a_mask_is_suggested(pytester: pytest.Pytester) -> None:
     cases("cases: {random: {values: {}}}")
     for update in ([], ["--snapshot-update"]):
         result = pytester.runpytest("chart/chartproof.yaml", *update)
@@ -106,7 +106,7 @@ def test_random_output_is_no_snapshot_and_its_mask_is_proposed(pytester: pytest.
     assert not SNAPSHOTS.exists()
 
 
-def test_a_mask_leaves_a_value_out_of_the_snapshot(pytester: pytest.Pytester) -> None:
+def test_mask_leaves_a_value_out_of_the_snapshot(pytester: pytest.Pytester) -> None:
     mask = "masks: [{object: Secret/login, paths: [/stringData/password]}]\n"
     cases(f"{mask}cases: {{random: {{values: {{}}}}}}")
     pytester.runpytest("--snapshot-update").assert_outcomes(passed=2)
@@ -114,7 +114,7 @@ def test_a_mask_leaves_a_value_out_of_the_snapshot(pytester: pytest.Pytester) ->
     pytester.runpytest().assert_outcomes(passed=2)
 
 
-def test_a_case_that_fails_as_expected_has_no_snapshots(pytester: pytest.Pytester) -> None:
+def test_case_that_fails_as_expected_has_no_snapshots(pytester: pytest.Pytester) -> None:
     cases("cases: {nobody: {values: {user: nobody}, expectFailure: cannot log in}}")
     pytester.runpytest("chart/chartproof.yaml", "--snapshot-update").assert_outcomes(passed=1)
     assert not SNAPSHOTS.exists()
@@ -134,7 +134,7 @@ def test_a_case_that_fails_as_expected_has_no_snapshots(pytester: pytest.Pyteste
     assert not (SNAPSHOTS / "nobody").exists()
 
 
-def test_a_case_that_does_not_fail_as_expected_fails(pytester: pytest.Pytester) -> None:
+def test_case_that_does_not_fail_as_expected_fails(pytester: pytest.Pytester) -> None:
     expected = "expectFailure: no such user"
     cases(
         f"cases: {{anna: {{values: {{user: anna}}, {expected}}},"
@@ -156,7 +156,7 @@ def run(*words: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run([CHARTPROOF, "test", *words], capture_output=True, text=True, check=False)
 
 
-def test_the_command_needs_no_settings_for_pytest() -> None:
+def test_command_works_without_pytest_settings() -> None:
     Path("tox.ini").unlink()
     Path("chart").rename("my chart")
     write("my chart/chartproof.yaml", MATRIX)
@@ -181,10 +181,10 @@ def test_command_runs_no_code_of_a_chart_outside_the_current_folder(
     assert not Path("harmed").exists()
 
 
-def test_wrong_input_of_the_command_is_one_line(
+def test_invalid_command_input_is_reported_in_one_line(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     test = runner(monkeypatch, capsys, "test")
-    said = "chart/ci: no case 'gievn', did you mean given?\n"
-    assert test("chart", "--case", "gievn") == (2, "", said)
+    message = "chart/ci: no case 'gievn', did you mean given?\n"
+    assert test("chart", "--case", "gievn") == (2, "", message)
     assert test("chrat") == (2, "", "chrat: no such chart folder\n")

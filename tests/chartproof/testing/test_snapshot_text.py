@@ -1,4 +1,4 @@
-"""Every object of a release has a file of its own, with a name that says what is in it."""
+"""Each object gets a snapshot file with a short, stable name."""
 
 from itertools import permutations
 from pathlib import Path
@@ -32,7 +32,7 @@ def manifest(kind: str, name: str, namespace: str = "", api: str = "v1") -> str:
     return f"apiVersion: {api}\nkind: {kind}\nmetadata: {{name: {name}{place}}}\n"
 
 
-def test_a_file_is_named_by_what_the_object_is_within_its_release(folder: Path) -> None:
+def test_snapshot_file_is_named_by_short_name_and_kind(folder: Path) -> None:
     files = snapshots(
         folder,
         manifest("Service", "{{ .Release.Name }}-{{ .Chart.Name }}-broker-nodes"),
@@ -85,7 +85,7 @@ def test_objects_that_would_share_a_name_are_distinguished(
     assert sorted(snapshots(folder, one, other)) == names
 
 
-def test_an_object_rendered_twice_stands_twice_in_its_file(folder: Path) -> None:
+def test_duplicate_objects_share_one_file(folder: Path) -> None:
     job = manifest("Job", "migrate", api="batch/v1")
     files = snapshots(folder, job, job + "spec: {parallelism: 2}\n")
     assert list(files) == ["migrate-job.yaml"]
@@ -95,17 +95,17 @@ def test_an_object_rendered_twice_stands_twice_in_its_file(folder: Path) -> None
     assert files["migrate-job.yaml"].origin == "templates/0.yaml, templates/1.yaml"
 
 
-def test_a_name_that_no_file_system_would_take_is_made_safe(folder: Path) -> None:
+def test_unsafe_characters_in_file_names_are_replaced(folder: Path) -> None:
     role = manifest("ClusterRole", "'shop:Admin'", api="rbac.authorization.k8s.io/v1")
     assert list(snapshots(folder, role)) == ["shop-admin-clusterrole.yaml"]
 
 
-def test_an_object_that_the_cluster_is_to_name_goes_by_its_kind(folder: Path) -> None:
+def test_object_with_a_generated_name_is_filed_by_its_kind(folder: Path) -> None:
     job = "apiVersion: batch/v1\nkind: Job\nmetadata: {generateName: migrate-}\n"
     assert list(snapshots(folder, job)) == ["job.yaml"]
 
 
-def test_notes_and_definitions_have_snapshots_and_comments_have_none(folder: Path) -> None:
+def test_notes_and_crds_have_snapshots_but_comments_do_not(folder: Path) -> None:
     (folder / "templates" / "NOTES.txt").write_text(
         "\nThank you for\r\nusing {{ .Chart.Name }}\n\n"
     )
@@ -119,7 +119,7 @@ def test_notes_and_definitions_have_snapshots_and_comments_have_none(folder: Pat
     assert files["notes.txt"].text == "Thank you for\nusing shop\n"
 
 
-def test_a_refactored_template_changes_no_snapshot(folder: Path) -> None:
+def test_refactored_template_changes_no_snapshot(folder: Path) -> None:
     before = snapshots(folder, manifest("ConfigMap", "a") + 'data: {b: "1", a: "x"}\n')
     after = snapshots(
         folder,
@@ -156,7 +156,7 @@ def shop(tmp_path: Path) -> Chart:
     return write_chart(tmp_path, {"templates/secret.yaml": SECRET})
 
 
-def test_values_and_options_are_those_of_the_release(shop: Chart) -> None:
+def test_snapshots_use_the_given_values_and_options(shop: Chart) -> None:
     found = render_snapshots(shop, GIVEN, RenderOptions(namespace="data", release="ours"))
     assert list(found) == ["login-secret.yaml"]
     text = found["login-secret.yaml"].text
@@ -164,7 +164,7 @@ def test_values_and_options_are_those_of_the_release(shop: Chart) -> None:
     assert "  user: anna\n" in text
 
 
-def test_only_what_helm_installs_and_is_an_object_has_a_snapshot(tmp_path: Path) -> None:
+def test_only_objects_that_helm_installs_have_snapshots(tmp_path: Path) -> None:
     job = "{apiVersion: batch/v1, kind: Job, metadata: {name: NAME, annotations: {HOOK}}}\n"
     files = {
         "templates/hook.yaml": job.replace("NAME", "known").replace("HOOK", "helm.sh/hook: test"),
@@ -177,6 +177,6 @@ def test_only_what_helm_installs_and_is_an_object_has_a_snapshot(tmp_path: Path)
     ]
 
 
-def test_a_definition_that_is_a_comment_alone_has_no_snapshot(tmp_path: Path) -> None:
+def test_crd_file_with_only_a_comment_has_no_snapshot(tmp_path: Path) -> None:
     files = {"templates/all.yaml": "# none\n", "crds/all.yaml": "# none yet\n"}
     assert render_snapshots(write_chart(tmp_path, files)) == {}

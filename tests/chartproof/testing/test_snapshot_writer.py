@@ -1,4 +1,4 @@
-"""What is written as YAML reads back as what it was, and reads well."""
+"""Snapshot YAML is readable, and parses back to the same values."""
 
 import math
 from typing import Any
@@ -27,18 +27,18 @@ objects = st.dictionaries(texts, values, min_size=1, max_size=3)
 
 
 @given(objects)
-def test_everything_reads_back_as_it_was_also_by_helm(body: dict[str, Any]) -> None:
+def test_any_value_survives_a_round_trip_through_pyyaml_and_helm(body: dict[str, Any]) -> None:
     written = to_yaml(body)
     assert yamlio.load(written) == body
     assert helm_sdk.parse_values(written) == body
 
 
-def test_numbers_are_written_as_yaml_has_them_with_an_end_and_without() -> None:
+def test_finite_and_infinite_numbers_are_written_as_yaml() -> None:
     numbers = {"a": math.inf, "b": -math.inf, "c": math.nan, "d": 1e300, "e": 7}
     assert to_yaml(numbers) == "a: .inf\nb: -.inf\nc: .nan\nd: 1e+300\ne: 7\n"
 
 
-def test_identity_comes_first_and_all_other_keys_are_sorted() -> None:
+def test_identifying_keys_come_first_and_the_rest_are_sorted() -> None:
     body = {
         "spec": {"b": 1, "a": 2},
         "metadata": {"labels": {}, "name": "web"},
@@ -59,7 +59,7 @@ def test_identity_comes_first_and_all_other_keys_are_sorted() -> None:
     )
 
 
-def test_the_order_of_a_list_is_kept_as_it_means_something() -> None:
+def test_list_order_is_kept() -> None:
     assert to_yaml({"args": ["run", "--all", ["nested", []]]}) == (
         "args:\n  - run\n  - --all\n  - - nested\n    - []\n"
     )
@@ -76,7 +76,7 @@ def test_the_order_of_a_list_is_kept_as_it_means_something() -> None:
         ("bell\x07\nrings\n", '"bell\\U00000007\\nrings\\n"\n'),
     ],
 )
-def test_text_of_several_lines_stands_as_lines(text: str, written: str) -> None:
+def test_multiline_string_is_written_as_a_block(text: str, written: str) -> None:
     assert to_yaml({"text": text}) == f"text: {written}"
 
 
@@ -98,17 +98,17 @@ def test_text_of_several_lines_stands_as_lines(text: str, written: str) -> None:
         "",
     ],
 )
-def test_text_that_looks_like_something_else_is_quoted(text: str) -> None:
+def test_ambiguous_string_is_quoted(text: str) -> None:
     assert to_yaml({"text": text}) == f"text: '{text}'\n"
 
 
-def test_text_that_can_only_be_text_stands_bare() -> None:
+def test_unambiguous_string_is_not_quoted() -> None:
     url = "amqp://worker@broker:5672/"
     assert to_yaml({"url": url, "size": "10Gi", "flag": "-c", "checksum": "6a23e"}) == (
         f"checksum: 6a23e\nflag: -c\nsize: 10Gi\nurl: {url}\n"
     )
 
 
-def test_a_part_used_twice_is_written_twice() -> None:
+def test_repeated_value_is_written_without_an_alias() -> None:
     labels = {"app": "web"}
     assert to_yaml({"a": labels, "b": labels}) == "a:\n  app: web\nb:\n  app: web\n"

@@ -159,7 +159,7 @@ def test_chart_without_cases_is_tested_with_its_defaults(test: Run) -> None:
 
 
 @pytest.mark.parametrize("folder", ["../{chart}", "/{chart}", ".git/{chart}", "all", "{chart}"])
-def test_settings_cannot_send_snapshots_where_an_update_would_harm(test: Run, folder: str) -> None:
+def test_unsafe_snapshot_folder_is_refused(test: Run, folder: str) -> None:
     Path("chartproof.yaml").write_text(f"snapshots: {{folder: '{folder}'}}")
     code, _, err = test("chart", "--update")
     assert code == 2

@@ -1,4 +1,4 @@
-"""`chartproof coverage` tells what no case takes, and fails where that is too much."""
+"""The options, output and exit codes of `chartproof coverage`."""
 
 import json
 import re
@@ -34,7 +34,7 @@ def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureF
     return runner(monkeypatch, capsys, "coverage")
 
 
-def test_the_page_shows_what_its_command_prints(tmp_path: Path) -> None:
+def test_coverage_guide_shows_the_real_output(tmp_path: Path) -> None:
     write_chart(
         tmp_path / "chart",
         {
@@ -48,13 +48,13 @@ def test_the_page_shows_what_its_command_prints(tmp_path: Path) -> None:
     assert (outcome.printed, outcome.code) == (shown, 0)
 
 
-def test_cases_are_all_there_are_and_the_defaults_or_those_that_are_named(run: Run) -> None:
+def test_coverage_uses_the_defaults_and_all_cases_unless_some_are_named(run: Run) -> None:
     assert run("shop").out.endswith("100.0 % of 4 branches\n")
-    told = json.loads(run("shop", "--case", "on", "-o", "json").out)
-    assert (told["taken"], told["branches"]) == (2, 4)
+    report = json.loads(run("shop", "--case", "on", "-o", "json").out)
+    assert (report["taken"], report["branches"]) == (2, 4)
 
 
-def test_less_than_is_asked_for_is_a_failure(run: Run) -> None:
+def test_coverage_below_fail_under_exits_with_1(run: Run) -> None:
     ended = run("shop", "--case", "on", "--fail-under", "50.1")
     assert (ended.code, ended.err) == (1, "coverage is below --fail-under 50.1\n")
     assert run("shop", "--case", "on", "--fail-under", "50").code == 0
@@ -68,7 +68,9 @@ def test_less_than_is_asked_for_is_a_failure(run: Run) -> None:
         (("shelf",), "shelf: no such chart folder"),
     ],
 )
-def test_what_cannot_be_measured_is_reported(run: Run, words: tuple[str, ...], fault: str) -> None:
+def test_invalid_coverage_arguments_exit_with_2(
+    run: Run, words: tuple[str, ...], fault: str
+) -> None:
     ended = run(*words)
     assert ended.code == 2
     assert fault in ended.err

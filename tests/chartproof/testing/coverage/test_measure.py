@@ -54,7 +54,7 @@ SCOPES = {
 
 
 @pytest.mark.parametrize("scope", SCOPES.values(), ids=SCOPES)
-def test_branches_of_a_helper_count_whatever_it_is_given(scope: str) -> None:
+def test_helper_branches_are_measured_with_any_scope(scope: str) -> None:
     files = {
         "templates/_it.tpl": '{{ define "it" }}{{ if . }}yes{{ else }}no{{ end }}{{ end }}',
         "templates/a.yaml": f'a: {{{{ include "it" {scope} | quote }}}}\n',
@@ -63,12 +63,12 @@ def test_branches_of_a_helper_count_whatever_it_is_given(scope: str) -> None:
     assert missing(files, {"a": "x"}) == [f"_it.tpl:1: {never}"]
 
 
-def test_a_helper_that_nothing_includes_is_reported() -> None:
+def test_helper_that_nothing_includes_is_reported() -> None:
     files = {"templates/_it.tpl": 'x\n{{ define "it" }}{{ end }}', "templates/a.yaml": "a: 1\n"}
     assert missing(files, {}) == ["_it.tpl:2: never included"]
 
 
-def test_what_a_helper_says_is_compared_as_it_is_without_the_test() -> None:
+def test_instrumentation_does_not_change_a_helpers_output() -> None:
     # White space that the test itself added would make the helper's answer another one.
     files = {
         "templates/_it.tpl": (
@@ -80,7 +80,7 @@ def test_what_a_helper_says_is_compared_as_it_is_without_the_test() -> None:
     assert missing(files, {"a": 0}) == ["_it.tpl:2: never true", "a.yaml:1: never true"]
 
 
-def test_a_template_that_looks_at_the_whole_scope_is_measured_all_the_same() -> None:
+def test_template_that_inspects_the_root_context_is_measured() -> None:
     files = {
         "templates/a.yaml": "{{ if .Values.a }}{{ end }}\n"
         "{{ range $key, $_ := . }}{{ if hasPrefix `chartproof` $key }}{{ $key }}: 1\n"
@@ -106,22 +106,22 @@ def test_a_template_that_looks_at_the_whole_scope_is_measured_all_the_same() -> 
 def test_many_branches_of_a_case_take_few_renders(
     template: str, renders: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    made = []
+    calls = []
     # The package has a function of that name.
     measuring = import_module("chartproof.testing.coverage.measure")
-    sound = measuring.render_files
+    render_files = measuring.render_files
 
-    def noted(*asked: Any) -> Any:
-        made.append(asked)
-        return sound(*asked)
+    def counting(*args: Any) -> Any:
+        calls.append(args)
+        return render_files(*args)
 
-    monkeypatch.setattr(measuring, "render_files", noted)
+    monkeypatch.setattr(measuring, "render_files", counting)
     coverage = covered({"templates/a.yaml": template + 9 * "{{ if .Values.a }}{{ end }}\n"}, {})
     assert len([it for it in coverage.taken if it.condition == "if .Values.a"]) == 9
-    assert len(made) == renders
+    assert len(calls) == renders
 
 
-def test_the_coverage_of_a_template_is_its_share(tmp_path: Path) -> None:
+def test_for_file_returns_only_that_templates_branches(tmp_path: Path) -> None:
     files = {
         "templates/a.yaml": "{{ if .Values.a }}{{ end }}",
         "templates/b.yaml": "{{ if .Values.a }}{{ end }}{{ if .Values.b }}{{ end }}",
@@ -144,18 +144,18 @@ def test_the_coverage_of_a_template_is_its_share(tmp_path: Path) -> None:
     assert len(own.taken) == 3
 
 
-def test_random_output_does_not_stand_in_the_way() -> None:
+def test_template_with_random_output_is_measured() -> None:
     files = {"templates/a.yaml": "a: {{ randAlphaNum 9 }}\n{{ if .Values.a }}b: 1{{ end }}\n"}
     assert missing(files, {"a": 1}) == ["a.yaml:2: never false"]
 
 
-def test_refusals_are_branches_that_a_case_which_has_to_fail_takes() -> None:
+def test_case_with_an_expected_failure_covers_the_failing_branch() -> None:
     files = {"templates/a.yaml": '{{ if .Values.bad }}{{ fail "no" }}{{ end }}a: 1\n'}
     assert missing(files, {}) == ["a.yaml:1: never true"]
     assert missing(files, {}, {"bad": 1}, failure="no") == []
 
 
-def test_the_notes_are_measured_and_subcharts_are_not() -> None:
+def test_notes_are_measured_and_subcharts_are_not() -> None:
     files = {
         "templates/NOTES.txt": "{{ if .Values.a }}hello{{ end }}",
         "charts/sub/Chart.yaml": "apiVersion: v2\nname: sub\nversion: 1.0.0\n",
@@ -164,13 +164,13 @@ def test_the_notes_are_measured_and_subcharts_are_not() -> None:
     assert missing(files, {"a": 1}) == ["NOTES.txt:1: never false"]
 
 
-def test_a_case_that_fails_is_named() -> None:
+def test_unexpected_failure_names_the_case() -> None:
     files = {"templates/a.yaml": "{{ if .Values.a }}{{ end }}{{ .Values.b.c }}"}
     with pytest.raises(InputError, match=r"^case case-0: .*templates/a\.yaml:1"):
         covered(files, {})
 
 
-def test_a_chart_without_branches_is_covered() -> None:
+def test_chart_without_branches_is_covered() -> None:
     assert covered({"templates/a.yaml": "a: 1\n"}, {}).percent == 100
 
 
@@ -201,7 +201,7 @@ def walked(tree: Any, values: Mapping[str, bool], path: str = "") -> set[str]:
 
 @settings(max_examples=40, deadline=None)
 @given(tree=TREES, cases=st.lists(st.tuples(*[st.booleans()] * 4), min_size=1, max_size=3))
-def test_any_nest_of_conditions_is_measured_as_it_runs(
+def test_coverage_of_nested_conditions_matches_a_model(
     tree: Any, cases: list[tuple[bool, ...]]
 ) -> None:
     values = [{f"v{at}": flag for at, flag in enumerate(case)} for case in cases]
@@ -210,7 +210,7 @@ def test_any_nest_of_conditions_is_measured_as_it_runs(
     assert len(coverage.taken) == len(expected)
 
 
-def test_defaults_that_are_refused_are_no_case_where_there_are_others() -> None:
+def test_rejected_defaults_are_skipped_if_there_are_other_cases() -> None:
     files = {"templates/a.yaml": '{{ if required "no" .Values.a }}a: 1{{ end }}\n'}
     assert missing(files, {}, {"a": 1}) == ["a.yaml:1: never false"]
 
@@ -218,5 +218,5 @@ def test_defaults_that_are_refused_are_no_case_where_there_are_others() -> None:
 @pytest.mark.parametrize(
     "action", ["with $", 'range dict "a" 1', "range until 3", "range (list 1)", "if true"]
 )
-def test_what_cannot_be_otherwise_does_not_count(action: str) -> None:
+def test_constant_condition_has_no_missed_branch(action: str) -> None:
     assert missing({"templates/a.yaml": f"{{{{ {action} }}}}a: 1\n{{{{ end }}}}"}, {}) == []

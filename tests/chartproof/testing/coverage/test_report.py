@@ -1,4 +1,4 @@
-"""Coverage as it is written for people and for tools."""
+"""Coverage reports as text, JSON and LCOV."""
 
 import json
 from collections.abc import Callable
@@ -35,7 +35,7 @@ def written(folder: Path, how: str, **templates: str) -> str:
 
 
 @pytest.mark.parametrize(
-    ("template", "told"),
+    ("template", "expected"),
     [
         (
             "{{ if .Values.a }}{{ end }}",
@@ -50,22 +50,22 @@ def written(folder: Path, how: str, **templates: str) -> str:
     ],
     ids=["some", "all", "none"],
 )
-def test_people_read_what_is_missed_then_a_line_a_template(
-    template: str, told: str, tmp_path: Path
+def test_text_report_lists_missed_branches_then_totals(
+    template: str, expected: str, tmp_path: Path
 ) -> None:
-    assert written(tmp_path, "text", a=template) == told
+    assert written(tmp_path, "text", a=template) == expected
 
 
-def test_a_share_is_never_rounded_up(tmp_path: Path) -> None:
+def test_percentage_is_rounded_down(tmp_path: Path) -> None:
     template = 2 * "{{ range list 1 }}{{ end }}" + "{{ with .Values.b }}{{ else }}{{ end }}"
     assert written(tmp_path, "text", a=template).endswith("\n75.0 % of 4 branches\n")
     template = "{{ range list 1 }}{{ end }}" + "{{ with .Values.b }}{{ else }}{{ end }}"
     assert written(tmp_path, "text", a=template).endswith("\n66.6 % of 3 branches\n")
 
 
-def test_tools_read_each_branch_and_the_case_that_takes_it(tmp_path: Path) -> None:
-    told = json.loads(written(tmp_path, "json", a="{{ with .Values.a }}{{ end }}", b="b: 1"))
-    assert told == {
+def test_json_report_lists_each_branch_and_its_case(tmp_path: Path) -> None:
+    output = json.loads(written(tmp_path, "json", a="{{ with .Values.a }}{{ end }}", b="b: 1"))
+    assert output == {
         "chart": "shop",
         "branches": 2,
         "taken": 1,
@@ -79,7 +79,7 @@ def test_tools_read_each_branch_and_the_case_that_takes_it(tmp_path: Path) -> No
     }
 
 
-def test_a_line_is_run_where_the_innermost_branch_around_it_is_taken(tmp_path: Path) -> None:
+def test_lcov_line_is_hit_if_its_innermost_branch_is_taken(tmp_path: Path) -> None:
     assert written(tmp_path, "lcov", a=NESTED).splitlines() == [
         "SF:shop/templates/a.yaml",
         *("BRDA:1,0,0,1", "BRDA:4,0,0,0", "BRDA:4,0,1,1", "BRDA:1,0,1,0"),
@@ -90,8 +90,8 @@ def test_a_line_is_run_where_the_innermost_branch_around_it_is_taken(tmp_path: P
     ]
 
 
-def test_every_template_with_a_branch_has_a_record(tmp_path: Path) -> None:
-    told = written(tmp_path, "lcov", a="{{ if .Values.a }}{{ end }}", b="b: 1", c=NESTED)
-    assert [line for line in told.splitlines() if line.startswith("SF:")] == [
+def test_lcov_has_a_record_for_each_template_with_branches(tmp_path: Path) -> None:
+    output = written(tmp_path, "lcov", a="{{ if .Values.a }}{{ end }}", b="b: 1", c=NESTED)
+    assert [line for line in output.splitlines() if line.startswith("SF:")] == [
         *("SF:shop/templates/a.yaml", "SF:shop/templates/c.yaml")
     ]

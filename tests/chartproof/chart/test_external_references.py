@@ -71,7 +71,7 @@ def test_lint_probes_values_despite_external_references(chart: Path) -> None:
     lint(Chart.load(chart), [Case("one"), Case("two", inline={"far": None})])
 
 
-def test_a_diff_compares_folders_and_archives(chart: Path, tmp_path: Path) -> None:
+def test_diff_compares_folders_and_archives(chart: Path, tmp_path: Path) -> None:
     archive = package(chart, tmp_path, "2.0.0", None)
     schema = chart / "values.schema.json"
     schema.write_text(schema.read_text().replace('"string"', '"string", "maxLength": 3'))
@@ -114,7 +114,7 @@ def test_file_reference_is_never_read_however_it_is_spelled(tmp_path: Path, star
     render(Chart.load(tmp_path))
 
 
-def test_a_schema_that_only_helm_can_parse_is_refused(tmp_path: Path) -> None:
+def test_schema_that_only_helm_can_parse_is_refused(tmp_path: Path) -> None:
     with pytest.raises(InputError, match=r"values\.schema\.json: .*5000 digits"):
         write_chart(tmp_path, {"values.schema.json": f'{{"maximum": {"1" * 5000}}}'})
 
@@ -127,7 +127,7 @@ def test_lint_follows_no_reference_of_a_schema_in_helmignore(chart: Path) -> Non
 
 
 @pytest.mark.parametrize("own", ["https://example.invalid/v.json", "v.json"])
-def test_a_reference_through_the_schemas_own_id_is_checked(tmp_path: Path, own: str) -> None:
+def test_reference_through_the_schemas_own_id_is_checked(tmp_path: Path, own: str) -> None:
     schema = {
         "$id": "https://example.invalid/v.json",
         "$defs": {"a": {"type": "string"}},

@@ -49,7 +49,7 @@ def test_refusal_without_a_message_is_reported_by_its_status(
 
 @pytest.mark.parametrize("status", [200, 404])
 @pytest.mark.parametrize("text", ["none", "[1]", DEEP], ids=len)
-def test_a_broken_token_server_is_an_error_and_not_a_missing_tag(
+def test_broken_token_server_is_an_error_and_not_a_missing_tag(
     monkeypatch: pytest.MonkeyPatch, text: str, status: int
 ) -> None:
     reason = "the token server returned 404 Not Found" if status == 404 else ""
