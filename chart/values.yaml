@@ -27,15 +27,18 @@ audit: false
 # -- Extra objects to install, as maps or YAML strings; supports templates
 extraObjects: []
 
-queue:
-  # -- Quorum queue between the producer and the consumer (MQ_QUEUE). On an external broker it must
-  # already exist
-  name: test
-  # -- Retries before a message is dead-lettered or dropped. The consumer counts them, so the
-  # broker's delivery limit on its queue is 5 higher, to catch messages that crash the consumer
+# Defaults for every queue. Besides the keys below, it takes `arguments` and the limits of an entry
+# of `queues`, which apply to each queue whose type has them. Unused with an external broker.
+queueDefaults:
+  # -- quorum (replicated), classic (on one broker) or stream (an append-only log)
+  type: quorum
+  # deliveryLimit, retry and deadLetter are defaults only for the queues that the workers use.
+  # -- Retries before a message is dead-lettered or dropped; -1 for no limit. The consumer counts
+  # them, so the broker's delivery limit on its queue is 5 higher, to catch messages that crash the
+  # consumer
   deliveryLimit: 20
   # With these defaults, retries last 35 minutes. Classic queues and RabbitMQ before 4.3 can't delay
-  # messages, so there the chart adds the queue `<name>.retry`. Unused with an external broker.
+  # messages, so there the chart adds the queue `<name>.retry`.
   retry:
     # -- Which redeliveries to delay: disabled, failed (the handler failed or the worker was lost),
     # returned (the worker requeued the message) or all
@@ -52,14 +55,15 @@ queue:
 # leaves the broker too, except for queues and virtual hosts, which may hold messages.
 # -- Virtual hosts in addition to `/`
 vhosts: []
-# -- Additional queues by name: `type` (quorum, classic or stream), limits, `retry`, `deadLetter`,
-# `arguments`, `vhost`
+# -- Queues by name; a queue that a worker names needs no entry. Each takes the keys of
+# `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), the limits `maxLength`,
+# `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds` and `overflow`, and for its consumers
+# `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds` and `handlerTimeoutSeconds`, which
+# override the decorator
 queues: {}
-# -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `arguments`, `vhost`
+# -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `bindings` (routing
+# keys by source exchange), `arguments`, `vhost`
 exchanges: {}
-# -- Bindings: a list of `source`, `destination`, `destinationType`, `routingKey`, `arguments`,
-# `vhost`
-bindings: []
 # -- Policies by name: `pattern`, `applyTo`, `priority`, `definition`, `vhost`. The chart sets queue
 # limits with policies of priority 0
 policies: {}
@@ -476,8 +480,6 @@ workerDefaults:
   # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom. A worker's own
   # are added to the shared ones
   envFrom: []
-  # -- Queue to publish to or consume from; empty for queue.name
-  queue: ""
   # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
   vhost: ""
   # -- Key in `users` of this worker's own login, which gains the permissions that the worker needs;
@@ -506,8 +508,8 @@ workerDefaults:
 
   # -- A rabbitmq_workers.App as module:app, or a function to call for each message as module:function
   handler: rabbitmq_workers.handlers:log_message
-  # -- Queues to consume from in one process, instead of `queue`. `workers values` prints an app's
-  queues: []
+  # -- Queues to consume from. The chart declares them, except on an external broker
+  queues: [test]
   # -- Concurrent handlers per pod; 0 for 1, or 100 with an async handler
   concurrency: 0
   # -- Maximum unacknowledged messages per pod; 0 for 4 x concurrency, or 2 x concurrency x batch.
@@ -530,6 +532,8 @@ workerDefaults:
 
   ## Producers only.
 
+  # -- Queue to publish to. The chart declares it, except on an external broker
+  queue: test
   # -- What to publish: counter (Hello World messages), lines:/PATH (each line of a file) or
   # module:function (your code). A finite source starts over unless you use resume or a Job
   source: counter
@@ -809,6 +813,7 @@ httpRoute:
   hostnames: []
 
 tests:
-  # -- Have `helm test` run `doctor` and send one message through a dedicated queue,
-  # `<queue.name>.helm-test`. On an external broker that queue must already exist
+  # -- Have `helm test` run `doctor` and send one message
   enabled: true
+  # -- Queue for that message, which no worker may use. On an external broker it must already exist
+  queue: test.helm-test

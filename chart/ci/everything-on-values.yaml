@@ -29,8 +29,14 @@ extraObjects:
       {{- range $name := list "small" "large" }}
       {{ $name }}: "1"
       {{- end }}
-queue:
-  name: orders.new
+queues:
+  orders.new:
+    deliveryLimit: 5
+    retry:
+      type: all
+    deadLetter:
+      enabled: true
+queueDefaults:
   deliveryLimit: 5
   retry:
     type: all
@@ -311,7 +317,7 @@ consumer:
   batchWaitSeconds: 0.5
   dedup: rabbitmq_workers.dedup:Recent
   handler: orders:handle
-  queue: orders.urgent
+  queues: [orders.urgent]
   extraContainers: []
   extraVolumes: *scratch
   extraVolumeMounts: *scratchMount
@@ -454,3 +460,5 @@ httpRoute:
       sectionName: https
   hostnames:
     - rabbitmq.example.com
+tests:
+  queue: orders.new.helm-test

@@ -9,15 +9,22 @@ externalBroker:
       certificate: tls.crt
       key: tls.key
     serverName: broker.internal
-queue:
-  name: orders.new
+queueDefaults:
   deliveryLimit: 5
+queues:
+  mails:
+    concurrency: 4
+tests:
+  queue: orders.new.helm-test
+producer:
+  queue: orders.new
 workerDefaults:
   image:
     registry: ghcr.io
     repository: example/orders
     tag: 1.2.3
 consumer:
+  queues: [orders.new]
   retryQueue: orders.new.retry
   autoscaling:
     type: hpa
@@ -26,7 +33,7 @@ consumer:
 workers:
   mails:
     role: consumer
-    queue: mails
+    queues: [mails]
     retryQueue: mails.retry
     autoscaling:
       type: keda

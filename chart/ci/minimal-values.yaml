@@ -1,5 +1,5 @@
 # The smallest release: a consumer, and a broker without a volume or dead-letter queue.
-queue:
+queueDefaults:
   deadLetter:
     enabled: false
 broker:

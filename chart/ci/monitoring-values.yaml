@@ -12,7 +12,7 @@ broker:
 workers:
   mails:
     role: consumer
-    queue: mails
+    queues: [mails]
 monitoring:
   serviceMonitor:
     enabled: true

@@ -13,6 +13,12 @@ consumer:
 tests:
   enabled: false
 queues:
+  test: # only its dead letters are consumed
+    deliveryLimit: 20
+    retry:
+      type: failed
+    deadLetter:
+      enabled: true
   mails: # retries wait in mails.retry
     type: classic
     deadLetter:
@@ -27,13 +33,13 @@ queues:
 workers:
   mails:
     role: consumer
-    queue: mails
+    queues: [mails]
   ledger:
     role: consumer
-    queue: ledger
+    queues: [ledger]
   clicks:
     role: consumer
-    queue: clicks
+    queues: [clicks]
   dead:
     role: consumer
-    queue: test.dead
+    queues: [test.dead]

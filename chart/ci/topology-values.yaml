@@ -1,7 +1,7 @@
 # Every queue type, and application users with minimal permissions.
 vhosts:
   - reports
-queue:
+queueDefaults:
   retry:
     minDelay: 1
     maxDelay: 1
@@ -18,9 +18,11 @@ queues:
       enabled: true
     arguments:
       x-quorum-initial-group-size: 3
+    bindings:
+      events: [order.*]
   mails:
     type: classic
-    messageTtl: 3600000
+    messageTtlSeconds: 3600
     overflow: reject-publish-dlx
     deadLetter:
       exchange: returns
@@ -33,38 +35,29 @@ queues:
       maxDelay: 1500
   clicks:
     type: stream
-    maxAge: 7D
+    maxAgeSeconds: 604800
     maxLengthBytes: 20000000000
+    bindings:
+      amq.headers:
+        - arguments: {x-match: any, kind: click}
   weekly:
     vhost: reports
   letters:
     deliveryLimit: -1
+    bindings:
+      returns: [mails]
   pause:
-    messageTtl: 1000
+    messageTtlSeconds: 1
     deadLetter:
       queue: test
 exchanges:
-  returns: {}
+  returns:
+    bindings:
+      events: ["#"]
   events:
     type: topic
     arguments:
       alternate-exchange: returns
-bindings:
-  - source: events
-    destination: orders
-    routingKey: order.*
-  - source: events
-    destination: returns
-    destinationType: exchange
-    routingKey: "#"
-  - source: returns
-    destination: letters
-    routingKey: mails
-  - source: amq.headers
-    destination: clicks
-    arguments:
-      x-match: any
-      kind: click
 policies:
   returns:
     pattern: ^returns\.
@@ -104,4 +97,4 @@ consumer:
 workers:
   thumbnails:
     role: consumer
-    queue: thumbnails
+    queues: [thumbnails]

@@ -30,7 +30,7 @@ workerDefaults:
 workers:
   invoices:
     role: consumer
-    queue: invoices
+    queues: [invoices]
     handler: invoices:handle
     autoscaling:
       type: keda
@@ -56,7 +56,7 @@ workers:
               desiredReplicas: "3"
   mails:
     role: consumer
-    queue: mails
+    queues: [mails]
     user: mailer
     handler: mails.outgoing:send
     concurrency: 8

@@ -18,7 +18,7 @@ Computes what the templates share, once per render, and stores it in the root co
   codeFiles, codeChecksum workerDefaults.code.files, and its SHA-256
   installer               {component, hasArchive, checksum}; empty if no worker installs packages at start-up
   packageIndex            {url, existingSecret}: where those come from
-  hasApp                  whether a consumer lists its queues in `queues`
+  queuesWithNulls         `queues` as given: a null there removes a limit of `queueDefaults`
   consumers               the consumers of each queue, by queue name
   missingImage            what to set, if nodes cannot pull the worker image
   queueVhosts             the virtual host of each worker queue, by queue name
@@ -29,7 +29,8 @@ Computes what the templates share, once per render, and stores it in the root co
 With broker.enabled, also:
   users                   the broker's users
   queues                  every queue, in the format of `queues`; _retries.tpl adds to it
-  topology, policies      RabbitMQ definitions: the chart's, and those from `policies`
+  bindings                those of `queues` and `exchanges`, as a list
+  topology                RabbitMQ's definitions: {queues, exchanges, bindings, queuePolicies, policies}
   state, admin            what the reconciler reads, and the values of its pods; loaded on demand
 Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}
@@ -37,6 +38,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- if not (hasKey . "facts") -}}
 {{- $fullname := include "rabbitmq-workers.fullname" . -}}
 {{- $_ := set . "facts" (dict "fullname" $fullname "broker" (printf "%s-broker" $fullname)) -}}
+{{- $_ := set .facts "queuesWithNulls" (deepCopy .Values.queues) -}}
 {{- include "rabbitmq-workers.values.dropNulls" . -}}
 {{- include "rabbitmq-workers.values.evaluateNames" . -}}
 {{- include "rabbitmq-workers.facts.liveStatefulSet" . -}}
@@ -59,6 +61,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.users" . -}}
 {{- include "rabbitmq-workers.facts.queues" . -}}
 {{- include "rabbitmq-workers.facts.retries" . -}}
+{{- include "rabbitmq-workers.facts.bindings" . -}}
 {{- include "rabbitmq-workers.facts.topology" . -}}
 {{- include "rabbitmq-workers.facts.permissions" . -}}
 {{- end -}}

@@ -39,11 +39,6 @@ Usage: dict "root" $ "suffix" "await" "content" TEXT
 {{- printf "%s-%s" .root.facts.fullname .suffix | trunc 54 | trimSuffix "-" }}-{{ sha256sum .content | trunc 8 -}}
 {{- end -}}
 
-{{/* `helm test` has its own queue, so that the consumers don't take its message. */}}
-{{- define "rabbitmq-workers.testQueue" -}}
-{{- printf "%s.helm-test" .Values.queue.name -}}
-{{- end -}}
-
 {{/* Labels that select every pod in the release. Usage: root */}}
 {{- define "rabbitmq-workers.releaseLabels" -}}
 app.kubernetes.io/name: {{ include "rabbitmq-workers.name" . | quote }}

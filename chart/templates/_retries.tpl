@@ -83,8 +83,9 @@ numbers, so the policy has to repeat the arguments. Usage: an entry of `queues`
 {{- /* The checks report a name that is taken. */ -}}
 {{- if not (hasKey .root.facts.queues $name) -}}
 {{- $_ := set .root.facts.queues $name (dict
+      "type" "quorum"
       "vhost" .queue.vhost
-      "messageTtl" (include "rabbitmq-workers.retries.meanDelay" .queue | int64)
+      "messageTtlSeconds" (divf (include "rabbitmq-workers.retries.meanDelay" .queue) 1000)
       "deadLetter" (dict "queue" .name)) -}}
 {{- end -}}
 {{- end -}}
@@ -139,7 +140,7 @@ MQ_SINGLE_ACTIVE_CONSUMER: true
 {{- include "rabbitmq-workers.retries.delayVariables" (dict "worker" .worker "queue" $queue) }}
 {{- include "rabbitmq-workers.retries.deadLetterVariables" (dict "root" $root "name" .name "queue" $queue) }}
 {{- else if .worker.values.retryQueue }}
-MQ_RETRIES: {{ int64 $root.Values.queue.deliveryLimit }}
+MQ_RETRIES: {{ int64 $root.Values.queueDefaults.deliveryLimit }}
 MQ_RETRY_QUEUE: {{ toJson .worker.values.retryQueue }}
 {{- end }}
 {{- end -}}
@@ -151,7 +152,8 @@ MQ_RETRY_QUEUE: {{ toJson .worker.values.retryQueue }}
 {{- if $retryQueue }}
 {{- $described := get .worker.root.facts.queues $retryQueue | default dict }}
 {{- $argument := dig "arguments" "x-message-ttl" nil $described }}
-{{- $ttl := min (coalesce $argument $described.messageTtl) (coalesce $described.messageTtl $argument) }}
+{{- $limit := mulf ($described.messageTtlSeconds | default 0) 1000 | ceil }}
+{{- $ttl := min (coalesce $argument $limit) (coalesce $limit $argument) }}
 MQ_RETRY_QUEUE: {{ toJson $retryQueue }}
 MQ_RETRY_DELAY: {{ divf $ttl 1000 }}
 MQ_RETRY_MAX_DELAY: {{ divf $ttl 1000 }}
@@ -178,8 +180,8 @@ MQ_RETRY_DELAY: 0
 {{- $routingKey := dig "arguments" "x-dead-letter-routing-key" (get $policy "dead-letter-routing-key") .queue }}
 {{- /* NAME.dead is an exchange and a queue, so a user who may read one and write to the other could unbind them. Copies go
        straight to the queue, unless the exchange has more destinations. */}}
-{{- $isDirect := and (include "rabbitmq-workers.topology.ownDeadLetters" .queue) (eq (toString $exchange) (printf "%s.dead" .name)) }}
-{{- range .root.Values.bindings }}{{ if eq .source (toString $exchange) }}{{ $isDirect = false }}{{ end }}{{ end }}
+{{- $isDirect := and (include "rabbitmq-workers.queue.hasDeadLetterQueue" .queue) (eq (toString $exchange) (printf "%s.dead" .name)) }}
+{{- range .root.facts.bindings }}{{ if eq .source (toString $exchange) }}{{ $isDirect = false }}{{ end }}{{ end }}
 {{- if $isDirect }}
 {{- $routingKey = $exchange }}
 {{- $exchange = "" }}

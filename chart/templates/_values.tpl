@@ -6,10 +6,7 @@ until they have unset what it inherits. Usage: root
 */}}
 {{- define "rabbitmq-workers.values.dropNulls" -}}
 {{- $_ := set .Values "global" (.Values.global | default dict) -}}
-{{- $_ := set .Values "bindings" (compact .Values.bindings) -}}
-{{- range append .Values.bindings (omit .Values "producer" "consumer" "workers") -}}
-{{- include "rabbitmq-workers.dropNulls" . -}}
-{{- end -}}
+{{- include "rabbitmq-workers.dropNulls" (omit .Values "producer" "consumer" "workers") -}}
 {{- range $name, $worker := .Values.workers -}}
 {{- if not $worker }}{{ $_ := unset $.Values.workers $name }}{{ end -}}
 {{- end -}}

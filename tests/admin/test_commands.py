@@ -212,7 +212,7 @@ def test_doctor_points_to_a_runbook_that_exists(broker: Broker, section: str) ->
 def test_doctor_finds_drift_an_open_port_and_a_backlog_without_consumer(
     running: Deployment, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    deploy(running, BAD_POLICY | {"consumer": {"queue": "jobs"}})
+    deploy(running, BAD_POLICY | {"consumer": {"queues": ["jobs"]}})
     running.pod.status()
     running.publish("jobs")
     ports = [running.broker.amqp_port]

@@ -61,8 +61,10 @@ def test_unchanged_release_sends_no_change(
 ) -> None:
     values = app(tags=["monitoring", "policymaker"]) | {
         "vhosts": ["a b/c"],
-        "queues": {"ü/%": {"vhost": "a b/c", "maxLengthBytes": "20Gi", "messageTtl": 315360000000}},
-        "bindings": [{"source": "amq.headers", "destination": "test", "arguments": {"n": 1}}],
+        "queues": {
+            "ü/%": {"vhost": "a b/c", "maxLengthBytes": "20Gi", "messageTtlSeconds": 315_360_000},
+            "test": {"bindings": {"amq.headers": [{"arguments": {"n": 1}}]}},
+        },
     }
     deployment.upgrade(values)
     assert "created queue ü/% in vhost a b/c\n" in capsys.readouterr().out
@@ -71,7 +73,7 @@ def test_unchanged_release_sends_no_change(
 
 
 def test_removed_ttl_stops_deleting_messages(deployment: Deployment) -> None:
-    deployment.upgrade({"queues": {"audit": {"messageTtl": 1}}})
+    deployment.upgrade({"queues": {"audit": {"messageTtlSeconds": 0.001}}})
     deployment.upgrade({"queues": {"audit": {}}})
     assert deployment.policy("audit") is None
     deployment.publish("audit", 20)
@@ -81,16 +83,13 @@ def test_removed_ttl_stops_deleting_messages(deployment: Deployment) -> None:
 def test_removed_user_permission_policy_binding_and_exchange_leave(deployment: Deployment) -> None:
     before = deployment.get("definitions")
     headers = {"x-match": "any", "colour": "red"}
+    bindings = {"events": [{"arguments": headers}], "amq.topic": ["a/b ~%.#"]}
     deployment.upgrade(
         app()
         | {
-            "exchanges": {"events": {"type": "headers"}},
+            "exchanges": {"events": {"type": "headers", "bindings": {"amq.fanout": [""]}}},
             "policies": {"short": {"pattern": "^tmp", "definition": {"expires": 1000}}},
-            "bindings": [
-                {"source": "events", "destination": "test", "arguments": headers},
-                {"source": "amq.topic", "destination": "test", "routingKey": "a/b ~%.#"},
-                {"source": "amq.fanout", "destination": "events", "destinationType": "exchange"},
-            ],
+            "queues": {"test": {"bindings": bindings}},
         }
     )
     assert deployment.upgrade({}) == []
@@ -123,7 +122,7 @@ def test_manual_changes_to_owned_objects_are_undone(deployment: Deployment) -> N
 
 
 def test_leftover_queue_keeps_messages_and_route_but_loses_limits(deployment: Deployment) -> None:
-    limits = {"messageTtl": 600_000, "maxLength": 9, "deliveryLimit": 1}
+    limits = {"messageTtlSeconds": 600, "maxLength": 9, "deliveryLimit": 1}
     deployment.upgrade({"queues": {"old": {**limits, "deadLetter": {"enabled": True}}}})
     deployment.publish("old", 5)
     assert subjects(deployment.upgrade({}), LEFTOVER) == ["queue old", "queue old.dead"]
@@ -155,7 +154,7 @@ def test_leftover_is_counted_and_its_command_removes_every_trace(deployment: Dep
 
 
 def test_leftover_retry_queue_still_returns_its_messages(deployment: Deployment) -> None:
-    consumer = {"role": "consumer", "queue": "mails"}
+    consumer = {"role": "consumer", "queues": ["mails"]}
     queue = {"type": "classic", "retry": {"minDelay": 100, "maxDelay": 100}}
     deployment.upgrade({"workers": {"mails": consumer}, "queues": {"mails": queue}})
     deployment.upgrade({})
@@ -167,13 +166,9 @@ def test_leftover_keeps_its_route_through_a_shared_dead_letter_exchange(
     deployment: Deployment,
 ) -> None:
     def values(*names: str) -> Values:
-        return {
-            "exchanges": {"dlx": {}},
-            "queues": {it: {"deadLetter": {"exchange": "dlx", "routingKey": it}} for it in names},
-            "bindings": [
-                {"source": "dlx", "destination": "test", "routingKey": it} for it in names
-            ],
-        }
+        queues = {name: {"deadLetter": {"exchange": "dlx", "routingKey": name}} for name in names}
+        target = {"test": {"bindings": {"dlx": list(names)}}}
+        return {"exchanges": {"dlx": {}}, "queues": {**queues, **target}}
 
     deployment.upgrade(values("a", "b"))
     deployment.upgrade(values("b"))
@@ -192,7 +187,11 @@ def test_leftover_keeps_what_protected_it_in_a_removed_policy(deployment: Deploy
 
 @pytest.mark.parametrize(
     "queue",
-    [{"type": "classic", "maxLength": 9}, {"maxLength": 9}, {"type": "stream", "maxAge": "9D"}],
+    [
+        {"type": "classic", "maxLength": 9},
+        {"maxLength": 9},
+        {"type": "stream", "maxAgeSeconds": 777600},
+    ],
 )
 def test_leftover_does_not_fall_to_a_broader_policy(deployment: Deployment, queue: Values) -> None:
     broad = {"policies": {"all": {"pattern": "^au", "definition": {"max-length-bytes": 1}}}}
@@ -211,8 +210,8 @@ def test_changed_exchange_type_is_refused_and_keeps_the_old_bindings(
     deployment: Deployment,
 ) -> None:
     def values(type_: str, key: str) -> Values:
-        binding = {"source": "shop", "destination": "test", "routingKey": key}
-        return {"exchanges": {"shop": {"type": type_}}, "bindings": [binding]}
+        queues = {"test": {"bindings": {"shop": [key]}}}
+        return {"exchanges": {"shop": {"type": type_}}, "queues": queues}
 
     deployment.upgrade(values("direct", "order.placed"))
     assert subjects(deployment.attempt(values("topic", "order.*")), REFUSED) == ["exchange shop"]
@@ -247,7 +246,9 @@ def test_changed_queue_argument_is_reported_and_the_queue_kept(deployment: Deplo
 
 def test_queue_of_another_type_keeps_a_policy_that_applies(deployment: Deployment) -> None:
     queue = {"deadLetter": {"queue": "test"}, "maxLength": 5}
-    deployment.upgrade({"queues": {"audit": {**queue, "type": "classic", "messageTtl": 9}}})
+    deployment.upgrade(
+        {"queues": {"audit": {**queue, "type": "classic", "messageTtlSeconds": 0.009}}}
+    )
     (finding,) = deployment.upgrade({"queues": {"audit": {**queue, "deliveryLimit": 3}}})
     assert (finding.code, finding.severity) == (DIFFERS, "error")
     policy = deployment.get("policies", "/", "audit")
@@ -259,7 +260,7 @@ def test_queue_of_another_type_keeps_a_policy_that_applies(deployment: Deploymen
 def test_refused_definition_has_the_brokers_reason_and_blocks_nothing_else(
     deployment: Deployment,
 ) -> None:
-    deployment.upgrade(app() | {"queues": {"audit": {"messageTtl": 5}}})
+    deployment.upgrade(app() | {"queues": {"audit": {"messageTtlSeconds": 0.005}}})
     values = {"policies": {"bad": BAD_POLICY}, "queues": {"audit": {}, "new": {}}}
     (finding,) = deployment.attempt(values | auth(workerPassword="new"))
     assert (finding.code, finding.subject) == (REFUSED, "policy bad")
@@ -282,11 +283,7 @@ def test_refused_definition_has_the_brokers_reason_and_blocks_nothing_else(
         ({"exchanges": {"a": {"type": "x-consistent-hash"}}}, "unknown exchange type"),
         ({"queues": {"a": {"arguments": {"x-queue-mode": "lazy"}}}}, "invalid arg 'x-queue-mode'"),
         (
-            {
-                "bindings": [
-                    {"source": "amq.match", "destination": "test", "arguments": {"x-match": "a"}}
-                ]
-            },
+            {"queues": {"test": {"bindings": {"amq.match": [{"arguments": {"x-match": "a"}}]}}}},
             "Invalid x-match",
         ),
     ],
@@ -322,8 +319,8 @@ def test_refused_policy_does_not_displace_its_predecessor(deployment: Deployment
 
 def test_refused_queue_leaves_workers_their_old_queue_and_binding(deployment: Deployment) -> None:
     def values(queue: str, **fields: Any) -> Values:
-        binding = {"source": "amq.topic", "destination": queue, "routingKey": "#"}
-        return {"consumer": {"queue": queue}, "queues": {queue: fields}, "bindings": [binding]}
+        entry = {**fields, "bindings": {"amq.topic": ["#"]}}
+        return {"consumer": {"queues": [queue]}, "queues": {queue: entry}}
 
     deployment.upgrade(values("old"))
     permissions = deployment.get("permissions", "/", "worker")
@@ -470,7 +467,7 @@ def test_refusal_is_not_final_while_a_broker_lacks_a_new_plugin(deployment: Depl
 def test_deleted_login_and_record_are_restored_through_the_administrator(
     deployment: Deployment,
 ) -> None:
-    deployment.upgrade(app() | {"queues": {"audit": {"messageTtl": 600_000}}})
+    deployment.upgrade(app() | {"queues": {"audit": {"messageTtlSeconds": 600}}})
     deployment.publish("audit")
     deployment.send("DELETE", "global-parameters", OWNED)
     deployment.send("DELETE", "users", RECONCILER_USER)
@@ -514,10 +511,12 @@ def test_imported_definitions_join_the_values_and_override_nothing(deployment: D
 
 
 def test_old_export_brings_back_no_removed_user_or_limit(deployment: Deployment) -> None:
-    deployment.upgrade(app("leaked") | {"queues": {"audit": {"messageTtl": 1}}})
+    deployment.upgrade(app("leaked") | {"queues": {"audit": {"messageTtlSeconds": 0.001}}})
     secrets = {"export": {"definitions.json": json.dumps(deployment.get("definitions"))}}
     values = {"broker": {"definitions": {"existingSecret": "export"}}}
-    deployment.upgrade(values | app("new") | {"queues": {"audit": {"messageTtl": 9}}}, secrets)
+    deployment.upgrade(
+        values | app("new") | {"queues": {"audit": {"messageTtlSeconds": 0.009}}}, secrets
+    )
     assert deployment.broker.accepts("app", "new")
     deployment.upgrade(values | {"queues": {"audit": {}}}, secrets)
     assert (deployment.get("users", "app"), deployment.policy("audit")) == (None, None)

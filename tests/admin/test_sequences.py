@@ -44,20 +44,20 @@ LIMITS = st.fixed_dictionaries(
     {},
     optional={
         "maxLength": st.integers(1000, 1002),
-        "messageTtl": st.just(86_400_000),
+        "messageTtlSeconds": st.just(86_400),
         "deliveryLimit": st.sampled_from([-1, 3]),
     },
 )
 POLICY_KEYS = {
     "maxLength": "max-length",
-    "messageTtl": "message-ttl",
+    "messageTtlSeconds": "message-ttl",
     "deliveryLimit": "delivery-limit",
 }
 POLICIES = st.dictionaries(
     st.sampled_from(["expires", "max-length"]), st.integers(1, 2), min_size=1
 )
 ROUTING_KEYS = st.sampled_from(["", "a.#", "b/~"])
-EMPTY: Values = {"vhosts": ["v"], "users": {}, "queues": {}, "policies": {}, "bindings": []}
+EMPTY: Values = {"vhosts": ["v"], "users": {}, "queues": {}, "policies": {}}
 
 
 class Upgrades(RuleBasedStateMachine):
@@ -104,9 +104,9 @@ class Upgrades(RuleBasedStateMachine):
     @rule(data=st.data(), key=ROUTING_KEYS)
     def toggle_binding(self, data: st.DataObject, key: str) -> None:
         queue = data.draw(st.sampled_from(sorted(self.values["queues"])))
-        binding = {"source": "amq.topic", "destination": queue, "routingKey": key}
-        bindings = self.values["bindings"]
-        bindings.remove(binding) if binding in bindings else bindings.append(binding)
+        entry = self.values["queues"][queue]
+        keys = sorted(_routing_keys(entry) ^ {key})
+        self.values["queues"][queue] = entry | {"bindings": {"amq.topic": keys or None}}
         self._upgrade()
 
     @precondition(lambda self: self._entries())
@@ -114,9 +114,6 @@ class Upgrades(RuleBasedStateMachine):
     def remove(self, data: st.DataObject) -> None:
         section, name = data.draw(st.sampled_from(self._entries()))
         del self.values[section][name]
-        self.values["bindings"] = [
-            it for it in self.values["bindings"] if it["destination"] != name
-        ]
         self._upgrade()
 
     @rule(data=st.data())
@@ -222,14 +219,22 @@ class Upgrades(RuleBasedStateMachine):
         policies = {name: {"expires": 5} for name in self.foreign["policies"]}
         policies |= {name: policy["definition"] for name, policy in self.values["policies"].items()}
         for name, limits in self.declared.items():
-            kept = limits if name in self.values["queues"] else limits.keys() & {"deliveryLimit"}
+            is_leftover = name not in self.values["queues"]
+            kept = limits.keys() & ({"deliveryLimit"} if is_leftover else POLICY_KEYS.keys())
             if kept:
                 policies[name] = {POLICY_KEYS[key]: limits[key] for key in kept}
+            if "messageTtlSeconds" in kept:
+                policies[name]["message-ttl"] *= 1000
         return policies
 
     def _expected_bindings(self) -> set[tuple[str, str]]:
-        own = {(each["destination"], each["routingKey"]) for each in self.values["bindings"]}
+        queues = self.values["queues"]
+        own = {(name, key) for name, entry in queues.items() for key in _routing_keys(entry)}
         return own | {(queue, "theirs") for queue in self.foreign["bindings"]}
+
+
+def _routing_keys(entry: Values) -> set[str]:
+    return set(entry.get("bindings", {}).get("amq.topic") or [])
 
 
 def _users(definitions: Values) -> Values:

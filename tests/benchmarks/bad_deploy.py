@@ -39,7 +39,7 @@ def main() -> None:
     common = {"role": "consumer", "handler": "scripted:handle"}
     values = {
         "workers": {
-            name: {**common, "queue": name, **CONSUMERS[it]} for name, (it, _) in names.items()
+            name: {**common, "queues": [name], **CONSUMERS[it]} for name, (it, _) in names.items()
         },
         "queues": {name: {"type": "classic"} for name in names if name.startswith("classic")},
     }

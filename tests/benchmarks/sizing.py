@@ -158,10 +158,11 @@ def measure_throughput(bench: Bench, brokers: int, queues: int) -> dict[str, int
     """Return the rates with one producer and one consumer of an empty handler on each queue."""
     workers: dict[str, Any] = {}
     for number in range(queues):
-        own = {"queue": f"queue{number}", "replicas": 1}
-        workers[f"producer{number}"] = {**own, "role": "producer", "rate": 0}
-        consumer = {"role": "consumer", "handler": "shop:empty", "prefetch": 300}
-        workers[f"consumer{number}"] = {**own, **consumer}
+        queue = f"queue{number}"
+        producer = {"role": "producer", "queue": queue, "rate": 0}
+        consumer = {"role": "consumer", "queues": [queue], "handler": "shop:empty", "prefetch": 300}
+        workers[f"producer{number}"] = {**producer, "replicas": 1}
+        workers[f"consumer{number}"] = {**consumer, "replicas": 1}
     off = {"enabled": False}
     quiet = {"broker": {"replicas": brokers}, "producer": off, "consumer": off}
     bench.deploy(quiet)  # Grow first: the new replicas would have to chase the traffic.

@@ -17,7 +17,7 @@ from rabbitmq_workers.settings import load_settings
 from tests.chart.pods import helm_test_pod
 from tests.chart.refusals import faults
 from tests.chart.running import ChartBroker
-from tests.chart.workers import pod, settings
+from tests.chart.workers import pod, queue_settings, settings
 from tests.rabbitmq_workers import program
 
 Render = Callable[..., Release]
@@ -26,28 +26,24 @@ VALUES: dict[str, Any] = {
     "broker": {"auth": {"password": "admin", "workerPassword": "worker"}},
     "vhosts": ["shop"],
     "queues": {
-        "payroll": {"deadLetter": {"enabled": True}},
+        "test": {"bindings": {"events": ["test"], "amq.topic": ["test"]}},
+        "payroll": {"deadLetter": {"enabled": True}, "bindings": {"events": ["pay"]}},
         "a.b": {"deadLetter": {"queue": "graveyard"}},
         "a-b": {},
         "graveyard": {},
         "reports": {},
-        "later": {"messageTtl": 1000, "deadLetter": {"queue": "payroll"}},
+        "later": {"messageTtlSeconds": 1, "deadLetter": {"queue": "payroll"}},
     },
     "exchanges": {"events": {"type": "topic"}},
-    "bindings": [
-        {"source": "events", "destination": "payroll", "routingKey": "pay"},
-        {"source": "events", "destination": "test", "routingKey": "test"},
-        {"source": "amq.topic", "destination": "test", "routingKey": "test"},
-    ],
     "users": {
         "mailer": {"password": "mailer", "permissions": {"/": {"read": "^reports$"}}},
         "till": {"password": "till"},
     },
     "workers": {
-        "dotted": {"role": "consumer", "queue": "a.b"},
+        "dotted": {"role": "consumer", "queues": ["a.b"]},
         "feed": {"role": "producer", "queue": "feed"},
         "delayed": {"role": "producer", "queue": "later"},
-        "mails": {"role": "consumer", "queue": "mails", "user": "mailer"},
+        "mails": {"role": "consumer", "queues": ["mails"], "user": "mailer"},
         "sales": {"role": "producer", "queue": "sales", "vhost": "shop", "user": "till"},
     },
 }
@@ -174,9 +170,8 @@ def test_consumer_annotates_lists_redrives_and_purges_dead_letters(
 
 
 def test_dead_letter_exchange_with_other_bindings_still_gets_the_copies(render: Render) -> None:
-    bindings = [{"source": "test.dead", "destination": "alerts"}]
-    release = render({"queues": {"alerts": {}}, "bindings": bindings})
-    assert settings(release, "consumer")["MQ_DEAD_LETTER_EXCHANGE"] == "test.dead"
+    release = render({"queues": {"alerts": {"bindings": {"test.dead": [""]}}}})
+    assert queue_settings(release, "consumer")["MQ_DEAD_LETTER_EXCHANGE"] == "test.dead"
 
 
 def address(

@@ -12,7 +12,7 @@ import yaml
 from chartproof import Chart, render
 from chartproof.errors import ChartproofError
 from rabbitmq_workers import App
-from rabbitmq_workers.cli.values.command import chart_values, drift
+from rabbitmq_workers.cli.values.command import chart_values, drift, find_overridden
 from rabbitmq_workers.settings import for_queue, load_settings
 from tests.rabbitmq_workers import program
 
@@ -75,15 +75,11 @@ def test_keda_scales_each_deployment_by_its_queues(
 @pytest.mark.parametrize(
     ("values", "error"),
     [
-        (
-            {"consumer": {"queue": "a", "queues": ["b"]}},
-            "consumer.queue and consumer.queues are both",
-        ),
-        ({"consumer": {"queues": ["a", "amq.b"]}}, "consumer.queues is amq.b: names that begin"),
+        ({"consumer": {"queues": ["a", "amq.b"]}}, "consumer.queues has amq.b: names that begin"),
         ({"consumer": {"queues": ["a", "b"], "retryQueue": "c"}}, "to one queue only"),
         (
             {"consumer": {"queues": ["a", "b"]}, "queues": {"b": {"type": "stream"}}},
-            "consumer.queues is b, but queues.b.type is stream",
+            "consumer.queues has b, but queues.b.type is stream",
         ),
         (
             {"consumer": {"queues": ["a", "b"]}, "queues": {"b": {"vhost": "v"}}, "vhosts": ["v"]},
@@ -115,10 +111,10 @@ def test_invalid_queues_or_schedule_fail_the_render(
 def test_worker_with_its_own_queue_does_not_inherit_the_consumers(chart: Chart) -> None:
     values = {
         "consumer": {"queues": ["a", "b"]},
-        "workers": {"c": {"role": "consumer", "queue": "c"}},
+        "workers": {"c": {"role": "consumer", "queues": ["c"]}},
     }
     own = variables(chart, values, "c")
-    assert (own["MQ_QUEUE"], "MQ_QUEUES" in own) == ("c", False)
+    assert list(json.loads(own["MQ_QUEUES"])) == ["c"]
 
 
 @pytest.mark.parametrize(
@@ -130,13 +126,36 @@ def test_worker_with_its_own_queue_does_not_inherit_the_consumers(chart: Chart) 
         (
             shop(),
             shop(exchange=None),
-            "bindings has shop to Mail.out with key '#'; the app doesn't",
+            "queues.Mail.out.bindings.shop has '#'; the app doesn't",
         ),
-        (shop(exchange=None), shop(), "bindings lacks shop to Mail.out with key '#'"),
+        (shop(exchange=None), shop(), "queues.Mail.out.bindings.shop lacks '#'"),
     ],
 )
 def test_check_finds_added_changed_and_removed_options(before: App, after: App, line: str) -> None:
     assert line in drift(after, chart_values(after, "shop:app"), chart_values(before, "shop:app"))
+
+
+def test_values_never_copy_a_decorators_option_into_an_override() -> None:
+    app = shop(concurrency=2, prefetch=9, pool="processes", timeout=5, batch=3, batch_wait=1)
+    assert chart_values(app, "shop:app") == chart_values(shop(), "shop:app")
+
+
+@pytest.mark.parametrize(
+    ("added", "path"),
+    [
+        ({"consumer": {"concurrency": 8}}, "consumer.concurrency"),
+        ({"workerDefaults": {"concurrency": 8}}, "workerDefaults.concurrency"),
+        ({"workerDefaults": {"concurrency": 8}, "consumer": {"concurrency": 2}}, None),
+        ({"consumer": {"concurrency": 8}, "queues": {"orders": {"concurrency": 4}}}, None),
+        ({"consumer": {"concurrency": 0, "prefetch": 8}}, None),
+    ],
+)
+def test_check_reports_a_worker_wide_value_that_a_decorator_overrides(
+    added: dict[str, Any], path: str | None
+) -> None:
+    app = shop(concurrency=2)
+    lines = find_overridden(app, chart_values(app, "shop:app"), added)
+    assert [line.split()[0] for line in lines] == ([path] if path else [])
 
 
 @pytest.mark.parametrize("per_queue", [False, True])
@@ -156,7 +175,7 @@ def test_printed_values_pass_their_check_with_additions_until_the_app_changes(
     printed = program.run("values", "shop:app", "--no-code", PYTHONPATH=tmp_path)
     values = yaml.safe_load(printed.stdout)
     values["consumer"]["replicas"] = 3
-    values["queues"]["a"]["maxLength"] = 10
+    values["queues"] = {"a": {"maxLength": 10, "concurrency": 4}}
     file = tmp_path / "values.yaml"
     file.write_text(yaml.safe_dump(values))
 
@@ -186,7 +205,7 @@ def test_chart_takes_awkward_queue_names_and_adds_no_default_queue(
 def test_check_finds_switches_that_stop_the_app_or_drop_its_messages() -> None:
     found = chart_values(shop(), "shop:app")
     found["consumer"]["enabled"] = False
-    found["queues"]["orders"]["deadLetter"] = {"enabled": False}
+    found["queues"]["orders"] = {"deadLetter": {"enabled": False}}
     del found["producer"]
     lines = drift(shop(), chart_values(shop(), "shop:app"), found)
     paths = ["consumer.enabled", "queues.orders.deadLetter.enabled", "producer.enabled"]

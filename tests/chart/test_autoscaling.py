@@ -72,7 +72,7 @@ def test_hpa_scales_by_the_cpu_or_by_metrics_of_ones_own(render: Render) -> None
 
 def test_keda_asks_the_management_api_about_the_queue_of_the_worker(render: Render) -> None:
     release = render(
-        {"workers": {"mails": {"role": "consumer", "queue": "mails", **KEDA["consumer"]}}}
+        {"workers": {"mails": {"role": "consumer", "queues": ["mails"], **KEDA["consumer"]}}}
     )
     scaled = spec(release, "ScaledObject", "mails")
     assert scaled["scaleTargetRef"] == {"name": release.get("Deployment", "mails").name}

@@ -171,7 +171,7 @@ def test_a_message_that_was_given_up_is_kept(release: Release) -> None:
 
 
 def test_the_policy_is_for_its_queue_alone(render: Render) -> None:
-    policies = topology(render({"queue": {"name": "orders.new"}}))["policies"]
+    policies = topology(render({"consumer": {"queues": ["orders.new"]}}))["policies"]
     (policy,) = (each for each in policies if each["name"] == "orders.new")
     assert re.match(policy["pattern"], "orders.new")
     assert not re.match(policy["pattern"], "orders.new.dead")
@@ -185,7 +185,7 @@ def test_every_queue_is_a_durable_quorum_queue(release: Release) -> None:
 
 
 def test_without_dead_letters_nothing_is_left_of_them(render: Render) -> None:
-    release = render({"queue": {"deadLetter": {"enabled": False}}})
+    release = render({"queueDefaults": {"deadLetter": {"enabled": False}}})
     assert "dead" not in json.dumps(topology(release) | {"users": []})
     assert "a message that fails more than 20 times is dropped" in release.notes
 

@@ -256,20 +256,20 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         (["consumer.retryQueue=test"], ["consumer.retryQueue is test", "use a separate queue"]),
         (
             ["consumer.retryQueue=rest"],
-            ["consumer.retryQueue is rest", "not in queues", "queue.retry"],
+            ["consumer.retryQueue is rest", "not in queues", "queueDefaults.retry"],
         ),
         (
             ["consumer.retryQueue=rest", "queues.rest.deadLetter.queue=test"],
-            ["consumer.retryQueue is rest", "queues.rest.messageTtl is not set"],
+            ["consumer.retryQueue is rest", "queues.rest.messageTtlSeconds is not set"],
         ),
         (
-            ["consumer.retryQueue=rest", "queues.rest.messageTtl=1000"],
+            ["consumer.retryQueue=rest", "queues.rest.messageTtlSeconds=1"],
             ["consumer.retryQueue is rest", "queues.rest.deadLetter.queue is not set"],
         ),
         (
             [
                 "consumer.retryQueue=rest",
-                "queues.rest.messageTtl=1000",
+                "queues.rest.messageTtlSeconds=1",
                 "queues.rest.deadLetter.queue=test.dead",
             ],
             ["queues.rest.deadLetter.queue is test.dead", "would not return to test"],
@@ -278,7 +278,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             [
                 "vhosts[0]=a",
                 "consumer.retryQueue=rest",
-                "queues.rest.messageTtl=1000",
+                "queues.rest.messageTtlSeconds=1",
                 "queues.rest.vhost=a",
             ],
             ["consumer.retryQueue is rest", "not in queues for the virtual host /"],
@@ -333,7 +333,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             [f"workers.{'m' * 50}.role=consumer"],
             ["has 80 characters", "fullnameOverride"],
         ),
-        (["consumer.queue=amq.orders"], ["consumer.queue is amq.orders"]),
+        (["consumer.queues={amq.orders}"], ["consumer.queues has amq.orders"]),
         (
             ["consumer.image.repository=mine"],
             ["consumer.image.repository is mine", "consumer.image.tag"],
@@ -384,7 +384,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["broker.enabled is false", "consumer.autoscaling.keda.managementUrl"],
         ),
         (
-            [f"{SCALED}.type=keda", "queue.name=all orders"],
+            [f"{SCALED}.type=keda", "consumer.queues={all orders}"],
             ["the queue all orders", "a space"],
         ),
         (
@@ -396,10 +396,10 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["broker.auth.scalerPassword is set", "broker.auth.existingSecret"],
         ),
         (
-            ["consumer.queue=log", "queues.log.type=stream"],
-            ["consumer.queue is log", "queues.log.type is stream", "use quorum"],
+            ["consumer.queues={log}", "queues.log.type=stream"],
+            ["consumer.queues has log", "queues.log.type is stream", "use quorum"],
         ),
-        (["queue.name=amq.orders"], ["queue.name is amq.orders"]),
+        (["producer.queue=amq.orders"], ["producer.queue is amq.orders"]),
         (
             ["producer.serviceAccount.name=one", "consumer.serviceAccount.name=one"],
             ["producer.serviceAccount.name and consumer.serviceAccount.name", '"one"', "create"],

@@ -79,7 +79,7 @@ def test_two_workers_do_not_share_the_service_account_that_one_names(render: Ren
 def test_the_broker_declares_the_queue_of_each_worker_once_with_its_dead_letters(
     render: Render,
 ) -> None:
-    own = {"role": "consumer", "queue": "mails"}
+    own = {"role": "consumer", "queues": ["mails"]}
     other = {"role": "producer", "queue": "mails"}
     release = render({"workers": {"mails": own, "more": other}})
     assert settings(release, "mails")["MQ_QUEUE"] == "mails"
@@ -255,7 +255,7 @@ SHARED: dict[str, Any] = {
         "autoscaling": {"type": "hpa"},
     },
     "consumer": {"retryQueue": "pause"},
-    "queues": {"pause": {"messageTtl": 5, "deadLetter": {"queue": "test"}}, "mails": {}},
+    "queues": {"pause": {"messageTtlSeconds": 0.005, "deadLetter": {"queue": "test"}}, "mails": {}},
 }
 
 
@@ -267,7 +267,7 @@ SHARED: dict[str, Any] = {
         {"role": "producer", "source": "mails:read", "sourceCode": "def read(): yield b''"},
         {"role": "producer", "kind": "Job"},
         {"role": "producer", "image": {"repository": "mine", "tag": "1"}},
-        {"role": "consumer", "queue": "mails"},
+        {"role": "consumer", "queues": ["mails"]},
     ],
     ids=str,
 )

@@ -46,7 +46,12 @@ def made_here(name: str, worker: str) -> dict[str, Any]:
         },
         "producer": {"resume": {"type": "volume", "storageClass": name}},
         "workers": {
-            worker: {"role": "consumer", "queue": name, "vhost": name, "autoscaling": autoscaling}
+            worker: {
+                "role": "consumer",
+                "queues": [name],
+                "vhost": name,
+                "autoscaling": autoscaling,
+            }
         },
         "monitoring": {"podMonitor": {"enabled": True}},
         "ingress": {"enabled": True, "className": name, "hosts": ["a.example.com"]},

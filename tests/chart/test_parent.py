@@ -38,7 +38,7 @@ def parent(chart: Chart, tmp_path: Path) -> Release:
     """Render a chart that has this one under two names, and says where images are."""
     values = {
         "global": {"imageRegistry": REGISTRY},
-        "orders": {"enabled": True, "queue": {"name": "orders"}},
+        "orders": {"enabled": True, "producer": {"queue": "orders"}},
         "bills": {"enabled": True, "workers": {"clerk": {"role": "consumer"}}},
     }
     return render_chart(with_aliases(chart, tmp_path, *ALIASES), values)

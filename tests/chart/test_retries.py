@@ -10,7 +10,7 @@ import pytest
 
 from chartproof import Release
 from tests.chart.refusals import faults
-from tests.chart.workers import settings
+from tests.chart.workers import queue_settings
 
 Render = Callable[..., Release]
 Values = dict[str, Any]
@@ -27,12 +27,16 @@ EVERYTHING = ("MQ_RETRIES", *DELAYS, *TARGET)
 
 def consuming(queue: Values, **values: Any) -> Values:
     """Return values in which the consumer consumes from `orders`, described by `queue`."""
-    return {"consumer": {"queue": "orders"}, "queues": {"orders": queue}, **values}
+    return {"consumer": {"queues": ["orders"]}, "queues": {"orders": queue}, **values}
 
 
 def variables(release: Release, prefixes: tuple[str, ...], worker: str = "consumer") -> Values:
     """Return those of a worker's variables that begin with one of the prefixes."""
-    return {name: it for name, it in settings(release, worker).items() if name.startswith(prefixes)}
+    return {
+        name: it
+        for name, it in queue_settings(release, worker).items()
+        if name.startswith(prefixes)
+    }
 
 
 def declared(release: Release, kind: str) -> dict[str, Values]:
@@ -84,7 +88,7 @@ def test_the_policy_of_a_consumed_queue_allows_five_more_deliveries_than_the_wor
     render: Render, queue: Values, retries: str, limit: int
 ) -> None:
     release = render(consuming(queue))
-    assert settings(release, "consumer")["MQ_RETRIES"] == retries
+    assert queue_settings(release, "consumer")["MQ_RETRIES"] == retries
     assert policy(release, "orders")["delivery-limit"] == limit
 
 
@@ -96,7 +100,7 @@ def test_a_queue_without_a_consumer_gets_the_literal_delivery_limit(render: Rend
 def test_retries_are_immediate_if_the_retry_type_leaves_out_failures(
     render: Render, type_: str
 ) -> None:
-    release = render({"queue": {"retry": {"type": type_}}})
+    release = render({"queueDefaults": {"retry": {"type": type_}}})
     assert variables(release, DELAYS) == {"MQ_RETRY_DELAY": "0"}
 
 
@@ -115,7 +119,7 @@ def test_retry_arguments_override_the_values_in_the_policy_and_the_worker(
     release = render(consuming({"arguments": given}))
     found = policy(release, "orders")
     assert tuple(found[f"delayed-retry-{key}"] for key in ("type", "min", "max")) == expected
-    told = settings(release, "consumer")
+    told = queue_settings(release, "consumer")
     assert (told["MQ_RETRY_DELAY"], told["MQ_RETRY_MAX_DELAY"]) == seconds
 
 
@@ -178,12 +182,12 @@ def test_a_consumed_classic_queue_gets_dead_letters_but_no_quorum_keys(render: R
     release = render(consuming({**CLASSIC, "deliveryLimit": 3}))
     expected = {"dead-letter-exchange": "orders.dead", "overflow": "reject-publish"}
     assert policy(release, "orders") == expected
-    assert settings(release, "consumer")["MQ_RETRIES"] == "3"
+    assert queue_settings(release, "consumer")["MQ_RETRIES"] == "3"
 
 
 @pytest.mark.parametrize(
     "values",
-    [{"queue": {"retry": {"type": "disabled"}}}, {"consumer": {"enabled": False}}],
+    [{"queueDefaults": {"retry": {"type": "disabled"}}}, {"consumer": {"enabled": False}}],
     ids=str,
 )
 def test_an_old_broker_gets_no_retry_queue_that_nobody_uses(render: Render, values: Values) -> None:
@@ -203,9 +207,9 @@ def test_rabbitmq_3_is_never_given_a_negative_delivery_limit(render: Render) -> 
 @pytest.mark.parametrize(
     "ttl",
     [
-        {"messageTtl": 1500},
+        {"messageTtlSeconds": 1.5},
         {"arguments": {"x-message-ttl": 1500}},
-        {"messageTtl": 1500, "arguments": {"x-message-ttl": 9000}},
+        {"messageTtlSeconds": 1.5, "arguments": {"x-message-ttl": 9000}},
     ],
     ids=str,
 )
@@ -222,7 +226,7 @@ def test_a_consumers_own_retry_queue_replaces_the_charts_delays(
     ("values", "begins"),
     [
         ({"queues": {"test.retry": {}}}, "queues.test.retry conflicts with the queue"),
-        ({"producer": {"queue": "test.retry"}}, "queue.name or a worker's queue is test.retry"),
+        ({"producer": {"queue": "test.retry"}}, "a worker's queue is test.retry"),
         (
             {"policies": {"test.retry": {"pattern": "a", "definition": {"max-length": 1}}}},
             "policies.test.retry conflicts with the chart's policy",
@@ -252,7 +256,7 @@ def test_a_single_active_queue_with_its_own_retry_type_delays_in_the_broker(
     render: Render, type_: str, variable: str
 ) -> None:
     release = render(consuming({**SINGLE_ACTIVE, "type": type_, "retry": {"type": "failed"}}))
-    assert {"MQ_SINGLE_ACTIVE_CONSUMER", variable} <= settings(release, "consumer").keys()
+    assert {"MQ_SINGLE_ACTIVE_CONSUMER", variable} <= queue_settings(release, "consumer").keys()
 
 
 @pytest.mark.parametrize(
@@ -281,11 +285,11 @@ def test_a_single_active_queue_with_its_own_retry_type_delays_in_the_broker(
 def test_a_consumer_dead_letters_to_where_the_broker_would(
     render: Render, queue: Values, target: tuple[str | None, str | None]
 ) -> None:
-    assert tuple(map(settings(render(consuming(queue)), "consumer").get, TARGET)) == target
+    assert tuple(map(queue_settings(render(consuming(queue)), "consumer").get, TARGET)) == target
 
 
 def test_a_consumer_of_dead_letters_retries_forever(render: Render) -> None:
-    release = render({"consumer": {"queue": "test.dead"}})
+    release = render({"consumer": {"queues": ["test.dead"]}})
     assert variables(release, EVERYTHING) == {"MQ_RETRIES": "-1"}
 
 
@@ -293,5 +297,9 @@ def test_a_consumer_of_an_external_broker_is_told_only_of_its_own_retry_queue(
     render: Render,
 ) -> None:
     assert variables(render(EXTERNAL), EVERYTHING) == {}
-    values = {**EXTERNAL, "queue": {"deliveryLimit": 5}, "consumer": {"retryQueue": "pause"}}
+    values = {
+        **EXTERNAL,
+        "queueDefaults": {"deliveryLimit": 5},
+        "consumer": {"retryQueue": "pause"},
+    }
     assert variables(render(values), EVERYTHING) == {"MQ_RETRIES": "5", "MQ_RETRY_QUEUE": "pause"}

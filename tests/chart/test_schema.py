@@ -132,7 +132,7 @@ def test_a_typo_anywhere_fails_with_its_path(
         "producer.rate=-1",
         "producer.terminationGracePeriodSeconds=5",
         "producer.podLabels.answer=42",
-        "queue.deliveryLimit=0",
+        "queueDefaults.deliveryLimit=-2",
     ],
 )
 def test_a_wrong_value_fails_with_its_path(

@@ -113,7 +113,7 @@ def test_only_a_policy_of_a_priority_above_0_displaces_a_queues_limits(render: R
 
 def test_a_policy_cannot_replace_the_one_that_keeps_a_workers_dead_letters(render: Render) -> None:
     policies = {"orders": {"pattern": "^orders$", "definition": {"max-length": 10}}}
-    (fault,) = faults(render, {"consumer": {"queue": "orders"}, "policies": policies})
+    (fault,) = faults(render, {"consumer": {"queues": ["orders"]}, "policies": policies})
     assert fault.startswith("policies.orders conflicts with the chart's policy")
 
 
@@ -145,8 +145,8 @@ def test_a_queue_is_declared_in_its_workers_virtual_host(render: Render, type_: 
 def test_dead_letters_are_consumed_in_their_queues_virtual_host(
     render_with: Render, vhost: str
 ) -> None:
-    orders = "workers.orders.role=consumer,workers.orders.queue=orders"
-    dead = "workers.dead.role=consumer,workers.dead.queue=orders.dead"
+    orders = "workers.orders.role=consumer,workers.orders.queues={orders}"
+    dead = "workers.dead.role=consumer,workers.dead.queues={orders.dead}"
     release = render_with("vhosts={shop}", vhost, orders, dead)
     assert named(release, "queues", "orders.dead")["vhost"] == "shop"
     assert release.get("Secret", "dead").body["stringData"]["MQ_URL"].endswith("/shop")
@@ -156,7 +156,7 @@ def test_dead_letters_go_to_an_exchange_that_is_there_by_whichever_value(
     render: Render,
 ) -> None:
     queues = {"orders": {"deadLetter": {"exchange": "dlx"}}}
-    consumer = {"queue": "orders", "vhost": "shop"}
+    consumer = {"queues": ["orders"], "vhost": "shop"}
     exchanges = {"dlx": {"vhost": "shop"}}
     render({"vhosts": ["shop"], "consumer": consumer, "queues": queues, "exchanges": exchanges})
     render({"broker": {"definitions": {"existingSecret": "theirs"}}, "queues": queues})
@@ -173,7 +173,7 @@ def test_dead_letters_that_may_be_dropped_are_not_promised_to_arrive(render: Ren
 
 def test_a_workers_queue_may_be_told_more_of(render: Render) -> None:
     release = render(
-        {"consumer": {"queue": "orders"}, "queues": {"orders": {"maxLength": 10}}},
+        {"consumer": {"queues": ["orders"]}, "queues": {"orders": {"maxLength": 10}}},
     )
     more = named(release, "policies", "orders")["definition"]
     assert more.pop("max-length") == 10
@@ -191,7 +191,7 @@ def test_a_classic_queue_that_only_a_producer_uses_gets_no_defaults(render: Rend
 def test_what_an_entry_does_not_say_of_its_retries_is_as_for_the_others(render: Render) -> None:
     release = render(
         {
-            "queue": {"retry": {"type": "all", "minDelay": 5}},
+            "queueDefaults": {"retry": {"type": "all", "minDelay": 5}},
             "queues": {"orders": {"retry": {"maxDelay": 50}}, "mails": {}},
         },
     )
@@ -222,9 +222,9 @@ def test_a_worker_may_take_the_dead_letters_of_another_queue_as_they_are(render:
                 "bills": {"vhost": "apart", "deadLetter": {"enabled": True}},
             },
             "workers": {
-                "mender": {"role": "consumer", "queue": "test.dead"},
-                "clerk": {"role": "consumer", "queue": "orders.dead"},
-                "payer": {"role": "consumer", "queue": "bills.dead", "vhost": "/"},
+                "mender": {"role": "consumer", "queues": ["test.dead"]},
+                "clerk": {"role": "consumer", "queues": ["orders.dead"]},
+                "payer": {"role": "consumer", "queues": ["bills.dead"], "vhost": "/"},
             },
         }
     )
@@ -359,16 +359,12 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
 @pytest.mark.parametrize(
     ("values", "fault"),
     [
-        (
-            {"queues": {"test": {}}},
-            "queues.test conflicts with the queue that the chart creates for queue.name",
-        ),
         ({"queues": {"amq.mine": {}}}, "queues.amq.mine: names that begin with amq. are reserved"),
         ({"users": {"administrator": {}}}, "users.administrator is reserved"),
-        ({"queues": {"test.dead": {}}}, "queues.test.dead conflicts with the queue"),
+        ({"queues": {"test.dead": {"maxLength": 1}}}, "queues.test.dead conflicts with the queue"),
         (
-            {"queues": {"a": {"type": "stream", "messageTtl": 1}}},
-            "queues.a.messageTtl is set, but stream queues do not support it",
+            {"queues": {"a": {"type": "stream", "messageTtlSeconds": 0.001}}},
+            "queues.a.messageTtlSeconds is set, but stream queues do not support it",
         ),
         (
             {"queues": {"a": {"type": "classic", "deliveryLimit": 1}}},
@@ -395,8 +391,8 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
             "queues.a.retry.type is failed, but broker.image.tag is RabbitMQ 4.2.10, and delayed",
         ),
         (
-            {"queue": {"retry": {"minDelay": 300001}}},
-            "queue.retry.maxDelay is 300000, less than queue.retry.minDelay, 300001",
+            {"queueDefaults": {"retry": {"minDelay": 300001}}},
+            "queueDefaults.retry.maxDelay is 300000, less than queueDefaults.retry.minDelay",
         ),
         (
             {"queues": {"a": {"deadLetter": {"queue": "b"}}}},
@@ -423,18 +419,6 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
             "policies.test.dead conflicts with the chart's policy for the dead letters of test",
         ),
         (
-            {"bindings": [{"source": "evnets", "destination": "test"}]},
-            "bindings[0].source is evnets, but there is no exchange of that name",
-        ),
-        (
-            {"bindings": [{"source": "amq.topics", "destination": "test"}]},
-            "bindings[0].source is amq.topics, but there is no exchange of that name",
-        ),
-        (
-            {"bindings": [{"source": "amq.topic", "destination": "tset"}]},
-            "bindings[0].destination is tset, but there is no queue of that name",
-        ),
-        (
             {"users": {"a": {"permissions": {"b": {}}}}},
             "users.a.permissions has b, which is not in vhosts",
         ),
@@ -459,17 +443,14 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
         ({"queues": {"": {}}}, "queues has an entry without a name"),
         ({"exchanges": {"e" * 256: {}}}, "a name of 256 bytes, but RabbitMQ allows 255"),
         ({"queues": {"ü" * 128: {}}}, "a name of 256 bytes, but RabbitMQ allows 255"),
-        (
-            {"queue": {"name": "ü" * 125, "deadLetter": {"enabled": False}}},
-            "a name of 260 bytes, but RabbitMQ allows 255",  # for `helm test`
-        ),
+        ({"producer": {"queue": "ü" * 126}}, "a name of 257 bytes, but RabbitMQ allows 255"),
         (
             {
                 "broker": {"enabled": False},
                 "externalBroker": {"url": "amqps://u:p@h/"},
-                "queues": {"a": {}},
+                "queues": {"a": {"maxLength": 1}},
             },
-            "queues is set, but broker.enabled is false",
+            "queues.a.maxLength is set, but broker.enabled is false",
         ),
     ],
     ids=str,
@@ -482,13 +463,12 @@ def test_what_a_broker_would_not_start_for_fails_at_the_render(
 
 
 def test_rabbitmqs_own_exchanges_are_there_in_every_virtual_host(render: Render) -> None:
-    there = {"vhost": "apart"}
-    queues = {"a": {**there, "deadLetter": {"exchange": "amq.fanout"}}}
-    bindings = [
-        {"source": "amq.fanout", "destination": "a", **there},
-        {"source": "amq.rabbitmq.event", "destination": "test"},
-    ]
-    assert render({"vhosts": ["apart"], "queues": queues, "bindings": bindings}).manifests
+    apart = {"vhost": "apart", "deadLetter": {"exchange": "amq.fanout"}}
+    queues = {
+        "a": {**apart, "bindings": {"amq.fanout": [""]}},
+        "test": {"bindings": {"amq.rabbitmq.event": ["#"]}},
+    }
+    assert render({"vhosts": ["apart"], "queues": queues}).manifests
 
 
 @pytest.mark.parametrize(
@@ -496,12 +476,12 @@ def test_rabbitmqs_own_exchanges_are_there_in_every_virtual_host(render: Render)
     [
         "queues.orders.typ=classic",
         "queues.orders.type=lazy",
-        "queues.orders.maxAge=7",
+        "queues.orders.maxAgeSeconds=7D",
         "queues.orders.deliveryLimit=-2",
         "queues.orders.retry.type=sometimes",
         "queues.orders.retry.minDelay=0",
         "exchanges.events.type=topics",
-        "bindings[0].source=events",
+        "queues.orders.bindings.events=order.*",
         "policies.all.pattern=.*",
         "users.shop.tags[0]=admin",
     ],
@@ -511,12 +491,12 @@ def test_what_is_no_topology_is_refused_by_the_schema(
 ) -> None:
     with pytest.raises(ValuesError) as fault:
         render_with(expression)
-    assert expression.partition(".")[0].partition("[")[0] in str(fault.value)
+    assert expression.partition(".")[0] in str(fault.value)
 
 
 def test_a_workers_queue_can_turn_off_the_dead_letters_that_it_inherits(render: Render) -> None:
     queues = {"orders": {"deadLetter": {"enabled": False}}}
-    release = render({"consumer": {"queue": "orders"}, "queues": queues})
+    release = render({"consumer": {"queues": ["orders"]}, "queues": queues})
     declared = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
     assert "orders.dead" not in declared
     assert "test.dead" in declared

@@ -90,8 +90,8 @@ def test_a_new_version_restarts_only_what_gets_another_image(
         ({"users": {"shop": {}}}, {"reconciler"}),
         ({"users": {"shop": {"existingSecret": "theirs"}}}, {"reconciler"}),
         # A consumer counts retries itself, and reads its settings only at startup.
-        ({"queue": {"deliveryLimit": 3}}, {"consumer", "reconciler"}),
-        ({"queue": {"retry": {"type": "disabled"}}}, {"consumer", "reconciler"}),
+        ({"queueDefaults": {"deliveryLimit": 3}}, {"consumer", "reconciler"}),
+        ({"queueDefaults": {"retry": {"type": "disabled"}}}, {"consumer", "reconciler"}),
         ({"producer": {"rate": 5}}, {"producer"}),
         ({"producer": {"source": "a:b", "sourceCode": "def b(): ..."}}, {"producer"}),
         ({"workerDefaults": {"logLevel": "debug"}}, {"producer", "consumer"}),

@@ -29,26 +29,19 @@ FULL: dict[str, Any] = {
             "type": "quorum",
             "maxLength": 5,
             "maxLengthBytes": "1Mi",
-            "messageTtl": 3000,
+            "messageTtlSeconds": 3,
             "deliveryLimit": 3,
             "overflow": "drop-head",
             "retry": {"type": "all", "minDelay": 5, "maxDelay": 50000},
             "deadLetter": {"enabled": True, "exchange": "amq.direct", "routingKey": "a"},
             "arguments": {"x-expires": 5000},
+            "bindings": {"events": [{"routingKey": "#", "arguments": {"deep": {"deeper": 1}}}]},
+            "concurrency": 2,
         },
-        "log": {"type": "stream", "maxAge": "7D"},
+        "log": {"type": "stream", "maxAgeSeconds": 604800},
         "mail": {"deadLetter": {"queue": "audit"}},
     },
     "exchanges": {"events": {"type": "topic", "arguments": {"alternate-exchange": "amq.fanout"}}},
-    "bindings": [
-        {
-            "source": "events",
-            "destination": "audit",
-            "destinationType": "queue",
-            "routingKey": "#",
-            "arguments": {"deep": {"deeper": 1}},
-        }
-    ],
     "policies": {
         "cap": {
             "pattern": "^x",
@@ -72,13 +65,15 @@ FULL: dict[str, Any] = {
 }
 OPTIONAL = """
     queues.audit.vhost queues.audit.type queues.audit.maxLength queues.audit.maxLengthBytes
-    queues.audit.messageTtl queues.audit.deliveryLimit queues.audit.overflow queues.audit.retry
+    queues.audit.messageTtlSeconds queues.audit.deliveryLimit queues.audit.overflow
+    queues.audit.retry
     queues.audit.retry.type queues.audit.retry.minDelay queues.audit.retry.maxDelay
     queues.audit.deadLetter queues.audit.deadLetter.enabled queues.audit.deadLetter.exchange
     queues.audit.deadLetter.routingKey queues.audit.arguments queues.audit.arguments.x-expires
-    queues.log.maxAge queues.mail.deadLetter.queue
+    queues.log.maxAgeSeconds queues.mail.deadLetter.queue
     exchanges.events.type exchanges.events.arguments exchanges.events.arguments.alternate-exchange
-    bindings.0 bindings.0.destinationType bindings.0.routingKey bindings.0.arguments.deep.deeper
+    queues.audit.concurrency queues.audit.bindings queues.audit.bindings.events
+    queues.audit.bindings.events.0.routingKey queues.audit.bindings.events.0.arguments.deep.deeper
     policies.cap.applyTo policies.cap.priority policies.cap.definition.expires
     users.app.username users.app.tags users.app.permissions users.app.permissions./
     users.app.permissions./.read users.crm.password users.crm.secretKeys

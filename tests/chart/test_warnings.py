@@ -72,7 +72,8 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             ["broker.tls.enabled=true", "broker.service.type=LoadBalancer"],
             "broker.service.loadBalancerSourceRanges is empty",
         ),
-        (["queue.deadLetter.enabled=false"], "queue.deadLetter.enabled is false"),
+        (["queues.tset.prefetch=4"], "queues.tset.prefetch has no effect"),
+        (["queueDefaults.deadLetter.enabled=false"], "queueDefaults.deadLetter.enabled is false"),
         (
             ["queues.letters.maxLength=9", "queues.orders.deadLetter.queue=letters"],
             "queues.letters receives the dead letters of orders and drops them",
@@ -82,13 +83,12 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
                 "exchanges.returns.type=fanout",
                 "queues.letters.deliveryLimit=5",
                 "queues.orders.deadLetter.exchange=returns",
-                "bindings[0].source=returns",
-                "bindings[0].destination=letters",
+                "queues.letters.bindings.returns={failed}",
             ],
             "queues.letters receives the dead letters of orders and drops them",
         ),
         (
-            ["consumer.queue=orders", "queues.orders.type=classic"],
+            ["consumer.queues={orders}", "queues.orders.type=classic"],
             "consumer consumes from orders, and queues.orders.type is classic",
         ),
         (
@@ -126,7 +126,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
         (
             [
                 "broker.image.tag=4.2.10",
-                "consumer.queue=orders",
+                "consumer.queues={orders}",
                 "queues.orders.deadLetter.enabled=false",
             ],
             "queues.orders.deadLetter.enabled is false",
@@ -147,7 +147,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
         (["broker.tls.existingSecret=mine"], "broker.tls.enabled is false"),
         (["broker.tls.source=certManager"], "broker.tls.enabled is false"),
         (
-            ["consumer.queue=orders", "queues.orders.deadLetter.enabled=false"],
+            ["consumer.queues={orders}", "queues.orders.deadLetter.enabled=false"],
             "queues.orders.deadLetter.enabled is false",
         ),
         (["audit=true"], "audit is true"),
@@ -276,6 +276,6 @@ def test_a_consumers_classic_queue_without_dead_lettering_is_warned_of(
     render_with: Callable[..., Release],
 ) -> None:
     classic = "queues.orders.type=classic,queues.orders.deadLetter.enabled=false"
-    crashes, drops = warnings(render_with(*SAFE, "consumer.queue=orders", classic))
+    crashes, drops = warnings(render_with(*SAFE, "consumer.queues={orders}", classic))
     assert "a message that crashes the worker is redelivered forever" in crashes
     assert "queues.orders.deadLetter.enabled is false" in drops

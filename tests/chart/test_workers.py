@@ -60,7 +60,7 @@ def test_every_variable_of_the_workers_is_set_by_a_value_or_left_out_for_a_reaso
 ) -> None:
     to_exchange = {
         "queues": {"a": {"deadLetter": {"exchange": "amq.topic"}}},
-        "consumer": {"queue": "a"},
+        "consumer": {"queues": ["a"]},
     }
     found = {
         variable
@@ -112,7 +112,7 @@ def test_every_worker_of_every_case_can_use_what_it_is_told(
 def test_a_value_becomes_the_variable_of_its_worker(
     render: Render, worker: str, values: dict[str, Any], expected: dict[str, str]
 ) -> None:
-    rest = {"messageTtl": 1000, "deadLetter": {"queue": "test"}}
+    rest = {"messageTtlSeconds": 1, "deadLetter": {"queue": "test"}}
     found = settings(render({worker: values, "queues": {"rest": rest}}), worker)
     assert {name: found[name] for name in expected} == expected
 
@@ -273,7 +273,7 @@ def test_a_worker_goes_to_the_virtual_host_of_its_queue(render: Render) -> None:
         {
             "vhosts": ["shop/eu"],
             "queues": {"orders": {"vhost": "shop/eu"}},
-            "consumer": {"queue": "orders", "autoscaling": {"type": "keda"}},
+            "consumer": {"queues": ["orders"], "autoscaling": {"type": "keda"}},
             "workers": {"mails": {"role": "producer", "queue": "mails", "vhost": "shop/eu"}},
         }
     )

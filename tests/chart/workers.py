@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
 from chartproof import Release
@@ -17,3 +18,12 @@ def settings(release: Release, worker: str) -> dict[str, str]:
     """Return a worker's ConfigMap."""
     data: dict[str, str] = release.get("ConfigMap", worker).body["data"]
     return data
+
+
+def queue_settings(release: Release, worker: str) -> dict[str, str]:
+    """Return a worker's variables, with those of its only queue in MQ_QUEUES over them."""
+    variables = settings(release, worker)
+    entry = json.loads(variables.get("MQ_QUEUES", "{}")).get(variables["MQ_QUEUE"], {})
+    for name, value in entry.items():
+        variables = variables | {name: value if isinstance(value, str) else json.dumps(value)}
+    return variables

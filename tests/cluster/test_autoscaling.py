@@ -73,7 +73,7 @@ VALUES = {
     "workers": {
         "busy": {
             "role": "consumer",
-            "queue": "work",
+            "queues": ["work"],
             "handler": "busy:handle",
             "autoscaling": {
                 "type": "hpa",

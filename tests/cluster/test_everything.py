@@ -36,8 +36,8 @@ EVERYTHING = "everything"
 WAIT_OPTIONS = ("--wait", "--timeout", "15m")
 OTHERWISE = {
     # Cannot be changed under messages: nobody would read those that are left in the old queue.
-    "producer": {"queue": ""},
-    "consumer": {"queue": ""},
+    "producer": {"queue": "test"},
+    "consumer": {"queues": ["test"]},
 }
 
 

@@ -27,7 +27,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
 
 CHART = REPOSITORY / "chart"
 NO_WORKERS = "producer.enabled=false,consumer.enabled=false"
-FIRST = "users.app.password=one,queues.audit.messageTtl=3000"
+FIRST = "users.app.password=one,queues.audit.messageTtlSeconds=3"
 POLICIES = "networkPolicy.enabled=true"
 BAD_POLICY = "policies.bad.pattern=^x,policies.bad.definition.bogus=1"
 # The reconciler's own client, which costs far less than rabbitmqctl.
@@ -98,8 +98,11 @@ def test_upgrades_and_rollback_under_traffic_arrive_without_restart_or_loss(
     starts = operator.broker_pods()
     assert operator.broker()["policies"]["audit"] == {"message-ttl": 3000}
     with loses_nothing(operator.target):
-        renamed = "queue.name=orders,workers.old.role=consumer,workers.old.queue=test"
-        operator.upgrade(f"users.app.password=two,queues.audit.messageTtl=null,{renamed}")
+        renamed = (
+            "producer.queue=orders,consumer.queues={orders},"
+            "workers.old.role=consumer,workers.old.queues={test}"
+        )
+        operator.upgrade(f"users.app.password=two,queues.audit.messageTtlSeconds=null,{renamed}")
         second = operator.revision()
         broker = operator.broker()
         assert (broker["users"]["app"], broker["policies"].get("audit")) == (["two"], None)
@@ -179,7 +182,10 @@ def test_kubectl_apply_delivers_every_change_and_refills_an_emptied_broker(
     operator.kubectl(
         "create", "secret", "generic", "mine", *(f"--from-literal={k}={k * 3}" for k in keys)
     )
-    for password, more in [("one", "queue.name=a"), ("two", "reconciler.podLabels.team=shop")]:
+    for password, more in [
+        ("one", "queues.a.type=quorum"),
+        ("two", "reconciler.podLabels.team=shop"),
+    ]:
         apply(f"users.app.password={password},{more}")
         wait_for(lambda password=password: has_password(password))
     before = operator.broker_pods()

@@ -49,7 +49,7 @@ an exchange that is named like a consumer's queue.
 {{- end -}}
 
 {{- if and $root.Values.tests.enabled (eq .component (first $root.facts.workers).component) -}}
-{{- $read = append $read (include "rabbitmq-workers.testQueue" $root) -}}
+{{- $read = append $read $root.Values.tests.queue -}}
 {{- end -}}
 
 {{- /* Only the shared user gets every exchange. Others list theirs in `users`. */ -}}

@@ -54,9 +54,6 @@ starting with a dash.
 {{- $labels := (get $.Values.monitoring $kind).labels }}
 {{- include "rabbitmq-workers.checks.labels" (dict "path" (printf "monitoring.%s.labels" $kind) "labels" $labels) }}
 {{- end }}
-{{- if hasPrefix "amq." .Values.queue.name }}
-- queue.name is {{ .Values.queue.name }}: names that begin with amq. are reserved by RabbitMQ
-{{- end }}
 {{- end -}}
 
 {{/* Usage: dict "path" COMPONENT_PATH "resources" MAP */}}
@@ -124,9 +121,14 @@ Usage: dict "path" PATH "labels" MAP
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.noBroker" -}}
-{{- range $key := list "vhosts" "queues" "exchanges" "bindings" "policies" "users" }}
+{{- range $key := list "vhosts" "exchanges" "policies" "users" }}
 {{- if get $.Values $key }}
 - {{ $key }} is set, but broker.enabled is false: remove it and declare these on the external broker yourself
+{{- end }}
+{{- end }}
+{{- range $name, $queue := .Values.queues }}
+{{- range $key := include "rabbitmq-workers.queue.brokerKeys" $queue | fromJsonArray }}
+- queues.{{ $name }}.{{ $key }} is set, but broker.enabled is false: remove it and declare the queue on the external broker yourself
 {{- end }}
 {{- end }}
 {{- end -}}

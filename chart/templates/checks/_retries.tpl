@@ -1,5 +1,5 @@
 {{- define "rabbitmq-workers.checks.retries" -}}
-{{- $retries := dict "queue" .Values.queue.retry -}}
+{{- $retries := dict "queueDefaults" .Values.queueDefaults.retry -}}
 {{- $isOld := include "rabbitmq-workers.broker.isBefore" (dict "root" . "version" "4.3") -}}
 {{- range $name, $queue := .facts.queues -}}
 {{- $own := get $.Values.queues $name | default dict -}}
@@ -21,7 +21,7 @@
 {{- if hasKey $.Values.queues . }}
 - queues.{{ . }} conflicts with the queue that the chart creates for the retries of {{ $name }}: choose another name, or make it the consumer's retryQueue
 {{- else if hasKey $.facts.queueVhosts . }}
-- queue.name or a worker's queue is {{ . }}, which the chart creates for the retries of {{ $name }}: choose another name
+- a worker's queue is {{ . }}, which the chart creates for the retries of {{ $name }}: choose another name
 {{- end }}
 {{- end }}
 {{- end }}
@@ -40,9 +40,9 @@
 - $worker.retryQueue is {{ . }}, which the worker consumes from: use a separate queue that dead-letters to it
 {{- else if not $.root.Values.broker.enabled }}
 {{- else if not (and $queue (eq ($queue.vhost | default "/") $.vhost)) }}
-- $worker.retryQueue is {{ . }}, which is not in queues for the virtual host {{ $.vhost }}: add it with messageTtl and deadLetter.queue, or remove retryQueue to use queue.retry
-{{- else if not (or $queue.messageTtl (hasKey $arguments "x-message-ttl")) }}
-- $worker.retryQueue is {{ . }}, but queues.{{ . }}.messageTtl is not set: messages would stay there forever
+- $worker.retryQueue is {{ . }}, which is not in queues for the virtual host {{ $.vhost }}: add it with messageTtlSeconds and deadLetter.queue, or remove retryQueue to use queueDefaults.retry
+{{- else if not (or $queue.messageTtlSeconds (hasKey $arguments "x-message-ttl")) }}
+- $worker.retryQueue is {{ . }}, but queues.{{ . }}.messageTtlSeconds is not set: messages would stay there forever
 {{- else if not (or $queue.deadLetter (hasKey $arguments "x-dead-letter-exchange")) }}
 - $worker.retryQueue is {{ . }}, but queues.{{ . }}.deadLetter.queue is not set: expired messages would be dropped; set it to {{ $own }}
 {{- else if ne $back $own }}

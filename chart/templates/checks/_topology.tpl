@@ -3,81 +3,98 @@ Reports conflicting names, and topology that RabbitMQ would accept and then lose
 broker: the reconciler reports what it refuses.
 */}}
 {{- define "rabbitmq-workers.checks.topology" -}}
-{{- range $about := list "reserved" "queues" "retries" "deadLetters" "bindings" "vhosts" "users" "emptyPolicies" "arguments" }}
-{{- include (printf "rabbitmq-workers.checks.%s" $about) $ }}
+{{- include "rabbitmq-workers.checks.topologyNames" . }}
+{{- include "rabbitmq-workers.checks.queueDefaults" . }}
+{{- include "rabbitmq-workers.checks.queues" . }}
+{{- include "rabbitmq-workers.checks.retries" . }}
+{{- include "rabbitmq-workers.checks.bindings" . }}
+{{- include "rabbitmq-workers.checks.targets" . }}
+{{- include "rabbitmq-workers.checks.policies" . }}
+{{- include "rabbitmq-workers.checks.vhosts" . }}
+{{- include "rabbitmq-workers.checks.users" . }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks.topologyNames" -}}
+{{- range $section, $entries := pick .Values "queues" "exchanges" }}
+{{- range $name, $entry := $entries }}
+{{- $isBuiltIn := and (eq $section "exchanges") (regexMatch "^amq\\.(direct|fanout|headers|match|topic)$" $name) }}
+{{- if not $name }}
+- {{ $section }} has an entry without a name
+{{- else if and $isBuiltIn (omit $entry "bindings" "vhost") }}
+- exchanges.{{ $name }} is built into RabbitMQ: its entry takes only bindings and vhost
+{{- else if and (hasPrefix "amq." $name) (not $isBuiltIn) }}
+- {{ $section }}.{{ $name }}: names that begin with amq. are reserved by RabbitMQ
+{{- end }}
+{{- end }}
+
+{{- /* The limit is in bytes, and includes suffixes that the chart adds. */}}
+{{- range get $.facts.topology $section }}
+{{- if gt (len .name) 255 }}
+- {{ trimSuffix "s" $section }} {{ .name | trunc 30 | quote }}... has a name of {{ len .name }} bytes, but RabbitMQ allows 255: shorten it in {{ $section }} or in the worker's values
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- if hasPrefix "amq." .Values.tests.queue }}
+- tests.queue is {{ .Values.tests.queue }}: names that begin with amq. are reserved by RabbitMQ
 {{- end }}
 {{- end -}}
 
-{{/* The schema can't see this, because it runs before nulls are dropped. */}}
-{{- define "rabbitmq-workers.checks.emptyPolicies" -}}
-{{- range $name, $policy := .Values.policies }}
-{{- if not $policy.definition }}
-- policies.{{ $name }}.definition has only null values, but a policy needs a key: to remove the policy, set policies.{{ $name }} to null
+{{- define "rabbitmq-workers.checks.queueDefaults" -}}
+{{- range $key, $_ := pick .Values.queueDefaults "vhost" "bindings" }}
+- queueDefaults.{{ $key }} is set, but it has no default: move it to the entries of queues
+{{- end }}
+{{- range $key, $_ := include "rabbitmq-workers.queue.consumerVariables" . | fromJson }}
+{{- if hasKey $.Values.queueDefaults $key }}
+- queueDefaults.{{ $key }} is set, but its default belongs to the workers: move it to workerDefaults.{{ $key }}, or to the entries of queues
 {{- end }}
 {{- end }}
-{{- end -}}
-
-{{- define "rabbitmq-workers.checks.reserved" -}}
-{{- range $key := list "queues" "exchanges" -}}
-{{- range $name, $_ := get $.Values $key -}}
-{{- if hasPrefix "amq." $name }}
-- {{ $key }}.{{ $name }}: names that begin with amq. are reserved by RabbitMQ
-{{- else if not $name }}
-- {{ $key }} has an entry without a name
-{{- end }}
-{{- end }}
-{{- end }}
+{{- include "rabbitmq-workers.checks.queueValues" (dict "path" "queueDefaults" "values" .Values.queueDefaults "type" .Values.queueDefaults.type) }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.queues" -}}
-{{- $taken := dict -}}
-{{- if not .facts.hasApp }}{{ $_ := set $taken .Values.queue.name "queue.name" }}{{ end -}}
-{{- range $name, $queue := .facts.queues -}}
-{{- if hasKey $.Values.policies $name }}
-- policies.{{ $name }} conflicts with the chart's policy for the queue {{ $name }}: choose another name
+{{- $supportedTypes := include "rabbitmq-workers.queue.supportedTypes" . | fromJson }}
+{{- range $name, $queue := .facts.queues }}
+{{- $own := get $.Values.queues $name | default dict }}
+{{- $dead := printf "%s.dead" $name }}
+{{- if and (include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue) (hasKey $.Values.queues $dead) (hasKey $.facts.queues $dead) }}
+- queues.{{ $dead }} conflicts with the queue that the chart creates for the dead letters of {{ $name }}: choose another name, or keep only bindings and its consumers' settings
 {{- end }}
-{{- if include "rabbitmq-workers.topology.ownDeadLetters" $queue -}}
-{{- $dead := printf "%s.dead" $name -}}
-{{- $_ := set $taken $dead (printf "the dead letters of %s" $name) -}}
-{{- if hasKey $.Values.policies $dead }}
-- policies.{{ $dead }} conflicts with the chart's policy for the dead letters of {{ $name }}: choose another name
+{{- if and $.Values.tests.enabled (eq $name $.Values.tests.queue) (hasKey $.Values.queues $name) }}
+- queues.{{ $name }} conflicts with the queue that the chart creates for tests.queue: choose another name
 {{- end }}
-{{- end -}}
-{{- end -}}
-{{- if .Values.tests.enabled -}}
-{{- $_ := set $taken (include "rabbitmq-workers.testQueue" .) "tests.enabled" -}}
-{{- end -}}
-{{- $only := dict "maxLength" (list "quorum" "classic") "messageTtl" (list "quorum" "classic")
-      "overflow" (list "quorum" "classic") "deadLetter" (list "quorum" "classic")
-      "deliveryLimit" (list "quorum") "retry" (list "quorum") "maxAge" (list "stream") -}}
-{{- range $name, $queue := .Values.queues -}}
-{{- $type := $queue.type | default "quorum" -}}
-{{- with get $taken $name }}
-- queues.{{ $name }} conflicts with the queue that the chart creates for {{ . }}: choose another name
-{{- end }}
-{{- range $key, $types := $only }}
+
+{{- range $key, $_ := $own }}
+{{- $types := get $supportedTypes $key | default (list $queue.type) }}
 {{- /* On a classic queue, the chart's consumers enforce these two. */}}
 {{- $isEnforced := and (has $key (list "deliveryLimit" "retry")) (hasKey $.facts.consumers $name) }}
-{{- if and (hasKey $queue $key) (not (has $type $types)) (not $isEnforced) }}
-- queues.{{ $name }}.{{ $key }} is set, but {{ $type }} queues do not support it: it is for {{ join " and " $types }} queues
+{{- if not (or (has $queue.type $types) $isEnforced) }}
+- queues.{{ $name }}.{{ $key }} is set, but {{ $queue.type }} queues do not support it: it is for {{ join " and " $types }} queues
 {{- end }}
 {{- end }}
-{{- if and (eq $type "quorum") (eq ($queue.overflow | default "") "reject-publish-dlx") }}
-- queues.{{ $name }}.overflow is reject-publish-dlx, which only classic queues support: use reject-publish or drop-head
+{{- if and (eq $queue.type "quorum") (eq ($queue.overflow | default "") "reject-publish-dlx") }}
+- {{ include "rabbitmq-workers.queue.path" (list $ $name "overflow") }} is reject-publish-dlx, which only classic queues support, and {{ $name }} is a quorum queue: use reject-publish or drop-head
 {{- end }}
+{{- include "rabbitmq-workers.checks.queueValues" (dict "path" (printf "queues.%s" $name) "values" $own "type" $queue.type) }}
 {{- end }}
 {{- end -}}
 
-{{/* RabbitMQ declares a queue with these arguments without an error, and they decide when it drops a message. */}}
-{{- define "rabbitmq-workers.checks.arguments" -}}
-{{- range $name, $queue := .Values.queues }}
-{{- $isQuorum := eq ($queue.type | default "quorum") "quorum" }}
-{{- range $key, $value := $queue.arguments }}
-{{- $path := printf "queues.%s.arguments.%s" $name $key }}
+{{/* Checks `queueDefaults` or an entry of `queues`. Usage: dict "path" PATH "values" MAP "type" QUEUE_TYPE */}}
+{{- define "rabbitmq-workers.checks.queueValues" -}}
+{{- $deadLetter := .values.deadLetter | default dict }}
+{{- range $key := list "exchange" "routingKey" }}
+{{- if and $deadLetter.queue (get $deadLetter $key) }}
+- {{ $.path }}.deadLetter.queue is set, and so is {{ $.path }}.deadLetter.{{ $key }}: remove one of them
+{{- end }}
+{{- end }}
+
+{{- /* RabbitMQ declares a queue with these arguments without an error, and they decide when it drops a message. */}}
+{{- range $key, $value := .values.arguments }}
+{{- $path := printf "%s.arguments.%s" $.path $key }}
 {{- $json := toJson $value }}
 {{- if eq $key "x-queue-type" }}
-- {{ $path }} is not allowed: set queues.{{ $name }}.type instead
-{{- else if and $isQuorum (eq $key "x-overflow") (eq $json `"reject-publish-dlx"`) }}
+- {{ $path }} is not allowed: set {{ $.path }}.type instead
+{{- else if and (eq $.type "quorum") (eq $key "x-overflow") (eq $json `"reject-publish-dlx"`) }}
 - {{ $path }} is reject-publish-dlx, which only classic queues support: use reject-publish or drop-head
 {{- else if and (eq $key "x-delayed-retry-type") (not (has $value (list "disabled" "all" "failed" "returned"))) }}
 - {{ $path }} is {{ $json }}: expected disabled, all, failed or returned
@@ -85,70 +102,102 @@ broker: the reconciler reports what it refuses.
 - {{ $path }} is {{ $json }}: expected a whole number, without quotes
 {{- end }}
 {{- end }}
+{{- end -}}
+
+{{/* Checks one queue of a consumer. The caller replaces $worker. Usage: dict "worker" SCOPE "name" NAME */}}
+{{- define "rabbitmq-workers.checks.consumedQueue" -}}
+{{- $root := .worker.root }}
+{{- if eq (dig "queues" .name "type" "" $root.facts) "stream" }}
+- $worker.queues has {{ .name }}, but {{ include "rabbitmq-workers.queue.path" (list $root .name "type") }} is stream, which workers cannot consume: use quorum
+{{- end }}
+
+{{- /* Only the queue's own values: a decorator, which the chart can't see, may override the worker's. */}}
+{{- $own := get $root.Values.queues .name | default dict }}
+{{- range $key := list "concurrency" "batch" }}
+{{- if and $own.prefetch (lt (int $own.prefetch) (get $own $key | int)) }}
+- queues.{{ $.name }}.prefetch is {{ $own.prefetch }}, less than queues.{{ $.name }}.{{ $key }}, {{ get $own $key }}, which could never be reached: raise prefetch, or remove it
+{{- end }}
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.checks.deadLetters" -}}
-{{- range $name, $queue := .Values.queues -}}
-{{- $path := printf "queues.%s.deadLetter" $name -}}
-{{- with $queue.deadLetter }}
-{{- range $key := list "exchange" "routingKey" }}
-{{- if and $queue.deadLetter.queue (get $queue.deadLetter $key) }}
-- {{ $path }}.queue is set, and so is {{ $path }}.{{ $key }}: remove one of them
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end -}}
-
-{{/*
-Reports names that are too long or don't exist. Messages are dropped without their binding, dead-letter target or
-alternate exchange.
-*/}}
 {{- define "rabbitmq-workers.checks.bindings" -}}
-{{- $definitions := .facts.topology -}}
-{{- $declared := dict -}}
-{{- range $kind := list "queues" "exchanges" -}}
-{{- range index $definitions $kind -}}
-{{- $_ := set $declared (printf "%s %s %s" (trimSuffix "s" $kind) .vhost .name) true -}}
-{{- /* The limit is in bytes, and includes suffixes that the chart adds. */ -}}
-{{- if gt (len .name) 255 }}
-- {{ trimSuffix "s" $kind }} {{ .name | trunc 30 | quote }}... has a name of {{ len .name }} bytes, but RabbitMQ allows 255: shorten it in {{ $kind }}, queue.name or the worker's queue
+{{- range $section, $entries := pick .Values "queues" "exchanges" }}
+{{- range $name, $entry := $entries }}
+{{- range $source, $routes := $entry.bindings }}
+{{- if not $routes }}
+- {{ $section }}.{{ $name }}.bindings.{{ $source }} is empty, which binds nothing: list a routing key, such as "" for a fanout exchange, or set it to null
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range .facts.bindings }}
+{{- if has .routingKey (list "." "..") }}
+- {{ .path }}.{{ .source }} has the routing key {{ quote .routingKey }}, and the management API can't remove such a binding: choose another key
+{{- end }}
 {{- end }}
 {{- end -}}
+
+{{/* Reports names that don't exist. Messages are dropped without their binding, dead-letter target or alternate exchange. */}}
+{{- define "rabbitmq-workers.checks.targets" -}}
+{{- $declared := dict }}
+{{- range .facts.topology.queues }}{{ $_ := set $declared (printf "queue %s %s" .vhost .name) true }}{{ end }}
+{{- range .facts.topology.exchanges }}{{ $_ := set $declared (printf "exchange %s %s" .vhost .name) true }}{{ end }}
+{{- $builtIn := "^amq\\.(direct|fanout|headers|match|topic|rabbitmq\\.(event|log|trace))$" }}
+
+{{- range include "rabbitmq-workers.checks.listTargets" . | fromYamlArray | uniq }}
+{{- $isDeclared := hasKey $declared (printf "%s %s %s" .kind .vhost .name) }}
+{{- $isBuiltIn := and (eq .kind "exchange") (regexMatch $builtIn .name) }}
+{{- if not (or $isDeclared $isBuiltIn) }}
+- {{ .subject }} {{ .name }}, but there is no {{ .kind }} of that name in the virtual host {{ .vhost }}: add it to {{ .kind }}s, or correct the name
+{{- end }}
+{{- end }}
 {{- end -}}
-{{- $ends := dict -}}
-{{- range $i, $_ := .Values.bindings -}}
-{{- $vhost := .vhost | default "/" -}}
-{{- $_ := set $ends (printf "bindings[%d].source" $i) (list "exchange" $vhost .source) -}}
-{{- $_ := set $ends (printf "bindings[%d].destination" $i) (list (.destinationType | default "queue") $vhost .destination) -}}
-{{- end -}}
-{{- $targets := list (list "queues" "deadLetter" "queue") -}}
-{{- /* Exchanges may come from broker.definitions. */ -}}
-{{- if not .Values.broker.definitions.existingSecret -}}
-{{- $targets = concat $targets (list
+
+{{/* Prints the queues and exchanges that the values refer to, as a YAML list. */}}
+{{- define "rabbitmq-workers.checks.listTargets" -}}
+{{- range .facts.bindings }}
+- {subject: {{ printf "%s has" .path | quote }}, kind: exchange, vhost: {{ quote .vhost }}, name: {{ quote .source }}}
+{{- end }}
+
+{{- $places := list (list "queues" "deadLetter" "queue") }}
+{{- /* These exchanges may come from broker.definitions. */}}
+{{- if not .Values.broker.definitions.existingSecret }}
+{{- $places = concat $places (list
       (list "queues" "deadLetter" "exchange")
       (list "queues" "arguments" "x-dead-letter-exchange")
       (list "exchanges" "arguments" "alternate-exchange")
       (list "policies" "definition" "dead-letter-exchange")
-      (list "policies" "definition" "alternate-exchange")) -}}
+      (list "policies" "definition" "alternate-exchange")) }}
+{{- end }}
+{{- $sections := dict "queues" .facts.queues "exchanges" .Values.exchanges "policies" .Values.policies }}
+{{- range $places }}
+{{- $section := index . 0 }}
+{{- $map := index . 1 }}
+{{- $key := index . 2 }}
+{{- range $name, $entry := get $sections $section }}
+{{- with dig $map $key "" $entry }}
+{{- $path := printf "%s.%s.%s" $section $name $map }}
+{{- if eq $section "queues" }}{{ $path = include "rabbitmq-workers.queue.path" (list $ $name $map) }}{{ end }}
+- subject: {{ printf "%s.%s is" $path $key | quote }}
+  kind: {{ eq $key "queue" | ternary "queue" "exchange" }}
+  vhost: {{ $entry.vhost | default "/" | quote }}
+  name: {{ quote . }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end -}}
-{{- $entries := dict "queues" .facts.queues "exchanges" .Values.exchanges "policies" .Values.policies -}}
-{{- range $path := $targets -}}
-{{- $kind := "exchange" -}}
-{{- if eq (last $path) "queue" }}{{ $kind = "queue" }}{{ end -}}
-{{- range $name, $entry := get $entries (first $path) -}}
-{{- with dig (index $path 1) (last $path) "" $entry -}}
-{{- $_ := set $ends (printf "%s.%s.%s" (first $path) $name (rest $path | join ".")) (list $kind ($entry.vhost | default "/") .) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- /* Built-in exchanges. The event exchange needs a plugin. */ -}}
-{{- $own := "^exchange .* amq\\.(direct|fanout|headers|match|topic|rabbitmq\\.(event|log|trace))$" -}}
-{{- range $path, $end := $ends -}}
-{{- $wanted := join " " $end -}}
-{{- if not (or (hasKey $declared $wanted) (regexMatch $own $wanted)) }}
-- {{ $path }} is {{ last $end }}, but there is no {{ first $end }} of that name in the virtual host {{ index $end 1 }}: add it to {{ first $end }}s, or correct the name
+
+{{- define "rabbitmq-workers.checks.policies" -}}
+{{- range $name, $policy := .Values.policies }}
+{{- $source := trimSuffix ".dead" $name }}
+{{- if hasKey $.facts.queues $name }}
+- policies.{{ $name }} conflicts with the chart's policy for the queue {{ $name }}: choose another name
+{{- else if include "rabbitmq-workers.queue.hasDeadLetterQueue" (get $.facts.queues $source | default dict) }}
+- policies.{{ $name }} conflicts with the chart's policy for the dead letters of {{ $source }}: choose another name
+{{- end }}
+{{- /* The schema can't see this, because it runs before nulls are dropped. */}}
+{{- if not $policy.definition }}
+- policies.{{ $name }}.definition has only null values, but a policy needs a key: to remove the policy, set policies.{{ $name }} to null
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -88,8 +88,8 @@ NOTE: credentials were generated, and `helm upgrade` keeps them. Tools that only
 {{- define "rabbitmq-workers.warnings.queues" -}}
 {{- range $worker := .facts.workers -}}
 {{- range $queue := eq .role "consumer" | ternary .queues list -}}
-{{- if eq (dig $queue "type" "" $.Values.queues) "classic" }}
-WARNING: {{ $worker.path }} consumes from {{ $queue }}, and queues.{{ $queue }}.type is classic: a message that crashes the worker is redelivered forever. Use quorum.
+{{- if eq (dig $queue "type" "" $.facts.queues) "classic" }}
+WARNING: {{ $worker.path }} consumes from {{ $queue }}, and {{ include "rabbitmq-workers.queue.path" (list $ $queue "type") }} is classic: a message that crashes the worker is redelivered forever. Use quorum.
 {{- end }}
 {{- with dig $queue "deadLetter" dict $.Values.queues }}
 {{- if not (or (dig "enabled" true .) .exchange .queue) }}
@@ -102,8 +102,8 @@ WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and 
 
 {{/* A queue obeys only one policy, so a higher priority removes the chart's dead-lettering. */}}
 {{- define "rabbitmq-workers.warnings.policies" -}}
-{{- range $own := .facts.topology.policies }}
-{{- range $policy := $.facts.policies }}
+{{- range $own := .facts.topology.queuePolicies }}
+{{- range $policy := $.facts.topology.policies }}
 {{- $isFor := and (eq .vhost $own.vhost) (has (get . "apply-to") (list "all" "queues" (get $own "apply-to"))) }}
 {{- /* A pattern that Go cannot compile, such as (?!...), may still match in RabbitMQ. */}}
 {{- $fits := or (regexMatch $policy.pattern $own.name) (not (regexMatch (printf "|%s" $policy.pattern) "")) }}
@@ -124,11 +124,9 @@ WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue 
 {{- $queues := .facts.queues -}}
 {{- range $from, $queue := $queues -}}
 {{- $letters := $queue.deadLetter | default dict -}}
-{{- $vhost := $queue.vhost | default "/" -}}
 {{- $targets := compact (list ($letters.queue | default "")) -}}
-{{- range $.Values.bindings -}}
-{{- $isTheirs := and $letters.exchange (eq .source ($letters.exchange | default "")) (eq (.vhost | default "/") $vhost) -}}
-{{- if and $isTheirs (eq (.destinationType | default "queue") "queue") -}}
+{{- range $.facts.bindings -}}
+{{- if and (eq .source ($letters.exchange | default "")) (eq .vhost $queue.vhost) (eq .kind "queue") -}}
 {{- $targets = append $targets .destination -}}
 {{- end -}}
 {{- end -}}
@@ -137,7 +135,7 @@ WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue 
 {{- $its := $target.deadLetter | default dict -}}
 {{- $limited := and (eq ($target.type | default "quorum") "quorum") (ne (int $target.deliveryLimit) -1) -}}
 {{- $areRetries := eq $from ($target.retryQueue | default "") -}}
-{{- if and (hasKey $.Values.queues .) (not $areRetries) $limited (not (or $its.enabled $its.exchange $its.queue)) }}
+{{- if and (hasKey $.Values.queues .) $target (not $areRetries) $limited (not (or $its.enabled $its.exchange $its.queue)) }}
 WARNING: queues.{{ . }} receives the dead letters of {{ $from }} and drops them if they fail again: set queues.{{ . }}.deliveryLimit to -1.
 {{- end }}
 {{- end }}
@@ -177,8 +175,17 @@ WARNING: broker.service.loadBalancerSourceRanges is empty: the load balancer acc
 {{- end -}}
 
 {{- define "rabbitmq-workers.warnings.workers" -}}
-{{- if not .Values.queue.deadLetter.enabled }}
-WARNING: queue.deadLetter.enabled is false: a message that fails more than {{ .Values.queue.deliveryLimit }} times is dropped.
+{{- with .Values.queueDefaults }}
+{{- if not (or .deadLetter.enabled .deadLetter.exchange .deadLetter.queue) }}
+WARNING: queueDefaults.deadLetter.enabled is false: a message that fails more than {{ .deliveryLimit }} times is dropped.
+{{- end }}
+{{- end }}
+{{- range $name, $queue := .Values.queues }}
+{{- range $key, $_ := include "rabbitmq-workers.queue.consumerVariables" $ | fromJson }}
+{{- if and (hasKey $queue $key) (not (hasKey $.facts.consumers $name)) }}
+WARNING: queues.{{ $name }}.{{ $key }} has no effect, since no consumer lists {{ $name }} in its queues. Correct the name, or remove the value.
+{{- end }}
+{{- end }}
 {{- end }}
 {{- if .Values.audit }}
 WARNING: audit is true: the workers log the id of every message. Turn it off in production.

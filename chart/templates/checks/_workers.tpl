@@ -18,7 +18,9 @@
 {{- define "rabbitmq-workers.checks.ownKeys" -}}
 {{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" }}
 {{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " }}
-{{- if hasKey $.own . }}
+{{- if and (eq . "queue") (hasKey $.own .) }}
+- $worker.queue is set, but a consumer takes a list: replace it with $worker.queues: [{{ $.own.queue }}]
+{{- else if hasKey $.own . }}
 - $worker.{{ . }} is set, but only a {{ $otherRole }} has that value: remove it
 {{- end }}
 {{- end }}
@@ -58,9 +60,12 @@
 - $worker: {{ $name }} has {{ len $name }} characters, but the limit is {{ $longest }}: shorten the name or set fullnameOverride
 {{- end }}
 {{- with .values }}
-{{- range .queues | default (list .queue) }}
+{{- range $.queues }}
+{{- $path := eq $.role "producer" | ternary "queue is" "queues has" }}
 {{- if hasPrefix "amq." . }}
-- $worker.{{ $.queuePath }} is {{ . }}: names that begin with amq. are reserved by RabbitMQ
+- $worker.{{ $path }} {{ . }}: names that begin with amq. are reserved by RabbitMQ
+{{- else if and $.root.Values.tests.enabled (eq . $.root.Values.tests.queue) }}
+- $worker.{{ $path }} {{ . }}, which is tests.queue: `helm test` would take your messages; give it a queue of its own
 {{- end }}
 {{- end }}
 {{- range $.queues }}{{ include "rabbitmq-workers.checks.vhost" (dict "worker" $ "queue" .) }}{{ end }}
@@ -155,13 +160,8 @@
 
 {{- define "rabbitmq-workers.checks.consumer" -}}
 {{- with .values }}
-{{- if and .queue .queues }}
-- $worker.queue and $worker.queues are both set: remove one of them
-{{- end }}
 {{- range $queue := $.queues }}
-{{- if eq (dig $queue "type" "" $.root.Values.queues) "stream" }}
-- $worker.{{ $.queuePath }} is {{ $queue }}, but queues.{{ $queue }}.type is stream, which workers cannot consume: use quorum
-{{- end }}
+{{- include "rabbitmq-workers.checks.consumedQueue" (dict "worker" $ "name" $queue) }}
 {{- end }}
 {{- if and .prefetch (lt (int .prefetch) (int .concurrency)) }}
 - $worker.prefetch is {{ .prefetch }}, less than $worker.concurrency, {{ .concurrency }}: some handlers would never get a message; raise prefetch, or set it to 0

@@ -23,7 +23,7 @@
   "exchanges": {{ include "rabbitmq-workers.state.lines" $topology.exchanges }},
   "queues": {{ include "rabbitmq-workers.state.lines" $topology.queues }},
   "bindings": {{ include "rabbitmq-workers.state.lines" $topology.bindings }},
-  "policies": {{ include "rabbitmq-workers.state.lines" (concat ($topology.policies | default list) .facts.policies) }},
+  "policies": {{ include "rabbitmq-workers.state.lines" (concat ($topology.queuePolicies | default list) ($topology.policies | default list)) }},
   "users": {{ include "rabbitmq-workers.state.lines" $users }},
   "importSecret": {{ toJson .Values.broker.definitions.existingSecret }}
 }

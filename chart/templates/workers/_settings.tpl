@@ -45,18 +45,29 @@
 {{- end -}}
 {{- end -}}
 
-{{/* Prints the variables that name a worker's queues and say how each retries, as YAML. Usage: SCOPE */}}
+{{/* Prints the variables that name a worker's queues, as YAML. `workers wait` waits for MQ_QUEUE. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.queueVariables" -}}
-{{- if .values.queues -}}
-{{- $byQueue := dict -}}
-{{- range .queues -}}
-{{- $_ := set $byQueue . (include "rabbitmq-workers.retries.variables" (dict "worker" $ "name" .) | fromYaml) -}}
-{{- end -}}
-MQ_QUEUES: {{ toJson $byQueue | toJson }}
-{{- else -}}
+{{- if eq (len .queues) 1 }}
 MQ_QUEUE: {{ first .queues | toJson }}
+{{- end }}
 {{- if eq .role "consumer" }}
-{{- include "rabbitmq-workers.retries.variables" (dict "worker" . "name" (first .queues)) }}
+{{- $byQueue := dict }}
+{{- range .queues }}
+{{- $_ := set $byQueue . (include "rabbitmq-workers.worker.queueEntry" (dict "worker" $ "name" .) | fromJson) }}
+{{- end }}
+MQ_QUEUES: {{ toJson $byQueue | toJson }}
 {{- end }}
 {{- end -}}
+
+{{/* Prints a queue's entry in MQ_QUEUES, which overrides the decorator, as JSON. Usage: dict "worker" SCOPE "name" NAME */}}
+{{- define "rabbitmq-workers.worker.queueEntry" -}}
+{{- $entry := include "rabbitmq-workers.retries.variables" . | fromYaml -}}
+{{- /* The worker's `env` describes a queue whose policy the user has replaced. */ -}}
+{{- range $variable, $_ := .worker.values.env }}{{ $_ := unset $entry $variable }}{{ end -}}
+
+{{- $queue := get .worker.root.Values.queues .name | default dict -}}
+{{- range $key, $variable := include "rabbitmq-workers.queue.consumerVariables" . | fromJson -}}
+{{- with get $queue $key }}{{ $_ := set $entry $variable . }}{{ end -}}
+{{- end -}}
+{{- toJson $entry -}}
 {{- end -}}

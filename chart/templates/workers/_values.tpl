@@ -3,7 +3,7 @@
 {{- if eq . "consumer" -}}
 handler queues concurrency prefetch pool handlerTimeoutSeconds batch batchWaitSeconds dedup retryQueue
 {{- else -}}
-source rate kind schedule timeZone resume maxUnconfirmed maxBody
+queue source rate kind schedule timeZone resume maxUnconfirmed maxBody
 {{- end -}}
 {{- end -}}
 

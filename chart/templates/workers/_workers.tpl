@@ -6,7 +6,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   role                producer or consumer
   own, values         the values that it sets itself; those merged over workerDefaults
   queues, vhost       its queues; vhost is empty if the external broker's URL sets it
-  queuePath           `queue` or `queues`, whichever names them, for error messages
   user                its key in `.facts.users`
   image, pullPolicy   its container image
   hasImage            whether that has `workers`; if not, it is the Python image
@@ -25,7 +24,7 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- end -}}
 {{- range $workers -}}
 {{- include "rabbitmq-workers.worker.mergeValues" . -}}
-{{- $_ := set . "queues" (.values.queues | default (list (.values.queue | default $.Values.queue.name))) -}}
+{{- $_ := set . "queues" (.values.queues | default (list .values.queue)) -}}
 {{- end -}}
 {{- $running := list -}}
 {{- $queues := dict -}}
@@ -53,7 +52,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- range $worker.queues }}{{ $_ := set $queues . (get $queues . | default $vhost) }}{{ end -}}
 {{- $kind := .kind | default "Deployment" -}}
 {{- $worker = merge (dict
-      "queuePath" (empty .queues | ternary "queue" "queues")
       "vhost" $vhost
       "user" $user
       "image" (include "rabbitmq-workers.image" $image)
@@ -68,11 +66,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- /* An app names all its queues, so it gets no default one. */ -}}
-{{- $hasApp := false -}}
-{{- range $running }}{{ if .values.queues }}{{ $hasApp = true }}{{ end }}{{ end -}}
-{{- if not (or $hasApp (hasKey $queues .Values.queue.name)) }}{{ $_ := set $queues .Values.queue.name "/" }}{{ end -}}
-{{- $_ := set .facts "hasApp" $hasApp -}}
 {{- $_ := set .facts "workers" $running -}}
 {{- $_ := set .facts "queueVhosts" $queues -}}
 {{- $_ := set .facts "scaler" $scaled -}}

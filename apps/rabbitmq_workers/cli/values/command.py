@@ -11,10 +11,10 @@ import sys
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import redirect_stdout
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 from zlib import crc32
 
-from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App, ConsumerSpec, check_app
+from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App, check_app
 from rabbitmq_workers.cli.destinations import undeclared
 from rabbitmq_workers.cli.values import bundle, values_file
 from rabbitmq_workers.cli.values.values_file import Values
@@ -35,6 +35,15 @@ FROM_OPTIONS: tuple[Key, ...] = (
     ("arguments", SINGLE_ACTIVE),
 )
 """The values of a consumed queue that only the app may set."""
+WORKER_WIDE = {
+    "concurrency": "concurrency",
+    "prefetch": "prefetch",
+    "pool": "pool",
+    "batch": "batch",
+    "batch_wait": "batchWaitSeconds",
+    "handler_timeout": "handlerTimeoutSeconds",
+}
+"""The chart's value for each option that a worker and a queue can also set."""
 MAX_DELAY: float = Settings.model_fields["retry_max_delay"].default
 MIN_DELAY: float = Settings.model_fields["retry_delay"].default
 LONGEST_WORKER = 20
@@ -52,7 +61,8 @@ def values(arguments: argparse.Namespace) -> Exit:
     --include. Standard error lists what ships and what doesn't.
 
     With --check, it compares a file instead and exits with 1 if they have drifted apart. That file
-    may hold other values too, such as replicas. Its code is compared if it has any.
+    may hold other values too, such as replicas. Its code is compared if it has any. A worker-wide
+    value that a decorator overrides gets a warning.
     """
     try:
         return _print_or_check(arguments)
@@ -81,6 +91,7 @@ def _print_or_check(arguments: argparse.Namespace) -> Exit:
 
 def _check(app: App, expected: Values, arguments: argparse.Namespace) -> Exit:
     found = values_file.read(arguments.check)
+    _warn(find_overridden(app, expected, found))
     differences = list(drift(app, expected, found))
     files = _get(found, ("workerDefaults", "code", "files"))
     saved_code = files if isinstance(files, dict) and not arguments.no_code else {}
@@ -170,19 +181,14 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
             workers[worker] = {"role": "consumer", "handler": name, "queues": [queue], "user": user}
     else:
         consumer = {"handler": name, "queues": list(app.consumers), "user": user}
-    dead_letter_queues = [f"{queue}.dead" for queue in app.queues]  # The chart declares these.
-    own_queues = [queue for queue in app.queues if queue not in dead_letter_queues]
+    queues = {queue: _queue_values(app, queue) for queue in app.queues}
     sections = {
-        "queues": {queue: _queue_values(app.consumers.get(queue)) for queue in own_queues},
+        "queues": {queue: entry for queue, entry in queues.items() if entry},
         "exchanges": {
             exchange: {"type": kind}
             for exchange, kind in app.exchanges.items()
             if exchange not in BUILT_IN_EXCHANGES
         },
-        "bindings": [
-            {"source": each.exchange, "destination": each.queue, "routingKey": each.routing_key}
-            for each in app.bindings
-        ],
         "users": {user: _user_values(app)},
         "producer": {"enabled": False},
         "consumer": consumer,
@@ -197,29 +203,41 @@ def drift(app: App, expected: Values, found: Values) -> Iterator[str]:
     for queue in app.consumers:
         for key in FROM_OPTIONS:
             wanted.setdefault(("queues", queue, *key), MISSING)
-    for optional in (("bindings",), ("producer", "enabled")):
-        wanted.pop(optional, None)
+    del wanted["producer", "enabled"]
+
     for key, value in wanted.items():
         own = _get(found, key)
-        if _comparable(own) != _comparable(value):
+        if not _is_binding(key) and _comparable(own) != _comparable(value):
             yield f"{'.'.join(key)} is {_show(own)}; the app has {_show(value, 'none')}"
-    yield from _binding_drift(app, expected.get("bindings", []), found.get("bindings"))
+    yield from _binding_drift(app, found)
     yield from _leftover_workers(expected, found)
     yield from _switches(app, expected, found)
 
 
-def _queue_values(spec: ConsumerSpec | None) -> Values:
-    queue: Values = {"type": "quorum"}
-    if spec is None:
-        return queue | {"deadLetter": {"enabled": True}}  # Consumed queues have this by default.
-    options = spec.options
+def _queue_values(app: App, queue: str) -> Values:
+    """Return what the broker must know of a queue.
+
+    Options such as `concurrency` stay out: a copy in the values would override the decorator.
+    """
+    entry: Values = {}
+    for binding in app.bindings:
+        if binding.queue == queue:
+            keys = entry.setdefault("bindings", {}).setdefault(binding.exchange, [])
+            keys.append(binding.routing_key)
+
+    if queue.endswith(".dead") and queue.removesuffix(".dead") in app.queues:
+        return entry  # The chart declares it along with its source.
+    if queue not in app.consumers:
+        return {"deadLetter": {"enabled": True}}  # Consumed queues have this by default.
+
+    options = app.consumers[queue].options
     if "retries" in options:
-        queue["deliveryLimit"] = options["retries"]
+        entry["deliveryLimit"] = options["retries"]
     if options.keys() & {"retry_delay", "retry_max_delay"}:
-        queue["retry"] = _retry_values(options)
+        entry["retry"] = _retry_values(options)
     if options.get("single_active_consumer"):
-        queue["arguments"] = {SINGLE_ACTIVE: True}
-    return queue
+        entry["arguments"] = {SINGLE_ACTIVE: True}
+    return entry
 
 
 def _retry_values(options: Mapping[str, Any]) -> Values:
@@ -257,21 +275,53 @@ def _slug(text: str) -> str:
     return re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-")
 
 
-def _binding_drift(app: App, expected: list[Values], found: object) -> Iterator[str]:
-    """Compare the bindings of the app's queues. Others belong to other services."""
+def _is_binding(key: Key) -> bool:
+    return key[0] == "queues" and key[2] == "bindings"
 
-    def described(bindings: object) -> set[str]:
-        listed = bindings if isinstance(bindings, list) else []
-        return {
-            f"{each.get('source')} to {each['destination']} with key {each.get('routingKey', '')!r}"
-            for each in listed
-            if isinstance(each, dict) and each.get("destination") in list(app.consumers)
+
+def _binding_drift(app: App, found: Values) -> Iterator[str]:
+    """Compare the bindings of the queues that the app consumes."""
+    for queue in app.consumers:
+        expected = {
+            (each.exchange, each.routing_key) for each in app.bindings if each.queue == queue
         }
+        saved = set(_read_bindings(_get(found, ("queues", queue, "bindings"))))
+        for exchange, key in sorted(expected - saved):
+            yield f"queues.{queue}.bindings.{exchange} lacks {key!r}"
+        for exchange, key in sorted(saved - expected):
+            yield f"queues.{queue}.bindings.{exchange} has {key!r}; the app doesn't"
 
-    for binding in sorted(described(expected) - described(found)):
-        yield f"bindings lacks {binding}"
-    for binding in sorted(described(found) - described(expected)):
-        yield f"bindings has {binding}; the app doesn't"
+
+def _read_bindings(bindings: object) -> Iterator[tuple[str, str]]:
+    """Yield the exchange and the routing key of each of a queue's bindings."""
+    if not isinstance(bindings, dict):
+        return
+    for exchange, routes in bindings.items():
+        if not isinstance(routes, list):
+            continue
+        for route in routes:
+            key = route.get("routingKey") if isinstance(route, dict) else route
+            yield str(exchange), str(key or "")
+
+
+def find_overridden(app: App, expected: Values, found: Values) -> Iterator[str]:
+    """Describe each worker-wide value in `found` that a decorator overrides."""
+    for worker in _app_workers(expected):
+        for queue in cast("list[str]", _get(expected, (*worker, "queues"))):
+            for option, name in WORKER_WIDE.items():
+                key = (*worker, name)
+                if _get(found, key) in (MISSING, None):
+                    key = ("workerDefaults", name)
+                value = _get(found, key)
+                decorated = app.consumers[queue].options.get(option)
+
+                is_set = value not in (MISSING, None, 0, Settings.model_fields[option].default)
+                has_override = _get(found, ("queues", queue, name)) not in (MISSING, None)
+                if is_set and decorated not in (None, value) and not has_override:
+                    yield (
+                        f"{'.'.join(key)} is {_show(value)}, but the decorator of {queue} sets"
+                        f" {decorated}, which wins; to override it, set queues.{queue}.{name}"
+                    )
 
 
 def _app_workers(expected: Values) -> list[Key]:
@@ -293,7 +343,7 @@ def _leftover_workers(expected: Values, found: Values) -> Iterator[str]:
 def _switches(app: App, expected: Values, found: Values) -> Iterator[str]:
     """Find what would stop the app, drop its dead letters, or start the chart's own producer."""
     dead_letters = [
-        ("queue", "deadLetter"),
+        ("queueDefaults", "deadLetter"),
         *(("queues", it, "deadLetter") for it in app.consumers),
     ]
     for key in (*_app_workers(expected), *dead_letters):

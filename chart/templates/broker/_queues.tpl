@@ -1,0 +1,136 @@
+{{/* Prints the values of a queue that are for its consumers and not for the broker, each with its variable, as JSON. */}}
+{{- define "rabbitmq-workers.queue.consumerVariables" -}}
+{
+  "concurrency": "MQ_CONCURRENCY",
+  "prefetch": "MQ_PREFETCH",
+  "pool": "MQ_POOL",
+  "batch": "MQ_BATCH",
+  "batchWaitSeconds": "MQ_BATCH_WAIT",
+  "handlerTimeoutSeconds": "MQ_HANDLER_TIMEOUT"
+}
+{{- end -}}
+
+{{/* Prints the values of a queue that only some types support, each with those types, as JSON. */}}
+{{- define "rabbitmq-workers.queue.supportedTypes" -}}
+{
+  "maxLength": ["quorum", "classic"],
+  "messageTtlSeconds": ["quorum", "classic"],
+  "overflow": ["quorum", "classic"],
+  "deadLetter": ["quorum", "classic"],
+  "deliveryLimit": ["quorum"],
+  "retry": ["quorum"],
+  "maxAgeSeconds": ["stream"]
+}
+{{- end -}}
+
+{{/* Prints the keys of an entry of `queues` that are not for its consumers, as JSON. Usage: the entry */}}
+{{- define "rabbitmq-workers.queue.brokerKeys" -}}
+{{- $variables := include "rabbitmq-workers.queue.consumerVariables" . | fromJson -}}
+{{- $keys := keys . | sortAlpha -}}
+{{- range $key, $_ := $variables }}{{ $keys = without $keys $key }}{{ end -}}
+{{- toJson $keys -}}
+{{- end -}}
+
+{{/* Prints "true" if the queue dead-letters to NAME.dead. Usage: an entry of `.facts.queues` */}}
+{{- define "rabbitmq-workers.queue.hasDeadLetterQueue" -}}
+{{- with .deadLetter -}}
+{{- if and .enabled (not (or .exchange .queue)) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Sets `.facts.queues`: by name, each queue that a worker or `queues` names, with its type, virtual host and defaults.
+NAME.dead is left out, since it is declared along with NAME.
+*/}}
+{{- define "rabbitmq-workers.facts.queues" -}}
+{{- $queues := dict -}}
+{{- range $name := keys .facts.queueVhosts .Values.queues | uniq | sortAlpha -}}
+{{- $own := get $.Values.queues $name | default dict -}}
+{{- $defaults := include "rabbitmq-workers.queue.defaults" (dict "root" $ "name" $name "own" $own) | fromJson -}}
+{{- /* Not `merge`, which treats false as unset. */ -}}
+{{- $queue := mergeOverwrite $defaults (deepCopy $own) -}}
+
+{{- $source := get $queues (trimSuffix ".dead" $name) | default dict -}}
+{{- $isDeadLetterQueue := include "rabbitmq-workers.queue.hasDeadLetterQueue" $source -}}
+{{- if $isDeadLetterQueue -}}
+{{- /* Its entry may bind it and tune its consumers. Any other key describes a second queue, which the checks refuse. */ -}}
+{{- $otherKeys := without (include "rabbitmq-workers.queue.brokerKeys" $own | fromJsonArray) "bindings" -}}
+{{- $vhost := get $.facts.queueVhosts $name | default $source.vhost -}}
+{{- $isDeadLetterQueue = and (not $otherKeys) (eq $vhost $source.vhost) -}}
+{{- end -}}
+{{- if not $isDeadLetterQueue }}{{ $_ := set $queues $name $queue }}{{ end -}}
+{{- end -}}
+
+{{- if and .Values.tests.enabled (not (hasKey $queues .Values.tests.queue)) -}}
+{{- $vhost := "/" -}}
+{{- with .facts.workers }}{{ $vhost = (first .).vhost }}{{ end -}}
+{{- $_ := set $queues .Values.tests.queue (dict "type" "quorum" "vhost" $vhost) -}}
+{{- end -}}
+{{- $_ := set .facts "queues" $queues -}}
+{{- end -}}
+
+{{/* Prints what a queue inherits from `queueDefaults`, as JSON. Usage: dict "root" $ "name" NAME "own" (its entry) */}}
+{{- define "rabbitmq-workers.queue.defaults" -}}
+{{- $facts := .root.facts -}}
+{{- $all := .root.Values.queueDefaults -}}
+{{- $type := .own.type | default $all.type -}}
+{{- $defaults := pick $all "type" "arguments" -}}
+{{- $_ := set $defaults "vhost" (get $facts.queueVhosts .name | default "/") -}}
+
+{{- /* Limits go to each queue whose type has them, unless its entry has null. */ -}}
+{{- $entry := get $facts.queuesWithNulls .name | default dict -}}
+{{- range $key, $limit := omit $all "type" "arguments" "deliveryLimit" "retry" "deadLetter" -}}
+{{- $types := get (include "rabbitmq-workers.queue.supportedTypes" $ | fromJson) $key | default (list $type) -}}
+{{- if and (has $type $types) (not (hasKey $entry $key)) }}{{ $_ := set $defaults $key $limit }}{{ end -}}
+{{- end -}}
+
+{{- /* Retries and dead letters go to the workers' queues. On a classic queue, only our consumers can count retries. */ -}}
+{{- $isWorkersQuorum := and (eq $type "quorum") (hasKey $facts.queueVhosts .name) -}}
+{{- $isConsumedClassic := and (eq $type "classic") (hasKey $facts.consumers .name) -}}
+{{- if or $isWorkersQuorum $isConsumedClassic -}}
+{{- $defaults = merge $defaults (pick $all "deliveryLimit" "retry" "deadLetter") -}}
+{{- /* A queue has one target for dead letters, and that is never the queue itself. */ -}}
+{{- if or .own.deadLetter (eq .name ($all.deadLetter.queue | default "")) -}}
+{{- $_ := set $defaults "deadLetter" (pick $all.deadLetter "enabled") -}}
+{{- end -}}
+{{- else if .own.retry -}}
+{{- $_ := set $defaults "retry" $all.retry -}}
+{{- end -}}
+{{- toJson $defaults -}}
+{{- end -}}
+
+{{/* Sets `.facts.bindings`, those of `queues` and `exchanges`: {path, vhost, source, destination, kind, routingKey, arguments} */}}
+{{- define "rabbitmq-workers.facts.bindings" -}}
+{{- $bindings := list -}}
+{{- range $kind, $entries := dict "queue" .Values.queues "exchange" .Values.exchanges -}}
+{{- range $name, $entry := $entries -}}
+{{- $vhost := $entry.vhost | default "/" -}}
+{{- if eq $kind "queue" -}}
+{{- $vhost = (get $.facts.queues $name | default (get $.facts.queues (trimSuffix ".dead" $name))).vhost -}}
+{{- end -}}
+
+{{- range $source, $routes := $entry.bindings -}}
+{{- range $route := $routes -}}
+{{- if kindIs "string" $route }}{{ $route = dict "routingKey" $route }}{{ end -}}
+{{- include "rabbitmq-workers.dropNulls" $route -}}
+{{- $bindings = append $bindings (dict
+      "path" (printf "%ss.%s.bindings" $kind $name)
+      "vhost" $vhost
+      "source" $source
+      "destination" $name
+      "kind" $kind
+      "routingKey" ($route.routingKey | default "")
+      "arguments" ($route.arguments | default dict)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set .facts "bindings" $bindings -}}
+{{- end -}}
+
+{{/* Prints where a queue's value comes from, such as queueDefaults.type, for messages. Usage: list $ NAME KEY */}}
+{{- define "rabbitmq-workers.queue.path" -}}
+{{- $name := index . 1 -}}
+{{- $key := index . 2 -}}
+{{- if hasKey (get (first .).Values.queues $name | default dict) $key }}queues.{{ $name }}{{ else }}queueDefaults{{ end }}.{{ $key }}
+{{- end -}}
