@@ -256,19 +256,19 @@ def firing(folder: Path, release: Release, given: Series) -> set[str]:
 
 
 @pytest.mark.needs("promtool")
-def test_a_release_that_is_well_raises_no_alert(monitored: Release, tmp_path: Path) -> None:
+def test_healthy_release_fires_no_alert(monitored: Release, tmp_path: Path) -> None:
     assert firing(tmp_path, monitored, WELL) == set()
 
 
 @pytest.mark.needs("promtool")
 @pytest.mark.parametrize(("fault", "alerts"), FAULTS.values(), ids=FAULTS)
-def test_a_fault_raises_its_alert_and_no_other(
+def test_failure_fires_only_its_alert(
     monitored: Release, tmp_path: Path, fault: Series, alerts: set[str]
 ) -> None:
     assert firing(tmp_path, monitored, {**WELL, **fault}) == alerts
 
 
-def test_every_alert_has_a_fault_that_raises_it(monitored: Release) -> None:
+def test_every_alert_has_a_test_scenario(monitored: Release) -> None:
     raised = set().union(*(alerts for _, alerts in FAULTS.values()))
     assert {alert["alert"] for alert in metrics.alerts(monitored)} == raised
 
@@ -288,7 +288,7 @@ def test_promtool_accepts_every_rule_and_every_panel(render: Render, tmp_path: P
     assert done.returncode == 0, done.stderr
 
 
-def test_every_alert_is_in_the_runbook_under_the_name_that_it_links_to(monitored: Release) -> None:
+def test_every_alert_links_to_its_runbook_section(monitored: Release) -> None:
     headings = [
         line.removeprefix("### ")
         for line in RUNBOOK.read_text().splitlines()

@@ -63,13 +63,13 @@ def test_keda_scales_each_deployment_by_its_queues(
     chart: Chart, per_queue: bool, expected: dict[str, list[str]]
 ) -> None:
     values = chart_values(shop(), "shop:app", per_queue=per_queue)
-    values["consumer"] |= {"autoscaling": {"type": "keda"}, "handlerCode": "app = None"}
+    values["workerDefaults"] = {"autoscaling": {"type": "keda"}}
     release = render(chart, values)
     for worker, queues in expected.items():
         triggers = release.get("ScaledObject", worker).body["spec"]["triggers"]
         assert [each["metadata"]["queueName"] for each in triggers] == queues
         assert set(json.loads(variables(chart, values, worker)["MQ_QUEUES"])) == set(queues)
-        assert "shop.py" in release.get("ConfigMap", f"{worker}-handler-code").body["data"]
+        assert variables(chart, values, worker)["MQ_HANDLER"] == "shop:app"
 
 
 @pytest.mark.parametrize(
@@ -170,7 +170,7 @@ def test_check_finds_a_removed_consumer(per_queue: bool) -> None:
 def test_printed_values_pass_their_check_with_additions_until_the_app_changes(
     tmp_path: Path,
 ) -> None:
-    source = "import rabbitmq_workers\nprint('noise')\napp = rabbitmq_workers.App()\napp.consumer('a')(print)\n"
+    source = "from rabbitmq_workers import App\nprint('noise')\napp = App()\napp.consumer('a')(print)\n"
     (tmp_path / "shop.py").write_text(source)
     printed = program.run("values", "shop:app", "--no-code", PYTHONPATH=tmp_path)
     values = yaml.safe_load(printed.stdout)

@@ -1,4 +1,4 @@
-"""Who sets the number of pods, and what they are allowed to see of the broker for it."""
+"""Autoscalers, KEDA's login, and disruption budgets."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from chartproof import Release, RenderOptions, ValuesError
+from chartproof import Release, RenderOptions
 from tests.admin.pod import mounted
 from tests.chart.test_credentials import secret
 
@@ -25,13 +25,13 @@ def spec(release: Release, kind: str, name: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("scaler", ["hpa", "keda"])
-def test_an_upgrade_does_not_set_back_what_a_scaler_decided(render: Render, scaler: str) -> None:
+def test_autoscaled_deployment_omits_replicas(render: Render, scaler: str) -> None:
     release = render({"consumer": {"autoscaling": {"type": scaler}, "replicas": 5}})
     assert "replicas" not in spec(release, "Deployment", "consumer")
     assert spec(release, "Deployment", "producer")["replicas"] == 1
 
 
-def test_large_numbers_stay_whole(render: Render) -> None:
+def test_large_numbers_are_not_printed_with_an_exponent(render: Render) -> None:
     keda = {"pollingInterval": 1000000, "cooldownPeriod": 2000000}
     scaled, alone = {"type": "keda", "maxReplicas": 3000000, "keda": keda}, {"type": "none"}
     release = render(
@@ -46,13 +46,13 @@ def test_large_numbers_stay_whole(render: Render) -> None:
         assert f": {whole}\n" in text
 
 
-def test_without_a_scaler_there_is_none(release: Release) -> None:
+def test_defaults_create_no_autoscaler_and_no_keda_user(release: Release) -> None:
     kinds = {manifest.kind for manifest in release.manifests}
     assert not kinds & {"HorizontalPodAutoscaler", "ScaledObject", "TriggerAuthentication"}
     assert "scaler" not in str(release.get("Secret", "broker").body)
 
 
-def test_hpa_scales_by_the_cpu_or_by_metrics_of_ones_own(render: Render) -> None:
+def test_hpa_scales_on_cpu_or_custom_metrics(render: Render) -> None:
     own = [{"type": "Pods", "pods": {"metric": {"name": "m"}}}]
     hpa = {"type": "hpa", "minReplicas": 2, "maxReplicas": 4, "behavior": {"scaleUp": {}}}
     release = render(
@@ -70,7 +70,7 @@ def test_hpa_scales_by_the_cpu_or_by_metrics_of_ones_own(render: Render) -> None
     assert spec(release, "HorizontalPodAutoscaler", "consumer")["metrics"] == own
 
 
-def test_keda_asks_the_management_api_about_the_queue_of_the_worker(render: Render) -> None:
+def test_keda_polls_the_management_api_for_the_workers_queue(render: Render) -> None:
     release = render(
         {"workers": {"mails": {"role": "consumer", "queues": ["mails"], **KEDA["consumer"]}}}
     )
@@ -92,7 +92,7 @@ def test_keda_asks_the_management_api_about_the_queue_of_the_worker(render: Rend
     assert trigger["authenticationRef"] == {"name": authentication.name}
 
 
-def test_kedas_login_is_a_user_of_its_own_in_the_brokers_secret(render: Render) -> None:
+def test_keda_gets_its_own_user_in_the_brokers_secret(render: Render) -> None:
     release = render(KEDA)
     held = secret(release, "broker")
     parameters = {
@@ -103,7 +103,7 @@ def test_kedas_login_is_a_user_of_its_own_in_the_brokers_secret(render: Render) 
     assert held["scaler-password"] not in (held["password"], held["worker-password"])
 
 
-def test_keda_can_be_turned_on_later_and_changes_no_other_password(render: Render) -> None:
+def test_enabling_keda_later_keeps_the_other_passwords(render: Render) -> None:
     present = {
         "apiVersion": "v1",
         "kind": "Secret",
@@ -120,7 +120,7 @@ def test_keda_can_be_turned_on_later_and_changes_no_other_password(render: Rende
     assert len(held["scaler-password"]) >= 32
 
 
-def test_kedas_login_may_stand_in_an_existing_secret(render: Render) -> None:
+def test_keda_login_can_come_from_an_existing_secret(render: Render) -> None:
     keys = {"scalerPassword": "keda-word"}
     auth = {"existingSecret": "mine", "secretKeys": keys}
     release = render({**KEDA, "broker": {"auth": auth}})
@@ -133,7 +133,7 @@ def test_kedas_login_may_stand_in_an_existing_secret(render: Render) -> None:
     assert "keda-word" not in str(render({"broker": {"auth": auth}}))
 
 
-def test_an_external_broker_is_asked_with_a_login_of_its_own(render: Render) -> None:
+def test_keda_polls_an_external_broker_with_the_given_authentication(render: Render) -> None:
     keda = {"authentication": "theirs", "managementUrl": "https://rabbit.example.com:15671/orders"}
     release = render(
         {
@@ -149,15 +149,6 @@ def test_an_external_broker_is_asked_with_a_login_of_its_own(render: Render) -> 
     assert release.of_kind("TriggerAuthentication") == []
 
 
-def test_a_cluster_without_keda_is_refused_only_where_that_is_asked(render: Render) -> None:
-    asked = {**KEDA, "workerDefaults": {"requireKeda": True}}
-    assert render(KEDA).of_kind("ScaledObject")
-    with pytest.raises(ValuesError, match=r"does not serve keda\.sh/v1alpha1: install KEDA first"):
-        render(asked)
-    served = RenderOptions(api_versions=("keda.sh/v1alpha1",))
-    assert render(asked, options=served).of_kind("ScaledObject")
-
-
 @pytest.mark.parametrize(
     ("budget", "expected"),
     [
@@ -167,7 +158,7 @@ def test_a_cluster_without_keda_is_refused_only_where_that_is_asked(render: Rend
         ({"minAvailable": "50%"}, {"minAvailable": "50%"}),
     ],
 )
-def test_a_disruption_budget_says_how_many_stay_or_may_go(
+def test_disruption_budget_sets_min_available_or_max_unavailable(
     render: Render, budget: dict[str, object], expected: dict[str, object]
 ) -> None:
     values = {"replicas": 3, "podDisruptionBudget": {"enabled": True, **budget}}

@@ -15,13 +15,10 @@ from chartproof import Release, RenderOptions
 from chartproof.chart.manifest import Manifest
 from tests.chart.pods import violations
 from tests.chart.workers import pod
-from tests.rabbitmq_workers import program
 
 Render = Callable[..., Release]
 
-CONSUMER = {"handler": "orders:handle", "handlerCode": "def handle(message): ...\n"}
-IMAGE = {"workerDefaults": {"image": {"registry": "registry.example.com"}}}
-NEEDS_A_MODULE = "import absent\ndef handle(message): ...\n"
+CODE = {"code": {"files": {"orders.py": "def handle(message): ...\n"}}}
 
 
 def hooks(release: Release, kind: str) -> list[Manifest]:
@@ -43,9 +40,7 @@ def run_hook(release: Release, folder: Path) -> CompletedProcess[str]:
         file.write_text(code.body["data"][item["key"]])
     for top in (folder / "..data").iterdir():
         (folder / top.name).symlink_to(top)
-    name, *arguments = spec["containers"][0]["command"]
-    if name == "workers":
-        return program.run(*arguments, PYTHONPATH=folder)
+    _, *arguments = spec["containers"][0]["command"]
     command = [sys.executable, *arguments[:-1], folder]
     return subprocess.run(command, capture_output=True, text=True, check=False)
 
@@ -60,59 +55,15 @@ def test_code_files_get_one_syntax_check_for_all_workers(
     assert done.stderr.startswith("shop/models.py:2: SyntaxError") == bool(code)
 
 
-def test_inline_code_may_import_from_code_files(render: Render) -> None:
-    worker = IMAGE["workerDefaults"] | {"code": {"files": {"requirements.txt": "absent"}}}
-    (job,) = hooks(render({"workerDefaults": worker, "consumer": CONSUMER}), "Job")
-    assert "--skip-imports" in job.body["spec"]["template"]["spec"]["containers"][0]["command"]
-
-
-@pytest.mark.parametrize("image", [IMAGE, {}], ids=["image", "no image"])
-@pytest.mark.parametrize(("worker", "key"), [("consumer", "handler"), ("producer", "source")])
-def test_syntax_error_in_inline_code_fails_the_hook_with_file_and_line(
-    render: Render, tmp_path: Path, worker: str, key: str, image: dict[str, Any]
-) -> None:
-    values = {key: "orders:work", f"{key}Code": "import os\ndef work(:\n"}
-    done = run_hook(render({worker: values} | image), tmp_path)
-    assert done.returncode
-    assert "SyntaxError" in done.stderr
-    assert "orders.py:2" in done.stderr
-
-
-@pytest.mark.parametrize(
-    ("more", "code"),
-    [
-        ({}, 2),
-        ({"env": {"DATABASE": "db"}}, 2),
-        ({"env": {"PYTHONPATH": "/code:/opt/lib"}}, 0),
-        ({"envFrom": [{"configMapRef": {"name": "paths"}}]}, 0),
-        ({"existingSecret": "variables"}, 0),
-        ({"podAnnotations": {"instrumentation.opentelemetry.io/inject-python": "true"}}, 0),
-        (
-            {
-                "extraVolumes": [{"name": "lib", "emptyDir": {}}],
-                "extraVolumeMounts": [{"name": "lib", "mountPath": "/app"}],
-            },
-            0,
-        ),
-    ],
-    ids=str,
-)
-def test_missing_module_fails_the_hook_unless_the_pod_may_provide_it(
-    render: Render, tmp_path: Path, more: dict[str, Any], code: int
-) -> None:
-    release = render({"consumer": CONSUMER | {"handlerCode": NEEDS_A_MODULE} | more} | IMAGE)
-    assert run_hook(release, tmp_path).returncode == code
-
-
 @pytest.mark.parametrize(
     "values",
     [
         {},
-        {"consumer": {"handler": "orders:handle", "handlerConfigMap": "mine"}},
-        {"consumer": CONSUMER | {"env": {"MQ_HANDLER": "orders:other"}}},
-        {"consumer": CONSUMER, "workerDefaults": {"checkCode": False}},
+        {"workerDefaults": {"code": {"files": {"requirements.txt": "pika"}}}},
+        {"workerDefaults": CODE | {"checkCode": False}},
+        {"workerDefaults": CODE | {"enabled": False}},
     ],
-    ids=["no code", "a ConfigMap", "another handler", "turned off"],
+    ids=["no code", "no Python", "turned off", "no worker"],
 )
 def test_hook_is_left_out_if_there_is_nothing_to_check(
     render: Render, values: dict[str, Any]
@@ -128,7 +79,7 @@ def test_hook_runs_in_the_workers_image_and_needs_nothing_of_the_release(render:
         "affinity": {"podAffinity": {}},
         "priorityClassName": "later",
     }
-    release = render({"consumer": CONSUMER | own})
+    release = render({"workerDefaults": CODE | own})
     (job,) = hooks(release, "Job")
     assert job.hook_events == ["pre-install", "pre-upgrade"]
     assert job.annotations["helm.sh/hook-output-log-policy"] == "hook-failed"
@@ -140,12 +91,11 @@ def test_hook_runs_in_the_workers_image_and_needs_nothing_of_the_release(render:
     assert not list(violations(spec))
 
 
-def test_hook_names_differ_by_worker_and_code_and_fit_a_label(render: Render) -> None:
+def test_hook_name_changes_with_the_code_and_fits_a_label(render: Render) -> None:
     names = set()
     for code in ("def handle(a): ...", "def handle(b): ..."):
-        consumer = CONSUMER | {"handlerCode": code}
-        values = {"consumer": consumer, "workers": {"more": {"role": "consumer"}}}
+        values = {"workerDefaults": {"code": {"files": {"orders.py": code}}}}
         release = render(values, options=RenderOptions(release="a" * 53))
         names |= {job.name for job in hooks(release, "Job")}
-    assert len(names) == 4
+    assert len(names) == 2
     assert max(map(len, names)) <= 63

@@ -304,14 +304,6 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["producer.resume.type is volume", "producer.strategy is not of type Recreate"],
         ),
         (
-            ["producer.source=a:b", "producer.sourceCode=x", "producer.sourceConfigMap=y"],
-            ["producer.sourceCode and producer.sourceConfigMap are both set"],
-        ),
-        (
-            ["producer.sourceCode=x"],
-            ["producer.source is counter", "does not use that code", "orders:read"],
-        ),
-        (
             ["workers.a-resume.role=producer"],
             ["workers.a-resume", "choose another name"],
         ),
@@ -338,7 +330,10 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["consumer.image.repository=mine"],
             ["consumer.image.repository is mine", "consumer.image.tag"],
         ),
-        (["consumer.image.tag=latest"], ["consumer.image.tag is set", "workerDefaults.image"]),
+        (
+            ["consumer.image.tag=latest"],
+            ["without consumer.image.repository", "workerDefaults.image"],
+        ),
         (
             [
                 "consumer.podDisruptionBudget.enabled=true",
@@ -357,18 +352,6 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         (
             [BUDGET, "consumer.podDisruptionBudget.maxUnavailable="],
             ["consumer.podDisruptionBudget.minAvailable and", "maxUnavailable are both empty"],
-        ),
-        (
-            ["consumer.handler=a:b", "consumer.handlerCode=x", "consumer.handlerConfigMap=y"],
-            ["consumer.handlerCode and consumer.handlerConfigMap are both set"],
-        ),
-        (
-            ["consumer.handlerCode=x"],
-            ["consumer.handler is rabbitmq_workers.handlers:log_message", "does not use that code"],
-        ),
-        (
-            ["consumer.handlerCode=x", "consumer.handler=a.b:c"],
-            ["consumer.handler is a.b:c", "without a dot"],
         ),
         (
             [f"{SCALED}.type=hpa", f"{SCALED}.minReplicas=11"],
@@ -580,7 +563,6 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
         ],
         [r"commonLabels.app\.kubernetes\.io/part-of=shop"],
         [EXTERNAL, "externalBroker.url=amqp://u:p@one:65535/"],
-        ["consumer.handlerCode=x", "consumer.handler=workers_of_mine:handle"],
         [f"{SCALED}.minReplicas=0"],
         [f"{SCALED}.type=keda", f"{SCALED}.minReplicas=0"],
         [f"workers.{'m' * 33}.role=consumer"],

@@ -58,7 +58,7 @@ def test_every_kind_of_worker_pod_installs_once_on_the_python_image(render: Rend
 
 
 def test_release_holds_the_archive_once(render: Render) -> None:
-    release = render({"consumer": {"handler": "a:b", "handlerCode": "b = print"}})
+    release = render(with_files({"a.py": "b = print"}))
     assert str(release).count(base64.b64encode(ARCHIVE.read_bytes()).decode()) == 1
 
 

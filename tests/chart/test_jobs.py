@@ -14,12 +14,12 @@ SOURCE = {"kind": "Job", "source": "lines:/orders"}
 
 
 def job(release: Release) -> Any:
-    """Return the one that is no hook's."""
+    """Return the Job that isn't a hook."""
     (found,) = (each for each in release.of_kind("Job") if not each.is_hook)
     return found
 
 
-def test_a_producer_that_ends_is_not_started_again(render: Render) -> None:
+def test_job_producer_runs_to_completion_without_a_deployment(render: Render) -> None:
     release = render({"producer": {**SOURCE, "replicas": 2}})
     spec = job(release).body["spec"]
     assert (spec["completions"], spec["parallelism"]) == (2, 2)
@@ -27,7 +27,7 @@ def test_a_producer_that_ends_is_not_started_again(render: Render) -> None:
     assert {each.short_name for each in release.of_kind("Deployment")} == {"consumer", "reconciler"}
 
 
-def test_what_changes_its_pods_is_another_job_as_none_can_be_changed(render: Render) -> None:
+def test_job_name_changes_with_its_pods(render: Render) -> None:
     one, same, other = (
         job(render({"workers": {"import": {"role": "producer", **SOURCE, "rate": rate}}})).name
         for rate in (0, 0, 5)
@@ -35,18 +35,18 @@ def test_what_changes_its_pods_is_another_job_as_none_can_be_changed(render: Ren
     assert one == same != other
 
 
-def test_an_alert_does_not_miss_it_when_it_has_ended(render: Render) -> None:
+def test_workers_missing_alert_ignores_jobs(render: Render) -> None:
     release = render({"producer": SOURCE, "monitoring": {"prometheusRule": {"enabled": True}}})
     rules = str([each.body for each in release.of_kind("PrometheusRule")])
     assert 'worker="consumer"' in rules
     assert 'worker="producer"' not in rules
 
 
-def test_what_a_job_cannot_be_is_refused(render: Render) -> None:
+def test_job_with_endless_source_autoscaler_or_budget_is_refused(render: Render) -> None:
     producer = {
         "kind": "Job",
         "autoscaling": {"type": "hpa"},
         "podDisruptionBudget": {"enabled": True},
     }
-    told = faults(render, {"producer": producer})
-    assert [line.partition(", but ")[0] for line in told] == ["producer.kind is Job"] * 3
+    errors = faults(render, {"producer": producer})
+    assert [line.partition(", but ")[0] for line in errors] == ["producer.kind is Job"] * 3

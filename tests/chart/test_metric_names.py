@@ -28,9 +28,7 @@ def shown(watched: Release) -> metrics.Shown:
 
 
 @pytest.mark.needs("broker")
-def test_every_metric_is_shown_by_the_broker_or_a_worker(
-    watched: Release, shown: metrics.Shown
-) -> None:
+def test_every_queried_metric_is_exported(watched: Release, shown: metrics.Shown) -> None:
     unknown = {
         place: missing
         for place, expression in metrics.expressions(watched)
@@ -40,7 +38,7 @@ def test_every_metric_is_shown_by_the_broker_or_a_worker(
 
 
 @pytest.mark.needs("broker")
-def test_every_label_is_one_that_its_metric_has(watched: Release, shown: metrics.Shown) -> None:
+def test_every_queried_label_exists_on_its_metric(watched: Release, shown: metrics.Shown) -> None:
     unknown = {
         place: missing
         for place, expression in metrics.expressions(watched)
@@ -49,7 +47,7 @@ def test_every_label_is_one_that_its_metric_has(watched: Release, shown: metrics
     assert unknown == {}
 
 
-def test_a_metric_that_does_not_exist_would_be_found() -> None:
+def test_unknown_metric_is_detected() -> None:
     assert query('sum by (pod) (rate(rabbitmq_old_name{queue="q"}[5m]))').metrics == {
         "rabbitmq_old_name"
     }

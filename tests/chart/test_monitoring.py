@@ -1,4 +1,4 @@
-"""Who watches the release finds what it shows, and is told what to make of it."""
+"""Monitors, alerts and dashboards."""
 
 from __future__ import annotations
 
@@ -34,12 +34,12 @@ def named(release: Release) -> dict[str, dict[str, Any]]:
     return {alert["alert"]: alert for alert in metrics.alerts(release)}
 
 
-def test_nothing_of_it_is_there_until_it_is_asked_for(release: Release) -> None:
+def test_defaults_create_no_monitors_rules_or_dashboards(release: Release) -> None:
     assert not release.of_kind("ServiceMonitor", "PodMonitor", "PrometheusRule")
     assert metrics.dashboards(release) == {}
 
 
-def test_the_two_endpoints_of_a_broker_give_series_of_different_labels(render: Render) -> None:
+def test_detailed_endpoint_gets_its_own_label(render: Render) -> None:
     aggregated, detailed = spec(monitored(render), "ServiceMonitor")["endpoints"]
     assert (aggregated["path"], detailed["path"]) == ("/metrics", "/metrics/detailed")
     assert "relabelings" not in aggregated
@@ -47,7 +47,7 @@ def test_the_two_endpoints_of_a_broker_give_series_of_different_labels(render: R
     assert detailed["params"] == {"family": ["queue_coarse_metrics", "queue_consumer_count"]}
 
 
-def test_figures_of_single_queues_can_be_left_out_with_their_alerts(render: Render) -> None:
+def test_disabling_detailed_metrics_removes_the_per_queue_alerts(render: Render) -> None:
     watched = {"serviceMonitor": {**ON, "detailed": {"enabled": False}}, "prometheusRule": ON}
     release = render({"monitoring": watched})
     (endpoint,) = spec(release, "ServiceMonitor")["endpoints"]
@@ -56,7 +56,7 @@ def test_figures_of_single_queues_can_be_left_out_with_their_alerts(render: Rend
     assert "RabbitMQMemoryAlarm" in named(release)
 
 
-def test_over_tls_the_broker_is_verified_by_the_name_in_its_certificate(render: Render) -> None:
+def test_service_monitor_verifies_the_brokers_certificate(render: Render) -> None:
     release = monitored(render, broker={"tls": ON})
     for endpoint in spec(release, "ServiceMonitor")["endpoints"]:
         assert (endpoint["port"], endpoint["scheme"]) == ("metrics-tls", "https")
@@ -65,7 +65,7 @@ def test_over_tls_the_broker_is_verified_by_the_name_in_its_certificate(render: 
         assert endpoint["tlsConfig"]["serverName"] == release.get("Service", "broker").name
 
 
-def test_the_pod_monitor_finds_every_worker_and_no_broker(render: Render) -> None:
+def test_pod_monitor_selects_every_worker_and_no_broker(render: Render) -> None:
     release = monitored(render, workers={"mails": {"role": "consumer"}})
     selector = spec(release, "PodMonitor")["selector"]
     found = {
@@ -76,7 +76,7 @@ def test_the_pod_monitor_finds_every_worker_and_no_broker(render: Render) -> Non
     assert found == {"producer", "consumer", "mails"}
 
 
-def test_alerts_ask_for_the_labels_that_the_monitors_bring(render: Render) -> None:
+def test_alerts_select_the_labels_of_the_charts_monitors(render: Render) -> None:
     release = monitored(render)
     service, monitor = release.get("Service", "broker"), release.get("PodMonitor", "workers")
     broker = f'namespace="default",service="{service.name}"'
@@ -88,14 +88,14 @@ def test_alerts_ask_for_the_labels_that_the_monitors_bring(render: Render) -> No
         assert (reconciler if "_reconciler_" in alert["expr"] else matchers) in alert["expr"]
 
 
-def test_alerts_may_ask_for_labels_that_other_monitors_bring(render: Render) -> None:
+def test_alerts_use_custom_selectors(render: Render) -> None:
     selectors = {"broker": 'job="rabbitmq", cluster=~"a|\\"b"', "workers": 'job!="",team="x"'}
     watched = {"prometheusRule": {"enabled": True, "selectors": selectors}}
     for alert in metrics.alerts(render({"monitoring": watched})):
         assert any(matchers in alert["expr"] for matchers in selectors.values())
 
 
-def test_no_word_of_an_alert_is_left_to_be_filled_in(render: Render) -> None:
+def test_alerts_have_no_unfilled_placeholder(render: Render) -> None:
     for alert in metrics.alerts(monitored(render)):
         texts = (alert["expr"], *alert["annotations"].values())
         left = [text for text in texts if "$" in text.replace("$labels", "").replace("$value", "")]
@@ -103,7 +103,7 @@ def test_no_word_of_an_alert_is_left_to_be_filled_in(render: Render) -> None:
 
 
 @pytest.mark.parametrize(("replicas", "majority"), [(1, 1), (3, 2), (5, 3)])
-def test_a_quorum_is_lost_with_most_of_the_brokers(
+def test_quorum_lost_alert_fires_below_a_majority(
     render: Render, replicas: int, majority: int
 ) -> None:
     alerts = named(monitored(render, broker={"replicas": replicas}))
@@ -111,7 +111,7 @@ def test_a_quorum_is_lost_with_most_of_the_brokers(
     assert alerts["RabbitMQQuorumLost"]["expr"].endswith(f"< {majority}")
 
 
-def test_an_alert_can_be_changed_or_left_out(render: Render) -> None:
+def test_alert_can_be_tuned_or_disabled(render: Render) -> None:
     changes = {
         "RabbitMQQueueBacklog": {"threshold": 2500000, "for": "1h", "severity": "critical"},
         "ConsumerSlow": {"threshold": 0.5},
@@ -126,7 +126,7 @@ def test_an_alert_can_be_changed_or_left_out(render: Render) -> None:
     assert changed.keys() == named(monitored(render)).keys() - {"RabbitMQConnectionChurn"}
 
 
-def test_a_worker_that_may_be_scaled_to_none_is_not_missed(render: Render) -> None:
+def test_workers_missing_alert_ignores_workers_that_scale_to_zero(render: Render) -> None:
     scaled = {"autoscaling": {"type": "keda", "minReplicas": 0}}
     missed = named(monitored(render, consumer=scaled))["WorkersMissing"]["expr"]
     assert 'worker="producer"' in missed
@@ -135,14 +135,14 @@ def test_a_worker_that_may_be_scaled_to_none_is_not_missed(render: Render) -> No
     assert "WorkersMissing" not in named(none)
 
 
-def test_without_a_broker_there_is_nothing_to_say_about_it(render: Render) -> None:
+def test_external_broker_gets_no_service_monitor_or_alerts(render: Render) -> None:
     external = {"broker": {"enabled": False}, "externalBroker": {"url": "amqps://u:p@h/"}}
     release = monitored(render, **external)
     assert not release.of_kind("ServiceMonitor")
     assert not [name for name in named(release) if name.startswith("RabbitMQ")]
 
 
-def test_the_sidecar_finds_the_dashboards_by_the_label_of_the_values(render: Render) -> None:
+def test_dashboards_get_the_custom_sidecar_label(render: Render) -> None:
     labels = {"grafana_dashboard": None, "dashboards": "main"}
     release = render({"monitoring": {"dashboards": {**ON, "labels": labels}}})
     found = [
@@ -153,7 +153,7 @@ def test_the_sidecar_finds_the_dashboards_by_the_label_of_the_values(render: Ren
     assert len(found) == len(metrics.dashboards(release)) == 2
 
 
-def test_every_panel_of_a_dashboard_says_what_it_shows_and_has_room(render: Render) -> None:
+def test_dashboard_panels_are_described_and_do_not_overlap(render: Render) -> None:
     for dashboard in metrics.dashboards(monitored(render)).values():
         shown = metrics.panels(dashboard)
         assert all(panel["title"] and panel["description"] for panel in shown)
@@ -186,7 +186,7 @@ def test_every_panel_of_a_dashboard_says_what_it_shows_and_has_room(render: Rend
     ],
     ids=["timeout", "unknown alert", "no threshold", "no operator"],
 )
-def test_what_could_not_work_is_refused(
+def test_invalid_monitoring_values_are_refused(
     render: Render, monitoring: dict[str, Any], named_parts: list[str]
 ) -> None:
     with pytest.raises(ValuesError) as fault:
@@ -195,7 +195,7 @@ def test_what_could_not_work_is_refused(
     assert all(part in line for part in named_parts), line
 
 
-def test_where_the_operator_is_there_it_may_be_required(render: Render) -> None:
+def test_require_operator_passes_if_the_cluster_has_it(render: Render) -> None:
     options = RenderOptions(api_versions=("monitoring.coreos.com/v1",))
     release = render({"monitoring": {"requireOperator": True, "podMonitor": ON}}, options=options)
     assert release.of_kind("PodMonitor")
@@ -206,7 +206,7 @@ def _squares(place: dict[str, int]) -> list[tuple[int, int]]:
     return [(x, y) for x in xs for y in ys]
 
 
-def test_an_alerts_threshold_can_be_zero(render: Callable[..., Release]) -> None:
+def test_alert_threshold_can_be_zero(render: Callable[..., Release]) -> None:
     rule = {"enabled": True, "alerts": {"RabbitMQLoginsFail": {"threshold": 0}}}
     (rendered,) = render({"monitoring": {"prometheusRule": rule}}).of_kind("PrometheusRule")
     expressions = {it["alert"]: it["expr"] for it in rendered.body["spec"]["groups"][0]["rules"]}

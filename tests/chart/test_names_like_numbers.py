@@ -83,7 +83,6 @@ def there_already(name: str, _: str) -> dict[str, Any]:
         "producer": {
             "existingSecret": name,
             "source": "orders:read",
-            "sourceConfigMap": name,
             "resume": {"type": "volume", "existingClaim": name},
         },
         "consumer": {"autoscaling": {"type": "keda"}},

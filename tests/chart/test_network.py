@@ -1,4 +1,4 @@
-"""With policies on, only who is named gets through, and those whom the release needs are named."""
+"""Network policies, the Ingress and the HTTPRoute."""
 
 from __future__ import annotations
 
@@ -76,11 +76,11 @@ def _is_meant(peer: dict[str, Any], other: Labels | str) -> bool:
     return "namespaceSelector" not in peer and matches(peer.get("podSelector", {}), other)
 
 
-def test_there_are_no_policies_until_they_are_asked_for(release: Release) -> None:
+def test_defaults_create_no_network_policy(release: Release) -> None:
     assert release.of_kind("NetworkPolicy") == []
 
 
-def test_every_pod_is_closed_both_ways(render: Render) -> None:
+def test_every_pod_denies_ingress_and_egress_by_default(render: Render) -> None:
     release = render(CLOSED)
     for labels in pods(release).values():
         assert any(
@@ -92,9 +92,7 @@ def test_every_pod_is_closed_both_ways(render: Render) -> None:
 
 
 @pytest.mark.parametrize(("tls", "port"), [(False, 5672), (True, 5671)])
-def test_workers_and_tests_reach_the_broker_on_the_port_they_are_given(
-    render: Render, tls: bool, port: int
-) -> None:
+def test_workers_and_helm_test_reach_the_amqp_port(render: Render, tls: bool, port: int) -> None:
     workers = {"mails": {"role": "consumer"}}
     release = render({**CLOSED, "broker": {"tls": {"enabled": tls}}, "workers": workers})
     for name in ("producer", "consumer", "mails"):
@@ -103,7 +101,7 @@ def test_workers_and_tests_reach_the_broker_on_the_port_they_are_given(
 
 
 @pytest.mark.parametrize(("tls", "port"), [(False, 15672), (True, 15671)])
-def test_those_who_look_at_the_release_reach_the_management_api(
+def test_reconciler_and_hooks_reach_the_management_api_but_workers_do_not(
     render: Render, tls: bool, port: int
 ) -> None:
     release = render({**CLOSED, "broker": {"tls": {"enabled": tls}}})
@@ -115,7 +113,7 @@ def test_those_who_look_at_the_release_reach_the_management_api(
     assert port not in reachable(release, "producer", "broker")
 
 
-def test_both_ports_are_open_where_the_broker_listens_on_both(render: Render) -> None:
+def test_plain_listeners_open_both_amqp_ports(render: Render) -> None:
     tls = {"enabled": True, "plainListeners": True}
     release = render({**CLOSED, "broker": {"tls": tls}})
     assert reachable(release, "producer", "broker") == {5671, 5672}
@@ -128,7 +126,7 @@ def test_brokers_reach_each_other_and_no_worker(render: Render) -> None:
     assert reachable(release, "consumer", "producer") == set()
 
 
-def test_everyone_may_ask_for_names_and_nothing_else_outside(render: Render) -> None:
+def test_pods_reach_only_dns_outside_the_release(render: Render) -> None:
     release = render(CLOSED)
     for labels in pods(release).values():
         assert ports_open(release, "egress", labels, "kube-system") == {53}
@@ -146,7 +144,7 @@ def test_everyone_may_ask_for_names_and_nothing_else_outside(render: Render) -> 
         ("extraPorts", "broker", 1883),
     ],
 )
-def test_who_is_named_gets_in_where_it_was_named_for(
+def test_allowed_peer_reaches_only_the_port_it_is_listed_for(
     render: Render, way: str, component: str, port: int
 ) -> None:
     mqtt = {"plugins": ["rabbitmq_mqtt"], "extraPorts": [{"name": "mqtt", "port": 1883}]}
@@ -157,7 +155,7 @@ def test_who_is_named_gets_in_where_it_was_named_for(
     assert ports_open(release, "ingress", labels, "another") == set()
 
 
-def test_an_external_broker_is_reached_on_its_ports(render: Render) -> None:
+def test_workers_reach_an_external_broker_on_the_listed_ports(render: Render) -> None:
     external = {"url": "amqps://u:p@h:5673/"}
     policy = {"enabled": True, "externalBroker": {"to": [peer("brokers")], "ports": [5673]}}
     release = render(
@@ -168,7 +166,7 @@ def test_an_external_broker_is_reached_on_its_ports(render: Render) -> None:
     assert ports_open(release, "egress", producer, "elsewhere") == set()
 
 
-def test_more_ways_out_are_for_those_they_are_given_to(render: Render) -> None:
+def test_worker_egress_rules_do_not_apply_to_brokers(render: Render) -> None:
     rule = {"to": [peer("database")], "ports": [{"protocol": "TCP", "port": 5432}]}
     release = render({"networkPolicy": {"enabled": True, "egress": {"workers": [rule]}}})
     of = pods(release)
@@ -184,7 +182,7 @@ def test_more_ways_out_are_for_those_they_are_given_to(render: Render) -> None:
         ({"enabled": True, "plainListeners": True}, "management", 15672),
     ],
 )
-def test_the_page_is_shown_from_a_port_that_the_broker_has(
+def test_ingress_and_route_use_an_open_management_port(
     render: Render, tls: dict[str, bool], name: str, number: int
 ) -> None:
     shown = {
@@ -265,7 +263,7 @@ def test_the_page_is_shown_from_a_port_that_the_broker_has(
         "tls",
     ],
 )
-def test_what_would_be_kept_out_is_refused(
+def test_values_that_the_policies_would_block_are_refused(
     render: Render, values: dict[str, Any], named: list[str]
 ) -> None:
     with pytest.raises(ValuesError) as fault:
@@ -274,7 +272,7 @@ def test_what_would_be_kept_out_is_refused(
     assert all(part in line for part in named), line
 
 
-def test_the_management_page_under_a_path_is_asked_for_there(render: Render) -> None:
+def test_management_path_reaches_every_client_of_the_api(render: Render) -> None:
     """Probe, guard, KEDA, `helm test` and the Ingress all follow."""
     release = render(
         {

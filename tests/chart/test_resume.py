@@ -1,4 +1,4 @@
-"""Where a producer notes how far it came: in the pod, or on a volume that outlives it."""
+"""Where a producer stores its checkpoint: in the pod, or on a volume."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ Render = Callable[..., Release]
 USER = 10001
 
 
-def noting(render: Render, **resume: Any) -> Release:
+def resuming(render: Render, **resume: Any) -> Release:
     """Render a producer that resumes."""
     return render({"producer": {"resume": resume}})
 
 
 def volume(release: Release, worker: str = "producer") -> dict[str, Any]:
-    """Return the volume that a worker's note is on."""
+    """Return the volume that a worker's checkpoint is on."""
     spec = pod(release, worker)
     mounts = container(spec, worker)["volumeMounts"]
     folder = str(PurePath(settings(release, worker)["MQ_CHECKPOINT_FILE"]).parent)
@@ -32,15 +32,15 @@ def volume(release: Release, worker: str = "producer") -> dict[str, Any]:
     return dict(found)
 
 
-def test_a_note_in_the_pod_outlives_its_container(render: Render) -> None:
-    release = noting(render, type="pod")
+def test_pod_checkpoint_uses_an_empty_dir(render: Render) -> None:
+    release = resuming(render, type="pod")
     assert volume(release)["emptyDir"] == {}
     assert release.of_kind("PersistentVolumeClaim") == []
     assert "strategy" not in release.get("Deployment", "producer").body["spec"]
 
 
-def test_a_note_on_a_volume_outlives_the_pod_and_the_release(render: Render) -> None:
-    release = noting(render, type="volume", size="1Gi", storageClass="fast")
+def test_volume_checkpoint_uses_a_claim_that_survives_uninstall(render: Render) -> None:
+    release = resuming(render, type="volume", size="1Gi", storageClass="fast")
     (claim,) = release.of_kind("PersistentVolumeClaim")
     assert volume(release)["persistentVolumeClaim"] == {"claimName": claim.name}
     assert claim.body["metadata"]["annotations"] == {"helm.sh/resource-policy": "keep"}
@@ -51,16 +51,16 @@ def test_a_note_on_a_volume_outlives_the_pod_and_the_release(render: Render) -> 
     }
 
 
-def test_two_pods_never_hold_the_volume_at_the_same_time(render: Render) -> None:
-    deployment = noting(render, type="volume").get("Deployment", "producer").body["spec"]
+def test_volume_checkpoint_recreates_its_only_pod(render: Render) -> None:
+    deployment = resuming(render, type="volume").get("Deployment", "producer").body["spec"]
     assert deployment["strategy"] == {"type": "Recreate"}
     assert deployment["replicas"] == 1
 
 
-def test_the_worker_may_write_on_a_volume_that_belongs_to_root(render: Render) -> None:
-    context = pod(noting(render, type="volume"), "producer")["securityContext"]
+def test_volume_checkpoint_sets_fs_group(render: Render) -> None:
+    context = pod(resuming(render, type="volume"), "producer")["securityContext"]
     assert context["fsGroup"] == context["runAsGroup"] == USER
-    assert "fsGroup" not in pod(noting(render, type="pod"), "producer")["securityContext"]
+    assert "fsGroup" not in pod(resuming(render, type="pod"), "producer")["securityContext"]
 
 
 @pytest.mark.parametrize(
@@ -68,24 +68,26 @@ def test_the_worker_may_write_on_a_volume_that_belongs_to_root(render: Render) -
     [({"fsGroup": 7}, 7), ({"runAsGroup": 20001}, 20001), ({"runAsGroup": None}, None)],
     ids=str,
 )
-def test_the_group_of_the_volume_follows_the_values(
+def test_fs_group_follows_the_pod_security_context(
     render: Render, given: dict[str, Any], group: int | None
 ) -> None:
     release = render({"producer": {"resume": {"type": "volume"}, "podSecurityContext": given}})
     assert pod(release, "producer")["securityContext"].get("fsGroup") == group
 
 
-def test_workers_that_share_a_claim_do_not_share_the_note(render: Render) -> None:
+def test_workers_sharing_a_claim_get_separate_checkpoint_files(render: Render) -> None:
     resume = {"type": "volume", "existingClaim": "mine"}
-    release = render({"producer": {"resume": resume}, "workers": {"more": {"role": "producer"}}})
+    release = render(
+        {"workerDefaults": {"resume": resume}, "workers": {"more": {"role": "producer"}}}
+    )
     assert release.of_kind("PersistentVolumeClaim") == []
     for worker in ("producer", "more"):
         assert volume(release, worker)["persistentVolumeClaim"] == {"claimName": "mine"}
-    notes = [settings(release, worker)["MQ_CHECKPOINT_FILE"] for worker in ("producer", "more")]
-    assert len(set(notes)) == 2
+    files = [settings(release, worker)["MQ_CHECKPOINT_FILE"] for worker in ("producer", "more")]
+    assert len(set(files)) == 2
 
 
-def test_helm_test_leaves_the_note_alone(render: Render) -> None:
-    test = helm_test_pod(noting(render, type="volume")).body["spec"]
+def test_helm_test_does_not_mount_the_checkpoint(render: Render) -> None:
+    test = helm_test_pod(resuming(render, type="volume")).body["spec"]
     assert "persistentVolumeClaim" not in str(test)
     assert "/var/lib/workers" not in str(test)

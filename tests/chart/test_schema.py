@@ -12,8 +12,10 @@ import yaml
 from chartproof import Chart, Release, ValuesError, load_values
 
 ROOT = Path(__file__).parents[2]
-# What a parent chart's condition reads, and what entries of `workers` say.
-OF_OTHERS = {"enabled", "producer.role", "consumer.role"}
+# For a parent chart's condition, the library subchart, and the entries of `workers`.
+OF_OTHERS = {"enabled", "runtime", "workerDefaults.role"}
+# values.yaml lists their keys once, under workerDefaults.
+INHERITING = ("producer.", "consumer.")
 
 
 def keys_of_schema(schema: dict[str, Any]) -> Iterator[tuple[str, dict[str, Any]]]:
@@ -78,7 +80,8 @@ def test_every_value_is_in_the_schema(
 def test_every_key_of_the_schema_is_a_value(
     schema: dict[str, dict[str, Any]], comments: dict[str, str]
 ) -> None:
-    assert schema.keys() - comments.keys() == OF_OTHERS
+    missing = {key for key in schema.keys() - comments.keys() if not key.startswith(INHERITING)}
+    assert missing == OF_OTHERS
 
 
 def test_every_value_is_described_and_the_schema_says_the_same(
@@ -90,6 +93,8 @@ def test_every_value_is_described_and_the_schema_says_the_same(
         if key in comments and node.get("additionalProperties") is not False
     }
     assert [key for key, comment in leaves.items() if not comment] == []
+
+    leaves = {key: comment for key, comment in leaves.items() if not key.startswith(INHERITING)}
     assert {key: schema[key].get("description") for key in leaves} == leaves
 
 
@@ -123,9 +128,9 @@ def test_a_typo_anywhere_fails_with_its_path(
         "broker.service.type=ExternalName",
         "broker.env=null",
         "consumer.handler=no_module",
-        "consumer.pool=null",
-        "producer.maxUnconfirmed=null",
-        "producer.resume.size=null",
+        "workerDefaults.pool=null",
+        "workerDefaults.maxUnconfirmed=null",
+        "workerDefaults.resume.size=null",
         "consumer.prefetch=-1",
         "consumer.prefetch=65536",
         "fullnameOverride=Orders",

@@ -93,10 +93,10 @@ def test_a_new_version_restarts_only_what_gets_another_image(
         ({"queueDefaults": {"deliveryLimit": 3}}, {"consumer", "reconciler"}),
         ({"queueDefaults": {"retry": {"type": "disabled"}}}, {"consumer", "reconciler"}),
         ({"producer": {"rate": 5}}, {"producer"}),
-        ({"producer": {"source": "a:b", "sourceCode": "def b(): ..."}}, {"producer"}),
+        ({"producer": {"source": "a:b"}}, {"producer"}),
         ({"workerDefaults": {"logLevel": "debug"}}, {"producer", "consumer"}),
         ({"consumer": {"concurrency": 2}}, {"consumer"}),
-        ({"consumer": {"handler": "a:b", "handlerCode": "def b(message): ..."}}, {"consumer"}),
+        ({"consumer": {"handler": "a:b"}}, {"consumer"}),
         ({"consumer": {"podDisruptionBudget": {"enabled": True}}}, set()),
         ({"audit": True}, {"producer", "consumer", "reconciler"}),  # It is one of the warnings.
         ({"consumer": {"replicas": 5}}, set()),

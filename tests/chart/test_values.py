@@ -176,11 +176,11 @@ NAMES = {
     "broker.service.alias": (),
     "externalBroker.existingSecret": EXTERNAL,
     "externalBroker.tls.existingSecret": (*EXTERNAL, "externalBroker.existingSecret=a"),
+    "workerDefaults.existingSecret": (),
+    "workerDefaults.resume.existingClaim": ("producer.resume.type=volume",),
     "producer.existingSecret": (),
-    "producer.sourceConfigMap": ("producer.source=a:b",),
     "producer.resume.existingClaim": ("producer.resume.type=volume",),
     "consumer.existingSecret": (),
-    "consumer.handlerConfigMap": ("consumer.handler=a:b",),
     "users.app.existingSecret": (),
     "workers.a.existingSecret": ("workers.a.role=consumer",),
     "workers.a.resume.existingClaim": ("workers.a.role=producer", "workers.a.resume.type=volume"),
@@ -196,7 +196,13 @@ def with_name(path: str, name: str) -> dict[str, Any]:
 def test_every_name_in_schema_has_a_template_test(chart: Chart) -> None:
     assert chart.schema
     paths = {path for path, _ in keys_of_schema(chart.schema)}
-    assert {it for it in paths if re.search(r"\.existing\w+$|ConfigMap$", it)} <= NAMES.keys()
+    names = {path for path in paths if re.search(r"\.existing\w+$", path)}
+    refused = {
+        "producer.packageIndex.existingSecret",
+        "consumer.packageIndex.existingSecret",
+        "consumer.resume.existingClaim",
+    }
+    assert names - refused <= NAMES.keys()
 
 
 @pytest.mark.parametrize("path", NAMES)
@@ -228,10 +234,3 @@ def test_template_that_gives_invalid_name_is_refused(
 ) -> None:
     with pytest.raises(ValuesError, match=re.escape(f'{path} is "{template}", which gives')):
         render(with_name(path, template))
-
-
-def test_null_in_worker_unsets_inherited_key(render: Render) -> None:
-    inherited = {"env": {"INHERITED": "a"}, "podLabels": {"inherited": "a"}}
-    own = {"role": "consumer", "env": {"INHERITED": None}, "podLabels": {"inherited": None}}
-    release = render({"consumer": inherited, "workers": {"own": own}})
-    assert "inherited" not in json.dumps(release.get("Deployment", "own").body).lower()

@@ -28,7 +28,7 @@ def install(monkeypatch: pytest.MonkeyPatch) -> RenderOptions:
     return RenderOptions(objects=(json.dumps(namespace),))
 
 
-def test_an_install_fails_with_one_line_instead_of_waiting_for_the_image(
+def test_install_with_an_unpullable_image_fails_at_once(
     render: Render, install: RenderOptions
 ) -> None:
     (fault,) = faults(render, load_values(sets=[TAG]), options=install)
@@ -36,7 +36,7 @@ def test_an_install_fails_with_one_line_instead_of_waiting_for_the_image(
     assert "workerDefaults.image.pullPolicy to Never" in fault
 
 
-def test_a_render_without_a_cluster_says_it_in_a_comment(render_with: Render) -> None:
+def test_render_without_a_cluster_warns_about_an_unpullable_image(render_with: Render) -> None:
     assert f"# WARNING: {ADVICE}" in str(render_with(TAG))
 
 
@@ -56,7 +56,7 @@ def test_defaults_install_on_a_cluster(render: Render, install: RenderOptions) -
         CUSTOM,
     ],
 )
-def test_an_image_that_nodes_can_get_needs_no_advice(
+def test_pullable_image_gets_no_warning(
     render: Render, install: RenderOptions, setting: str
 ) -> None:
     release = render(load_values(sets=[TAG, setting]), options=install)

@@ -1,4 +1,4 @@
-"""What producers and consumers are told, and what `helm test` sends through them."""
+"""The settings, image and virtual host that the values give a worker."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ LEFT_OUT = {
 """Variables that the chart leaves to `env`, each with the reason why no value is for it."""
 
 
-def told(release: Release) -> Iterator[tuple[str, dict[str, Any]]]:
+def worker_environments(release: Release) -> Iterator[tuple[str, dict[str, Any]]]:
     """Give the workers of a release, each with the variables that it finds.
 
     One that Kubernetes fills in, or that is a file of the login, has no text.
@@ -55,7 +55,7 @@ def told(release: Release) -> Iterator[tuple[str, dict[str, Any]]]:
         )
 
 
-def test_every_variable_of_the_workers_is_set_by_a_value_or_left_out_for_a_reason(
+def test_every_setting_has_a_value_or_a_reason_to_lack_one(
     render: Render,
 ) -> None:
     to_exchange = {
@@ -65,7 +65,7 @@ def test_every_variable_of_the_workers_is_set_by_a_value_or_left_out_for_a_reaso
     found = {
         variable
         for values in (to_exchange, *(case.values for case in CASES))
-        for _, variables in told(render(values))
+        for _, variables in worker_environments(render(values))
         for variable in variables
     }
     assert variables().keys() - found == LEFT_OUT.keys()
@@ -73,12 +73,12 @@ def test_every_variable_of_the_workers_is_set_by_a_value_or_left_out_for_a_reaso
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
-def test_every_worker_of_every_case_can_use_what_it_is_told(
+def test_workers_accept_the_settings_of_every_case(
     case: Any, render: Render, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # The files of a pod are not there.
     in_files = ("MQ_SECRETS_DIR", "MQ_TLS_")
-    for _, given in told(render(case.values)):
+    for _, given in worker_environments(render(case.values)):
         environ = {
             name: text
             for name, text in given.items()
@@ -97,9 +97,14 @@ def test_every_worker_of_every_case_can_use_what_it_is_told(
     ("worker", "values", "expected"),
     [
         ("producer", {"source": "orders:read"}, {"MQ_SOURCE": "orders:read"}),
+        ("producer", {"rate": 0}, {"MQ_RATE": "0"}),
+        ("producer", {"rate": 0.25}, {"MQ_RATE": "0.25"}),
+        ("producer", {"rate": 1000000}, {"MQ_RATE": "1000000"}),
         ("producer", {"maxUnconfirmed": 50000000}, {"MQ_MAX_UNCONFIRMED": "50000000"}),
         ("producer", {"maxBody": "2Mi"}, {"MQ_MAX_BODY": "2097152"}),
         ("producer", {"maxBody": 12800000}, {"MQ_MAX_BODY": "12800000"}),
+        ("consumer", {"prefetch": 300}, {"MQ_PREFETCH": "300"}),
+        ("consumer", {"concurrency": 8}, {"MQ_CONCURRENCY": "8"}),
         ("consumer", {"pool": "processes"}, {"MQ_POOL": "processes"}),
         ("consumer", {"batch": 10}, {"MQ_BATCH": "10"}),
         ("consumer", {"batchWaitSeconds": 2}, {"MQ_BATCH_WAIT": "2"}),
@@ -109,7 +114,7 @@ def test_every_worker_of_every_case_can_use_what_it_is_told(
     ],
     ids=str,
 )
-def test_a_value_becomes_the_variable_of_its_worker(
+def test_value_sets_the_workers_variable(
     render: Render, worker: str, values: dict[str, Any], expected: dict[str, str]
 ) -> None:
     rest = {"messageTtlSeconds": 1, "deadLetter": {"queue": "test"}}
@@ -117,7 +122,7 @@ def test_a_value_becomes_the_variable_of_its_worker(
     assert {name: found[name] for name in expected} == expected
 
 
-def test_how_all_workers_log_and_connect_is_said_once(render: Render) -> None:
+def test_shared_log_and_connection_values_reach_both_roles(render: Render) -> None:
     shared = {
         "logLevel": "warning",
         "logFormat": "human",
@@ -132,14 +137,14 @@ def test_how_all_workers_log_and_connect_is_said_once(render: Render) -> None:
         assert found["MQ_CONNECT_TIMEOUT"] == "2.5"
 
 
-def test_limits_that_nobody_asked_for_are_left_to_the_worker(release: Release) -> None:
+def test_unset_limits_set_no_variable(release: Release) -> None:
     unset = {"MQ_BATCH", "MQ_HANDLER_TIMEOUT", "MQ_DEDUP", "MQ_RETRY_QUEUE", "MQ_CHECKPOINT_FILE"}
     unset |= {"MQ_CONCURRENCY", "MQ_PREFETCH"}
-    assert not unset & {name for _, given in told(release) for name in given}
+    assert not unset & {name for _, given in worker_environments(release) for name in given}
 
 
 @pytest.mark.parametrize("worker", ["producer", "consumer"])
-def test_every_variable_is_one_that_the_workers_know(release: Release, worker: str) -> None:
+def test_chart_sets_no_unknown_variable(release: Release, worker: str) -> None:
     set_by_chart = {
         *settings(release, worker),
         *release.get("Secret", worker).body["stringData"],
@@ -148,36 +153,21 @@ def test_every_variable_is_one_that_the_workers_know(release: Release, worker: s
     assert set_by_chart - {"PATH", "PYTHONPATH", "PYTHONPYCACHEPREFIX"} <= variables().keys()
 
 
-def test_numbers_reach_the_workers_as_they_were_written(render: Render) -> None:
-    release = render(
-        {"producer": {"rate": 1000000}, "consumer": {"prefetch": 300, "concurrency": 8}}
-    )
-    assert settings(release, "producer")["MQ_RATE"] == "1000000"
-    consumer = settings(release, "consumer")
-    assert (consumer["MQ_PREFETCH"], consumer["MQ_CONCURRENCY"]) == ("300", "8")
-
-
-def test_a_producer_may_publish_less_than_once_a_second(render: Render) -> None:
-    assert settings(render({"producer": {"rate": 0.25}}), "producer")["MQ_RATE"] == "0.25"
-
-
-def test_the_audit_is_one_switch_for_both(render: Render) -> None:
+def test_audit_applies_to_producer_and_consumer(render: Render) -> None:
     release = render({"audit": True})
     assert settings(release, "producer")["MQ_AUDIT"] == "true"
     assert settings(release, "consumer")["MQ_AUDIT"] == "true"
 
 
 @pytest.mark.parametrize("worker", ["producer", "consumer"])
-def test_a_worker_gives_up_draining_before_kubernetes_does(render: Render, worker: str) -> None:
+def test_shutdown_timeout_ends_before_the_grace_period(render: Render, worker: str) -> None:
     release = render({worker: {"terminationGracePeriodSeconds": 60}})
     assert pod(release, worker)["terminationGracePeriodSeconds"] == 60
     assert settings(release, worker)["MQ_SHUTDOWN_TIMEOUT"] == "55"
 
 
 @pytest.mark.parametrize("worker", ["producer", "consumer"])
-def test_a_worker_waits_for_the_broker_with_its_own_image_and_login(
-    release: Release, worker: str
-) -> None:
+def test_wait_container_has_the_workers_image_and_login(release: Release, worker: str) -> None:
     spec = pod(release, worker)
     wait, work = container(spec, "wait-for-broker"), container(spec, worker)
     assert wait["command"] == ["workers", "wait"]
@@ -188,7 +178,7 @@ def test_a_worker_waits_for_the_broker_with_its_own_image_and_login(
     )
 
 
-def test_own_variables_are_values_or_references(render: Render) -> None:
+def test_env_takes_values_and_references(render: Render) -> None:
     reference = {"secretKeyRef": {"name": "tokens", "key": "orders"}}
     as_in_a_pod = {"valueFrom": reference}
     own = {"MQ_HEARTBEAT": 30, "TOKEN": reference, "COPIED": as_in_a_pod}
@@ -209,14 +199,16 @@ def test_own_variables_are_values_or_references(render: Render) -> None:
         ),
     ],
 )
-def test_an_image_is_named_by_its_parts(
+def test_image_reference_joins_registry_repository_tag_and_digest(
     render: Render, image: dict[str, str], expected: str
 ) -> None:
     release = render({"workerDefaults": {"image": image}})
     assert container(pod(release, "producer"), "producer")["image"] == expected
 
 
-def test_a_version_with_a_plus_sign_makes_a_tag_without_one(chart: Chart, tmp_path: Path) -> None:
+def test_plus_sign_in_the_chart_version_becomes_an_underscore_in_the_tag(
+    chart: Chart, tmp_path: Path
+) -> None:
     copy = shutil.copytree(chart.path, tmp_path / "chart")
     about = copy / "Chart.yaml"
     own = f"version: {chart.version}"
@@ -227,14 +219,14 @@ def test_a_version_with_a_plus_sign_makes_a_tag_without_one(chart: Chart, tmp_pa
 
 
 @pytest.mark.parametrize("registry", ["registry.example.com:5000", "mirror.example.com/hub/proxy"])
-def test_one_registry_can_stand_in_for_all(render: Render, registry: str) -> None:
+def test_global_registry_applies_to_every_image(render: Render, registry: str) -> None:
     release = render({"global": {"imageRegistry": registry}})
     for manifest in (*release.of_kind("Deployment"), *release.of_kind("StatefulSet")):
         for each in manifest.body["spec"]["template"]["spec"]["containers"]:
             assert each["image"].startswith(f"{registry}/")
 
 
-def test_helm_test_uses_a_queue_that_the_releases_consumers_leave_alone(release: Release) -> None:
+def test_helm_test_uses_its_own_queue(release: Release) -> None:
     test = helm_test_pod(release).body["spec"]
     publish, consume = container(test, "publish"), container(test, "consume")
     assert (publish["command"], consume["command"]) == (
@@ -260,14 +252,14 @@ def test_helm_test_needs_only_one_of_the_workers(render: Render, worker: str) ->
     assert {source["secret"]["name"] for source in login["projected"]["sources"]} <= names
 
 
-def test_tests_can_be_left_out(render: Render) -> None:
+def test_disabled_tests_leave_no_pod_queue_or_note(render: Render) -> None:
     release = render({"tests": {"enabled": False}})
     assert release.of_kind("Pod") == []
     assert "helm-test" not in str(release)
     assert "helm test" not in release.notes
 
 
-def test_a_worker_goes_to_the_virtual_host_of_its_queue(render: Render) -> None:
+def test_worker_connects_to_the_vhost_of_its_queue(render: Render) -> None:
     """The queue is there, the worker's user may use it, and KEDA looks for it there."""
     release = render(
         {
@@ -288,14 +280,14 @@ def test_a_worker_goes_to_the_virtual_host_of_its_queue(render: Render) -> None:
     assert scaled["vhostName"] == "shop/eu"
 
 
-def test_all_workers_may_be_in_one_virtual_host_and_helm_test_with_them(render: Render) -> None:
+def test_helm_test_queue_follows_the_workers_vhost(render: Render) -> None:
     there = {"vhost": "shop"}
     release = render({"vhosts": ["shop"], "producer": there, "consumer": there})
     text = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
     assert {each["vhost"] for each in json.loads(text)["queues"]} == {"shop"}
 
 
-def test_a_virtual_host_replaces_that_of_an_external_address(render: Render) -> None:
+def test_own_vhost_overrides_the_vhost_of_an_external_url(render: Render) -> None:
     external = {"broker": {"enabled": False}, "externalBroker": {"url": "amqps://u:p@h/a"}}
     release = render({**external, "consumer": {"vhost": "b"}})
     urls = [release.get("Secret", each).body["stringData"]["MQ_URL"] for each in ROLES]
@@ -321,8 +313,8 @@ def test_a_virtual_host_replaces_that_of_an_external_address(render: Render) -> 
     ],
     ids=str,
 )
-def test_a_virtual_host_without_the_workers_queue_is_refused(
+def test_vhost_without_the_workers_queue_is_refused(
     render: Render, values: dict[str, Any], fault: str
 ) -> None:
-    (told,) = faults(render, values)
-    assert fault in told
+    (error,) = faults(render, values)
+    assert fault in error

@@ -1,4 +1,4 @@
-"""What a worker of a release is told, and its pods."""
+"""Reads a worker's pod and settings from a rendered release."""
 
 from __future__ import annotations
 
