@@ -170,7 +170,9 @@ def test_check_finds_a_removed_consumer(per_queue: bool) -> None:
 def test_printed_values_pass_their_check_with_additions_until_the_app_changes(
     tmp_path: Path,
 ) -> None:
-    source = "from rabbitmq_workers import App\nprint('noise')\napp = App()\napp.consumer('a')(print)\n"
+    source = (
+        "from rabbitmq_workers import App\nprint('noise')\napp = App()\napp.consumer('a')(print)\n"
+    )
     (tmp_path / "shop.py").write_text(source)
     printed = program.run("values", "shop:app", "--no-code", PYTHONPATH=tmp_path)
     values = yaml.safe_load(printed.stdout)
