@@ -21,9 +21,9 @@ CUSTOM = "producer.enabled=false,consumer.image.repository=shop/orders,consumer.
 @pytest.fixture
 def install(monkeypatch: pytest.MonkeyPatch) -> RenderOptions:
     """Give an install on an empty cluster. As on a real one, lists have a resourceVersion."""
-    listed = fake_api._listed
+    as_list = fake_api._as_list
     version = {"metadata": {"resourceVersion": "1"}}
-    monkeypatch.setattr(fake_api, "_listed", lambda *args: {**listed(*args), **version})
+    monkeypatch.setattr(fake_api, "_as_list", lambda *args: {**as_list(*args), **version})
     namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "default"}}
     return RenderOptions(objects=(json.dumps(namespace),))
 
