@@ -152,7 +152,6 @@ def test_only_the_install_container_gets_the_index_and_its_login(render: Render)
     ("values", "expected"),
     [
         (with_files({"a": "", "a/b/c.py": ""}), '"a" as a file and as a folder of "a/b/c.py"'),
-        (with_files({"a.txt": "x" * 1025 * 1024}), "has 1025 KiB, but a ConfigMap holds 1024"),
         ({"workerDefaults": {"packageIndex": {"url": "https://me:hunter2@a/"}}}, "without a login"),
         (
             {"workerDefaults": {"packageIndex": {"existingSecret": "login"}}},

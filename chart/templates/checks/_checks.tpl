@@ -3,11 +3,11 @@ Runs the checks that the schema cannot express, and fails with all errors at onc
 starting with a dash.
 */}}
 {{- define "rabbitmq-workers.checks" -}}
-{{- $about := list "names" "externalTls" "noBroker" "connection" "workers" "image" "codeFiles" "packageIndex" "monitoring" "network" -}}
+{{- $about := list "names" "externalTls" "noBroker" "connection" "workers" "image" "codeFiles" "codeSize" "packageIndex" "monitoring" "network" -}}
 {{- if .Values.broker.enabled -}}
 {{- $about = list "names" "broker" "settings" "guest" "managementUsers" "existingSecret" "memory"
       "keptVolumes" "restore" "tls" "externalTls" "placement" "ports" "exposedPorts" "volumes" "nodeNames" "otherBroker"
-      "topology" "connection" "workers" "image" "codeFiles" "packageIndex" "monitoring" "network" -}}
+      "topology" "connection" "workers" "image" "codeFiles" "codeSize" "packageIndex" "monitoring" "network" -}}
 {{- end -}}
 {{- $errors := "" -}}
 {{- range $about }}{{ $errors = print $errors (include (printf "rabbitmq-workers.checks.%s" .) $) }}{{ end -}}

@@ -1,9 +1,7 @@
 {{/* Checks workerDefaults.code.files. The schema could check paths, but Helm's error would not say what is wrong with one. */}}
 {{- define "rabbitmq-workers.checks.codeFiles" -}}
 {{- $files := .facts.codeFiles }}
-{{- $size := 0 }}
-{{- range $path, $text := $files }}
-{{- $size = add $size (len $text) }}
+{{- range $path, $_ := $files }}
 {{- if or (ne $path (clean $path)) (regexMatch "^(/|\\.\\.|\\.$)|[\\\\\\p{Cc}]" $path) }}
 - workerDefaults.code.files has the path {{ quote $path }}: use a relative path with forward slashes and without . or .., such as shop/models.py
 {{- end }}
@@ -16,8 +14,25 @@
 {{- $folder = print $folder "/" }}
 {{- end }}
 {{- end }}
-{{- if gt $size 1048576 }}
-- workerDefaults.code.files has {{ div $size 1024 }} KiB, but a ConfigMap holds 1024: put the code in a worker image
+{{- end -}}
+
+{{/*
+Helm compresses a release into a Secret of 1 MiB, with three copies of the code: the values, the workers' ConfigMap and the
+syntax check's. A template can't compress, so text that usually compresses badly counts four times.
+`workers values` counts in the same way.
+*/}}
+{{- define "rabbitmq-workers.checks.codeSize" -}}
+{{- $limitKiB := 400 }}
+{{- $bytesPerFile := 100 }}
+{{- $size := 0 }}
+{{- range $text := .facts.codeFiles }}
+{{- $plain := regexReplaceAll `\S{60,}|[A-Z0-9]|[^\x00-\x7f]` $text "" }}
+{{- $dense := sub (len $text) (len $plain) }}
+{{- $size = add $size $bytesPerFile (len $text) (mul 3 $dense) }}
+{{- end }}
+{{- $sizeKiB := div (add $size 1023) 1024 }}
+{{- if gt $sizeKiB $limitKiB }}
+- workerDefaults.code.files counts as {{ $sizeKiB }} KiB, but a Helm release holds {{ $limitKiB }} KiB. Data such as base64 and numbers counts four times: remove files, or put the code in a worker image
 {{- end }}
 {{- end -}}
 

@@ -23,9 +23,11 @@ from rabbitmq_workers.cli.values.requirements import (
 from rabbitmq_workers.errors import ConfigError
 
 KIB = 1024
-WARN_ABOVE = 150 * KIB
-"""Helm keeps the code twice in a release's Secret, which holds 1 MiB together with the chart."""
-CONFIG_MAP_LIMIT = 1024 * KIB
+MAX_CODE_BYTES = 400 * KIB
+"""What fits into Helm's release Secret. The chart's checks/_code.tpl counts in the same way."""
+DENSE_TEXT = re.compile(r"\S{60,}|[A-Z0-9]|[^\x00-\x7f]", re.ASCII)
+"""What usually compresses badly, such as base64 and numbers. It counts four times."""
+BYTES_PER_FILE = 100
 HEADER = "# From: workers values "
 """The start of the command's output, by which a later run recognizes a saved copy."""
 TOOL_FOLDERS = ("__pycache__", "node_modules", "*.egg-info")
@@ -80,7 +82,7 @@ def collect(
     `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
     hidden, in a virtualenv or ignored by git ships only if its own path is given. `outputs` never
     ship. Raises ConfigError if git fails, if something that was asked for can't ship, if a
-    dependency list has credentials, or if the files don't fit into a ConfigMap.
+    dependency list has credentials, or if the files don't fit into a Helm release.
     """
     folder = folder.resolve()
     bundle = Bundle()
@@ -116,7 +118,8 @@ def collect(
 
     if (folder / "pyproject.toml").exists() and REQUIREMENTS not in bundle.files:
         bundle.warnings.append("pods install requirements.txt, not pyproject.toml's dependencies")
-    bundle.warnings.extend(_check_size(bundle.files))
+
+    _check_size(bundle.files)
     return bundle
 
 
@@ -245,7 +248,7 @@ def _read(
 def _read_text(file: Path, status: os.stat_result) -> str:
     if not stat.S_ISREG(status.st_mode):
         raise _CannotShipError("it is not a regular file")
-    if status.st_size > CONFIG_MAP_LIMIT:
+    if status.st_size > 1024 * KIB:
         raise _CannotShipError("it is larger than the 1 MiB that a ConfigMap holds")
 
     content = file.read_bytes()
@@ -257,20 +260,26 @@ def _read_text(file: Path, status: os.stat_result) -> str:
         raise _CannotShipError("it is not UTF-8 text") from None
 
 
-def _check_size(files: dict[str, str]) -> list[str]:
-    """Return a warning if the files are large. Raises ConfigError if they can't be installed."""
-    sizes = {path: len(text.encode()) for path, text in files.items()}
+def _check_size(files: dict[str, str]) -> None:
+    """Raise ConfigError if the files won't fit into Helm's release Secret."""
+    sizes = {path: _counted_size(text) for path, text in files.items()}
     total = sum(sizes.values())
-    if total <= WARN_ABOVE:
-        return []
+    if total <= MAX_CODE_BYTES:
+        return
 
     largest = sorted(sizes, key=lambda path: -sizes[path])[:3]
     listed = ", ".join(f"{path} ({_kib(sizes[path])})" for path in largest)
-    advice = f"The largest files: {listed}. To shrink it, {USE_AN_IMAGE}"
-    if total > CONFIG_MAP_LIMIT:
-        raise ConfigError(f"the code has {_kib(total)}, but a ConfigMap holds 1 MiB. {advice}")
-    limit = _kib(WARN_ABOVE)
-    return [f"the code has {_kib(total)}; above {limit}, Helm may fail to store it. {advice}"]
+    raise ConfigError(
+        f"the code counts as {_kib(total)}, but a Helm release holds {_kib(MAX_CODE_BYTES)}."
+        " Data such as base64 and numbers counts four times."
+        f" The largest files: {listed}. To shrink it, {USE_AN_IMAGE}"
+    )
+
+
+def _counted_size(text: str) -> int:
+    size = len(text.encode())
+    dense = size - len(DENSE_TEXT.sub("", text))
+    return BYTES_PER_FILE + size + 3 * dense
 
 
 def _kib(size: int) -> str:

@@ -137,16 +137,16 @@ def test_pyproject_without_requirements_gets_a_warning(folder: Path) -> None:
     assert "pods install requirements.txt" in collect(folder).warnings[0]
 
 
-def test_large_folder_gets_a_warning_and_then_an_error_with_its_largest_files(folder: Path) -> None:
-    write(folder, {"a.py": "x" * 49 * KIB, "b.py": "x" * 100 * KIB})
+def test_too_much_code_is_refused_with_its_largest_files(folder: Path) -> None:
+    write(folder, {"a.py": "x\n" * 50 * KIB, "b.py": "x\n" * 149 * KIB})
     assert collect(folder).warnings == []
-    write(folder, {"c.py": "x" * KIB})
-    [warning] = collect(folder).warnings
-    assert "has 151 KiB; above 150 KiB" in warning
-    assert "b.py (100 KiB), a.py (49 KiB), c.py (1 KiB)" in warning
-    write(folder, {"c.py": "x" * 900 * KIB})
-    with pytest.raises(ConfigError, match=r"a ConfigMap holds 1 MiB.*c\.py \(900 KiB\)"):
+
+    write(folder, {"c.py": "1" * KIB})
+    with pytest.raises(
+        ConfigError, match="counts as 403 KiB, but a Helm release holds 400"
+    ) as error:
         collect(folder)
+    assert "b.py (299 KiB), a.py (101 KiB), c.py (5 KiB)" in str(error.value)
 
 
 def test_output_saved_in_the_folder_is_not_bundled(folder: Path) -> None:
