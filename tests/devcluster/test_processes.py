@@ -73,7 +73,7 @@ def processes_of(pod: str) -> list[int]:
     found = []
     for folder in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):
-            if f"_NAME={FULL_NAME}-{pod}\0".encode() in (folder / "environ").read_bytes():
+            if f"HOSTNAME={FULL_NAME}-{pod}\0".encode() in (folder / "environ").read_bytes():
                 found.append(int(folder.name))
     return found
 
