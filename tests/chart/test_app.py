@@ -12,7 +12,8 @@ import yaml
 from chartproof import Chart, render
 from chartproof.errors import ChartproofError
 from rabbitmq_workers import App
-from rabbitmq_workers.cli.values.command import chart_values, drift, find_overridden
+from rabbitmq_workers.cli.values.compare import drift, find_overridden
+from rabbitmq_workers.cli.values.generate import chart_values
 from rabbitmq_workers.settings import for_queue, load_settings
 from tests.rabbitmq_workers import program
 

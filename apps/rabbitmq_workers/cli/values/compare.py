@@ -1,0 +1,173 @@
+"""Compares saved values with an app, for `workers values --check`."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterator, Mapping
+from typing import cast
+
+from rabbitmq_workers.app import App
+from rabbitmq_workers.cli.values.generate import SINGLE_ACTIVE
+from rabbitmq_workers.cli.values.values_file import Values
+from rabbitmq_workers.settings import Settings
+
+Key = tuple[str, ...]
+
+FROM_OPTIONS: tuple[Key, ...] = (
+    ("deliveryLimit",),
+    ("retry", "minDelay"),
+    ("retry", "maxDelay"),
+    ("arguments", SINGLE_ACTIVE),
+)
+"""The values of a consumed queue that only the app may set."""
+WORKER_WIDE = {
+    "concurrency": "concurrency",
+    "prefetch": "prefetch",
+    "pool": "pool",
+    "batch": "batch",
+    "batch_wait": "batchWaitSeconds",
+    "handler_timeout": "handlerTimeoutSeconds",
+}
+"""The chart's value for each option that a worker and a queue can also set."""
+MISSING = object()
+NOT_INCLUDED = "which ships only with --include"
+
+
+def drift(app: App, expected: Values, saved: Values) -> Iterator[str]:
+    """Yield a line for each value of `saved` that contradicts the app."""
+    wanted = dict(_leaves(expected))
+    for queue in app.consumers:
+        for key in FROM_OPTIONS:
+            wanted.setdefault(("queues", queue, *key), MISSING)
+    del wanted["producer", "enabled"]
+
+    for key, value in wanted.items():
+        actual = get_value(saved, key)
+        if not _is_binding(key) and _comparable(actual) != _comparable(value):
+            yield f"{'.'.join(key)} is {_show(actual)}; the app has {_show(value, 'none')}"
+
+    yield from _binding_drift(app, saved)
+    yield from _leftover_workers(expected, saved)
+    yield from _wrong_switches(app, expected, saved)
+
+
+def find_code_drift(expected: Mapping[str, str], saved: Values) -> Iterator[str]:
+    """Yield a line for each file that differs between the folder and the saved values."""
+    for path in sorted(expected.keys() | map(str, saved)):
+        if path not in expected and os.path.lexists(path):
+            yield f"workerDefaults.code.files has {path}, {NOT_INCLUDED}"
+        elif path not in expected:
+            yield f"workerDefaults.code.files has {path}; the folder doesn't"
+        elif path not in saved:
+            yield f"workerDefaults.code.files lacks {path}"
+        elif saved[path] != expected[path]:
+            yield f"workerDefaults.code.files has another version of {path}"
+
+
+def find_overridden(app: App, expected: Values, saved: Values) -> Iterator[str]:
+    """Describe each worker-wide value in `saved` that a decorator overrides."""
+    for worker in _app_workers(expected):
+        for queue in cast("list[str]", get_value(expected, (*worker, "queues"))):
+            for option, name in WORKER_WIDE.items():
+                key = (*worker, name)
+                if get_value(saved, key) in (MISSING, None):
+                    key = ("workerDefaults", name)
+                value = get_value(saved, key)
+                decorated = app.consumers[queue].options.get(option)
+
+                is_set = value not in (MISSING, None, 0, Settings.model_fields[option].default)
+                has_override = get_value(saved, ("queues", queue, name)) not in (MISSING, None)
+                if is_set and decorated not in (None, value) and not has_override:
+                    yield (
+                        f"{'.'.join(key)} is {_show(value)}, but the decorator of {queue} sets"
+                        f" {decorated}, which wins; to override it, set queues.{queue}.{name}"
+                    )
+
+
+def get_value(tree: object, key: Key) -> object:
+    """Return the value at a key, or MISSING."""
+    for name in key:
+        tree = tree.get(name, MISSING) if isinstance(tree, dict) else MISSING
+    return tree
+
+
+def _is_binding(key: Key) -> bool:
+    return key[0] == "queues" and key[2] == "bindings"
+
+
+def _binding_drift(app: App, saved: Values) -> Iterator[str]:
+    """Compare the bindings of the queues that the app consumes."""
+    for queue in app.consumers:
+        expected = {
+            (binding.exchange, binding.routing_key)
+            for binding in app.bindings
+            if binding.queue == queue
+        }
+        actual = set(_read_bindings(get_value(saved, ("queues", queue, "bindings"))))
+        for exchange, key in sorted(expected - actual):
+            yield f"queues.{queue}.bindings.{exchange} lacks {key!r}"
+        for exchange, key in sorted(actual - expected):
+            yield f"queues.{queue}.bindings.{exchange} has {key!r}; the app doesn't"
+
+
+def _read_bindings(bindings: object) -> Iterator[tuple[str, str]]:
+    """Yield the exchange and the routing key of each of a queue's bindings."""
+    if not isinstance(bindings, dict):
+        return
+    for exchange, routes in bindings.items():
+        if not isinstance(routes, list):
+            continue
+        for route in routes:
+            key = route.get("routingKey") if isinstance(route, dict) else route
+            yield str(exchange), str(key or "")
+
+
+def _app_workers(expected: Values) -> list[Key]:
+    """Return the keys of the workers that run the app."""
+    return [("workers", name) for name in expected.get("workers", {})] or [("consumer",)]
+
+
+def _leftover_workers(expected: Values, saved: Values) -> Iterator[str]:
+    """Find workers that run this app on a queue of which it no longer knows."""
+    workers = saved.get("workers")
+    if not isinstance(workers, dict):
+        return
+
+    (handler,) = {get_value(expected, (*key, "handler")) for key in _app_workers(expected)}
+    shared_handler = get_value(saved, ("workerDefaults", "handler"))
+    for name, worker in workers.items():
+        is_ours = isinstance(worker, dict) and worker.get("handler", shared_handler) == handler
+        if is_ours and worker.get("queues") and name not in expected.get("workers", {}):
+            yield f"workers.{name} runs {handler} on {_show(worker['queues'])}; the app has none"
+
+
+def _wrong_switches(app: App, expected: Values, saved: Values) -> Iterator[str]:
+    """Find what would stop the app, drop its dead letters, or start the chart's own producer."""
+    dead_letters = [
+        ("queueDefaults", "deadLetter"),
+        *(("queues", queue, "deadLetter") for queue in app.consumers),
+    ]
+    for key in (*_app_workers(expected), *dead_letters):
+        if get_value(saved, (*key, "enabled")) is False:
+            yield f"{'.'.join(key)}.enabled is false; the app needs it"
+
+    has_producer = get_value(saved, ("producer", "enabled")) is not False
+    if has_producer and get_value(saved, ("producer", "source")) is MISSING:
+        yield "producer.enabled is not false, and it has no source: it would publish Hello World"
+
+
+def _leaves(tree: Values, above: Key = ()) -> Iterator[tuple[Key, object]]:
+    for name, value in tree.items():
+        if isinstance(value, dict):
+            yield from _leaves(value, (*above, name))
+        else:
+            yield (*above, name), value
+
+
+def _comparable(value: object) -> object:
+    return sorted(map(str, value)) if isinstance(value, list) else value
+
+
+def _show(value: object, missing: str = "not set") -> str:
+    return missing if value is MISSING else json.dumps(value, default=str)

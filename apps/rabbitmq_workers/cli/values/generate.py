@@ -1,0 +1,109 @@
+"""Derives the chart's values from an app."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+from zlib import crc32
+
+from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
+from rabbitmq_workers.cli.values.values_file import Values
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.settings import Settings
+
+SINGLE_ACTIVE = "x-single-active-consumer"
+MAX_DELAY: float = Settings.model_fields["retry_max_delay"].default
+MIN_DELAY: float = Settings.model_fields["retry_delay"].default
+MAX_WORKER_NAME = 20
+"""Characters; with the release's name in front, Kubernetes allows 63."""
+
+
+def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
+    """Return the values for the app at `module:app`, as one Deployment or one for each queue."""
+    package = name.partition(":")[0].partition(".")[0]
+    user = _slug(f"{package}-app")
+
+    consumer: Values = {"enabled": False}
+    workers: Values = {}
+    if per_queue:
+        for queue, worker in _worker_names(app).items():
+            workers[worker] = {"role": "consumer", "handler": name, "queues": [queue], "user": user}
+    else:
+        consumer = {"handler": name, "queues": list(app.consumers), "user": user}
+
+    queues = {queue: _queue_values(app, queue) for queue in app.queues}
+    sections = {
+        "queues": {queue: entry for queue, entry in queues.items() if entry},
+        "exchanges": {
+            exchange: {"type": kind}
+            for exchange, kind in app.exchanges.items()
+            if exchange not in BUILT_IN_EXCHANGES
+        },
+        "users": {user: _user_values(app)},
+        "producer": {"enabled": False},
+        "consumer": consumer,
+        "workers": workers,
+    }
+    return {section: content for section, content in sections.items() if content}
+
+
+def _queue_values(app: App, queue: str) -> Values:
+    """Return what the broker must know of a queue.
+
+    Options such as `concurrency` stay out: a copy in the values would override the decorator.
+    """
+    entry: Values = {}
+    for binding in app.bindings:
+        if binding.queue == queue:
+            keys = entry.setdefault("bindings", {}).setdefault(binding.exchange, [])
+            keys.append(binding.routing_key)
+
+    if queue.endswith(".dead") and queue.removesuffix(".dead") in app.queues:
+        return entry  # The chart declares it along with its source.
+    if queue not in app.consumers:
+        return {"deadLetter": {"enabled": True}}  # Consumed queues have this by default.
+
+    options = app.consumers[queue].options
+    if "retries" in options:
+        entry["deliveryLimit"] = options["retries"]
+    if options.keys() & {"retry_delay", "retry_max_delay"}:
+        entry["retry"] = _retry_values(options)
+    if options.get("single_active_consumer"):
+        entry["arguments"] = {SINGLE_ACTIVE: True}
+    return entry
+
+
+def _retry_values(options: Mapping[str, Any]) -> Values:
+    """Return both delays in milliseconds, of which the chart's least is 1."""
+    first = options.get("retry_delay", MIN_DELAY)
+    longest = options.get("retry_max_delay", max(first, MAX_DELAY) if first else 0)
+    delays = {"minDelay": min(first, longest), "maxDelay": longest}
+    return {key: max(1, round(seconds * 1000)) for key, seconds in delays.items()}
+
+
+def _user_values(app: App) -> Values:
+    """The chart adds what a worker needs for its queues, and for publishing to any queue."""
+    if not app.exchanges:
+        return {"tags": []}
+    names = "|".join(map(re.escape, app.exchanges))
+    return {"permissions": {"/": {"write": f"^(?:{names})$"}}}
+
+
+def _worker_names(app: App) -> dict[str, str]:
+    """Return a worker's name for each queue. The prefix avoids the chart's reserved names."""
+    names: dict[str, str] = {}
+    for queue in app.consumers:
+        name = _slug(f"on-{queue}")
+        if len(name) > MAX_WORKER_NAME:
+            name = _slug(f"{name[: MAX_WORKER_NAME - 5]}-{crc32(queue.encode()) % 0x10000:04x}")
+        if name in names.values():
+            raise ConfigError(
+                f"--per-queue: two queues would get the worker {name}; rename {queue!r}"
+            )
+        names[queue] = name
+    return names
+
+
+def _slug(text: str) -> str:
+    return re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-")
