@@ -9,7 +9,7 @@ from typing import Any
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
 from chartproof.errors import ChartproofError, InputError
-from chartproof.kubernetes.names import Fault, faults, faults_of_pod
+from chartproof.kubernetes.names import InvalidName, invalid_names, invalid_pod_names
 from chartproof.kubernetes.pods import Pod as PodTemplate
 from chartproof.kubernetes.pods import pods as pod_templates
 from chartproof.kubernetes.pods import selected
@@ -105,17 +105,17 @@ def _names(name: str, manifest: Manifest) -> list[str]:
 
 def _check_release(release: Release) -> None:
     for manifest in release.manifests:
-        _refuse(manifest, faults(manifest))
+        _refuse(manifest, invalid_names(manifest))
     for template in pod_templates(release):
-        _refuse(template.owner, faults_of_pod(template))
+        _refuse(template.owner, invalid_pod_names(template))
     for service in release.of_kind("Service"):
         for template in selected(release, service):
             _check_ports(service, template)
 
 
-def _refuse(manifest: Manifest, found: Iterable[Fault]) -> None:
-    for _, fault in found:
-        raise ChartproofError(f"{manifest.kind}/{manifest.name}: {fault}")
+def _refuse(manifest: Manifest, names: Iterable[InvalidName]) -> None:
+    for _, problem in names:
+        raise ChartproofError(f"{manifest.kind}/{manifest.name}: {problem}")
 
 
 def _check_ports(service: Manifest, template: PodTemplate) -> None:
