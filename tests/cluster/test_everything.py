@@ -1,25 +1,25 @@
 """The case everything-on for real: every value that can differ from its default does, at once.
 
-It is upgraded to from the chart before this one, with what that one knew of the case.
+The release starts on the previous chart, with the case's broker and default workers.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
 import yaml
 
-from chartproof import Chart
 from chartproof.chart.values import load_values, merge
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch
 from tests.cluster import everything
 from tests.cluster.everything import CHART, SIZES
+from tests.cluster.package_index import package_index
 from tests.cluster.releases import (
-    NO_OLD_NAMES,
+    GENTLE_RATE,
     PREVIOUS,
     end,
     helm,
@@ -57,8 +57,7 @@ def upgraded(
     """Install the chart before this one with Helm 3, and upgrade it while messages flow."""
     folder = tmp_path_factory.mktemp("everything")
     before, after = folder / "before.yaml", folder / "after.yaml"
-    previous = known(wanted, Chart.load(PREVIOUS).values)
-    before.write_text(yaml.safe_dump(merge(previous, NO_OLD_NAMES)))
+    before.write_text(yaml.safe_dump(previous_values(wanted, package_index(cluster))))
     after.write_text(yaml.safe_dump(wanted))
     target = Target(cluster, EVERYTHING, EVERYTHING)
     try:
@@ -75,13 +74,17 @@ def upgraded(
         end(target)
 
 
-def known(values: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, Any]:
-    """Return those of the values that a chart with these defaults has; an empty map is free."""
-    return {
-        key: known(value, defaults[key]) if isinstance(value, Mapping) and defaults[key] else value
-        for key, value in values.items()
-        if key in defaults
+def previous_values(wanted: dict[str, Any], index_url: str) -> dict[str, Any]:
+    """Return values for the previous chart, whose pods install its own workers."""
+    names = ("nameOverride", "fullnameOverride", "commonLabels", "commonAnnotations")
+    kept = {key: wanted[key] for key in (*names, "audit", "extraObjects", "broker")}
+    changes = {
+        # With global.imageRegistry, the workers would need an image.
+        "broker": {"image": {"registry": wanted["global"]["imageRegistry"]}},
+        "worker": {"packageIndex": {"url": index_url}},
+        "producer": {"rate": GENTLE_RATE},
     }
+    return merge(kept, changes)
 
 
 def test_the_brokers_have_the_plugins_and_settings_of_the_values(upgraded: Target) -> None:

@@ -1,4 +1,4 @@
-"""One release's upgrades: from the chart before this one, to one broker, and some that are refused.
+"""One release's upgrades: from the previous chart, to one broker, and some that are refused.
 
 test_everything.py upgrades a single broker from that chart.
 """
@@ -11,6 +11,7 @@ import shlex
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -18,10 +19,10 @@ from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
+from tests.cluster.package_index import package_index
 from tests.cluster.releases import (
     BROKERS,
     GENTLE_RATE,
-    NO_OLD_NAMES,
     PREVIOUS,
     certificate,
     create_target,
@@ -39,33 +40,59 @@ from tests.support.words import Words
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 CHART = REPOSITORY / "chart"
-FLOWING = ("--set", f"audit=true,producer.rate={GENTLE_RATE}")
-FOR_EXTERNAL_WORKERS = {
+TRAFFIC = ("--set", f"audit=true,producer.rate={GENTLE_RATE}")
+WAIT = ("--wait", "--timeout", "15m")
+
+# The same release before and after the steps of docs/chart/upgrading.md.
+UNCHANGED_VALUES: dict[str, Any] = {
+    "broker": {"replicas": 3},
     "users": {
-        "remote": {"password": "remote", "permissions": {"/": {"read": ".*", "write": ".*"}}}
+        "app": {"password": "kept"},
+        "remote": {"password": "remote", "permissions": {"/": {"read": ".*", "write": ".*"}}},
     },
-    "queues": {"remote": {"deadLetter": {"enabled": True}}, "remote.helm-test": {}},
 }
+QUEUES_FOR_EXTERNAL_WORKERS = {"remote": {"deadLetter": {"enabled": True}}, "remote.helm-test": {}}
+OLD_VALUES = UNCHANGED_VALUES | {
+    "queue": {"name": "orders", "deliveryLimit": 5},
+    "queues": {"events": {"messageTtl": 600_000}, **QUEUES_FOR_EXTERNAL_WORKERS},
+    "bindings": [{"source": "amq.topic", "destination": "events", "routingKey": "order.*"}],
+    "consumer": {"replicas": 2},
+}
+CONVERTED_VALUES = UNCHANGED_VALUES | {
+    "queueDefaults": {"deliveryLimit": 5},
+    "queues": {
+        "events": {"messageTtlSeconds": 600, "bindings": {"amq.topic": ["order.*"]}},
+        **QUEUES_FOR_EXTERNAL_WORKERS,
+    },
+    "producer": {"queue": "orders"},
+    "consumer": {"replicas": 2, "queues": ["orders"]},
+    "tests": {"queue": "orders.helm-test"},
+}
+
 # As docs/chart/guide.md has it for brokers that run without TLS.
-TLS_BESIDE = ("broker.tls.enabled=true", "broker.tls.interNode=false")
-BOTH_PORTS = "broker.tls.plainListeners=true"
-TLS_ALONE = "broker.tls.plainListeners=false"
-# The previous chart lacks the new values: keep what was set, and take the new defaults.
-UPGRADE = ("--reset-then-reuse-values", "--wait", "--timeout", "15m")
+ADD_TLS = "broker.tls.enabled=true,broker.tls.interNode=false,broker.tls.plainListeners=true"
+ONLY_TLS = "broker.tls.plainListeners=false"
 
 
-def install_previous(target: Target, *words: str | Path) -> None:
-    """Install the previous chart with the image that the cluster has, and messages flowing."""
+def install_previous(target: Target, *options: str) -> None:
+    """Install the previous chart. It has no image here, so its pods install its own workers."""
+    assert isinstance(target.cluster, NodeCluster)
+    index = f"--set=worker.packageIndex.url={package_index(target.cluster)}"
+    arguments = ("install", target.release, PREVIOUS, index, *TRAFFIC, *options, *WAIT)
+    helm(HELM4, target.cluster, target.namespace, *arguments)
+
+
+def upgrade_from_previous(target: Target, *options: str) -> None:
+    """Upgrade to this chart and its worker image. The old values can't be reused."""
     image = worker_image(target.cluster)
-    values = ("-f", image, *FLOWING, "--set-json", json.dumps(NO_OLD_NAMES), *words)
-    all_words = ("install", target.release, PREVIOUS, *values, "--wait")
-    helm(HELM4, target.cluster, target.namespace, *all_words)
+    arguments = ("upgrade", target.release, CHART, "-f", image, *TRAFFIC, *options, *WAIT)
+    helm(HELM4, target.cluster, target.namespace, *arguments)
 
 
-def upgrade(target: Target, *words: str | Path) -> None:
-    """Upgrade a release to the chart as it is."""
-    all_words = ("upgrade", target.release, CHART, *UPGRADE, *words)
-    helm(HELM4, target.cluster, target.namespace, *all_words)
+def upgrade(target: Target, *options: str | Path) -> None:
+    """Change some values of a release of this chart."""
+    arguments = ("upgrade", target.release, CHART, "--reuse-values", *options, *WAIT)
+    helm(HELM4, target.cluster, target.namespace, *arguments)
 
 
 def refused(target: Target, *sets: str) -> str:
@@ -98,11 +125,18 @@ def helm_test(target: Target) -> str:
     return helm(HELM4, target.cluster, target.namespace, "test", target.release, "--logs")
 
 
+def read_topology(target: Target) -> list[list[str]]:
+    """Return the broker's queues, bindings and policies."""
+    watch = Watch(target)
+    commands = (["list_queues", "name", "type"], ["list_bindings"], ["list_policies"])
+    return [sorted(rabbitmqctl(watch, *command).splitlines()) for command in commands]
+
+
 @pytest.fixture(scope="module")
 def production(cluster: NodeCluster) -> Iterator[Target]:
-    """Install the chart before this one with three brokers."""
+    """Install the previous chart with three brokers."""
     target = create_target(cluster, "production")
-    install_previous(target, "--set=broker.replicas=3,consumer.replicas=2,users.app.password=kept")
+    install_previous(target, "--set-json", json.dumps(OLD_VALUES))
     yield target
     end(target)
 
@@ -110,24 +144,23 @@ def production(cluster: NodeCluster) -> Iterator[Target]:
 @pytest.fixture(scope="module")
 def upgraded(production: Target) -> Target:
     """Upgrade that release to this chart and to TLS, and check that no message is lost."""
-    tls = ",".join((*TLS_BESIDE, BOTH_PORTS))
+    topology = read_topology(production)
     with loses_nothing(production):
-        upgrade(production, "--set", tls, "--set-json", json.dumps(FOR_EXTERNAL_WORKERS))
+        values = json.dumps(CONVERTED_VALUES)
+        upgrade_from_previous(production, "--set-json", values, "--set", ADD_TLS)
+    assert read_topology(production) == topology
     return production
 
 
 @pytest.fixture
-def external(cluster: NodeCluster, upgraded: Target) -> Iterator[Target]:
-    """Install its workers alone, on their own queue of the upgraded release's brokers."""
+def external(cluster: NodeCluster) -> Iterator[Target]:
+    """Provide a namespace for workers without a broker."""
     target = create_target(cluster, "external")
-    host = f"production-rabbitmq-workers-broker.{upgraded.namespace}.svc.cluster.local"
-    url = f"externalBroker.url=amqp://remote:remote@{host}:5672/"
-    install_previous(target, f"--set=broker.enabled=false,queue.name=remote,{url}")
     yield target
     end(target)
 
 
-def test_an_upgrade_of_three_brokers_to_tls_loses_nothing(upgraded: Target) -> None:
+def test_upgrade_of_three_brokers_to_tls_loses_nothing(upgraded: Target) -> None:
     watch = Watch(upgraded)
     assert sizes(watch) == {"broker": 3, "reconciler": 1, "producer": 1, "consumer": 2}
     assert "Success" in rabbitmqctl(watch, "authenticate_user", "app", "kept")
@@ -137,26 +170,34 @@ def test_an_upgrade_of_three_brokers_to_tls_loses_nothing(upgraded: Target) -> N
     assert "The release is healthy" in report
 
 
-def test_an_upgrade_of_the_workers_of_an_external_broker_loses_nothing(external: Target) -> None:
+def test_workers_of_an_external_broker_upgrade_and_roll_back_without_loss(
+    upgraded: Target, external: Target
+) -> None:
+    host = f"production-rabbitmq-workers-broker.{upgraded.namespace}.svc.cluster.local"
+    broker = f"--set=broker.enabled=false,externalBroker.url=amqp://remote:remote@{host}:5672/"
+    converted = "--set=producer.queue=remote,consumer.queues={remote},tests.queue=remote.helm-test"
+    install_previous(external, broker, "--set=queue.name=remote")
+
     with loses_nothing(external):
-        upgrade(external)
-    assert ".helm-test" in helm_test(external)
+        upgrade_from_previous(external, broker, converted)
+        assert ".helm-test" in helm_test(external)
+        helm(HELM4, external.cluster, external.namespace, "rollback", external.release, "1", *WAIT)
 
 
-def test_one_upgrade_to_one_broker_and_tls_alone_loses_nothing(
+def test_upgrade_to_one_broker_and_only_tls_loses_nothing(
     upgraded: Target,
 ) -> None:
     old, authority = certificate(upgraded, "tls"), certificate(upgraded, "ca")
     another_name = "broker.tls.extraNames[0]=rabbit.example.com"
     with loses_nothing(upgraded):
-        upgrade(upgraded, "--set", f"broker.replicas=1,{TLS_ALONE},{another_name}")
+        upgrade(upgraded, "--set", f"broker.replicas=1,{ONLY_TLS},{another_name}")
     assert certificate(upgraded, "tls") != old
     assert certificate(upgraded, "ca") == authority
     assert re.search(r"-broker-0 +4\.3\.6 +1/1 +none +\d+ days left", helm_test(upgraded))
     wait_for(lambda: len(Watch(upgraded).pods(BROKERS)) == 1)
 
 
-def test_an_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) -> None:
+def test_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) -> None:
     watch = Watch(upgraded)
     before = [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)]
     output = refused(upgraded, "broker.image.tag=4.2.10-management")
@@ -165,7 +206,7 @@ def test_an_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Targe
     assert "RabbitMQ can't be downgraded" in logs_of_the_guard(upgraded)
 
 
-def test_a_claim_grows_by_the_steps_in_the_refusal_without_a_restart(upgraded: Target) -> None:
+def test_claim_grows_by_the_steps_in_the_refusal_without_a_restart(upgraded: Target) -> None:
     # Volumes are folders here, so only the claim's size can change.
     storage = run_kubectl(upgraded, "get pvc -o jsonpath={.items[0].spec.storageClassName}")
     run_kubectl(upgraded, f"patch storageclass {storage} --patch 'allowVolumeExpansion: true'")
