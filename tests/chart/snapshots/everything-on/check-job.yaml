@@ -33,16 +33,13 @@ spec:
     spec:
       automountServiceAccountToken: false
       containers:
-        - name: producer
+        - name: check
           command:
-            - workers
-            - check
-            - orders:read
+            - python3
+            - '-I'
+            - -c
             - '<masked>'
-            - --skip-imports
-          env:
-            - name: PYTHONPATH
-              value: /code:/app
+            - /code
           image: registry.example.com/example/producer:1.2.4@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
           imagePullPolicy: Never
           resources:
@@ -79,90 +76,6 @@ spec:
       tolerations:
         - key: spot
           operator: Exists
-      volumes:
-        - name: code
-          configMap:
-            name: '<masked>'
-            items:
-              - key: fb38d0df-orders.py
-                path: orders.py
-  ttlSecondsAfterFinished: 3600
----
-apiVersion: batch/v1
-kind: Job
-metadata:
-  name: '<masked>'
-  annotations:
-    example.com/owner: orders
-    helm.sh/hook: pre-install,pre-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: hook-failed
-  labels:
-    app.kubernetes.io/component: code-check
-    app.kubernetes.io/instance: release-name
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: messaging
-    app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '<appVersion>'
-    helm.sh/chart: rabbitmq-workers-0.0.0
-    team: orders
-spec:
-  activeDeadlineSeconds: 1800
-  backoffLimit: 0
-  template:
-    metadata:
-      annotations:
-        example.com/owner: orders
-        linkerd.io/inject: disabled
-      labels:
-        app.kubernetes.io/component: code-check
-        app.kubernetes.io/instance: release-name
-        app.kubernetes.io/name: messaging
-        sidecar.istio.io/inject: 'false'
-        team: orders
-    spec:
-      automountServiceAccountToken: false
-      containers:
-        - name: consumer
-          command:
-            - workers
-            - check
-            - orders:handle
-            - '<masked>'
-            - --skip-imports
-          env:
-            - name: PYTHONPATH
-              value: /code:/app
-          image: registry.example.com/example/workers:1.2.3
-          imagePullPolicy: Always
-          resources:
-            limits:
-              memory: 256Mi
-            requests:
-              cpu: 50m
-              memory: 64Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities:
-              drop:
-                - ALL
-            readOnlyRootFilesystem: true
-          volumeMounts:
-            - name: code
-              mountPath: /code
-      enableServiceLinks: false
-      imagePullSecrets:
-        - name: shared-registry
-        - name: registry
-      restartPolicy: Never
-      securityContext:
-        runAsGroup: 10001
-        runAsNonRoot: true
-        runAsUser: 10001
-        seccompProfile:
-          type: RuntimeDefault
-      serviceAccountName: default
-      terminationGracePeriodSeconds: 5
       volumes:
         - name: code
           configMap:

@@ -20,10 +20,7 @@ data:
   MQ_BATCH_WAIT: '0.5'
   MQ_CONCURRENCY: '4'
   MQ_CONNECT_TIMEOUT: '7.5'
-  MQ_DEAD_LETTER_ROUTING_KEY: orders.urgent.dead
-  MQ_DEAD_LETTER_TRACEBACK: 'false'
   MQ_DEDUP: rabbitmq_workers.dedup:Recent
-  MQ_DELAYED_RETRY: 'true'
   MQ_HANDLER: orders:handle
   MQ_HANDLER_TIMEOUT: '300'
   MQ_HEALTH_PORT: '8080'
@@ -33,11 +30,8 @@ data:
   MQ_POOL: processes
   MQ_PREFETCH: '300'
   MQ_QUEUE: orders.urgent
-  MQ_RECONNECT_WAIT: '15'
+  MQ_QUEUES: '{"orders.urgent":{"MQ_DEAD_LETTER_ROUTING_KEY":"orders.urgent.dead","MQ_DELAYED_RETRY":true,"MQ_RETRIES":5,"MQ_RETRY_DELAY":0.5,"MQ_RETRY_MAX_DELAY":30}}'
   MQ_REFUSAL_GRACE: '180'
-  MQ_RETRIES: '5'
-  MQ_RETRY_DELAY: '0.5'
-  MQ_RETRY_MAX_DELAY: '30'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '85'
   MQ_TRACE: 'true'

@@ -27,8 +27,8 @@ spec:
     metadata:
       annotations:
         checksum/address: '<masked>'
+        checksum/code-files: '<masked>'
         checksum/configmap: '<masked>'
-        checksum/handler-code: 47caee2cd01b079629cbbbef47174a8913f2a3c1e6ee53f546bb9c2b770c6cdc
         example.com/owner: orders
       labels:
         app.kubernetes.io/component: consumer
@@ -46,12 +46,8 @@ spec:
           env:
             - name: LANGUAGE
               value: de
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PYTHONPATH
-              value: /code:/app
+              value: /src:/app
           envFrom:
             - configMapRef:
                 name: orders-consumer
@@ -87,8 +83,8 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
+            - name: code-files
+              mountPath: /src
             - name: temporary
               mountPath: /tmp
             - name: scratch
@@ -105,12 +101,8 @@ spec:
           env:
             - name: LANGUAGE
               value: de
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PYTHONPATH
-              value: /code:/app
+              value: /src:/app
           envFrom:
             - configMapRef:
                 name: orders-consumer
@@ -131,8 +123,8 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
+            - name: code-files
+              mountPath: /src
             - name: temporary
               mountPath: /tmp
             - name: scratch
@@ -164,9 +156,12 @@ spec:
                   items:
                     - key: MQ_URL
                       path: MQ_URL
-        - name: code
+        - name: code-files
           configMap:
-            name: orders-consumer-handler-code
+            name: orders-worker-code
+            items:
+              - key: fb38d0df-orders.py
+                path: orders.py
         - name: temporary
           emptyDir: {}
         - name: scratch

@@ -17,7 +17,6 @@ data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'true'
   MQ_CHECKPOINT_FILE: /var/lib/workers/producer.json
-  MQ_CONFIRM_TIMEOUT: '7.5'
   MQ_CONNECT_TIMEOUT: '7.5'
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '30'
@@ -27,7 +26,6 @@ data:
   MQ_MAX_UNCONFIRMED: '1000'
   MQ_QUEUE: orders.urgent
   MQ_RATE: '2.5'
-  MQ_RECONNECT_WAIT: '15'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '55'

@@ -28,8 +28,8 @@ spec:
     metadata:
       annotations:
         checksum/address: '<masked>'
+        checksum/code-files: '<masked>'
         checksum/configmap: '<masked>'
-        checksum/source-code: fa4e4303061ddf3b4bf9ffed873e7011f42a6ef9c9cc613eab5be857b17e9109
         example.com/owner: orders
         example.com/scrape: 'true'
       labels:
@@ -53,16 +53,12 @@ spec:
             - workers
             - produce
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: NODE_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
             - name: PYTHONPATH
-              value: /code:/app
+              value: /src:/app
           envFrom:
             - configMapRef:
                 name: orders-producer
@@ -109,8 +105,8 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
+            - name: code-files
+              mountPath: /src
             - name: temporary
               mountPath: /tmp
             - name: resume
@@ -159,16 +155,12 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: NODE_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
             - name: PYTHONPATH
-              value: /code:/app
+              value: /src:/app
           envFrom:
             - configMapRef:
                 name: orders-producer
@@ -193,8 +185,8 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
+            - name: code-files
+              mountPath: /src
             - name: temporary
               mountPath: /tmp
             - name: scratch
@@ -231,9 +223,12 @@ spec:
                   items:
                     - key: MQ_URL
                       path: MQ_URL
-        - name: code
+        - name: code-files
           configMap:
-            name: orders-producer-source-code
+            name: orders-worker-code
+            items:
+              - key: fb38d0df-orders.py
+                path: orders.py
         - name: temporary
           emptyDir: {}
         - name: scratch

@@ -25,9 +25,9 @@ stringData:
       ],
       "queues": [
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.new","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.new.dead","vhost":"/"},
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.new.helm-test","vhost":"/"},
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.urgent","vhost":"/"},
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.new.dead","vhost":"/"},
         {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.urgent.dead","vhost":"/"}
       ],
       "bindings": [
@@ -35,10 +35,10 @@ stringData:
         {"arguments":{},"destination":"orders.urgent.dead","destination_type":"queue","routing_key":"","source":"orders.urgent.dead","vhost":"/"}
       ],
       "policies": [
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"orders.new.dead","pattern":"^orders\\.new\\.dead$","priority":0,"vhost":"/"},
         {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"orders.new.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":30000,"delayed-retry-min":500,"delayed-retry-type":"all","delivery-limit":5,"overflow":"reject-publish"},"name":"orders.new","pattern":"^orders\\.new$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"orders.urgent.dead","pattern":"^orders\\.urgent\\.dead$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"orders.urgent.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":30000,"delayed-retry-min":500,"delayed-retry-type":"all","delivery-limit":10,"overflow":"reject-publish"},"name":"orders.urgent","pattern":"^orders\\.urgent$","priority":0,"vhost":"/"}
+        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"orders.urgent.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":30000,"delayed-retry-min":500,"delayed-retry-type":"all","delivery-limit":10,"overflow":"reject-publish"},"name":"orders.urgent","pattern":"^orders\\.urgent$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"orders.new.dead","pattern":"^orders\\.new\\.dead$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"orders.urgent.dead","pattern":"^orders\\.urgent\\.dead$","priority":0,"vhost":"/"}
       ],
       "users": [
         {"password":"quote \" backslash \\ hash # at @ slash / percent % plus + ümlaut","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"root@orders"},

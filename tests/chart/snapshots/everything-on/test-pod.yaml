@@ -40,10 +40,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '30'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -54,14 +50,12 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: NODE_NAME
           valueFrom:
             fieldRef:
               fieldPath: spec.nodeName
         - name: PYTHONPATH
-          value: /code:/app
+          value: /src:/app
       envFrom:
         - configMapRef:
             name: orders-environment
@@ -84,8 +78,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
+        - name: code-files
+          mountPath: /src
         - name: temporary
           mountPath: /tmp
         - name: scratch
@@ -147,10 +141,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '30'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -161,14 +151,12 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: NODE_NAME
           valueFrom:
             fieldRef:
               fieldPath: spec.nodeName
         - name: PYTHONPATH
-          value: /code:/app
+          value: /src:/app
       envFrom:
         - configMapRef:
             name: orders-environment
@@ -191,8 +179,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
+        - name: code-files
+          mountPath: /src
         - name: temporary
           mountPath: /tmp
         - name: scratch
@@ -216,10 +204,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '30'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -230,14 +214,12 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: NODE_NAME
           valueFrom:
             fieldRef:
               fieldPath: spec.nodeName
         - name: PYTHONPATH
-          value: /code:/app
+          value: /src:/app
       envFrom:
         - configMapRef:
             name: orders-environment
@@ -260,8 +242,8 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
+        - name: code-files
+          mountPath: /src
         - name: temporary
           mountPath: /tmp
         - name: scratch
@@ -290,9 +272,12 @@ spec:
               items:
                 - key: MQ_URL
                   path: MQ_URL
-    - name: code
+    - name: code-files
       configMap:
-        name: orders-producer-source-code
+        name: orders-worker-code
+        items:
+          - key: fb38d0df-orders.py
+            path: orders.py
     - name: temporary
       emptyDir: {}
     - name: scratch

@@ -14,7 +14,6 @@ data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'false'
   MQ_CHECKPOINT_FILE: /var/lib/workers/producer.json
-  MQ_CONFIRM_TIMEOUT: '30'
   MQ_CONNECT_TIMEOUT: '10'
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'
@@ -24,7 +23,6 @@ data:
   MQ_MAX_UNCONFIRMED: '500'
   MQ_QUEUE: test
   MQ_RATE: '1'
-  MQ_RECONNECT_WAIT: '30'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'

@@ -37,14 +37,10 @@ spec:
             - workers
             - produce
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
-              value: /code:/app
+              value: /app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
           envFrom:
@@ -90,8 +86,6 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
             - name: packages
               mountPath: /opt/packages
             - name: temporary
@@ -108,14 +102,10 @@ spec:
             - /opt/packages
             - --workers
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
-              value: /code:/app
+              value: /app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
           envFrom:
@@ -139,8 +129,6 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
             - name: packages
               mountPath: /opt/packages
             - name: installer
@@ -152,14 +140,10 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
-              value: /code:/app
+              value: /app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
           envFrom:
@@ -184,8 +168,6 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
             - name: packages
               mountPath: /opt/packages
             - name: temporary
@@ -214,9 +196,6 @@ spec:
                     - key: MQ_PASSWORD
                       path: MQ_PASSWORD
                   optional: true
-        - name: code
-          configMap:
-            name: sources
         - name: installer
           configMap:
             name: release-name-rabbitmq-workers-worker-installer

@@ -36,10 +36,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -50,12 +46,10 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
-          value: /code:/app
+          value: /app
         - name: PYTHONPYCACHEPREFIX
           value: /opt/packages/bytecode
       envFrom:
@@ -78,8 +72,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: packages
           mountPath: /opt/packages
         - name: temporary
@@ -94,14 +86,10 @@ spec:
         - /opt/packages
         - --workers
       env:
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
-          value: /code:/app
+          value: /app
         - name: PYTHONPYCACHEPREFIX
           value: /opt/packages/bytecode
       envFrom:
@@ -125,8 +113,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: packages
           mountPath: /opt/packages
         - name: installer
@@ -152,10 +138,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -166,12 +148,10 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
-          value: /code:/app
+          value: /app
         - name: PYTHONPYCACHEPREFIX
           value: /opt/packages/bytecode
       envFrom:
@@ -194,8 +174,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: packages
           mountPath: /opt/packages
         - name: temporary
@@ -219,10 +197,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -233,12 +207,10 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
-          value: /code:/app
+          value: /app
         - name: PYTHONPYCACHEPREFIX
           value: /opt/packages/bytecode
       envFrom:
@@ -261,8 +233,6 @@ spec:
       volumeMounts:
         - name: login
           mountPath: /run/secrets/rabbitmq
-        - name: code
-          mountPath: /code
         - name: packages
           mountPath: /opt/packages
         - name: temporary
@@ -290,9 +260,6 @@ spec:
                 - key: MQ_PASSWORD
                   path: MQ_PASSWORD
               optional: true
-    - name: code
-      configMap:
-        name: sources
     - name: installer
       configMap:
         name: release-name-rabbitmq-workers-worker-installer

@@ -33,10 +33,6 @@ spec:
             - workers
             - run
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT
@@ -97,10 +93,6 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT

@@ -34,10 +34,6 @@ spec:
             - workers
             - produce
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT
@@ -98,10 +94,6 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT

@@ -36,10 +36,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -58,8 +54,6 @@ spec:
           value: /run/secrets/broker-tls/tls.key
         - name: MQ_TLS_SERVER_NAME
           value: broker.internal
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
       image: ghcr.io/example/orders:1.2.3
       imagePullPolicy: IfNotPresent
       resources:
@@ -102,10 +96,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -124,8 +114,6 @@ spec:
           value: /run/secrets/broker-tls/tls.key
         - name: MQ_TLS_SERVER_NAME
           value: broker.internal
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
       image: ghcr.io/example/orders:1.2.3
       imagePullPolicy: IfNotPresent
       resources:
@@ -166,10 +154,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -188,8 +172,6 @@ spec:
           value: /run/secrets/broker-tls/tls.key
         - name: MQ_TLS_SERVER_NAME
           value: broker.internal
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
       image: ghcr.io/example/orders:1.2.3
       imagePullPolicy: IfNotPresent
       resources:

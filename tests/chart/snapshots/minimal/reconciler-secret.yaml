@@ -53,7 +53,7 @@ stringData:
         "broker.persistence.enabled is false: a broker loses its messages whenever its pod is replaced.",
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
         "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret.",
-        "queue.deadLetter.enabled is false: a message that fails more than 20 times is dropped."
+        "queueDefaults.deadLetter.enabled is false: a message that fails more than 20 times is dropped."
       ]
     }
 type: Opaque

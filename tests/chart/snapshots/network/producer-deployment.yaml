@@ -35,10 +35,6 @@ spec:
             - workers
             - produce
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -100,10 +96,6 @@ spec:
             - /opt/packages
             - --workers
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -139,10 +131,6 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH

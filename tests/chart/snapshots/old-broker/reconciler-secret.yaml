@@ -22,8 +22,8 @@ stringData:
       "queues": [
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"letters","vhost":"/"},
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.retry","vhost":"/"}
+        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.retry","vhost":"/"},
+        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"}
       ],
       "bindings": [
         {"arguments":{},"destination":"test.dead","destination_type":"queue","routing_key":"","source":"test.dead","vhost":"/"}

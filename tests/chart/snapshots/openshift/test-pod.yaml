@@ -36,10 +36,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -50,8 +46,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -89,10 +83,6 @@ spec:
         - /opt/packages
         - --workers
       env:
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -142,10 +132,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -156,8 +142,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -204,10 +188,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -218,8 +198,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH

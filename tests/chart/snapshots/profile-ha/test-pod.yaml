@@ -36,10 +36,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -52,8 +48,6 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -93,10 +87,6 @@ spec:
         - /opt/packages
         - --workers
       env:
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
         - name: PATH
@@ -150,10 +140,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -166,8 +152,6 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -216,10 +200,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -232,8 +212,6 @@ spec:
           value: ''
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH

@@ -15,8 +15,6 @@ data:
   MQ_AUDIT: 'false'
   MQ_BATCH_WAIT: '0.1'
   MQ_CONNECT_TIMEOUT: '10'
-  MQ_DEAD_LETTER_ROUTING_KEY: ledger.dead
-  MQ_DEAD_LETTER_TRACEBACK: 'true'
   MQ_HANDLER: rabbitmq_workers.handlers:log_message
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'
@@ -24,12 +22,8 @@ data:
   MQ_LOG_LEVEL: info
   MQ_POOL: threads
   MQ_QUEUE: ledger
-  MQ_RECONNECT_WAIT: '30'
+  MQ_QUEUES: '{"ledger":{"MQ_DEAD_LETTER_ROUTING_KEY":"ledger.dead","MQ_RETRIES":3,"MQ_RETRY_DELAY":10,"MQ_RETRY_MAX_DELAY":300,"MQ_SINGLE_ACTIVE_CONSUMER":true}}'
   MQ_REFUSAL_GRACE: '180'
-  MQ_RETRIES: '3'
-  MQ_RETRY_DELAY: '10'
-  MQ_RETRY_MAX_DELAY: '300'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'
-  MQ_SINGLE_ACTIVE_CONSUMER: 'true'
   MQ_TRACE: 'false'

@@ -35,10 +35,6 @@ spec:
             - workers
             - run
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_SERVER_NAME
               value: rabbitmq.example.com
             - name: PATH
@@ -102,10 +98,6 @@ spec:
             - /opt/packages
             - --workers
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_SERVER_NAME
               value: rabbitmq.example.com
             - name: PATH
@@ -143,10 +135,6 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_SERVER_NAME
               value: rabbitmq.example.com
             - name: PATH

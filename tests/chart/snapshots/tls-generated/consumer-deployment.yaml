@@ -35,10 +35,6 @@ spec:
             - workers
             - run
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: PATH
@@ -104,10 +100,6 @@ spec:
             - /opt/packages
             - --workers
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: PATH
@@ -147,10 +139,6 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: PATH

@@ -27,8 +27,8 @@ stringData:
         {"arguments":{},"destination":"test.dead","destination_type":"queue","routing_key":"","source":"test.dead","vhost":"/"}
       ],
       "policies": [
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"test.dead","pattern":"^test\\.dead$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"test.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"test","pattern":"^test$","priority":0,"vhost":"/"}
+        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"test.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"test","pattern":"^test$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"test.dead","pattern":"^test\\.dead$","priority":0,"vhost":"/"}
       ],
       "users": [
         {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},

@@ -35,10 +35,6 @@ spec:
             - workers
             - run
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT
@@ -108,10 +104,6 @@ spec:
             - /opt/packages
             - --workers
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT
@@ -155,10 +147,6 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT

@@ -36,10 +36,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -56,8 +52,6 @@ spec:
           value: /run/secrets/broker-tls/tls.crt
         - name: MQ_TLS_KEY
           value: /run/secrets/broker-tls/tls.key
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -97,10 +91,6 @@ spec:
         - /opt/packages
         - --workers
       env:
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_TLS_CA
           value: /run/secrets/broker-tls/ca.crt
         - name: MQ_TLS_CERT
@@ -158,10 +148,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -178,8 +164,6 @@ spec:
           value: /run/secrets/broker-tls/tls.crt
         - name: MQ_TLS_KEY
           value: /run/secrets/broker-tls/tls.key
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -228,10 +212,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -248,8 +228,6 @@ spec:
           value: /run/secrets/broker-tls/tls.crt
         - name: MQ_TLS_KEY
           value: /run/secrets/broker-tls/tls.key
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH

@@ -15,27 +15,8 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
 data:
-  f5b5b161-backfill.py: |
-    def invoices() -> list[str]:
-        return ["1", "2"]
----
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: '<masked>'
-  annotations:
-    helm.sh/hook: pre-install,pre-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-weight: '-1'
-  labels:
-    app.kubernetes.io/component: code-check
-    app.kubernetes.io/instance: release-name
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: rabbitmq-workers
-    app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '<appVersion>'
-    helm.sh/chart: rabbitmq-workers-0.0.0
-data:
+  3e318cd8-models_orders.py: |
+    TABLE = "orders"
   74a11579-invoices.py: |
     from rabbitmq_workers import Message, Reject
 
@@ -44,24 +25,4 @@ data:
         if not message.body:
             raise Reject("an empty invoice")
         print(message.id)
----
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: '<masked>'
-  annotations:
-    helm.sh/hook: pre-install,pre-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-weight: '-1'
-  labels:
-    app.kubernetes.io/component: code-check
-    app.kubernetes.io/instance: release-name
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: rabbitmq-workers
-    app.kubernetes.io/part-of: rabbitmq-workers
-    app.kubernetes.io/version: '<appVersion>'
-    helm.sh/chart: rabbitmq-workers-0.0.0
-data:
-  3e318cd8-models_orders.py: |
-    TABLE = "orders"
   ebdc0efe-models___init__.py: ''

@@ -35,10 +35,6 @@ spec:
             - workers
             - produce
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PYTHONPATH
               value: /src:/opt/packages/site-packages:/app
           envFrom:
@@ -108,10 +104,6 @@ spec:
                 secretKeyRef:
                   name: package-index
                   key: username
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PIP_INDEX_URL
               value: https://packages.example.com/simple
             - name: PYTHONPATH
@@ -147,10 +139,6 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PYTHONPATH
               value: /src:/opt/packages/site-packages:/app
           envFrom:
@@ -200,6 +188,8 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-worker-code
             items:
+              - key: 74a11579-invoices.py
+                path: invoices.py
               - key: ebdc0efe-models___init__.py
                 path: models/__init__.py
               - key: 3e318cd8-models_orders.py

@@ -22,7 +22,6 @@ spec:
         checksum/address: '<masked>'
         checksum/code-files: '<masked>'
         checksum/configmap: '<masked>'
-        checksum/handler-code: 7c7f587533d814cef53973dd56e09d4b78a5dc1bab5b469716dfa58d2987c7be
         checksum/installer: '<masked>'
       labels:
         app.kubernetes.io/component: invoices
@@ -36,14 +35,10 @@ spec:
             - workers
             - run
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
-              value: /code:/src:/app
+              value: /src:/app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
           envFrom:
@@ -87,8 +82,6 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
             - name: code-files
               mountPath: /src
             - name: packages
@@ -117,16 +110,12 @@ spec:
                 secretKeyRef:
                   name: package-index
                   key: username
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PIP_INDEX_URL
               value: https://packages.example.com/simple
             - name: PYTHONPATH
-              value: /code:/src:/app
+              value: /src:/app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
           image: docker.io/library/python:3.13-slim
@@ -147,8 +136,6 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
             - name: code-files
               mountPath: /src
             - name: packages
@@ -163,14 +150,10 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
-              value: /code:/src:/app
+              value: /src:/app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
           envFrom:
@@ -193,8 +176,6 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
             - name: code-files
               mountPath: /src
             - name: packages
@@ -219,13 +200,12 @@ spec:
                   items:
                     - key: MQ_URL
                       path: MQ_URL
-        - name: code
-          configMap:
-            name: release-name-rabbitmq-workers-invoices-handler-code
         - name: code-files
           configMap:
             name: release-name-rabbitmq-workers-worker-code
             items:
+              - key: 74a11579-invoices.py
+                path: invoices.py
               - key: ebdc0efe-models___init__.py
                 path: models/__init__.py
               - key: 3e318cd8-models_orders.py

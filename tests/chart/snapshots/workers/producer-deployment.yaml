@@ -36,10 +36,6 @@ spec:
             - workers
             - produce
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -115,10 +111,6 @@ spec:
                 secretKeyRef:
                   name: package-index
                   key: username
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PIP_INDEX_URL
@@ -159,10 +151,6 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -217,6 +205,8 @@ spec:
           configMap:
             name: release-name-rabbitmq-workers-worker-code
             items:
+              - key: 74a11579-invoices.py
+                path: invoices.py
               - key: ebdc0efe-models___init__.py
                 path: models/__init__.py
               - key: 3e318cd8-models_orders.py

@@ -25,16 +25,16 @@ stringData:
       ],
       "queues": [
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"invoices","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"invoices.dead","vhost":"/"},
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"mails","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"mails.dead","vhost":"/"},
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.dead","vhost":"/"},
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"receipts","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"receipts.dead","vhost":"/"},
         {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.helm-test","vhost":"/"}
+        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.helm-test","vhost":"/"},
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"invoices.dead","vhost":"/"},
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"mails.dead","vhost":"/"},
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.dead","vhost":"/"},
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"receipts.dead","vhost":"/"},
+        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"}
       ],
       "bindings": [
         {"arguments":{},"destination":"invoices.dead","destination_type":"queue","routing_key":"","source":"invoices.dead","vhost":"/"},
@@ -44,16 +44,16 @@ stringData:
         {"arguments":{},"destination":"test.dead","destination_type":"queue","routing_key":"","source":"test.dead","vhost":"/"}
       ],
       "policies": [
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"invoices.dead","pattern":"^invoices\\.dead$","priority":0,"vhost":"/"},
         {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"invoices.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"invoices","pattern":"^invoices$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"mails.dead","pattern":"^mails\\.dead$","priority":0,"vhost":"/"},
         {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"mails.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"mails","pattern":"^mails$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"orders.dead","pattern":"^orders\\.dead$","priority":0,"vhost":"/"},
         {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"orders.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"orders","pattern":"^orders$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"receipts.dead","pattern":"^receipts\\.dead$","priority":0,"vhost":"/"},
         {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"receipts.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"receipts","pattern":"^receipts$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"test.dead","pattern":"^test\\.dead$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"test.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"test","pattern":"^test$","priority":0,"vhost":"/"}
+        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"test.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25,"overflow":"reject-publish"},"name":"test","pattern":"^test$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"invoices.dead","pattern":"^invoices\\.dead$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"mails.dead","pattern":"^mails\\.dead$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"orders.dead","pattern":"^orders\\.dead$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"receipts.dead","pattern":"^receipts\\.dead$","priority":0,"vhost":"/"},
+        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"test.dead","pattern":"^test\\.dead$","priority":0,"vhost":"/"}
       ],
       "users": [
         {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},

@@ -20,8 +20,8 @@ spec:
         metadata:
           annotations:
             checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-            checksum/code-files: 3eb9f4743cbece7b25f71d9b5655d002efd3191f507257c4652fc5952911fe8c
-            checksum/configmap: bce6b075b7ff66b3266671c1dd4a7d01c354b9800b74300bf50ff1cc5953014c
+            checksum/code-files: 7cb911dd4225860fb6d26bd67e4f33eae2ce36b67e7eadc127eab8eabbe43c47
+            checksum/configmap: 732d16aa516da241f7d8bc285b8b76c537ee297e597f45062e13cf550640755e
             checksum/installer: '<masked>'
           labels:
             app.kubernetes.io/component: report
@@ -35,14 +35,10 @@ spec:
                 - workers
                 - produce
               env:
-                - name: MQ_NAME
-                  valueFrom:
-                    fieldRef:
-                      fieldPath: metadata.name
                 - name: PATH
                   value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
                 - name: PYTHONPATH
-                  value: /code:/src:/app
+                  value: /src:/app
                 - name: PYTHONPYCACHEPREFIX
                   value: /opt/packages/bytecode
               envFrom:
@@ -86,8 +82,6 @@ spec:
               volumeMounts:
                 - name: login
                   mountPath: /run/secrets/rabbitmq
-                - name: code
-                  mountPath: /code
                 - name: code-files
                   mountPath: /src
                 - name: packages
@@ -116,16 +110,12 @@ spec:
                     secretKeyRef:
                       name: package-index
                       key: username
-                - name: MQ_NAME
-                  valueFrom:
-                    fieldRef:
-                      fieldPath: metadata.name
                 - name: PATH
                   value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
                 - name: PIP_INDEX_URL
                   value: https://packages.example.com/simple
                 - name: PYTHONPATH
-                  value: /code:/src:/app
+                  value: /src:/app
                 - name: PYTHONPYCACHEPREFIX
                   value: /opt/packages/bytecode
               image: docker.io/library/python:3.13-slim
@@ -146,8 +136,6 @@ spec:
               volumeMounts:
                 - name: login
                   mountPath: /run/secrets/rabbitmq
-                - name: code
-                  mountPath: /code
                 - name: code-files
                   mountPath: /src
                 - name: packages
@@ -162,14 +150,10 @@ spec:
                 - workers
                 - wait
               env:
-                - name: MQ_NAME
-                  valueFrom:
-                    fieldRef:
-                      fieldPath: metadata.name
                 - name: PATH
                   value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
                 - name: PYTHONPATH
-                  value: /code:/src:/app
+                  value: /src:/app
                 - name: PYTHONPYCACHEPREFIX
                   value: /opt/packages/bytecode
               envFrom:
@@ -192,8 +176,6 @@ spec:
               volumeMounts:
                 - name: login
                   mountPath: /run/secrets/rabbitmq
-                - name: code
-                  mountPath: /code
                 - name: code-files
                   mountPath: /src
                 - name: packages
@@ -219,13 +201,12 @@ spec:
                       items:
                         - key: MQ_URL
                           path: MQ_URL
-            - name: code
-              configMap:
-                name: shop
             - name: code-files
               configMap:
                 name: release-name-rabbitmq-workers-worker-code
                 items:
+                  - key: 74a11579-invoices.py
+                    path: invoices.py
                   - key: ebdc0efe-models___init__.py
                     path: models/__init__.py
                   - key: 3e318cd8-models_orders.py

@@ -36,10 +36,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -50,8 +46,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -103,10 +97,6 @@ spec:
             secretKeyRef:
               name: package-index
               key: username
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PIP_INDEX_URL
@@ -161,10 +151,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -175,8 +161,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -226,10 +210,6 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
-        - name: MQ_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -240,8 +220,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: MQ_WAIT_TIMEOUT
-          value: '120'
         - name: PATH
           value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
@@ -294,6 +272,8 @@ spec:
       configMap:
         name: release-name-rabbitmq-workers-worker-code
         items:
+          - key: 74a11579-invoices.py
+            path: invoices.py
           - key: ebdc0efe-models___init__.py
             path: models/__init__.py
           - key: 3e318cd8-models_orders.py

@@ -15,4 +15,12 @@ data:
     TABLE = "orders"
   4d7c51b1-requirements.txt: |
     sqlalchemy~=2.0
+  74a11579-invoices.py: |
+    from rabbitmq_workers import Message, Reject
+
+
+    def handle(message: Message) -> None:
+        if not message.body:
+            raise Reject("an empty invoice")
+        print(message.id)
   ebdc0efe-models___init__.py: ''

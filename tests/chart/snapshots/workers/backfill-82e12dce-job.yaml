@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-backfill-56ddc693
+  name: release-name-rabbitmq-workers-backfill-82e12dce
   labels:
     app.kubernetes.io/component: backfill
     app.kubernetes.io/instance: release-name
@@ -19,7 +19,6 @@ spec:
         checksum/address: '<masked>'
         checksum/code-files: '<masked>'
         checksum/configmap: '<masked>'
-        checksum/source-code: e703081911bc5b64fa4450e04da950d6473e4e9b74495a6fea5693d7fcefbc12
       labels:
         app.kubernetes.io/component: backfill
         app.kubernetes.io/instance: release-name
@@ -32,12 +31,8 @@ spec:
             - workers
             - produce
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PYTHONPATH
-              value: /code:/src:/opt/packages/site-packages:/app
+              value: /src:/opt/packages/site-packages:/app
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-backfill
@@ -79,8 +74,6 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
             - name: code-files
               mountPath: /src
             - name: packages
@@ -107,14 +100,10 @@ spec:
                 secretKeyRef:
                   name: package-index
                   key: username
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PIP_INDEX_URL
               value: https://packages.example.com/simple
             - name: PYTHONPATH
-              value: /code:/src:/opt/packages/site-packages:/app
+              value: /src:/opt/packages/site-packages:/app
           image: example/backfill:1.0.0
           imagePullPolicy: IfNotPresent
           resources:
@@ -133,8 +122,6 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
             - name: code-files
               mountPath: /src
             - name: packages
@@ -148,12 +135,8 @@ spec:
             - workers
             - wait
           env:
-            - name: MQ_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             - name: PYTHONPATH
-              value: /code:/src:/opt/packages/site-packages:/app
+              value: /src:/opt/packages/site-packages:/app
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-backfill
@@ -174,8 +157,6 @@ spec:
           volumeMounts:
             - name: login
               mountPath: /run/secrets/rabbitmq
-            - name: code
-              mountPath: /code
             - name: code-files
               mountPath: /src
             - name: packages
@@ -200,13 +181,12 @@ spec:
                   items:
                     - key: MQ_URL
                       path: MQ_URL
-        - name: code
-          configMap:
-            name: release-name-rabbitmq-workers-backfill-source-code
         - name: code-files
           configMap:
             name: release-name-rabbitmq-workers-worker-code
             items:
+              - key: 74a11579-invoices.py
+                path: invoices.py
               - key: ebdc0efe-models___init__.py
                 path: models/__init__.py
               - key: 3e318cd8-models_orders.py

@@ -1,16 +1,13 @@
 apiVersion: v1
-kind: ConfigMap
+kind: ServiceAccount
 metadata:
-  name: release-name-rabbitmq-workers-backfill-source-code
+  name: release-name-rabbitmq-workers-clicks
   labels:
-    app.kubernetes.io/component: backfill
+    app.kubernetes.io/component: clicks
     app.kubernetes.io/instance: release-name
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
-data:
-  backfill.py: |
-    def invoices() -> list[str]:
-        return ["1", "2"]
+automountServiceAccountToken: false

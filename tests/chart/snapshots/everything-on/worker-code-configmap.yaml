@@ -1,11 +1,11 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: orders-consumer-handler-code
+  name: orders-worker-code
   annotations:
     example.com/owner: orders
   labels:
-    app.kubernetes.io/component: consumer
+    app.kubernetes.io/component: worker-code
     app.kubernetes.io/instance: release-name
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: messaging
@@ -14,8 +14,14 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
 data:
-  orders.py: |
+  fb38d0df-orders.py: |
     from rabbitmq_workers import Message
+
+
+    def read(start=1):
+        while True:
+            yield f"order {start}"
+            start += 1
 
 
     def handle(messages: list[Message]) -> None:

@@ -1,5 +1,5 @@
-apiVersion: policy/v1
-kind: PodDisruptionBudget
+apiVersion: v1
+kind: ServiceAccount
 metadata:
   name: release-name-rabbitmq-workers-mails
   labels:
@@ -10,10 +10,4 @@ metadata:
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      app.kubernetes.io/component: mails
-      app.kubernetes.io/instance: release-name
-      app.kubernetes.io/name: rabbitmq-workers
+automountServiceAccountToken: false
