@@ -15,12 +15,10 @@ Computes what the templates share, once per render, and stores it in the root co
   rabbitmq                the plugins and settings that RabbitMQ has; loaded on demand
   memory                  {limit, watermark}: bytes as strings; empty if unknown
   workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
-  codeFiles, codeChecksum workerDefaults.code.files, and its SHA-256
+  codeFiles               workerDefaults.code.files
   installer               {component, hasArchive, checksum}; empty if no worker installs packages at start-up
-  packageIndex            {url, existingSecret}: where those come from
   queuesWithNulls         `queues` as given: a null there removes a limit of `queueDefaults`
   consumers               the consumers of each queue, by queue name
-  missingImage            what to set, if nodes cannot pull the worker image
   queueVhosts             the virtual host of each worker queue, by queue name
   credentials             the data of the broker's Secret; empty with an existing Secret
   connection              how the workers reach the broker, see below
@@ -41,6 +39,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- $_ := set .facts "queuesWithNulls" (deepCopy .Values.queues) -}}
 {{- include "rabbitmq-workers.values.dropNulls" . -}}
 {{- include "rabbitmq-workers.values.evaluateNames" . -}}
+
 {{- include "rabbitmq-workers.facts.liveStatefulSet" . -}}
 {{- include "rabbitmq-workers.facts.labels" . -}}
 {{- include "rabbitmq-workers.facts.listeners" . -}}
@@ -48,15 +47,19 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.tls" . -}}
 {{- include "rabbitmq-workers.facts.memory" . -}}
 {{- $_ := set .facts "version" (include "rabbitmq-workers.broker.version" .) -}}
-{{- include "rabbitmq-workers.facts.code" . -}}
+
+{{- $_ := set .facts "codeFiles" (.Values.workerDefaults.code.files | default dict) -}}
 {{- include "rabbitmq-workers.facts.workers" . -}}
+{{- include "rabbitmq-workers.facts.queueVhosts" . -}}
+{{- $_ := set .facts "scaler" (include "rabbitmq-workers.needsScalerUser" . | empty | not) -}}
 {{- include "rabbitmq-workers.facts.installer" . -}}
 {{- include "rabbitmq-workers.facts.consumers" . -}}
-{{- include "rabbitmq-workers.facts.missingImage" . -}}
+
 {{- include "rabbitmq-workers.facts.credentials" . -}}
 {{- include "rabbitmq-workers.facts.connection" . -}}
 {{- include "rabbitmq-workers.facts.externalPorts" . -}}
 {{- include "rabbitmq-workers.facts.clientTls" . -}}
+
 {{- if .Values.broker.enabled -}}
 {{- include "rabbitmq-workers.facts.users" . -}}
 {{- include "rabbitmq-workers.facts.queues" . -}}
@@ -65,7 +68,6 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.topology" . -}}
 {{- include "rabbitmq-workers.facts.permissions" . -}}
 {{- end -}}
-{{- range .facts.workers }}{{ include "rabbitmq-workers.worker.settings" . }}{{ end -}}
 {{- end -}}
 {{- end -}}
 

@@ -102,22 +102,11 @@ Usage: dict "path" PATH "labels" MAP
 `helm lint` and `helm template` still succeed.
 */}}
 {{- define "rabbitmq-workers.checks.image" -}}
-{{- with .facts.missingImage }}
+{{- with include "rabbitmq-workers.missingImage" . }}
 {{- if include "rabbitmq-workers.lookup.hasCluster" $ }}
 - {{ . }}
 {{- end }}
 {{- end }}
-{{- end -}}
-
-{{/* Sets `.facts.missingImage`. In a clone, a tag, digest or repository may come without a registry. */}}
-{{- define "rabbitmq-workers.facts.missingImage" -}}
-{{- range .facts.workers -}}
-{{- if not (or (not .hasImage) (dig "image" "repository" "" .own) (contains "/" .image) (eq .pullPolicy "Never")) -}}
-{{- $_ := set $.facts "missingImage" (print
-      "workerDefaults.image.registry is empty, so nodes cannot pull " .image ": set that value, "
-      "or load the image onto every node and set workerDefaults.image.pullPolicy to Never, or remove workerDefaults.image to run without one") -}}
-{{- end -}}
-{{- end -}}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.noBroker" -}}

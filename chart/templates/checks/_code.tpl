@@ -38,7 +38,7 @@ syntax check's. A template can't compress, so text that usually compresses badly
 
 {{/* Never prints the URL, which may hold a password. */}}
 {{- define "rabbitmq-workers.checks.packageIndex" -}}
-{{- $index := .facts.packageIndex }}
+{{- $index := .Values.workerDefaults.packageIndex }}
 {{- if and $index.url (not (regexMatch "^https?://[^/@\\s]+(/\\S*)?$" $index.url)) }}
 - workerDefaults.packageIndex.url is not an http:// or https:// URL without a login: use one such as https://packages.example.com/simple, and put the login in workerDefaults.packageIndex.existingSecret
 {{- end }}

@@ -190,7 +190,7 @@ WARNING: queues.{{ $name }}.{{ $key }} has no effect, since no consumer lists {{
 {{- if .Values.audit }}
 WARNING: audit is true: the workers log the id of every message. Turn it off in production.
 {{- end }}
-{{- with .facts.missingImage }}
+{{- with include "rabbitmq-workers.missingImage" . }}
 WARNING: {{ . }}.
 {{- end }}
 {{- range .facts.workers }}

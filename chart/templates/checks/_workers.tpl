@@ -5,7 +5,7 @@
 {{- end }}
 {{- end }}
 {{- range $worker := .facts.workers }}
-{{- range $about := list "ownKeys" "worker" "user" .role "autoscaling" }}
+{{- range $about := list "ownKeys" "workerName" "workerQueues" "workerMounts" "disruptionBudget" "user" .role "autoscaling" }}
 {{- include (printf "rabbitmq-workers.checks.%s" $about) $worker | replace "$worker" $worker.path }}
 {{- end }}
 {{- end }}
@@ -44,7 +44,7 @@
 {{- end }}
 {{- end -}}
 
-{{- define "rabbitmq-workers.checks.worker" -}}
+{{- define "rabbitmq-workers.checks.workerName" -}}
 {{- $name := include "rabbitmq-workers.componentName" . }}
 {{- if eq .kind "Job" }}{{ $name = printf "%s-12345678" $name }}{{ end }}
 {{- /* Kubernetes adds 11 characters to the name of a CronJob. */}}
@@ -59,8 +59,10 @@
 {{- if gt (len $name) $longest }}
 - $worker: {{ $name }} has {{ len $name }} characters, but the limit is {{ $longest }}: shorten the name or set fullnameOverride
 {{- end }}
-{{- with .values }}
-{{- range $.queues }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks.workerQueues" -}}
+{{- range .queues }}
 {{- $path := eq $.role "producer" | ternary "queue is" "queues has" }}
 {{- if hasPrefix "amq." . }}
 - $worker.{{ $path }} {{ . }}: names that begin with amq. are reserved by RabbitMQ
@@ -68,24 +70,30 @@
 - $worker.{{ $path }} {{ . }}, which is tests.queue: `helm test` would take your messages; give it a queue of its own
 {{- end }}
 {{- end }}
-{{- range $.queues }}{{ include "rabbitmq-workers.checks.vhost" (dict "worker" $ "queue" .) }}{{ end }}
-{{- if or .extraVolumes .extraVolumeMounts }}
-{{- with (include "rabbitmq-workers.worker.template" $ | fromYaml).spec }}
+{{- range .queues }}{{ include "rabbitmq-workers.checks.vhost" (dict "worker" $ "queue" .) }}{{ end }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks.workerMounts" -}}
+{{- if or .values.extraVolumes .values.extraVolumeMounts }}
+{{- $template := include "rabbitmq-workers.worker.template" . | fromYaml }}
+{{- with $template.spec }}
 {{- include "rabbitmq-workers.checks.mounts" (dict "pod" . "claims" list) }}
 {{- end }}
 {{- end }}
-{{- /* Reports a budget that is invalid or blocks every drain. */}}
-{{- $replicas := eq .autoscaling.type "none" | ternary (int .replicas) 0 }}
-{{- with .podDisruptionBudget }}
+{{- end -}}
+
+{{/* Reports a budget that is invalid or blocks every drain. */}}
+{{- define "rabbitmq-workers.checks.disruptionBudget" -}}
+{{- $replicas := eq .values.autoscaling.type "none" | ternary (int .values.replicas) 0 }}
+{{- with .values.podDisruptionBudget }}
 {{- if .enabled }}
-{{- $fewest := toString .minAvailable }}
-{{- if not (or $fewest (toString .maxUnavailable)) }}
+{{- $minAvailable := toString .minAvailable }}
+{{- if not (or $minAvailable (toString .maxUnavailable)) }}
 - $worker.podDisruptionBudget.minAvailable and $worker.podDisruptionBudget.maxUnavailable are both empty: set one of them
-{{- else if eq $fewest "100%" }}
+{{- else if eq $minAvailable "100%" }}
 - $worker.podDisruptionBudget.minAvailable is 100%: this blocks node drains; lower it
-{{- else if and $replicas (regexMatch "^[0-9]+$" $fewest) (ge (int $fewest) $replicas) }}
-- $worker.podDisruptionBudget.minAvailable is {{ $fewest }}, with $worker.replicas {{ $replicas }}: this blocks node drains; lower it or add replicas
-{{- end }}
+{{- else if and $replicas (regexMatch "^[0-9]+$" $minAvailable) (ge (int $minAvailable) $replicas) }}
+- $worker.podDisruptionBudget.minAvailable is {{ $minAvailable }}, with $worker.replicas {{ $replicas }}: this blocks node drains; lower it or add replicas
 {{- end }}
 {{- end }}
 {{- end }}
@@ -112,7 +120,7 @@
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.producer" -}}
-{{- $body := int64 .settings.MQ_MAX_BODY }}
+{{- $body := include "rabbitmq-workers.bytes" .values.maxBody | int64 }}
 {{- with .root.Values.broker }}
 {{- if and .enabled (gt $body 16777216) (not (contains "max_message_size" (print .extraConfig .advancedConfig))) }}
 - $worker.maxBody is {{ include "rabbitmq-workers.text" $.values.maxBody }}, but the broker accepts at most 16Mi: add `max_message_size = {{ $body }}` to broker.extraConfig

@@ -59,7 +59,8 @@ MQ_SOURCE: ""
 MQ_CHECKPOINT_FILE: ""
 MQ_HANDLER: ""
 MQ_DEDUP: ""
-{{- range $name, $value := pick .settings "MQ_SECRETS_DIR" "MQ_CONNECT_TIMEOUT" "MQ_HEARTBEAT" }}
+{{- $settings := include "rabbitmq-workers.worker.settings" . | fromYaml }}
+{{- range $name, $value := pick $settings "MQ_SECRETS_DIR" "MQ_CONNECT_TIMEOUT" "MQ_HEARTBEAT" }}
 {{- if not (hasKey $.values.env $name) }}
 {{ $name }}: {{ quote $value }}
 {{- end }}

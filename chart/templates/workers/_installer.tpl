@@ -3,22 +3,6 @@ A worker without an image starts from the Python image, and an init container in
 same container installs the requirements.txt of workerDefaults.code.files, with or without an image.
 */}}
 
-{{/* Prints "true" unless the worker's image is the placeholder that a clone of the chart has. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.worker.hasImage" -}}
-{{- with .values.image -}}
-{{- $isChanged := or .registry .tag .digest (ne .repository "rabbitmq-workers") (eq .pullPolicy "Never") -}}
-{{- if or $isChanged $.root.Values.global.imageRegistry }}true{{ end -}}
-{{- end -}}
-{{- end -}}
-
-{{/* Sets `.facts.codeFiles`, `codeChecksum` and `packageIndex`. */}}
-{{- define "rabbitmq-workers.facts.code" -}}
-{{- $files := .Values.workerDefaults.code.files | default dict -}}
-{{- $_ := set .facts "codeFiles" $files -}}
-{{- $_ := set .facts "codeChecksum" (toJson $files | sha256sum) -}}
-{{- $_ := set .facts "packageIndex" .Values.workerDefaults.packageIndex -}}
-{{- end -}}
-
 {{/* Sets `.facts.installer` if a worker needs it: {component, hasArchive, checksum}, where `component` is one such worker. */}}
 {{- define "rabbitmq-workers.facts.installer" -}}
 {{- $installer := dict -}}
@@ -38,29 +22,29 @@ same container installs the requirements.txt of workerDefaults.code.files, with 
 
 {{/* The variables that lead a worker to its code and packages, as JSON. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.installer.paths" -}}
+{{- $folders := list -}}
+{{- if .root.facts.codeFiles }}{{ $folders = append $folders "/src" }}{{ end -}}
+{{- if and .hasImage .installs }}{{ $folders = append $folders "/opt/packages/site-packages" }}{{ end -}}
+
 {{- $env := dict -}}
-{{- $paths := list -}}
-{{- if .root.facts.codeFiles }}{{ $paths = append $paths "/src" }}{{ end -}}
-{{- if and .hasImage .installs }}{{ $paths = append $paths "/opt/packages/site-packages" }}{{ end -}}
-{{- if or $paths (not .hasImage) }}{{ $_ := set $env "PYTHONPATH" (append $paths "/app" | join ":") }}{{ end -}}
+{{- if or $folders (not .hasImage) -}}
+{{- $_ := set $env "PYTHONPATH" (append $folders "/app" | join ":") -}}
+{{- end -}}
 {{- if not .hasImage -}}
 {{- $_ := set $env "PATH" "/opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" -}}
 {{- /* The Python image has no bytecode and is read-only. With this, a pod compiles each module once. */ -}}
 {{- $_ := set $env "PYTHONPYCACHEPREFIX" "/opt/packages/bytecode" -}}
 {{- end -}}
-{{- toJson $env -}}
-{{- end -}}
 
-{{/* Those paths that the worker's `env` sets too, joined, as JSON. Usage: dict "worker" SCOPE "paths" MAP */}}
-{{- define "rabbitmq-workers.installer.joinedPaths" -}}
-{{- $joined := dict -}}
-{{- if or .worker.root.facts.codeFiles (not .worker.hasImage) -}}
-{{- range $name, $ours := pick .paths "PATH" "PYTHONPATH" -}}
-{{- $own := get $.worker.values.env $name -}}
-{{- if and $own (kindIs "string" $own) }}{{ $_ := set $joined $name (printf "%s:%s" $own $ours) }}{{ end -}}
+{{- /* The worker's own search path comes before ours. Anything else that it sets replaces ours. */ -}}
+{{- range $name, $own := pick .values.env "PATH" "PYTHONPATH" "PYTHONPYCACHEPREFIX" -}}
+{{- if and (hasKey $env $name) (hasSuffix "PATH" $name) (kindIs "string" $own) $own -}}
+{{- $_ := set $env $name (printf "%s:%s" $own (get $env $name)) -}}
+{{- else -}}
+{{- $_ := unset $env $name -}}
 {{- end -}}
 {{- end -}}
-{{- toJson $joined -}}
+{{- toJson $env -}}
 {{- end -}}
 
 {{/* The init container. It has the worker's variables and mounts, which may hold a proxy or a CA. Usage: SCOPE */}}
@@ -68,9 +52,10 @@ same container installs the requirements.txt of workerDefaults.code.files, with 
 {{- $command := list "python3" "-I" "/installer/install.py" "/opt/packages" -}}
 {{- if not .hasImage }}{{ $command = append $command "--workers" }}{{ end -}}
 {{- if hasKey .root.facts.codeFiles "requirements.txt" }}{{ $command = append $command "--requirements=/src/requirements.txt" }}{{ end -}}
+
 {{- $env := dict -}}
-{{- with .root.facts.packageIndex.url }}{{ $_ := set $env "PIP_INDEX_URL" . }}{{ end -}}
-{{- with .root.facts.packageIndex.existingSecret -}}
+{{- with .root.Values.workerDefaults.packageIndex.url }}{{ $_ := set $env "PIP_INDEX_URL" . }}{{ end -}}
+{{- with .root.Values.workerDefaults.packageIndex.existingSecret -}}
 {{- $_ := set $env "INDEX_USERNAME" (dict "secretKeyRef" (dict "name" . "key" "username")) -}}
 {{- $_ := set $env "INDEX_PASSWORD" (dict "secretKeyRef" (dict "name" . "key" "password")) -}}
 {{- end -}}

@@ -35,8 +35,8 @@ updates environment variables.
 {{- end -}}
 {{- end -}}
 
-{{/* A worker's volumes. Each file in `login` is named after the variable it provides. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.worker.volumes" -}}
+{{/* The volume with a worker's login. Each file is named after the variable it provides. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.loginVolume" -}}
 - name: login
   projected:
     sources:
@@ -81,32 +81,6 @@ updates environment variables.
       {{- end }}
       {{- end }}
       {{- end }}
-{{- with .root.facts.clientTls.sources }}
-- name: broker-tls
-  projected:
-    sources:
-      {{- toYaml . | nindent 6 }}
-{{- end }}
-{{- with .root.facts.codeFiles }}
-- name: code-files
-  configMap:
-    name: {{ $.root.facts.fullname }}-worker-code
-    {{- include "rabbitmq-workers.codeFiles.items" . | nindent 4 }}
-{{- end }}
-{{- if .installs }}
-- name: installer
-  configMap:
-    name: {{ .root.facts.fullname }}-worker-installer
-- name: packages
-  emptyDir: {}
-{{- end }}
-{{- if not (include "rabbitmq-workers.hasOwnTmp" .) }}
-- name: temporary
-  emptyDir: {}
-{{- end }}
-{{- with .values.extraVolumes }}
-{{ include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) }}
-{{- end }}
 {{- end -}}
 
 {{/*

@@ -1,22 +1,27 @@
-{{/*
-A worker's pod template. Most volumes are owned by root, so a checkpoint volume needs fsGroup. On OpenShift the values
-set no group, and the namespace provides one. Usage: SCOPE
-*/}}
+{{/* A worker's pod template. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.template" -}}
 {{- $name := include "rabbitmq-workers.componentName" . -}}
-{{- $fingerprints := dict "configmap" .settings "address" (include "rabbitmq-workers.worker.address" .) -}}
-{{- if .root.facts.codeFiles }}{{ $_ := set $fingerprints "code-files" .root.facts.codeChecksum }}{{ end -}}
+{{- $scope := merge (dict "environment" (include "rabbitmq-workers.worker.environment" (merge (dict "configMap" $name) .))) . -}}
+
+{{- $fingerprints := dict
+      "configmap" (include "rabbitmq-workers.worker.settings" .)
+      "address" (include "rabbitmq-workers.worker.address" .) -}}
+{{- with .root.facts.codeFiles }}{{ $_ := set $fingerprints "code-files" . }}{{ end -}}
 {{- if not .hasImage }}{{ $_ := set $fingerprints "installer" .root.facts.installer.checksum }}{{ end -}}
+
+{{- /* Most volumes belong to root, so a checkpoint needs fsGroup. On OpenShift the namespace provides the group. */ -}}
 {{- $context := merge (dict) .values.podSecurityContext -}}
 {{- if and (eq .resume "volume") $context.runAsGroup -}}
 {{- $context = merge $context (dict "fsGroup" $context.runAsGroup "fsGroupChangePolicy" "OnRootMismatch") -}}
 {{- end -}}
-{{- $environment := include "rabbitmq-workers.worker.environment" (merge (dict "configMap" $name) .) -}}
-{{- $scope := merge (dict "environment" $environment) . -}}
+
 metadata:
   {{- include "rabbitmq-workers.podMetadata" (merge (dict "fingerprints" $fingerprints) .) | nindent 2 }}
 spec:
   {{- include "rabbitmq-workers.podSpec" (merge (dict "podSecurityContext" $context) .) | nindent 2 }}
+  {{- if .isJob }}
+  restartPolicy: OnFailure
+  {{- end }}
   initContainers:
     {{- /* These come first, because the worker may reach the broker through a sidecar. */}}
     {{- with .values.extraInitContainers }}
@@ -27,7 +32,7 @@ spec:
     {{- end }}
     - name: wait-for-broker
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "wait") $scope) | nindent 6 }}
-  {{- with .root.facts.missingImage }}
+  {{- with include "rabbitmq-workers.missingImage" .root }}
   # WARNING: {{ . }}.
   {{- end }}
   containers:
@@ -59,16 +64,6 @@ spec:
     {{- end }}
 {{- end -}}
 
-{{/* The spec of a producer's Job. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.worker.jobSpec" -}}
-{{- $template := include "rabbitmq-workers.worker.template" . | fromYaml -}}
-{{- $_ := set $template.spec "restartPolicy" "OnFailure" -}}
-completions: {{ int .values.replicas }}
-parallelism: {{ int .values.replicas }}
-template:
-  {{- toYaml $template | nindent 2 }}
-{{- end -}}
-
 {{/* The fields that all containers in a worker's pod share. Usage: SCOPE ["configMap" NAME] ["env" MAP] */}}
 {{- define "rabbitmq-workers.worker.environment" -}}
 {{- if or .configMap .values.existingSecret .values.envFrom }}
@@ -86,11 +81,7 @@ envFrom:
   {{- end }}
 {{- end }}
 {{- $paths := include "rabbitmq-workers.installer.paths" . | fromJson }}
-{{- $joined := dict }}
-{{- if or .values.env.PATH .values.env.PYTHONPATH }}
-{{- $joined = include "rabbitmq-workers.installer.joinedPaths" (dict "worker" . "paths" $paths) | fromJson }}
-{{- end }}
-{{ include "rabbitmq-workers.env" (list .root.facts.clientTls.env $paths .values.env $joined .env) }}
+{{ include "rabbitmq-workers.env" (list .root.facts.clientTls.env .values.env $paths .env) }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
 {{- end -}}
 
@@ -136,4 +127,35 @@ volumeMounts:
   {{- with .values.extraVolumeMounts }}
   {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 2 }}
   {{- end }}
+{{- end -}}
+
+{{/* The volumes that a worker shares with the pod of `helm test`. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.volumes" -}}
+{{ include "rabbitmq-workers.worker.loginVolume" . }}
+{{- with .root.facts.clientTls.sources }}
+- name: broker-tls
+  projected:
+    sources:
+      {{- toYaml . | nindent 6 }}
+{{- end }}
+{{- with .root.facts.codeFiles }}
+- name: code-files
+  configMap:
+    name: {{ $.root.facts.fullname }}-worker-code
+    {{- include "rabbitmq-workers.codeFiles.items" . | nindent 4 }}
+{{- end }}
+{{- if .installs }}
+- name: installer
+  configMap:
+    name: {{ .root.facts.fullname }}-worker-installer
+- name: packages
+  emptyDir: {}
+{{- end }}
+{{- if not (include "rabbitmq-workers.hasOwnTmp" .) }}
+- name: temporary
+  emptyDir: {}
+{{- end }}
+{{- with .values.extraVolumes }}
+{{ include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) }}
+{{- end }}
 {{- end -}}

@@ -1,61 +1,58 @@
-{{/* Sets a worker's `settings`, its environment variables. Usage: SCOPE */}}
+{{/* The data of a worker's ConfigMap. toJson keeps large numbers from printing as 1e+06. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.settings" -}}
-{{- with .values -}}
-{{- /* MQ_SHUTDOWN_TIMEOUT leaves 5 seconds for a clean exit. MQ_REFUSAL_GRACE outlasts a password rotation, which reaches
-       brokers and workers at different times. */ -}}
-{{- $settings := dict
-      "MQ_APP_ID" $.root.Release.Name
-      "MQ_AUDIT" $.root.Values.audit
-      "MQ_SHUTDOWN_TIMEOUT" (sub .terminationGracePeriodSeconds 5)
-      "MQ_REFUSAL_GRACE" 180
-      "MQ_SECRETS_DIR" "/run/secrets/rabbitmq"
-      "MQ_HEALTH_PORT" 8080
-      "MQ_LOG_LEVEL" .logLevel
-      "MQ_LOG_FORMAT" .logFormat
-      "MQ_TRACE" .trace
-      "MQ_HEARTBEAT" .heartbeatSeconds
-      "MQ_CONNECT_TIMEOUT" .connectTimeoutSeconds -}}
-{{- $own := dict -}}
-{{- $unlessEmpty := dict -}}
-{{- if eq $.role "consumer" -}}
-{{- $own = dict
-      "MQ_POOL" .pool
-      "MQ_HANDLER" .handler
-      "MQ_BATCH_WAIT" .batchWaitSeconds -}}
-{{- $unlessEmpty = dict
-      "MQ_CONCURRENCY" .concurrency
-      "MQ_PREFETCH" .prefetch
-      "MQ_BATCH" .batch
-      "MQ_HANDLER_TIMEOUT" .handlerTimeoutSeconds
-      "MQ_DEDUP" .dedup -}}
-{{- else -}}
-{{- $own = dict
-      "MQ_RATE" .rate
-      "MQ_SOURCE" .source
-      "MQ_MAX_UNCONFIRMED" .maxUnconfirmed
-      "MQ_MAX_BODY" (include "rabbitmq-workers.bytes" .maxBody) -}}
-{{- /* Named after the worker, because two workers may share a claim. */ -}}
-{{- $unlessEmpty = dict "MQ_CHECKPOINT_FILE" (empty $.resume | ternary "" (printf "/var/lib/workers/%s.json" $.component)) -}}
-{{- end -}}
-{{- range $name, $value := $unlessEmpty }}{{ if $value }}{{ $_ := set $own $name $value }}{{ end }}{{ end -}}
-{{- range $name, $value := include "rabbitmq-workers.worker.queueVariables" $ | fromYaml }}{{ $_ := set $own $name $value }}{{ end -}}
-{{- range $name, $value := $own }}{{ $_ := set $settings $name $value }}{{ end -}}
-{{- range $name, $value := $settings }}{{ if not (kindIs "string" $value) }}{{ $_ := set $settings $name (toJson $value) }}{{ end }}{{ end -}}
-{{- $_ := set $ "settings" $settings -}}
-{{- end -}}
-{{- end -}}
-
-{{/* Prints the variables that name a worker's queues, as YAML. `workers wait` waits for MQ_QUEUE. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.worker.queueVariables" -}}
+{{- $values := .values -}}
+MQ_APP_ID: {{ quote .root.Release.Name }}
+MQ_AUDIT: {{ quote .root.Values.audit }}
+MQ_LOG_LEVEL: {{ quote $values.logLevel }}
+MQ_LOG_FORMAT: {{ quote $values.logFormat }}
+MQ_TRACE: {{ quote $values.trace }}
+MQ_HEALTH_PORT: "8080"
+{{- /* Leaves 5 seconds for a clean exit. */}}
+MQ_SHUTDOWN_TIMEOUT: {{ sub $values.terminationGracePeriodSeconds 5 | quote }}
+MQ_SECRETS_DIR: /run/secrets/rabbitmq
+MQ_HEARTBEAT: {{ toJson $values.heartbeatSeconds | quote }}
+MQ_CONNECT_TIMEOUT: {{ toJson $values.connectTimeoutSeconds | quote }}
+{{- /* Outlasts a password rotation, which reaches brokers and workers at different times. */}}
+MQ_REFUSAL_GRACE: "180"
+{{- /* `workers wait` waits for this queue. */}}
 {{- if eq (len .queues) 1 }}
-MQ_QUEUE: {{ first .queues | toJson }}
+MQ_QUEUE: {{ first .queues | quote }}
 {{- end }}
-{{- if eq .role "consumer" }}
-{{- $byQueue := dict }}
+
+{{- if eq .role "producer" }}
+MQ_SOURCE: {{ quote $values.source }}
+MQ_RATE: {{ toJson $values.rate | quote }}
+MQ_MAX_UNCONFIRMED: {{ toJson $values.maxUnconfirmed | quote }}
+MQ_MAX_BODY: {{ include "rabbitmq-workers.bytes" $values.maxBody | quote }}
+{{- /* Named after the worker, because two workers may share a claim. */}}
+{{- if .resume }}
+MQ_CHECKPOINT_FILE: /var/lib/workers/{{ .component }}.json
+{{- end }}
+
+{{- else }}
+{{- $queues := dict }}
 {{- range .queues }}
-{{- $_ := set $byQueue . (include "rabbitmq-workers.worker.queueEntry" (dict "worker" $ "name" .) | fromJson) }}
+{{- $_ := set $queues . (include "rabbitmq-workers.worker.queueEntry" (dict "worker" $ "name" .) | fromJson) }}
 {{- end }}
-MQ_QUEUES: {{ toJson $byQueue | toJson }}
+MQ_QUEUES: {{ toJson $queues | quote }}
+MQ_HANDLER: {{ quote $values.handler }}
+MQ_POOL: {{ quote $values.pool }}
+MQ_BATCH_WAIT: {{ toJson $values.batchWaitSeconds | quote }}
+{{- with $values.concurrency }}
+MQ_CONCURRENCY: {{ toJson . | quote }}
+{{- end }}
+{{- with $values.prefetch }}
+MQ_PREFETCH: {{ toJson . | quote }}
+{{- end }}
+{{- with $values.batch }}
+MQ_BATCH: {{ toJson . | quote }}
+{{- end }}
+{{- with $values.handlerTimeoutSeconds }}
+MQ_HANDLER_TIMEOUT: {{ toJson . | quote }}
+{{- end }}
+{{- with $values.dedup }}
+MQ_DEDUP: {{ quote . }}
+{{- end }}
 {{- end }}
 {{- end -}}
 

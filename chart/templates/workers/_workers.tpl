@@ -13,7 +13,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   kind                Deployment, Job or CronJob
   isJob               whether it stops when its source ends
   resume              where a producer stores its checkpoint: pod, volume or empty
-  settings            its environment variables, as strings; added once the queues are described
 */}}
 {{- define "rabbitmq-workers.facts.workers" -}}
 {{- $workers := list
@@ -22,51 +21,86 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- range $name, $own := .Values.workers -}}
 {{- $workers = append $workers (dict "root" $ "component" $name "path" (printf "workers.%s" $name) "role" $own.role "own" $own) -}}
 {{- end -}}
+
+{{- $enabled := list -}}
 {{- range $workers -}}
 {{- include "rabbitmq-workers.worker.mergeValues" . -}}
-{{- $_ := set . "queues" (.values.queues | default (list .values.queue)) -}}
+{{- if .values.enabled }}{{ $enabled = append $enabled . }}{{ end -}}
 {{- end -}}
-{{- $running := list -}}
-{{- $queues := dict -}}
-{{- $scaled := false -}}
-{{- $noVhost := .Values.broker.enabled | ternary "/" "" -}}
-{{- /* NAME.dead is in the virtual host of NAME. */ -}}
-{{- $dead := dict -}}
-{{- range $name, $_ := .Values.queues }}{{ $_ := set $dead (printf "%s.dead" $name) .vhost }}{{ end -}}
-{{- range $workers -}}
-{{- if and .values.enabled .values.vhost $.Values.broker.enabled -}}
-{{- $vhost := .values.vhost -}}
-{{- range .queues }}{{ $_ := set $dead (printf "%s.dead" .) $vhost }}{{ end -}}
+
+{{- range $enabled -}}
+{{- include "rabbitmq-workers.worker.describe" . -}}
 {{- end -}}
+{{- $_ := set .facts "workers" $enabled -}}
 {{- end -}}
-{{- range $worker := $workers -}}
-{{- with .values -}}
-{{- if .enabled -}}
-{{- $image := dict "root" $ "image" .image "tag" $.Chart.Version -}}
-{{- $hasImage := not (empty (include "rabbitmq-workers.worker.hasImage" $worker)) -}}
-{{- if not $hasImage }}{{ $image = dict "root" $ "image" $.Values.reconciler.image "tag" (include "rabbitmq-workers.pythonTag" $) }}{{ end -}}
-{{- /* A worker's own existingSecret may hold the shared login. */ -}}
-{{- $user := .user | default "worker" -}}
-{{- $queue := first $worker.queues -}}
-{{- $vhost := .vhost | default (get $.Values.queues $queue | default dict).vhost | default (get $dead $queue) | default $noVhost -}}
-{{- range $worker.queues }}{{ $_ := set $queues . (get $queues . | default $vhost) }}{{ end -}}
-{{- $kind := .kind | default "Deployment" -}}
-{{- $worker = merge (dict
-      "vhost" $vhost
-      "user" $user
-      "image" (include "rabbitmq-workers.image" $image)
-      "pullPolicy" $image.image.pullPolicy
+
+{{/* Adds the fields that follow from a worker's values alone. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.describe" -}}
+{{- $image := .values.image -}}
+{{- $defaultTag := .root.Chart.Version -}}
+
+{{- /* A clone of the chart has only a placeholder, so its workers start from the Python image. */ -}}
+{{- $isPlaceholder := and (eq $image.repository "rabbitmq-workers") (not (or $image.registry $image.tag $image.digest)) -}}
+{{- $hasImage := or (not $isPlaceholder) (eq $image.pullPolicy "Never") (not (empty .root.Values.global.imageRegistry)) -}}
+{{- if not $hasImage -}}
+{{- $image = .root.Values.reconciler.image -}}
+{{- $defaultTag = include "rabbitmq-workers.pythonTag" . -}}
+{{- end -}}
+
+{{- $kind := .values.kind | default "Deployment" -}}
+{{- $_ := merge . (dict
+      "queues" (.values.queues | default (list .values.queue))
+      "user" (.values.user | default "worker")
+      "image" (include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" $defaultTag))
+      "pullPolicy" $image.pullPolicy
       "hasImage" $hasImage
-      "installs" (or (not $hasImage) (hasKey $.facts.codeFiles "requirements.txt"))
+      "installs" (or (not $hasImage) (hasKey .root.facts.codeFiles "requirements.txt"))
       "kind" $kind
       "isJob" (ne $kind "Deployment")
-      "resume" (dig "resume" "type" "" . | replace "none" "")) $worker -}}
-{{- $running = append $running $worker -}}
-{{- if and (eq .autoscaling.type "keda") (not .autoscaling.keda.authentication) }}{{ $scaled = $.Values.broker.enabled }}{{ end -}}
+      "resume" (dig "resume" "type" "" .values | replace "none" "")) -}}
+{{- end -}}
+
+{{/* Sets each worker's `vhost`, and `.facts.queueVhosts`. If two workers disagree about a queue, the checks report it. */}}
+{{- define "rabbitmq-workers.facts.queueVhosts" -}}
+{{- /* NAME.dead is in the virtual host of NAME. */ -}}
+{{- $deadVhosts := dict -}}
+{{- range $name, $queue := .Values.queues -}}
+{{- $_ := set $deadVhosts (printf "%s.dead" $name) $queue.vhost -}}
+{{- end -}}
+{{- range $worker := .facts.workers -}}
+{{- if and .values.vhost $.Values.broker.enabled -}}
+{{- range .queues }}{{ $_ := set $deadVhosts (printf "%s.dead" .) $worker.values.vhost }}{{ end -}}
 {{- end -}}
 {{- end -}}
+
+{{- $default := .Values.broker.enabled | ternary "/" "" -}}
+{{- $vhosts := dict -}}
+{{- range .facts.workers -}}
+{{- $name := first .queues -}}
+{{- $queue := get $.Values.queues $name | default dict -}}
+{{- $vhost := or .values.vhost $queue.vhost (get $deadVhosts $name) $default -}}
+{{- $_ := set . "vhost" $vhost -}}
+{{- range .queues }}{{ $_ := set $vhosts . (get $vhosts . | default $vhost) }}{{ end -}}
 {{- end -}}
-{{- $_ := set .facts "workers" $running -}}
-{{- $_ := set .facts "queueVhosts" $queues -}}
-{{- $_ := set .facts "scaler" $scaled -}}
+{{- $_ := set .facts "queueVhosts" $vhosts -}}
+{{- end -}}
+
+{{/* Prints "true" if KEDA logs in with the chart's monitoring user. Usage: root */}}
+{{- define "rabbitmq-workers.needsScalerUser" -}}
+{{- range .facts.workers -}}
+{{- $autoscaling := .values.autoscaling -}}
+{{- if and $.Values.broker.enabled (eq $autoscaling.type "keda") (not $autoscaling.keda.authentication) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Prints what to set if nodes cannot pull the shared image. In a clone, a tag or digest may lack a registry. Usage: root */}}
+{{- define "rabbitmq-workers.missingImage" -}}
+{{- $image := "" -}}
+{{- range .facts.workers -}}
+{{- $isShared := and .hasImage (not .own.image) -}}
+{{- if and $isShared (not (contains "/" .image)) (ne .pullPolicy "Never") }}{{ $image = .image }}{{ end -}}
+{{- end -}}
+{{- with $image -}}
+workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that value, or load the image onto every node and set workerDefaults.image.pullPolicy to Never, or remove workerDefaults.image to run without one
+{{- end -}}
 {{- end -}}

@@ -6,7 +6,5 @@ kind: ConfigMap
 metadata:
   {{- include "rabbitmq-workers.metadata" . | nindent 2 }}
 data:
-  {{- range $name, $value := .settings }}
-  {{ $name }}: {{ quote $value }}
-  {{- end }}
+  {{- include "rabbitmq-workers.worker.settings" . | nindent 2 }}
 {{- end }}

@@ -8,11 +8,14 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .values.annotations) .) | nindent 2 }}
 spec:
   schedule: {{ quote .values.schedule }}
-  timeZone: {{ .values.timeZone | default "Etc/UTC" | quote }}
+  timeZone: {{ quote .values.timeZone }}
   {{- /* While the broker is down, runs would pile up and then all publish at once. */}}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      {{- include "rabbitmq-workers.worker.jobSpec" . | nindent 6 }}
+      completions: {{ int .values.replicas }}
+      parallelism: {{ int .values.replicas }}
+      template:
+        {{- include "rabbitmq-workers.worker.template" . | nindent 8 }}
 {{- end }}
 {{- end }}

@@ -20,8 +20,8 @@ spec:
         metadata:
           annotations:
             checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-            checksum/code-files: 7cb911dd4225860fb6d26bd67e4f33eae2ce36b67e7eadc127eab8eabbe43c47
-            checksum/configmap: 732d16aa516da241f7d8bc285b8b76c537ee297e597f45062e13cf550640755e
+            checksum/code-files: d5d9008b9b95e680dabf33575de8310701f42289a7ef730ab3951d2a14b2e728
+            checksum/configmap: 2162ebf38a9705de3f103fe9f9513361505853056265bbf5e7dc8b48c472566c
             checksum/installer: '<masked>'
           labels:
             app.kubernetes.io/component: report

@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-backfill-82e12dce
+  name: release-name-rabbitmq-workers-backfill-6075bdfe
   labels:
     app.kubernetes.io/component: backfill
     app.kubernetes.io/instance: release-name
