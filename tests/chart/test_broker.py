@@ -46,7 +46,7 @@ def topology(release: Release) -> dict[str, Any]:
         ("2Gi", "1000000000", 1000000000),
     ],
 )
-def test_the_watermark_is_absolute_and_exact(
+def test_memory_watermark_is_rendered_in_bytes(
     render: Render, limit: str, watermark: str, absolute: int
 ) -> None:
     resources = {"limits": {"memory": limit}}
@@ -67,7 +67,7 @@ UNITS = {"M": 1000**2, "G": 1000**3, "Mi": 1024**2, "Gi": 1024**3}
 @settings(
     max_examples=15, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture]
 )
-def test_a_share_of_any_limit_is_exact(
+def test_percentage_watermark_is_exact_for_any_memory_limit(
     render: Render, number: Decimal, unit: str, share: int
 ) -> None:
     # Kubernetes rounds the bytes of a quantity up.
@@ -79,7 +79,7 @@ def test_a_share_of_any_limit_is_exact(
     assert int(conf["vm_memory_high_watermark.absolute"]) == limit * share // 100
 
 
-def test_a_limit_given_as_a_number_counts_as_bytes(render: Render) -> None:
+def test_numeric_memory_limit_counts_as_bytes(render: Render) -> None:
     resources = {"limits": {"memory": 4294967296}}
     conf = configuration(render({"broker": {"resources": resources}}))
     assert conf["vm_memory_high_watermark.absolute"] == "2576980377"
@@ -113,7 +113,7 @@ def test_write_ahead_log_of_rabbitmq_4_2_is_limited_by_its_old_key(render: Rende
     assert [key for key in conf if "wal_max" in key] == ["raft.wal_max_size_bytes"]
 
 
-def test_a_brokers_name_is_the_one_its_headless_service_gives_it(release: Release) -> None:
+def test_node_name_uses_the_headless_service(release: Release) -> None:
     spec = release.get("StatefulSet", "broker").body["spec"]
     headless = release.get("Service", spec["serviceName"])
     assert headless.body["spec"]["clusterIP"] == "None"
@@ -128,7 +128,7 @@ def test_a_brokers_name_is_the_one_its_headless_service_gives_it(release: Releas
     )
 
 
-def test_the_users_configuration_comes_after_the_charts(render: Render) -> None:
+def test_extra_config_comes_after_the_charts_config(render: Render) -> None:
     release = render({"broker": {"extraConfig": "cluster_name = orders\n"}})
     assert configuration(release)["cluster_name"] == "orders"
 
@@ -145,14 +145,14 @@ def test_the_users_configuration_comes_after_the_charts(render: Render) -> None:
         "node_tags.a = a.\n\n\n",
     ],
 )
-def test_a_file_of_the_users_arrives_as_it_was_written(
+def test_users_config_file_is_rendered_unchanged(
     render: Render, value: str, file: str, text: str
 ) -> None:
     data = render({"broker": {value: text}}).get("ConfigMap", "broker").body["data"]
     assert data[file] == f"{text.rstrip(chr(10))}\n"
 
 
-def test_a_message_that_was_given_up_is_kept(release: Release) -> None:
+def test_default_queue_dead_letters_to_its_own_dead_letter_queue(release: Release) -> None:
     defined = topology(release)
     (policy,) = (each for each in defined["policies"] if each["name"] == "test")
     (exchange,) = defined["exchanges"]
@@ -170,7 +170,7 @@ def test_a_message_that_was_given_up_is_kept(release: Release) -> None:
     assert binding["destination"] in [queue["name"] for queue in defined["queues"]]
 
 
-def test_the_policy_is_for_its_queue_alone(render: Render) -> None:
+def test_queue_policy_matches_only_its_queue(render: Render) -> None:
     policies = topology(render({"consumer": {"queues": ["orders.new"]}}))["policies"]
     (policy,) = (each for each in policies if each["name"] == "orders.new")
     assert re.match(policy["pattern"], "orders.new")
@@ -184,7 +184,7 @@ def test_every_queue_is_a_durable_quorum_queue(release: Release) -> None:
         assert queue["arguments"]["x-queue-type"] == "quorum"
 
 
-def test_without_dead_letters_nothing_is_left_of_them(render: Render) -> None:
+def test_disabled_dead_letters_leave_no_queue_or_policy_key(render: Render) -> None:
     release = render({"queueDefaults": {"deadLetter": {"enabled": False}}})
     assert "dead" not in json.dumps(topology(release) | {"users": []})
     assert "a message that fails more than 20 times is dropped" in release.notes
@@ -199,7 +199,7 @@ def test_stopping_waits_and_hands_over_within_the_grace_period(render: Render) -
     assert sum(waits) < pod["terminationGracePeriodSeconds"]
 
 
-def test_a_second_broker_brings_a_disruption_budget_and_keeps_off_the_firsts_node(
+def test_several_brokers_get_a_disruption_budget_and_anti_affinity(
     render: Render,
 ) -> None:
     alone, three = render(), render({"broker": {"replicas": 3}})

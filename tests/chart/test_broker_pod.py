@@ -24,9 +24,7 @@ def broker_container(release: Release) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("probe", ["startupProbe", "readinessProbe"])
-def test_a_probe_of_the_broker_can_be_tuned_replaced_or_left_out(
-    render: Render, probe: str
-) -> None:
+def test_broker_probe_can_be_tuned_replaced_or_removed(render: Render, probe: str) -> None:
     own = broker_container(render())[probe]
     tuned = broker_container(render({"broker": {probe: {"failureThreshold": 999}}}))[probe]
     assert tuned == {**own, "failureThreshold": 999}
@@ -37,7 +35,7 @@ def test_a_probe_of_the_broker_can_be_tuned_replaced_or_left_out(
 
 
 @pytest.mark.parametrize(("tls", "port"), [(False, "amqp"), (True, "amqps")])
-def test_who_wants_a_liveness_probe_gets_one_that_no_load_fails(
+def test_enabled_liveness_probe_checks_only_the_amqp_port(
     render: Render, tls: bool, port: str
 ) -> None:
     values = {"tls": {"enabled": tls}, "livenessProbe": {"periodSeconds": 60}}
@@ -55,7 +53,7 @@ def test_who_wants_a_liveness_probe_gets_one_that_no_load_fails(
         ("fd00::1", "inet6", "::"),
     ],
 )
-def test_the_broker_goes_by_the_addresses_of_its_pod(
+def test_broker_uses_the_ip_family_of_its_pod(
     release: Release, tmp_path: Path, addresses: str, family: str, listens: str
 ) -> None:
     broker, tools, *others = erlang(release, tmp_path, addresses)
@@ -64,7 +62,7 @@ def test_the_broker_goes_by_the_addresses_of_its_pod(
     assert others == [listens, f"{tmp_path}/inetrc" if family == "inet6" else ""]
 
 
-def test_a_plugins_port_is_open_in_pods_and_service(render: Render) -> None:
+def test_extra_port_is_open_in_pods_and_service(render: Render) -> None:
     service = {"type": "NodePort", "nodePorts": {"mqtt": 31883}}
     release = render({"broker": {"extraPorts": [MQTT], "service": service}})
     assert {"name": "mqtt", "containerPort": 1883} in broker_container(release)["ports"]

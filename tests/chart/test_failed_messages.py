@@ -64,13 +64,13 @@ def assert_that_a_dead_letter_outlives_its_readers(
 
 
 @pytest.mark.parametrize(("queue", "limit"), [("test", 25), ("orders", 3)])
-def test_a_dead_letter_outlives_whoever_looks_at_it(
+def test_dead_letter_survives_repeated_redelivery(
     broker: ChartBroker, queue: str, limit: int
 ) -> None:
     assert_that_a_dead_letter_outlives_its_readers(broker, queue, limit)
 
 
-def test_a_policy_that_wins_over_the_charts_leaves_dead_letters_as_safe(
+def test_dead_letter_survives_under_a_higher_priority_policy(
     broker: ChartBroker,
 ) -> None:
     pattern, definition = r"^test\.dead$", '{"max-length": 1000}'
@@ -81,7 +81,7 @@ def test_a_policy_that_wins_over_the_charts_leaves_dead_letters_as_safe(
         broker.ctl("clear_policy", "mine")
 
 
-def test_dead_letters_are_safe_in_a_queue_that_an_earlier_chart_declared(
+def test_dead_letter_survives_in_a_queue_declared_without_the_argument(
     broker: ChartBroker,
 ) -> None:
     with broker.connection("admin", "admin-password") as connection:
@@ -113,7 +113,7 @@ def workers_dead(broker: ChartBroker, command: str) -> str:
     return done.stdout
 
 
-def test_the_workers_user_may_move_dead_letters_back(broker: ChartBroker) -> None:
+def test_workers_user_may_redrive_dead_letters(broker: ChartBroker) -> None:
     publish(broker, "test", b"mended")
     fail(broker, "test", 26)
     assert workers_dead(broker, "list")
@@ -141,7 +141,7 @@ def test_a_failed_message_waits_longer_after_each_failure(broker: ChartBroker) -
     assert retried == [b"fails once", b"fails three times"]
 
 
-def test_a_queue_that_messages_rest_in_gives_them_back(broker: ChartBroker) -> None:
+def test_own_retry_queue_returns_expired_messages(broker: ChartBroker) -> None:
     publish(broker, "pause", b"later")
     with broker.connection("worker", "worker-password") as connection:
         channel = connection.channel()

@@ -293,7 +293,7 @@ def test_a_consumer_of_dead_letters_retries_forever(render: Render) -> None:
     assert variables(release, EVERYTHING) == {"MQ_RETRIES": "-1"}
 
 
-def test_a_consumer_of_an_external_broker_is_told_only_of_its_own_retry_queue(
+def test_consumer_of_an_external_broker_gets_retry_variables_only_with_a_retry_queue(
     render: Render,
 ) -> None:
     assert variables(render(EXTERNAL), EVERYTHING) == {}

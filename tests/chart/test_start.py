@@ -42,9 +42,7 @@ def test_each_start_writes_a_cookie_for_its_owner_alone(script: Path, tmp_path: 
         cookie.chmod(0o660)  # What a mount with fsGroup does to it.
 
 
-def test_a_broker_does_not_begin_anew_beside_the_messages_of_another_node(
-    script: Path, tmp_path: Path
-) -> None:
+def test_broker_refuses_to_start_beside_another_nodes_data(script: Path, tmp_path: Path) -> None:
     old = "rabbit@demo-broker-0.demo-broker-nodes.shop.svc.cluster.local"
     (tmp_path / "mnesia" / old).mkdir(parents=True)
     run = partial(subprocess.run, ["bash", str(script)], capture_output=True, text=True)

@@ -27,14 +27,9 @@ def release(chart: Chart) -> Release:
     return render(chart, load_values([CASE]))
 
 
-def definitions(release: Release) -> dict[str, list[Named]]:
-    """Return what the broker declares, by kind."""
-    return desired(release)
-
-
 def named(release: Release, kind: str, name: str) -> Named:
     """Return one of the definitions by its name."""
-    (found,) = (each for each in definitions(release)[kind] if each["name"] == name)
+    (found,) = (each for each in desired(release)[kind] if each["name"] == name)
     return found
 
 
@@ -84,7 +79,7 @@ def named(release: Release, kind: str, name: str) -> Named:
         ("clicks", "stream", "streams", {"max-age": "7D", "max-length-bytes": 20000000000}),
     ],
 )
-def test_a_queues_limits_are_a_policy_for_it_alone(
+def test_queue_limits_become_a_policy_for_that_queue(
     release: Release, queue: str, type_: str, applies_to: str, definition: Named
 ) -> None:
     assert named(release, "queues", queue)["arguments"]["x-queue-type"] == type_
@@ -94,24 +89,30 @@ def test_a_queues_limits_are_a_policy_for_it_alone(
     assert policy["definition"] == definition
 
 
-def test_a_queue_without_limits_has_no_policy(release: Release) -> None:
+def test_queue_without_limits_has_no_policy(release: Release) -> None:
     assert named(release, "queues", "weekly")["vhost"] == "reports"
-    assert "weekly" not in [policy["name"] for policy in definitions(release)["policies"]]
+    assert "weekly" not in [policy["name"] for policy in desired(release)["policies"]]
 
 
-def test_only_a_policy_of_a_priority_above_0_displaces_a_queues_limits(render: Render) -> None:
+def test_name_that_is_too_long_only_with_its_suffix_is_refused(render: Render) -> None:
+    messages = faults(render, {"producer": {"queue": "ü" * 126}})
+    assert [message.split()[0] for message in messages] == ["exchange", "queue"]
+    assert all("a name of 257 bytes" in message for message in messages)
+
+
+def test_only_a_policy_with_priority_above_0_overrides_queue_limits(render: Render) -> None:
     plain = {"pattern": ".*", "definition": {"max-length": 10}}
     given = {"last": -1, "zero": 0, "first": 1}
     policies = {name: {**plain, "priority": priority} for name, priority in given.items()}
     release = render({"policies": {**policies, "plain": plain}})
-    priorities = {each["name"]: each["priority"] for each in definitions(release)["policies"]}
+    priorities = {each["name"]: each["priority"] for each in desired(release)["policies"]}
     assert priorities["plain"] == priorities["zero"]
     # RabbitMQ obeys one policy for a queue, and of two with one priority either.
     assert priorities["last"] < priorities["zero"] < priorities["test"] < priorities["first"]
     assert priorities["test"] == priorities["test.dead"]
 
 
-def test_a_policy_cannot_replace_the_one_that_keeps_a_workers_dead_letters(render: Render) -> None:
+def test_policy_named_like_a_workers_queue_is_refused(render: Render) -> None:
     policies = {"orders": {"pattern": "^orders$", "definition": {"max-length": 10}}}
     (fault,) = faults(render, {"consumer": {"queues": ["orders"]}, "policies": policies})
     assert fault.startswith("policies.orders conflicts with the chart's policy")
@@ -126,7 +127,9 @@ def test_a_policy_cannot_replace_the_one_that_keeps_a_workers_dead_letters(rende
         "exchanges.events.arguments.alternate-exchange",
     ],
 )
-def test_messages_are_not_handed_to_a_missing_exchange(render_with: Render, path: str) -> None:
+def test_missing_dead_letter_or_alternate_exchange_is_refused(
+    render_with: Render, path: str
+) -> None:
     sets = ("policies.all.pattern=.*", "policies.all.definition.max-length=9", f"{path}=spare")
     (fault,) = faults(render_with, *sets)
     assert fault.startswith(f"{path} is spare, but there is no exchange of that name")
@@ -135,7 +138,7 @@ def test_messages_are_not_handed_to_a_missing_exchange(render_with: Render, path
 
 
 @pytest.mark.parametrize("type_", ["quorum", "classic", "stream"])
-def test_a_queue_is_declared_in_its_workers_virtual_host(render: Render, type_: str) -> None:
+def test_queue_is_declared_in_its_workers_virtual_host(render: Render, type_: str) -> None:
     producer, queues = {"queue": "orders", "vhost": "shop"}, {"orders": {"type": type_}}
     release = render({"vhosts": ["shop"], "producer": producer, "queues": queues})
     assert named(release, "queues", "orders")["vhost"] == "shop"
@@ -152,7 +155,7 @@ def test_dead_letters_are_consumed_in_their_queues_virtual_host(
     assert release.get("Secret", "dead").body["stringData"]["MQ_URL"].endswith("/shop")
 
 
-def test_dead_letters_go_to_an_exchange_that_is_there_by_whichever_value(
+def test_dead_letter_exchange_may_come_from_exchanges_or_imported_definitions(
     render: Render,
 ) -> None:
     queues = {"orders": {"deadLetter": {"exchange": "dlx"}}}
@@ -162,7 +165,7 @@ def test_dead_letters_go_to_an_exchange_that_is_there_by_whichever_value(
     render({"broker": {"definitions": {"existingSecret": "theirs"}}, "queues": queues})
 
 
-def test_dead_letters_that_may_be_dropped_are_not_promised_to_arrive(render: Render) -> None:
+def test_drop_head_queue_gets_no_at_least_once_dead_lettering(render: Render) -> None:
     queues = {"orders": {"overflow": "drop-head", "deadLetter": {"enabled": True}}}
     policy = named(render({"queues": queues}), "policies", "orders")
     assert policy["definition"] == {
@@ -171,7 +174,7 @@ def test_dead_letters_that_may_be_dropped_are_not_promised_to_arrive(render: Ren
     }
 
 
-def test_a_workers_queue_may_be_told_more_of(render: Render) -> None:
+def test_entry_for_a_workers_queue_adds_to_the_defaults(render: Render) -> None:
     release = render(
         {"consumer": {"queues": ["orders"]}, "queues": {"orders": {"maxLength": 10}}},
     )
@@ -182,13 +185,13 @@ def test_a_workers_queue_may_be_told_more_of(render: Render) -> None:
     assert more == {key: plain[key] for key in plain if key != "dead-letter-exchange"}
 
 
-def test_a_classic_queue_that_only_a_producer_uses_gets_no_defaults(render: Render) -> None:
+def test_classic_queue_without_a_consumer_gets_no_retry_defaults(render: Render) -> None:
     queues = {"orders": {"type": "classic", "maxLength": 10}}
     release = render({"producer": {"queue": "orders"}, "queues": queues})
     assert named(release, "policies", "orders")["definition"] == {"max-length": 10}
 
 
-def test_what_an_entry_does_not_say_of_its_retries_is_as_for_the_others(render: Render) -> None:
+def test_missing_retry_fields_come_from_queue_defaults(render: Render) -> None:
     release = render(
         {
             "queueDefaults": {"retry": {"type": "all", "minDelay": 5}},
@@ -199,10 +202,10 @@ def test_what_an_entry_does_not_say_of_its_retries_is_as_for_the_others(render: 
     assert named(release, "policies", "orders")["definition"] == {**retry, "delayed-retry-max": 50}
     own = named(release, "policies", "test")["definition"]
     assert own == {**own, **retry, "delayed-retry-max": 300000}
-    assert "mails" not in [policy["name"] for policy in definitions(release)["policies"]]
+    assert "mails" not in [policy["name"] for policy in desired(release)["policies"]]
 
 
-def test_a_queue_of_dead_letters_drops_none_however_often_they_failed(render: Render) -> None:
+def test_dead_letter_queue_has_no_delivery_limit(render: Render) -> None:
     queues = {"orders": {"deadLetter": {"enabled": True}, "deliveryLimit": 2}}
     release = render({"queues": queues})
     for dead in ("test.dead", "orders.dead"):
@@ -213,7 +216,7 @@ def test_a_queue_of_dead_letters_drops_none_however_often_they_failed(render: Re
         assert named(release, "policies", dead)["definition"] == {"delivery-limit": -1}
 
 
-def test_a_worker_may_take_the_dead_letters_of_another_queue_as_they_are(render: Render) -> None:
+def test_consumed_dead_letter_queue_gets_no_defaults(render: Render) -> None:
     release = render(
         {
             "vhosts": ["apart"],
@@ -235,7 +238,7 @@ def test_a_worker_may_take_the_dead_letters_of_another_queue_as_they_are(render:
     assert named(release, "queues", "bills.dead.dead")["vhost"] == "/"
 
 
-def test_a_users_secret_is_one_that_applications_can_bind_to(render: Render) -> None:
+def test_users_secret_has_the_keys_of_a_service_binding(render: Render) -> None:
     release = render(
         {"users": {"shop": {"username": "s/hop", "password": "p@ss", "permissions": {"/": {}}}}}
     )
@@ -249,7 +252,7 @@ def test_a_users_secret_is_one_that_applications_can_bind_to(render: Render) -> 
     }
 
 
-def test_a_user_of_one_virtual_host_is_sent_there(render: Render) -> None:
+def test_url_of_a_user_with_one_virtual_host_names_it(render: Render) -> None:
     users = {"shop": {"permissions": {"a/b": {"read": ".*"}}}}
     release = render({"vhosts": ["a/b"], "users": users})
     secret = release.get("Secret", "broker-user-shop").body["stringData"]
@@ -257,7 +260,7 @@ def test_a_user_of_one_virtual_host_is_sent_there(render: Render) -> None:
     assert len(secret["password"]) >= 32
 
 
-def test_one_more_user_restarts_no_broker(render: Render) -> None:
+def test_added_user_restarts_no_broker(render: Render) -> None:
     auth = {"password": "a", "workerPassword": "b", "erlangCookie": "c"}
     values = {"broker": {"auth": auth}}
     more = render({**values, "users": {"shop": {}}}).get("StatefulSet", "broker")
@@ -269,22 +272,24 @@ def broker(topology_broker: ChartBroker) -> ChartBroker:
     return topology_broker
 
 
-def listed(broker: ChartBroker, *words: str) -> list[Named]:
+def list_by_ctl(broker: ChartBroker, *words: str) -> list[Named]:
     """Return what a command of rabbitmqctl lists."""
     found: list[Named] = json.loads(broker.ctl("--formatter=json", *words))
     return found
 
 
-def told(broker: ChartBroker, path: str) -> Any:
+def list_by_api(broker: ChartBroker, path: str) -> Any:
     """Return what the management API lists, in far less time than rabbitmqctl takes."""
     return broker.answer_to("admin", "admin-password", path)[1]
 
 
 @pytest.mark.needs("broker")
-def test_a_broker_has_every_queue_with_the_limits_in_force(broker: ChartBroker) -> None:
+def test_broker_has_every_queue_with_its_limits(broker: ChartBroker) -> None:
     found = {
         queue["name"]: (queue["type"].removeprefix("rabbit_").removesuffix("_queue"), queue)
-        for queue in listed(broker, "list_queues", "name", "type", "effective_policy_definition")
+        for queue in list_by_ctl(
+            broker, "list_queues", "name", "type", "effective_policy_definition"
+        )
     }
     types = {name: type_ for name, (type_, _) in found.items()}
     assert types == {
@@ -306,26 +311,28 @@ def test_a_broker_has_every_queue_with_the_limits_in_force(broker: ChartBroker) 
     assert limits["delayed-retry-min"] == 200
     assert found["letters"][1]["effective_policy_definition"]["delivery-limit"] == -1
     assert found["clicks"][1]["effective_policy_definition"]["max-age"] == "7D"
-    weekly = listed(broker, "list_queues", "--vhost=reports", "name")
+    weekly = list_by_ctl(broker, "list_queues", "--vhost=reports", "name")
     assert [queue["name"] for queue in weekly] == ["weekly"]
 
 
 @pytest.mark.needs("broker")
-def test_a_broker_has_every_binding_and_policy(broker: ChartBroker) -> None:
+def test_broker_has_every_binding_and_policy(broker: ChartBroker) -> None:
     columns = ("source", "destination", "destination_type", "routing_key")
-    bindings = {tuple(each[column] for column in columns) for each in told(broker, "bindings/%2F")}
+    bindings = {
+        tuple(each[column] for column in columns) for each in list_by_api(broker, "bindings/%2F")
+    }
     assert {
         ("events", "orders", "queue", "order.*"),
         ("events", "returns", "exchange", "#"),
         ("amq.headers", "clicks", "queue", ""),
         ("orders.dead", "orders.dead", "queue", ""),
     } <= bindings
-    policies = {each["name"]: each for each in told(broker, "policies/%2F")}
+    policies = {each["name"]: each for each in list_by_api(broker, "policies/%2F")}
     assert policies["returns"]["priority"] == 10
 
 
 @pytest.mark.needs("broker")
-def test_an_application_may_do_what_its_permissions_say_and_no_more(broker: ChartBroker) -> None:
+def test_application_user_is_limited_to_its_permissions(broker: ChartBroker) -> None:
     with broker.connection("shop", "shop-password") as connection:
         channel = connection.channel()
         channel.confirm_delivery()
@@ -342,7 +349,7 @@ def test_an_application_may_do_what_its_permissions_say_and_no_more(broker: Char
 
 
 @pytest.mark.needs("broker")
-def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: ChartBroker) -> None:
+def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: ChartBroker) -> None:
     values = load_values([CASE])
     values["vhosts"].append("added")
     values["queues"]["more"] = {"vhost": "added", "maxLength": 5}
@@ -350,8 +357,8 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
     with broker.connection("worker", "worker-password") as connection:
         broker.upgrade(render(chart, values), BILLING)
         connection.process_data_events(0)
-    assert [queue["name"] for queue in told(broker, "queues/added")] == ["more"]
-    policies = {each["name"]: each["definition"] for each in told(broker, "policies")}
+    assert [queue["name"] for queue in list_by_api(broker, "queues/added")] == ["more"]
+    policies = {each["name"]: each["definition"] for each in list_by_api(broker, "policies")}
     assert policies["more"] == {"max-length": 5}
     assert policies["letters"]["max-length"] == 4
 
@@ -443,7 +450,7 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
         ({"queues": {"": {}}}, "queues has an entry without a name"),
         ({"exchanges": {"e" * 256: {}}}, "a name of 256 bytes, but RabbitMQ allows 255"),
         ({"queues": {"ü" * 128: {}}}, "a name of 256 bytes, but RabbitMQ allows 255"),
-        ({"producer": {"queue": "ü" * 126}}, "a name of 257 bytes, but RabbitMQ allows 255"),
+        ({"tests": {"queue": "ü" * 130}}, "a name of 260 bytes, but RabbitMQ allows 255"),
         (
             {
                 "broker": {"enabled": False},
@@ -455,14 +462,14 @@ def test_a_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Ch
     ],
     ids=str,
 )
-def test_what_a_broker_would_not_start_for_fails_at_the_render(
+def test_invalid_topology_is_refused_with_its_path(
     render: Render, values: Named, fault: str
 ) -> None:
-    (told,) = faults(render, values)
-    assert fault in told
+    (message,) = faults(render, values)
+    assert fault in message
 
 
-def test_rabbitmqs_own_exchanges_are_there_in_every_virtual_host(render: Render) -> None:
+def test_built_in_exchanges_exist_in_every_virtual_host(render: Render) -> None:
     apart = {"vhost": "apart", "deadLetter": {"exchange": "amq.fanout"}}
     queues = {
         "a": {**apart, "bindings": {"amq.fanout": [""]}},
@@ -486,7 +493,7 @@ def test_rabbitmqs_own_exchanges_are_there_in_every_virtual_host(render: Render)
         "users.shop.tags[0]=admin",
     ],
 )
-def test_what_is_no_topology_is_refused_by_the_schema(
+def test_malformed_topology_is_refused_by_the_schema(
     render_with: Callable[..., Release], expression: str
 ) -> None:
     with pytest.raises(ValuesError) as fault:
@@ -494,7 +501,7 @@ def test_what_is_no_topology_is_refused_by_the_schema(
     assert expression.partition(".")[0] in str(fault.value)
 
 
-def test_a_workers_queue_can_turn_off_the_dead_letters_that_it_inherits(render: Render) -> None:
+def test_workers_queue_can_disable_inherited_dead_letters(render: Render) -> None:
     queues = {"orders": {"deadLetter": {"enabled": False}}}
     release = render({"consumer": {"queues": ["orders"]}, "queues": queues})
     declared = release.get("Secret", "reconciler").body["stringData"]["desired.json"]

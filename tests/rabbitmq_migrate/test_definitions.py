@@ -40,7 +40,7 @@ def target(broker: Broker) -> Iterator[Broker]:
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("file", sorted(EXPORTS.iterdir()), ids=lambda it: it.stem)
-def test_a_real_export_imports_with_its_users_limits_and_routes(
+def test_real_export_imports_with_its_users_limits_and_routes(
     migrate: Migrate, target: Broker, file: Path
 ) -> None:
     def get(path: str) -> Any:
@@ -70,7 +70,7 @@ def test_a_real_export_imports_with_its_users_limits_and_routes(
         assert channel.basic_get("orders")[2] == b"paid"
 
 
-def test_the_user_decides_about_each_feature_that_a_quorum_queue_lacks(migrate: Migrate) -> None:
+def test_feature_that_quorum_queues_lack_needs_a_choice(migrate: Migrate) -> None:
     queues: list[dict[str, Any]] = [
         {"name": "x-queue-mode", "arguments": {"x-queue-mode": "lazy"}},
         {"name": "x-max-priority", "arguments": {"x-max-priority": 5}},
@@ -116,7 +116,7 @@ def test_only_a_queue_that_obeyed_a_mirroring_policy_is_converted(
     assert new["queues"][0]["arguments"]["x-queue-type"] == kind
 
 
-def test_a_queue_does_not_silently_fall_under_a_ttl(migrate: Migrate) -> None:
+def test_queue_that_would_fall_under_another_policy_is_refused(migrate: Migrate) -> None:
     policies = [policy(MIRRORED, name="ha", priority=1), policy({"message-ttl": 1}, name="ttl")]
     code, _, findings = migrate("definitions", export(queues=[{}], policies=policies))
     assert code == 1
@@ -155,7 +155,7 @@ SHOVEL = {"component": "shovel", "value": {"src-uri": "amqp://a:hush@old"}}
         ({"policies": [policy({"expires": 5}, pattern=r"[\w-.]")]}, "regular expression"),
     ],
 )
-def test_what_the_import_refuses_is_refused_before(
+def test_definition_that_the_broker_refuses_is_refused_with_a_reason(
     migrate: Migrate, target: Broker, sections: dict[str, Any], error: str
 ) -> None:
     code, new, findings = migrate("definitions", export(**sections))
@@ -195,7 +195,7 @@ def test_transient_queue_is_refused_until_the_values_permit_it(
     assert "deprecated non-durable queues" in findings
 
 
-def test_a_result_that_no_secret_can_hold_is_reported(migrate: Migrate) -> None:
+def test_result_too_big_for_a_secret_gets_a_note(migrate: Migrate) -> None:
     _, _, findings = migrate("definitions", export(global_parameters=[{"value": "a" * 2**20}]))
     assert "too big for a Secret" in findings
 
@@ -210,7 +210,7 @@ def test_plugins_come_from_the_new_values(migrate: Migrate, tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize(("password", "replaced"), [("hush", 0), ("hush-stale", 1), ("", 1)])
-def test_the_chart_may_not_replace_an_imported_password(
+def test_user_whose_password_the_chart_would_replace_is_refused(
     migrate: Migrate, tmp_path: Path, password: str, replaced: int
 ) -> None:
     auth = {"username": "migrated", "password": password}
@@ -230,7 +230,7 @@ def test_the_chart_may_not_replace_an_imported_password(
         (export(queues=[{}], policies=[policy(MIRRORED, pattern="[[:alpha:]]")]), "its pattern"),
     ],
 )
-def test_a_malformed_export_is_explained(migrate: Migrate, old: str, error: str) -> None:
+def test_malformed_export_exits_with_2_and_a_reason(migrate: Migrate, old: str, error: str) -> None:
     code, new, findings = migrate("definitions", old)
     assert (code, new) == (2, None)
     assert error in findings

@@ -64,7 +64,7 @@ def test_every_default_matters_to_an_example(chart: Chart, name: str) -> None:
 
 
 @pytest.mark.parametrize("name", CHARTS)
-def test_a_section_counts_only_when_it_is_enabled(chart: Chart, name: str) -> None:
+def test_disabled_section_is_ignored(chart: Chart, name: str) -> None:
     table = load(name)
     on = [f"{it}.enabled=true" for it in table.switches]
     for row in table.switches:
@@ -89,9 +89,7 @@ def test_every_setting_that_the_chart_manages_is_removed_with_its_note(chart: Ch
 
 
 @pytest.mark.parametrize("name", TABLES)
-def test_a_note_says_what_the_value_did_and_names_values_that_exist(
-    chart: Chart, name: str
-) -> None:
+def test_notes_name_only_values_that_the_chart_has(chart: Chart, name: str) -> None:
     for note in load(name).notes.values():
         _, here = note.split("; ")
         for value in re.findall(rf"\b(?:{'|'.join(chart.values)})(?:\.\w+)+", here):

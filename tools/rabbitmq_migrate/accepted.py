@@ -32,6 +32,7 @@ def queue_errors(queue: Entry) -> Iterator[str]:
     if kind not in _RULES["arguments"]:
         yield f"its type is {kind}: expected classic, quorum or stream"
         return
+
     for key, value in arguments.items():
         kinds = [name for name, formats in _RULES["arguments"].items() if key in formats]
         if not kinds or (key, value) in _TOLERATED:
@@ -40,25 +41,31 @@ def queue_errors(queue: Entry) -> Iterator[str]:
             yield from _format_errors(f"arguments.{key}", value, _RULES["arguments"][kind][key])
         else:
             yield f"arguments.{key} is set, but it is for {' and '.join(kinds)} queues"
+
     if "x-dead-letter-routing-key" in arguments and "x-dead-letter-exchange" not in arguments:
         yield "arguments.x-dead-letter-routing-key needs x-dead-letter-exchange"
 
 
-def exchange_errors(exchange: Entry, plugins: Sequence[str], has_unknown: bool) -> Iterator[str]:
-    """Check an exchange's type. With `has_unknown` plugins, any type may exist."""
+def exchange_errors(
+    exchange: Entry, plugins: Sequence[str], has_unknown_plugins: bool
+) -> Iterator[str]:
+    """Check an exchange's type. With unknown plugins, any type may exist."""
     kind = exchange.get("type", "direct")
     known = [*_STANDARD_EXCHANGES, *_RULES["builtIn"], *_RULES["exchanges"]]
     plugin = _RULES["exchanges"].get(kind)
+
     if plugin and plugin not in plugins:
         yield f"type {kind} needs the plugin {plugin}: add it to broker.plugins"
-    elif kind not in known and not has_unknown:
+    elif kind not in known and not has_unknown_plugins:
         yield f"type is {kind}: expected one of {', '.join(sorted(known))}"
     elif kind == "x-delayed-message" and "x-delayed-type" not in exchange.get("arguments", {}):
         yield "arguments has no x-delayed-type: set it to an exchange type, such as direct"
 
 
-def policy_errors(policy: Entry, plugins: Sequence[str], has_unknown: bool) -> Iterator[str]:
-    """Check a policy's keys and values. With `has_unknown` plugins, any key may exist."""
+def policy_errors(
+    policy: Entry, plugins: Sequence[str], has_unknown_plugins: bool
+) -> Iterator[str]:
+    """Check a policy's keys and values. With unknown plugins, any key may exist."""
     definition = policy["definition"]
     formats = dict(_RULES["policies"])
     missing_plugins: dict[str, str] = {}
@@ -67,14 +74,16 @@ def policy_errors(policy: Entry, plugins: Sequence[str], has_unknown: bool) -> I
             formats |= keys
         else:
             missing_plugins |= dict.fromkeys(keys, f"rabbitmq_{plugin}")
+
     for key, value in definition.items():
         path = f"definition.{key}"
         if key in formats:
             yield from _format_errors(path, value, formats[key])
         elif key in missing_plugins:
             yield f"{path} needs the plugin {missing_plugins[key]}: add it to broker.plugins"
-        elif not has_unknown:
+        elif not has_unknown_plugins:
             yield f"{path} is not a policy key: use one of {', '.join(sorted(formats))}"
+
     is_delayed = definition.get("delayed-retry-type") in ("all", "failed", "returned")
     if is_delayed and "delayed-retry-min" not in definition:
         yield "definition.delayed-retry-type needs delayed-retry-min"
@@ -94,29 +103,40 @@ def pattern_errors(entry: Entry) -> Iterator[str]:
 
 
 def _format_errors(path: str, value: Any, rule: Any) -> Iterator[str]:
-    if expected := _expected(value, rule):
+    expected = _find_unmet_expectation(value, rule)
+    if expected:
         yield f"{path} is {json.dumps(value)}: expected {expected}"
 
 
-def _expected(value: Any, rule: Any) -> str | None:
+def _find_unmet_expectation(value: Any, rule: Any) -> str | None:
     """Return what the rule expects, or None if the value fits."""
     if isinstance(rule, list):
-        fits, expected = value in rule, " or ".join(rule)
+        fits = value in rule
+        expected = " or ".join(rule)
     elif rule == "text":
-        fits, expected = isinstance(value, str), "a string"
+        fits = isinstance(value, str)
+        expected = "a string"
     elif rule == "boolean":
-        fits, expected = isinstance(value, bool), "true or false"
+        fits = isinstance(value, bool)
+        expected = "true or false"
     elif rule == "age":
         fits = bool(re.fullmatch(r"\d+[YMDhms]", str(value)))
         expected = "a number followed by Y, M, D, h, m or s, such as 7D"
-    elif type(value) is not int:
-        fits, expected = False, "a whole number, without quotes"
-    elif rule == "integer":
-        return None
     else:
-        bounds = rule if isinstance(rule, dict) else {}
-        least = bounds.get("least", 0)
-        fits, expected = least <= value <= bounds.get("most", value), f"at least {least}"
-        if "most" in bounds:
-            expected += f" and at most {bounds['most']}"
+        return _find_unmet_bound(value, rule)
     return None if fits else expected
+
+
+def _find_unmet_bound(value: Any, rule: Any) -> str | None:
+    if type(value) is not int:
+        return "a whole number, without quotes"
+    if rule == "integer":
+        return None
+
+    bounds = rule if isinstance(rule, dict) else {}
+    least = bounds.get("least", 0)
+    if least <= value <= bounds.get("most", value):
+        return None
+    if "most" in bounds:
+        return f"at least {least} and at most {bounds['most']}"
+    return f"at least {least}"

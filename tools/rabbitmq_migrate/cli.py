@@ -49,9 +49,9 @@ def convert_values(
     """Print values for this chart, and list on stderr what didn't carry over."""
     old = documents.read_yaml(file)
     if documents.is_cluster(old):
-        report = values.convert(fields(old, "spec"), _load(chart), "operator")
+        report = values.convert(fields(old, "spec"), _load_chart(chart), "operator")
     else:
-        report = values.convert(documents.section(old, key), _load(chart), source)
+        report = values.convert(documents.select_values(old, key), _load_chart(chart), source)
     sys.stdout.write(documents.to_yaml(report.document))
     _print_findings(report)
 
@@ -74,7 +74,8 @@ def convert_definitions(
     """Print definitions for the new broker, with mirrored queues as quorum queues."""
     choices = definitions.Choices(skip or (), classic or (), quorum or ())
     release = documents.read_yaml(values_file) if values_file else {}
-    report = definitions.convert(documents.read_json(file), _load(chart), release, choices)
+    report = definitions.convert(documents.read_json(file), _load_chart(chart), release, choices)
+
     text = json.dumps(report.document, separators=(",", ":"))
     if len(text) >= SECRET_BYTES:
         report.notes.append("the result is too big for a Secret; import it in the management UI")
@@ -82,9 +83,11 @@ def convert_definitions(
     echo(text)
 
 
-def _load(path: Path) -> Chart:
-    if path.exists() and (chart := Chart.load(path)).name == "rabbitmq-workers":
-        return chart
+def _load_chart(path: Path) -> Chart:
+    if path.exists():
+        chart = Chart.load(path)
+        if chart.name == "rabbitmq-workers":
+            return chart
     raise InputError(f"{path}: expected the rabbitmq-workers chart; pass its path with --chart")
 
 

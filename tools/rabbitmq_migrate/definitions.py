@@ -10,8 +10,8 @@ from typing import Any
 
 from chartproof import Chart
 from rabbitmq_migrate import policies
-from rabbitmq_migrate.export import Entry, label, normalized
-from rabbitmq_migrate.refusals import refusals
+from rabbitmq_migrate.export import Entry, label, normalize
+from rabbitmq_migrate.refusals import find_refusals
 from rabbitmq_migrate.report import Report
 
 _CLASSIC_ARGUMENTS = ("x-queue-mode", "x-max-priority")
@@ -27,7 +27,7 @@ class Choices:
     classic: Sequence[str] = ()
     quorum: Sequence[str] = ()
 
-    def of(self, queue: Entry) -> str | None:
+    def for_queue(self, queue: Entry) -> str | None:
         """Return the first of "skip", "classic" and "quorum" that matches a queue, or None."""
         for choice, patterns in vars(self).items():
             if any(fnmatchcase(queue["name"], pattern) for pattern in patterns):
@@ -40,26 +40,35 @@ def convert(export: Any, chart: Chart, values: dict[str, Any], choices: Choices)
 
     Raises InputError if the export is malformed.
     """
-    old = normalized(export)
+    old = normalize(export)
     new: dict[str, Any] = deepcopy(old) | {"queues": []}
     report = Report(new, policies.modernize(new))
-    before, after = policies.by_kind(old), policies.by_kind(new)
+    old_policies = policies.group_by_kind(old)
+    new_policies = policies.group_by_kind(new)
+
     converted = 0
     for queue in old["queues"]:
-        obeyed = {kind: policies.effective(queue, before[kind]) for kind in before}
+        obeyed = {kind: policies.find_effective(queue, old_policies[kind]) for kind in old_policies}
         settings = obeyed["policy"]["definition"] | obeyed["operator policy"]["definition"]
-        if result := _convert_queue(queue, settings, choices.of(queue), report):
-            new["queues"].append(result)
-            converted += _type(result) != _type(queue)
-            for kind, policy in obeyed.items():
-                _compare(queue, kind, policy, policies.effective(result, after[kind]), report)
+        new_queue = _convert_queue(queue, settings, choices.for_queue(queue), report)
+        if new_queue is None:
+            continue
+
+        new["queues"].append(new_queue)
+        if _type(new_queue) != _type(queue):
+            converted += 1
+        for kind, old_policy in obeyed.items():
+            new_policy = policies.find_effective(new_queue, new_policies[kind])
+            _check_same_policy(queue, kind, old_policy, new_policy, report)
+
     if not report.errors:
         _drop_bindings(report)
     new["global_parameters"] = [
         parameter for parameter in new["global_parameters"] if parameter["name"] not in _IDENTITY
     ]
-    _warn(old, report)
-    report.errors += refusals(new, chart, values)
+
+    _note_surprises(old, report)
+    report.errors += find_refusals(new, chart, values)
     report.summary = f"{converted} of {len(old['queues'])} queues converted to quorum queues"
     return report
 
@@ -77,15 +86,18 @@ def _convert_queue(
     if choice == "skip" or queue["name"].startswith("amq."):
         report.notes.append(f"{name}: left out")
         return None
+
     wanted = choice or ("quorum" if "ha-mode" in settings else "classic")
     if _type(queue) != "classic" or wanted == "classic":
         return _without_refused_arguments(queue, report)
-    if lost := ", ".join(_classic_features(queue, settings)):
-        if not choice:
-            report.errors.append(
-                f"{name}: quorum queues don't support {lost}; choose --quorum, --classic or --skip"
-            )
-            return None
+
+    lost = ", ".join(_classic_features(queue, settings))
+    if lost and not choice:
+        report.errors.append(
+            f"{name}: quorum queues don't support {lost}; choose --quorum, --classic or --skip"
+        )
+        return None
+    if lost:
         report.notes.append(f"{name}: now a quorum queue, without {lost}")
     return _as_quorum(queue, settings)
 
@@ -118,23 +130,36 @@ def _dead_letters_overflow(queue: Entry, settings: dict[str, Any]) -> bool:
 
 
 def _as_quorum(queue: Entry, settings: dict[str, Any]) -> Entry:
-    arguments = {key: it for key, it in queue["arguments"].items() if key not in _NOT_FOR_QUORUM}
+    arguments = {
+        key: value for key, value in queue["arguments"].items() if key not in _NOT_FOR_QUORUM
+    }
     # A classic queue redelivers forever. By default, a quorum queue gives up after 20 failures.
     arguments |= {"x-queue-type": "quorum", "x-delivery-limit": -1}
     if _dead_letters_overflow(queue, settings):
         arguments["x-overflow"] = "reject-publish"
-    place = {"name": queue["name"], "vhost": queue["vhost"]}
-    return place | {"durable": True, "auto_delete": False, "arguments": arguments}
+
+    return {
+        "name": queue["name"],
+        "vhost": queue["vhost"],
+        "durable": True,
+        "auto_delete": False,
+        "arguments": arguments,
+    }
 
 
-def _compare(queue: Entry, kind: str, old: Entry, new: Entry, report: Report) -> None:
+def _check_same_policy(queue: Entry, kind: str, old: Entry, new: Entry, report: Report) -> None:
     """Refuse a change of policy: another TTL or length limit could delete messages."""
-    if policies.current(old) != new["definition"]:
-        was, now = (repr(it["name"]) if "name" in it else "none" for it in (old, new))
+    if policies.without_obsolete(old) != new["definition"]:
+        was = _policy_name(old)
+        now = _policy_name(new)
         report.errors.append(
             f"{label('queue', queue)}: its {kind} would change from {was} to {now}; "
             "edit their pattern or apply-to in the export"
         )
+
+
+def _policy_name(policy: Entry) -> str:
+    return repr(policy["name"]) if "name" in policy else "none"
 
 
 def _drop_bindings(report: Report) -> None:
@@ -151,7 +176,7 @@ def _drop_bindings(report: Report) -> None:
     report.document["bindings"] = kept
 
 
-def _warn(old: dict[str, Any], report: Report) -> None:
+def _note_surprises(old: dict[str, Any], report: Report) -> None:
     """Note what imports cleanly but may surprise."""
     version = str(old.get("rabbitmq_version", old.get("rabbit_version")))
     if version.startswith("3.") and any(_type(queue) == "quorum" for queue in old["queues"]):

@@ -24,11 +24,15 @@ def read_json(file: Path) -> Any:
 def read_yaml(file: Path) -> dict[str, Any]:
     """Return a file's only document, or its only RabbitmqCluster. Raises InputError."""
     try:
-        documents = [it for it in yamlio.load_all(yamlio.read_text(file)) if it is not None] or [{}]
+        parsed = list(yamlio.load_all(yamlio.read_text(file)))
     except (yaml.YAMLError, ValueError) as error:
         mark = getattr(error, "problem_mark", None)
-        raise InputError(f"{file}:{mark.line + 1 if mark else 1}: invalid YAML") from error
-    document, *others = [it for it in documents if is_cluster(it)] or documents
+        line = mark.line + 1 if mark else 1
+        raise InputError(f"{file}:{line}: invalid YAML") from error
+
+    documents = [document for document in parsed if document is not None]
+    clusters = [document for document in documents if is_cluster(document)]
+    document, *others = clusters or documents or [{}]
     if others or not isinstance(document, dict) or yamlio.is_inflated(document):
         raise InputError(f"{file}: expected one map of values, or one RabbitmqCluster")
     return document
@@ -39,7 +43,7 @@ def is_cluster(document: Any) -> bool:
     return bool(dig(document, "kind") == "RabbitmqCluster")
 
 
-def section(document: dict[str, Any], key: str | None) -> dict[str, Any]:
+def select_values(document: dict[str, Any], key: str | None) -> dict[str, Any]:
     """Return the broker's values: those under the dotted `key`, or under `rabbitmq`, or all.
 
     A subchart inherits `global`. Raises InputError if there is no such key.
@@ -48,6 +52,7 @@ def section(document: dict[str, Any], key: str | None) -> dict[str, Any]:
         raise InputError("found a Kubernetes object that is no RabbitmqCluster: pass --key")
     if key is None and "rabbitmq" not in document:
         return document
+
     key = key or "rabbitmq"
     found = dig(document, *key.split("."))
     if not isinstance(found, dict):

@@ -30,15 +30,24 @@ class Draft:
         section = self.values
         for parent in parents:
             section = section.setdefault(parent, {})
-        section[key] = section.get(key, []) + value if isinstance(value, list) else value
+
+        if isinstance(value, list):
+            value = section.get(key, []) + value
+        section[key] = value
 
     def drop(self, name: str, why: str) -> None:
         """Remove a value, and report the old values that it came from."""
         *parents, key = name.split(".")
-        (dig(self.values, *parents) or {}).pop(key, None)
+        section = dig(self.values, *parents) or {}
+        section.pop(key, None)
+
         for target, origins in self.origins.items():
             if f"{target}.".startswith(f"{name}."):
-                self.left_out |= dict.fromkeys(origins, why)
+                self.leave_out(origins, why)
+
+    def leave_out(self, old_names: list[str], why: str) -> None:
+        """Report old values that don't carry over."""
+        self.left_out |= dict.fromkeys(old_names, why)
 
     def change(self, name: str, value: Any, why: str) -> None:
         """Replace a value and report it. Don't use this for secrets."""

@@ -16,7 +16,7 @@ from chartproof.paths import dig, each
 Entry = dict[str, Any]
 
 
-def normalized(export: Any) -> dict[str, Any]:
+def normalize(export: Any) -> dict[str, Any]:
     """Return a copy with every section, and a type in every queue's arguments.
 
     Raises InputError if it is not an export of a whole broker.
@@ -25,14 +25,17 @@ def normalized(export: Any) -> dict[str, Any]:
     export = deepcopy(export)
     for _, parameter in each(export, "parameters"):
         # rabbitmqctl 3 exports the settings of an operator policy as a list of pairs.
-        if isinstance(pairs := dig(parameter, "value", "definition"), list):
+        pairs = dig(parameter, "value", "definition")
+        if isinstance(pairs, list):
             with suppress(TypeError, ValueError):  # the schema reports it
                 parameter["value"]["definition"] = dict(pairs)
+
     for error in Draft202012Validator(schema).iter_errors(export):
         # Messages about types quote the value, which may hold a password.
         is_type = error.validator == "type"
         problem = f"expected {error.validator_value}" if is_type else error.message
         raise InputError(f"export at {error.json_path}: {problem}; export the whole broker")
+
     for section in schema["properties"]:
         export.setdefault(section, [])
     for queue in export["queues"]:

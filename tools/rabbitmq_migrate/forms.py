@@ -56,21 +56,29 @@ def ports(items: Items) -> Items:
 
 def environment(variables: Items) -> dict[str, Any]:
     """Turn a container's `env` into a map."""
-    return {it["name"]: it.get("valueFrom") or text(it.get("value", "")) for it in variables}
+    return {
+        variable["name"]: variable.get("valueFrom") or text(variable.get("value", ""))
+        for variable in variables
+    }
 
 
 def without_selectors(constraints: Items) -> Items:
     """Remove selectors of the old pods, so that the chart fills in its own."""
-    return [{key: it[key] for key in it if key != "labelSelector"} for it in constraints]
+    return [
+        {key: constraint[key] for key in constraint if key != "labelSelector"}
+        for constraint in constraints
+    ]
 
 
 def watermark(value: object) -> str:
     """Turn a fraction into a percentage, and a size such as 512MB into bytes."""
-    amount = size(value)
-    return f"{amount:.0%}" if amount <= 1 else str(int(amount))
+    amount = parse_size(value)
+    if amount <= 1:
+        return f"{amount:.0%}"
+    return str(int(amount))
 
 
-def size(value: object) -> float:
+def parse_size(value: object) -> float:
     """Return the bytes in a Kubernetes or RabbitMQ size. Raises ValueError."""
     found = re.fullmatch(r"([\d.]+(?:E\+?\d\d?)?)([KMGT]I?|)B?", str(value).upper())
     if not found:

@@ -12,7 +12,7 @@ from chartproof import Chart, yamlio
 from chartproof.chart.values import merge
 from rabbitmq_migrate import accepted, policies
 from rabbitmq_migrate.export import Entry, label
-from rabbitmq_migrate.report import check
+from rabbitmq_migrate.report import find_chart_errors
 
 _PERMIT_TRANSIENT = "deprecated_features.permit.transient_nonexcl_queues"
 _BUILT_IN = re.compile(r"amq\.(direct|fanout|headers|match|topic|rabbitmq\.(event|log|trace))")
@@ -27,27 +27,34 @@ _KINDS = {
 }
 
 
-def refusals(export: dict[str, Any], chart: Chart, values: dict[str, Any]) -> list[str]:
+def find_refusals(export: dict[str, Any], chart: Chart, values: dict[str, Any]) -> list[str]:
     """Return one line per problem in a normalized export, for a release with `values`."""
-    if values and (errors := check(chart, values)):
-        return errors
+    if values:
+        errors = find_chart_errors(chart, values)
+        if errors:
+            return errors
+
     broker = merge(chart.values, values)["broker"]
     return [
-        *_references(export),
-        *_conflicts(export, broker),
-        *_transient_queues(export, broker),
-        *_settings(export, chart, broker),
+        *_check_references(export),
+        *_check_conflicts(export, broker),
+        *_check_transient_queues(export, broker),
+        *_check_settings(export, chart, broker),
     ]
 
 
-def _references(export: dict[str, Any]) -> Iterator[str]:
-    known = {key: {it["name"] for it in export[f"{key}s"]} for key in ("vhost", "user")}
+def _check_references(export: dict[str, Any]) -> Iterator[str]:
+    known = {
+        "vhost": {vhost["name"] for vhost in export["vhosts"]},
+        "user": {user["name"] for user in export["users"]},
+    }
     for section, kind in _KINDS.items():
         for entry in export[section]:
             for key, names in known.items():
                 if key in entry and entry[key] not in names:
                     yield f"{label(kind, entry)}: add the {key} {entry[key]!r} to the export"
-    exchanges = {(it["vhost"], it["name"]) for it in export["exchanges"]}
+
+    exchanges = {(exchange["vhost"], exchange["name"]) for exchange in export["exchanges"]}
     for binding in export["bindings"]:
         ends = [binding["source"]]
         if binding["destination_type"] == "exchange":
@@ -60,7 +67,7 @@ def _references(export: dict[str, Any]) -> Iterator[str]:
                 )
 
 
-def _conflicts(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
+def _check_conflicts(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
     """Compare the export with the release's users and plugins."""
     auth = broker["auth"]
     users = {user["name"]: user for user in export["users"]}
@@ -71,6 +78,7 @@ def _conflicts(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
                 f"user {auth[name]!r}: the chart would replace its password; "
                 f"in --values, set broker.auth.{password} to it, or change broker.auth.{name}"
             )
+
     plugins = " ".join(broker["plugins"])
     for parameter in export["parameters"]:
         plugin = parameter["component"].partition("-")[0]
@@ -79,7 +87,7 @@ def _conflicts(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
             yield f"{name}: add rabbitmq_{plugin} to broker.plugins in --values"
 
 
-def _transient_queues(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
+def _check_transient_queues(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
     """The import skips such a queue without an error, and then fails on its bindings."""
     if re.search(rf"(?m)^\s*{_PERMIT_TRANSIENT}\s*=\s*true", broker["extraConfig"]):
         return
@@ -102,21 +110,28 @@ def _has_password(user: Entry, password: str) -> bool:
         return False
 
 
-def _settings(export: dict[str, Any], chart: Chart, broker: dict[str, Any]) -> Iterator[str]:
+def _check_settings(export: dict[str, Any], chart: Chart, broker: dict[str, Any]) -> Iterator[str]:
     """Check arguments, types and patterns."""
     plugins = broker["plugins"]
     official = yamlio.load((chart.path / "charts/runtime/broker/settings.yaml").read_text("utf-8"))
-    has_unknown = not set(plugins) <= set(official["plugins"])
-    checked = [("queue", it, accepted.queue_errors(it)) for it in export["queues"]]
+    has_unknown_plugins = not set(plugins) <= set(official["plugins"])
+
+    for queue in export["queues"]:
+        yield from _label_errors("queue", queue, accepted.queue_errors(queue))
     for exchange in export["exchanges"]:
-        errors = accepted.exchange_errors(exchange, plugins, has_unknown)
-        checked.append(("exchange", exchange, errors))
-    for kind, entries in policies.by_kind(export).items():
+        errors = accepted.exchange_errors(exchange, plugins, has_unknown_plugins)
+        yield from _label_errors("exchange", exchange, errors)
+
+    for kind, entries in policies.group_by_kind(export).items():
         for policy in entries:
-            checked.append((kind, policy, accepted.policy_errors(policy, plugins, has_unknown)))
-            checked.append((kind, policy, accepted.pattern_errors(policy)))
+            errors = accepted.policy_errors(policy, plugins, has_unknown_plugins)
+            yield from _label_errors(kind, policy, errors)
+            yield from _label_errors(kind, policy, accepted.pattern_errors(policy))
+
     for section in ("permissions", "topic_permissions"):
-        checked += [(_KINDS[section], it, accepted.pattern_errors(it)) for it in export[section]]
-    for kind, entry, errors in checked:
-        for error in errors:
-            yield f"{label(kind, entry)}: {error}"
+        for entry in export[section]:
+            yield from _label_errors(_KINDS[section], entry, accepted.pattern_errors(entry))
+
+
+def _label_errors(kind: str, entry: Entry, errors: Iterator[str]) -> list[str]:
+    return [f"{label(kind, entry)}: {error}" for error in errors]

@@ -21,7 +21,7 @@ class Report:
     summary: str = ""
 
 
-def check(chart: Chart, values: dict[str, Any]) -> list[str]:
+def find_chart_errors(chart: Chart, values: dict[str, Any]) -> list[str]:
     """Render the chart with `values`, and return its errors, one per line."""
     try:
         render(chart, values)

@@ -49,8 +49,11 @@ class Table:
 
     def row(self, keys: Keys) -> str:
         """Return the name of the rename or note that covers a value, or ""."""
-        names = (".".join(keys[:length]) for length in range(len(keys), 0, -1))
-        return next((name for name in names if name in self.renames or name in self.notes), "")
+        for length in range(len(keys), 0, -1):
+            name = ".".join(keys[:length])
+            if name in self.renames or name in self.notes:
+                return name
+        return ""
 
 
 def load(name: str) -> Table:

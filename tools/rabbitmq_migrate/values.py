@@ -12,7 +12,7 @@ from chartproof.paths import dig
 from rabbitmq_migrate import forms
 from rabbitmq_migrate.adjustments import adjust
 from rabbitmq_migrate.draft import Draft
-from rabbitmq_migrate.report import Report, check
+from rabbitmq_migrate.report import Report, find_chart_errors
 from rabbitmq_migrate.table import Keys, Rename, Table, load
 
 CHARTS = ("bitnami", "cloudpirates", "groundhog2k")
@@ -26,28 +26,25 @@ def convert(old: dict[str, Any], chart: Chart, source: str | None = None) -> Rep
     `source` is one of CHARTS, "operator", or None to detect the chart. Raises InputError if the
     values fit several charts with different results.
     """
-    drafts = {it: translate(old, load(it), chart) for it in ([source] if source else _detect(old))}
+    candidates = [source] if source else _detect(old)
+    drafts = {name: translate(old, load(name), chart) for name in candidates}
     draft, *others = drafts.values()
     sources = " or ".join(drafts)
     if any(other.values != draft.values for other in others):
         raise InputError(f"these values could be for {sources}: choose one with --from")
+
     notes = [f"{name}: {why}" for name, why in sorted(draft.left_out.items())]
     notes += dict.fromkeys(draft.caveats)
     carried = len(draft.given) - len(draft.left_out)
     summary = f"{carried} of {len(draft.given)} values carried over from {sources}"
-    return Report(draft.values, notes, check(chart, draft.values), summary)
+    return Report(draft.values, notes, find_chart_errors(chart, draft.values), summary)
 
 
 def translate(old: dict[str, Any], table: Table, chart: Chart) -> Draft:
     """Apply a table to `old`, without rendering. Ignores empty values and disabled sections."""
     draft = Draft()
     given = dict(_leaves(old))
-    values = dict(given)
-    for name, default in table.defaults.items():
-        if not any(_leaves(dig(old, *name.split(".")))):
-            values.update(_leaves(default, tuple(name.split("."))))
-    off = tuple(f"{it}." for it in table.switches if not dig(old, *it.split("."), "enabled"))
-    values = {keys: it for keys, it in values.items() if not ".".join(keys).startswith(off)}
+    values = _without_disabled(given | _missing_defaults(old, table), old, table)
     config = values.pop(tuple(table.config.split(".")), "")
 
     for keys in _in_order(values, table):
@@ -57,9 +54,32 @@ def translate(old: dict[str, Any], table: Table, chart: Chart) -> Draft:
         if not _apply(draft, table, values, keys, origin):
             hint = did_you_mean(name, table.renames)
             draft.left_out[name] = f"unknown value{hint}; check whether the old chart read it"
+
     _translate_config(draft, table.config, str(config))
     adjust(draft, chart.values["broker"])
     return draft
+
+
+def _missing_defaults(old: dict[str, Any], table: Table) -> dict[Keys, Any]:
+    """Return the old chart's defaults for the values that the user didn't set."""
+    defaults: dict[Keys, Any] = {}
+    for name, default in table.defaults.items():
+        keys = tuple(name.split("."))
+        if not any(_leaves(dig(old, *keys))):
+            defaults.update(_leaves(default, keys))
+    return defaults
+
+
+def _without_disabled(
+    values: dict[Keys, Any], old: dict[str, Any], table: Table
+) -> dict[Keys, Any]:
+    """Leave out the sections whose `enabled` is not true."""
+    disabled = tuple(
+        f"{section}." for section in table.switches if not dig(old, *section.split("."), "enabled")
+    )
+    return {
+        keys: value for keys, value in values.items() if not ".".join(keys).startswith(disabled)
+    }
 
 
 def _translate_config(draft: Draft, name: str, text: str) -> None:
@@ -68,6 +88,7 @@ def _translate_config(draft: Draft, name: str, text: str) -> None:
         draft.given.append(name)
         draft.left_out[name] = _TEMPLATE
         return
+
     table = load("config")
     lines = {tuple(key.split(".")): value for key, value in _SETTING.findall(text)}
     values = {keys: _unquoted(value) for keys, value in lines.items()}
@@ -84,36 +105,43 @@ def _translate_config(draft: Draft, name: str, text: str) -> None:
 
 def _unquoted(value: str) -> str:
     quoted = re.match(r"'(.*)'\s*(#|$)", value)
-    return quoted[1] if quoted else value.partition("#")[0].strip()
+    if quoted:
+        return quoted[1]
+    return value.partition("#")[0].strip()
 
 
 def _apply(
     draft: Draft, table: Table, values: dict[Keys, Any], keys: Keys, origin: list[str]
 ) -> bool:
     """Carry one value over, or record why not. Return False if the table doesn't cover it."""
-    value, row = values[keys], table.row(keys)
+    value = values[keys]
+    row = table.row(keys)
     if value in table.fixed.get(".".join(keys), []):
         return True
+
     rename = table.renames.get(row)
     if rename and rename.if_equal and value != values.get(tuple(rename.if_equal.split("."))):
         rename = None
+
     if row and not rename:
-        why = table.notes[row]
-    elif re.search(r"\{\{.*\}\}", str(value)):
-        why = _TEMPLATE
-    elif not rename:
+        draft.leave_out(origin, table.notes[row])
+        return True
+    if re.search(r"\{\{.*\}\}", str(value)):
+        draft.leave_out(origin, _TEMPLATE)
+        return True
+    if not rename:
         return False
-    else:
-        try:
-            _set(draft, rename, value, keys[len(row.split(".")) :], values)
-        except (AttributeError, LookupError, TypeError, ValueError):
-            why = f"has an unexpected form; set {rename.to} yourself"
-        else:
-            draft.origins[rename.to] += origin
-            if rename.caveat:
-                draft.caveats.append(f"{row}: carried over, but {rename.caveat}")
-            return True
-    draft.left_out |= dict.fromkeys(origin, why)
+
+    below = keys[len(row.split(".")) :]
+    try:
+        _set(draft, rename, value, below, values)
+    except (AttributeError, LookupError, TypeError, ValueError):
+        draft.leave_out(origin, f"has an unexpected form; set {rename.to} yourself")
+        return True
+
+    draft.origins[rename.to] += origin
+    if rename.caveat:
+        draft.caveats.append(f"{row}: carried over, but {rename.caveat}")
     return True
 
 
@@ -130,15 +158,19 @@ def _detect(old: dict[str, Any]) -> list[str]:
     """Return the charts whose tables match the names in `old` most closely."""
     if "bitnami" in str(dig(old, "image", "repository")):
         return ["bitnami"]
-    scores = {}
-    for source in CHARTS:
-        table = load(source)
-        rows = (
-            ".".join(keys) if ".".join(keys) in (*table.fixed, table.config) else table.row(keys)
-            for keys, _ in _leaves(old)
-        )
-        scores[source] = sum(len(row.split(".")) for row in set(rows) if row)
-    return [source for source in CHARTS if scores[source] == max(scores.values())]
+
+    scores = {source: _score(old, load(source)) for source in CHARTS}
+    best = max(scores.values())
+    return [source for source in CHARTS if scores[source] == best]
+
+
+def _score(old: dict[str, Any], table: Table) -> int:
+    """Rate how well a table knows the names in `old`. A longer name counts for more."""
+    rows = set()
+    for keys, _ in _leaves(old):
+        name = ".".join(keys)
+        rows.add(name if name in (*table.fixed, table.config) else table.row(keys))
+    return sum(len(row.split(".")) for row in rows if row)
 
 
 def _in_order(values: dict[Keys, Any], table: Table) -> list[Keys]:

@@ -30,7 +30,7 @@ broker: the reconciler reports what it refuses.
 {{- /* The limit is in bytes, and includes suffixes that the chart adds. */}}
 {{- range get $.facts.topology $section }}
 {{- if gt (len .name) 255 }}
-- {{ trimSuffix "s" $section }} {{ .name | trunc 30 | quote }}... has a name of {{ len .name }} bytes, but RabbitMQ allows 255: shorten it in {{ $section }} or in the worker's values
+- {{ trimSuffix "s" $section }} {{ .name | trunc 30 | quote }}... has a name of {{ len .name }} bytes, but RabbitMQ allows 255: shorten it in {{ $section }} or where a worker or tests.queue names it
 {{- end }}
 {{- end }}
 {{- end }}
