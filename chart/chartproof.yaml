@@ -36,7 +36,7 @@ masks:
 
 # Cases that need more than a values file, such as a profile or existing cluster objects.
 cases:
-  profile-dev: # the profiles from docs/chart/guide.md, with generated passwords pinned
+  profile-dev: # the profiles from docs/chart/README.md, with generated passwords pinned
     values:
       - profiles/dev.yaml
       - broker:

@@ -6,24 +6,32 @@ from pathlib import Path
 from mkdocs.structure.files import File
 
 ROOT = Path(__file__).resolve().parents[2]
+SECTIONS = {"Workers": "workers", "The chart": "chart", "chartproof": "chartproof"}
+PROJECT_PAGES = [
+    {"Changelog": "CHANGELOG.md"},
+    {"Security": "SECURITY.md"},
+    {"Contributing": "CONTRIBUTING.md"},
+    {"Tests": "tests/README.md"},
+    {"The local cluster": "tools/devcluster/README.md"},
+]
 LINK = re.compile(r"\[([^][]*)\]\(([^\s()#:]+)(?:[# ][^)]*)?\)")
 TABLE = re.compile(r"<table>.*?</table>", re.S)
 DOT_IN_CODE = re.compile(r"(?<=\w)\.(?=[A-Za-z][^<>]*</code>)")
 
 
 def on_config(config):
-    """Take the menu from docs/README.md."""
-    config.nav = [{"Home": "README.md"}, {"All pages": "docs/README.md"}]
-    for line in (ROOT / "docs/README.md").read_text("utf-8").splitlines():
-        mark, _, text = line.partition(" ")
-        if mark == "##":
-            shelf = group = []
-            config.nav.append({text: shelf})
-        elif mark == "###":
-            group = []
-            shelf.append({text: group})
-        elif mark == "-" and (link := LINK.match(text)):
-            group.append({link[1]: str((ROOT / "docs" / link[2]).resolve().relative_to(ROOT))})
+    """Build the menu from the list under "Next" in each folder's README.md."""
+    config.nav = [{"Home": "README.md"}]
+    for title, name in SECTIONS.items():
+        folder = ROOT / "docs" / name
+        links = (folder / "README.md").read_text("utf-8").partition("\n## Next\n")[2]
+
+        pages = [{"Start": f"docs/{name}/README.md"}]
+        for text, target in LINK.findall(links):
+            pages.append({text: str((folder / target).resolve().relative_to(ROOT))})
+        config.nav.append({title: pages})
+
+    config.nav.append({"Project": PROJECT_PAGES})
 
 
 def on_files(files, config):

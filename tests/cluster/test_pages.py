@@ -157,7 +157,7 @@ def restarts(demo: Reader) -> int:
 
 def test_dead_letters_are_redriven_once_the_handler_is_fixed(demo: Reader) -> None:
     (demo.folder / "orders.py").write_text(REJECTING_HANDLER)
-    (given,) = re.findall(r"^\| in the values \| `(.*)` \|$", page("docs/chart/guide.md"), re.M)
+    (given,) = re.findall(r"^\| in the values \| `(.*)` \|$", page("docs/chart/workers.md"), re.M)
     upgrade = f"helm upgrade {RELEASE} chart --reset-then-reuse-values --wait"
     demo.runs(f"{upgrade} {given}")
     wait_for(lambda: depth(demo, "test.dead") > 0)
@@ -165,7 +165,7 @@ def test_dead_letters_are_redriven_once_the_handler_is_fixed(demo: Reader) -> No
     demo.runs(f"{upgrade} {mended} --set producer.enabled=false")
     wait_for(lambda: depth(demo, "test") == 0)
     waiting = depth(demo, "test.dead")
-    seen, moved = demo.types(section(page("docs/chart/guide.md"), "Messages that fail"))
+    seen, moved = demo.types(section(page("docs/chart/queues.md"), "Messages that fail"))
     (cause,) = (line for line in seen.printed.splitlines() if "Reject" in line)
     assert str(waiting) in cause.split()
     assert f"moved {waiting} from test.dead: {waiting} to test\n" in moved.printed

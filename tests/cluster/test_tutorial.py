@@ -40,7 +40,7 @@ def write_files(text: str, folder: Path) -> None:
 
 def cron_job() -> dict[str, object]:
     """Return the values of the chart guide's CronJob, which runs every minute here."""
-    guide = section(read("chart/guide.md"), "Publish on a schedule")
+    guide = section(read("chart/workers.md"), "Publish on a schedule")
     (text,) = re.findall(r"```yaml\n(.*?)```", guide, re.S)
     return dict(yaml.safe_load(re.sub(r"schedule: .*", "schedule: '* * * * *'", text)))
 
@@ -77,7 +77,7 @@ def user(cluster: NodeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
 def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     cluster: NodeCluster, user: Reader, tmp_path: Path
 ) -> None:
-    page = read("workers/tutorial.md")
+    page = read("workers/README.md") + read("workers/tutorial.md")
     context = tmp_path / "context"
     context.mkdir()
     write_files(page, context)  # Without this run's port, so that the image is built only once.

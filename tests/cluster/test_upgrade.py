@@ -69,7 +69,7 @@ CONVERTED_VALUES = UNCHANGED_VALUES | {
     "tests": {"queue": "orders.helm-test"},
 }
 
-# As docs/chart/guide.md has it for brokers that run without TLS.
+# As docs/chart/broker.md has it for brokers that run without TLS.
 ADD_TLS = "broker.tls.enabled=true,broker.tls.interNode=false,broker.tls.plainListeners=true"
 ONLY_TLS = "broker.tls.plainListeners=false"
 
@@ -107,8 +107,8 @@ def refused(target: Target, *sets: str) -> str:
 
 
 def logs_of_the_guard(target: Target) -> str:
-    """Return what kubectl shows of the upgrade guard, as docs/chart/guide.md says."""
-    page = (REPOSITORY / "docs/chart/guide.md").read_text("utf-8")
+    """Return what kubectl shows of the upgrade guard, as docs/chart/operating.md says."""
+    page = (REPOSITORY / "docs/chart/operating.md").read_text("utf-8")
     (typed,) = re.findall(r"`kubectl (logs .*?upgrade-guard)`", page)
     return run_kubectl(target, typed)
 

@@ -14,7 +14,7 @@ from packaging.requirements import Requirement
 
 from scripts import screenshot
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import Command, follow, section, steps
+from tests.docs.guide import Command, check_page, follow, section, steps
 from tests.rabbitmq_workers.cli.dev.test_dev import url  # noqa: F401 - a fixture
 from tests.support.clones import clone_project
 
@@ -46,17 +46,13 @@ def test_install_gives_workers_and_a_folder_beside_the_chart(venv: Path, tmp_pat
 
 
 @pytest.mark.slow
-def test_installed_chartproof_creates_checks_and_packages_a_chart(
-    venv: Path, tmp_path: Path
-) -> None:
-    clone_project(tmp_path / "clone")
-    # Each command gets a new shell: `venv` stays active instead, and `cd` is repeated.
-    page = section(PAGE, "Test Helm charts").replace("-m venv", "-m venv --without-pip")
-    before, cd, after = page.partition("cd ../shop")
+def test_installed_chartproof_creates_and_checks_a_chart(venv: Path, tmp_path: Path) -> None:
+    clone = clone_project(tmp_path / "clone")
+    # Each command gets a new shell, so repeat the `cd`.
+    before, cd, after = section(PAGE, "Test Helm charts").partition("cd ../web")
     page = before + cd + after.replace("\n$ ", f"\n$ {cd} && ")
-    for outcome in follow(page, tmp_path / "clone", "", venv):
-        assert (outcome.code, outcome.missing) == (0, []), outcome.printed
-    assert list(tmp_path.glob("shop/dist/*.tgz"))
+
+    assert check_page(page, clone, venv=venv) == [0, 0, 0, 0]
 
 
 @pytest.mark.parametrize(

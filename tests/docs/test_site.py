@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import runpy
 import subprocess
@@ -12,14 +11,17 @@ from pathlib import Path
 import pytest
 
 from tests.docs.conftest import REPOSITORY
+from tests.docs.guide import section
 
 DOCS = REPOSITORY / "docs"
 
 
-def test_the_index_lists_every_page() -> None:
-    listed = re.findall(r"\]\((.+?)\)", (DOCS / "README.md").read_text("utf-8"))
-    pages = {os.path.relpath(page, DOCS) for page in DOCS.rglob("*.md")}
-    assert pages - set(listed) == {"README.md"}
+@pytest.mark.parametrize("folder", ["workers", "chart", "chartproof"])
+def test_readme_of_a_folder_lists_its_pages(folder: str) -> None:
+    links = section((DOCS / folder / "README.md").read_text("utf-8"), "Next")
+    pages = {page.name for page in (DOCS / folder).glob("*.md")}
+
+    assert pages - set(re.findall(r"\]\((.+?)\)", links)) == {"README.md"}
 
 
 def test_key_in_a_table_can_wrap_after_its_dots_and_keeps_its_anchor() -> None:

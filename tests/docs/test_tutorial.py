@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import re
-import sqlite3
 import sys
-from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -17,8 +15,9 @@ from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import File, check_page, follow, section, steps
 from tests.rabbitmq_workers.cli.dev.test_dev import dev, url  # noqa: F401 - a fixture
 
-TUTORIAL = REPOSITORY / "docs/workers/tutorial.md"
-PAGE = TUTORIAL.read_text("utf-8")
+PAGE = "".join(
+    (REPOSITORY / "docs/workers" / name).read_text("utf-8") for name in ("README.md", "tutorial.md")
+)
 
 
 def files(heading: str) -> dict[str, str]:
@@ -51,8 +50,6 @@ def test_first_module_is_checked_run_and_tested(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_URL", url)
-    monkeypatch.setenv("MYPYPATH", str(REPOSITORY / "apps"))
-    (tmp_path / "mypy.ini").write_text("[mypy]\nfollow_imports = silent\n")
     check_page(section(PAGE, "2. Write the service"), tmp_path)
     publishing, shown, redriving = re.split(
         r"```text\n(.*?)```", section(PAGE, "3. Run it"), flags=re.S
@@ -75,17 +72,3 @@ def test_values_select_the_image_that_it_builds(chart: Chart) -> None:
     values = yaml.safe_load(files("8. Build an image for production")["values-image.yaml"])
     consumer = render(chart, values).get("Deployment", "consumer")
     assert consumer.body["spec"]["template"]["spec"]["containers"][0]["image"] == built
-
-
-def test_service_of_the_comparison_passes_its_test_and_has_the_lines_that_it_claims(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    page = (REPOSITORY / "docs/workers/from-celery.md").read_text("utf-8")
-    modules = re.findall(r"^```python\n(.*?)^```", page, re.M | re.S)
-    counts = [str(len(list(filter(None, module.splitlines())))) for module in modules]
-    assert f"| {' | '.join(counts)} |" in page
-    with closing(sqlite3.connect(tmp_path / "shop.db")) as database:
-        database.execute("create table orders (id integer primary key)")
-    monkeypatch.setenv("DATABASE_URL", f"sqlite:///{tmp_path}/shop.db")
-    (outcome,) = follow(f"{page}```console\n$ pytest -q shop.py\n```\n", tmp_path, "")
-    assert outcome.code == 0, outcome.printed

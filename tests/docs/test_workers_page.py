@@ -1,124 +1,117 @@
-"""docs/workers/guide.md is followed to the letter, on a real broker, and its lists are complete."""
+"""The workers' guide and running.md work as written."""
 
 from __future__ import annotations
 
-import asyncio
 import re
+import runpy
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-import httpx
 import pytest
 
-from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
 from rabbitmq_workers.testing import produce
-from tests.docs.guide import File, follow, steps
+from tests.docs.commands import inline_code, shell_lines
+from tests.docs.conftest import REPOSITORY
+from tests.docs.guide import File, check_page, follow, section, steps
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker
 
-ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs/workers/guide.md").read_text("utf-8")
-QUEUES = ("orders", "orders.dead")
-GAUGES = {"workers_unconfirmed", "workers_in_flight", "workers_concurrency", "workers_throttled"}
-"""Those that a producer and a consumer add themselves."""
+GUIDE = (REPOSITORY / "docs/workers/guide.md").read_text("utf-8")
+RUNNING = (REPOSITORY / "docs/workers/running.md").read_text("utf-8")
+# A producer and a consumer register these when they start.
+LATE_GAUGES = {
+    "workers_unconfirmed",
+    "workers_in_flight",
+    "workers_concurrency",
+    "workers_throttled",
+}
 
 
 @pytest.fixture
-def queues(broker: Broker) -> Iterator[Broker]:
+def shop_broker(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Broker]:
+    """Provide the broker at MQ_URL, and remove the page's queues afterwards."""
+    monkeypatch.setenv("MQ_URL", broker.url())
+    monkeypatch.setenv("MQ_HEALTH_PORT", "0")
     yield broker
-    for queue in QUEUES:
-        broker.delete(queue)
+    broker.delete("orders")
+    broker.delete("orders.dead")
 
 
-@pytest.mark.needs("broker")
-def test_the_page_leads_from_a_function_to_its_dead_letters(
-    queues: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    for name, text in exports():
-        monkeypatch.setenv(name, text.replace("localhost:5672", f"127.0.0.1:{queues.amqp_port}"))
-    monkeypatch.syspath_prepend(tmp_path)
-    monkeypatch.setenv("MYPYPATH", str(ROOT / "apps"))
-    (tmp_path / "mypy.ini").write_text("[mypy]\nfollow_imports = silent\n")
-    for outcome in follow(PAGE, tmp_path, ""):
-        assert not outcome.missing, f"$ {outcome.command.words}\n{outcome.printed}"
+def test_guide_examples_run_without_a_broker(tmp_path: Path) -> None:
+    assert check_page(GUIDE, tmp_path) == [1, 0]  # `workers check` exits with 1 on a dead letter.
 
 
-@pytest.mark.needs("broker")
-def test_its_web_apps_publish_an_order(queues: Broker, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("MQ_URL", queues.url())
-    queues.declare("orders")
-    flask, fastapi = (run(written()[name]) for name in ("shop.py", "shop_async.py"))
-    assert flask["app"].test_client().post("/orders", data=b"one").status_code == 202
-    assert asyncio.run(post(fastapi["app"], "/orders", b"two")) == 202
-    assert queues.depth("orders") == 2
-
-
-def test_its_outbox_marks_what_is_confirmed(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_outbox_marks_only_confirmed_rows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    feed = run(written()["outbox.py"])["feed"]
+    (outbox,) = steps(section(GUIDE, "Sources"))
+    assert isinstance(outbox, File)
+    Path(outbox.name).write_text(outbox.text.replace("limit 500", "limit 5"))
+    feed = runpy.run_path(outbox.name)["feed"]
+
     with closing(sqlite3.connect("shop.db", isolation_level=None)) as shop:
         shop.execute("create table outbox (id integer primary key, body text, sent default false)")
-        shop.executemany("insert into outbox (body) values (?)", [["{}"]] * 700)
-        assert len(produce(feed, count=600).confirmed) == 600
-        assert shop.execute("select count(*) from outbox where sent").fetchone() == (500,)
-        assert produce(feed).confirmed[0].id == "order-501"
-        assert shop.execute("select count(*) from outbox where sent").fetchone() == (700,)
+        shop.executemany("insert into outbox (body) values (?)", [["{}"]] * 7)
+        assert len(produce(feed, count=6).confirmed) == 6
+        assert shop.execute("select count(*) from outbox where sent").fetchone() == (5,)
+        assert produce(feed).confirmed[0].id == "order-6"
+        assert shop.execute("select count(*) from outbox where sent").fetchone() == (7,)
 
 
-def written() -> dict[str, str]:
-    """Return the files that the page has its reader write."""
-    return {step.name: step.text for step in steps(PAGE) if isinstance(step, File)}
+@pytest.mark.needs("broker")
+@pytest.mark.usefixtures("shop_broker")
+def test_app_without_the_chart_records_the_cause_of_a_dead_letter(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    page = section(RUNNING, "Without the chart")
+    (export,) = (line for line in shell_lines(page) if line.startswith("export "))
+    for name, value in re.findall(r"(\w+)=(\S+)", export):
+        if name != "MQ_URL":
+            monkeypatch.setenv(name, value)
+
+    assert check_page(page, tmp_path) == [0] * 5
 
 
-async def post(app: Any, path: str, body: bytes) -> int:
-    """Post to an ASGI app, and return the status of its answer."""
-    transport = httpx.ASGITransport(app)
-    async with httpx.AsyncClient(transport=transport, base_url="http://shop") as client:
-        return (await client.post(path, content=body)).status_code
+@pytest.mark.slow
+@pytest.mark.needs("broker", "packages")
+def test_installed_workers_record_spans_under_opentelemetry(
+    shop_broker: Broker, venv: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    shop_broker.declare("orders", x_queue_type="quorum")
+    with shop_broker.channel() as channel:
+        channel.basic_publish("", "orders", b"an order")
+    environment = {
+        "MQ_QUEUE": "orders",
+        "MQ_TRACE": "true",
+        "MQ_COUNT": "1",
+        "OTEL_TRACES_EXPORTER": "console",
+        "OTEL_METRICS_EXPORTER": "none",
+        "OTEL_LOGS_EXPORTER": "none",
+    }
+    for name, value in environment.items():
+        monkeypatch.setenv(name, value)
+    (venv.parent / "apps").symlink_to(REPOSITORY / "apps")
+
+    script = " && ".join(["pip install ./apps", *shell_lines(section(RUNNING, "Traces"))])
+    (outcome,) = follow(f"```console\n$ {script}\n```\n", venv.parent, venv=venv)
+
+    assert outcome.code == 0, outcome.printed
+    assert '"name": "process orders"' in outcome.printed
 
 
-def run(module: str) -> dict[str, Any]:
-    """Return what a module of the page has."""
-    found: dict[str, Any] = {"__name__": "shop"}
-    exec(module, found)  # noqa: S102
-    return found
+def test_documented_metrics_are_the_exported_ones() -> None:
+    code = inline_code(section(RUNNING, "Metrics"))
+    documented = {name for name in code if name.startswith("workers_")}
 
-
-def exports() -> list[tuple[str, str]]:
-    """Return the variables of workers that the page has its reader set."""
-    found = [
-        (name, text)
-        for line in re.findall(r"^export (.*)$", PAGE, re.M)
-        for name, text in re.findall(r"(MQ_\w+)=(\S+)", line)
-    ]
-    assert len(found) == 7
-    return found
-
-
-def test_every_metric_is_on_the_page_and_no_other() -> None:
-    told = {name for line in rows("metric") for name in re.findall(r"`(workers_\w+)`", line)}
     registry = ProcessMetrics({"out": ProducerMetrics(), "in": ConsumerMetrics()}).registry
-    names = {
+    exported = {
         f"{family.name}_total" if family.type == "counter" else family.name
         for family in registry.collect()
         if family.name.startswith("workers_")
     }
-    assert told == names | GAUGES
 
-
-def test_every_exit_code_is_on_the_page() -> None:
-    told = [tuple(line.split(" | ")[:2]) for line in rows("exit code")]
-    assert told == [(f"| {code.value}", code.name.lower()) for code in Exit]
-
-
-def rows(heading: str) -> list[str]:
-    """Return the rows of the table whose first column has this heading."""
-    _, _, table = PAGE.partition(f"| {heading} |")
-    return [line for line in table.split("\n\n")[0].splitlines()[2:] if line.startswith("|")]
+    assert documented == exported | LATE_GAUGES

@@ -11,12 +11,23 @@ from chartproof.paths import dig
 from tests.rabbitmq_migrate.conftest import Migrate
 
 HERE = Path(__file__).parent
-PAGE = HERE.parents[1] / "docs/chart/converter.md"
+CARRIED_OVER = {
+    "bitnami-cluster": "6 of 13",
+    "bitnami-definitions": "6 of 13",
+    "bitnami-ingress": "14 of 14",
+    "bitnami-legacy-image": "9 of 14",
+    "cloudpirates-secret": "5 of 5",
+    "cloudpirates-subchart": "7 of 12",
+    "groundhog2k-claim": "4 of 12",
+    "groundhog2k-subchart": "5 of 18",
+    "operator-cluster": "7 of 11",
+    "operator-login": "15 of 15",
+}
 
 
 @pytest.mark.parametrize("file", sorted(HERE.glob("published/*")), ids=lambda it: it.stem)
-def test_published_values_convert_and_render_as_the_docs_say(migrate: Migrate, file: Path) -> None:
-    (count,) = re.findall(rf"\| `{file.stem}` \| (\d+ of \d+) \|", PAGE.read_text())
+def test_published_values_convert_and_render(migrate: Migrate, file: Path) -> None:
+    count = CARRIED_OVER[file.stem]
     code, _, findings = migrate("values", file.read_text())
     assert code == 0
     assert findings.endswith(f"{count} values carried over from {file.stem.split('-')[0]}\n")

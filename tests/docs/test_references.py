@@ -1,0 +1,97 @@
+"""The commands, options, variables and values that the docs name exist."""
+
+from __future__ import annotations
+
+import io
+import re
+import sys
+from collections.abc import Callable
+from contextlib import redirect_stdout
+from functools import cache
+from pathlib import Path
+from unittest import mock
+
+import pytest
+import yaml
+
+from chartproof import Chart, render
+from chartproof.cli.main import main as chartproof
+from rabbitmq_migrate.cli import main as rabbitmq_migrate
+from rabbitmq_workers.cli.main import main as workers
+from tests.docs.commands import inline_code, shell_lines
+from tests.docs.conftest import REPOSITORY
+from tests.docs.guide import section
+
+PATTERNS = ("README.md", "CONTRIBUTING.md", "*/README.md", "apps/examples/**/*.md", "docs/*/*.md")
+PAGES = sorted(
+    {
+        path
+        for pattern in PATTERNS
+        for path in REPOSITORY.glob(pattern)
+        # The upgrade notes name what is gone, and hidden folders are caches.
+        if path.name != "upgrading.md" and not path.parent.name.startswith(".")
+    }
+)
+PROGRAMS: dict[str, Callable[[], object]] = {
+    "chartproof": chartproof,
+    "rabbitmq-migrate": rabbitmq_migrate,
+    "workers": workers,
+}
+# For example: workers dead redrive orders --cause ValueError
+CALL = re.compile(rf"(?:^| )({'|'.join(PROGRAMS)}) (dead [a-z]+|[a-z]+)\b([^|&]*)")
+
+
+def page_name(path: Path) -> str:
+    return str(path.relative_to(REPOSITORY))
+
+
+@cache
+def help_text(program: str, command: str) -> str:
+    """Return a command's help, which is empty if there is no such command."""
+    arguments = [program, *command.split(), "--help"]
+    with (
+        mock.patch.object(sys, "argv", arguments),
+        mock.patch.dict("os.environ", COLUMNS="200"),
+        redirect_stdout(io.StringIO()) as output,
+        pytest.raises(SystemExit),
+    ):
+        PROGRAMS[program]()
+    return output.getvalue()
+
+
+@pytest.mark.parametrize("path", PAGES, ids=page_name)
+def test_commands_and_their_options_exist(path: Path) -> None:
+    page = path.read_text("utf-8")
+    makefile = (REPOSITORY / "Makefile").read_text("utf-8")
+
+    for line in (*inline_code(page), *shell_lines(page)):
+        for program, command, arguments in CALL.findall(line):
+            usage = help_text(program, command)
+            assert usage, line
+            for option in re.findall(r" (--[a-z-]+)", arguments):
+                assert option in usage, line
+        for target in re.findall(r"^make ([a-z-]+)", line):
+            assert f"\n{target}:" in makefile, line
+
+
+@pytest.mark.parametrize("path", PAGES, ids=page_name)
+def test_worker_variables_exist(path: Path) -> None:
+    known = "".join(help_text("workers", command) for command in ("run", "produce", "move"))
+    named = set(re.findall(r"\bMQ_[A-Z_]*[A-Z]\b", path.read_text("utf-8")))
+
+    unknown = {name for name in named if re.sub("_(FROM|TO)_", "_", name) not in known}
+
+    assert not unknown
+
+
+def guide_examples() -> list[str]:
+    """Return the values that the guides to the chart show."""
+    pages = ("broker", "queues", "workers", "network", "alerts")
+    text = "".join((REPOSITORY / f"docs/chart/{name}.md").read_text("utf-8") for name in pages)
+    text += section((REPOSITORY / "docs/workers/databases.md").read_text("utf-8"), "In the chart")
+    return re.findall(r"^```yaml\n(.*?)^```$", text, re.M | re.S)
+
+
+@pytest.mark.parametrize("values", guide_examples(), ids=lambda text: "".join(text.split()[:2]))
+def test_example_values_render(chart: Chart, values: str) -> None:
+    assert render(chart, yaml.safe_load(values)).manifests
