@@ -86,7 +86,7 @@ def test_worker_variables_exist(path: Path) -> None:
 
 def guide_examples() -> list[str]:
     """Return the values that the guides to the chart show."""
-    pages = ("broker", "queues", "workers", "network", "alerts")
+    pages = ("README", "queues", "workers", "broker", "alerts")
     text = "".join((REPOSITORY / f"docs/chart/{name}.md").read_text("utf-8") for name in pages)
     text += section((REPOSITORY / "docs/workers/databases.md").read_text("utf-8"), "In the chart")
     return re.findall(r"^```yaml\n(.*?)^```$", text, re.M | re.S)
