@@ -122,7 +122,9 @@ def closed(
 
 def install(guide_reader: Reader) -> None:
     """Install the profile with a newly generated admin password and certificates."""
-    guide_reader.types(section((REPOSITORY / "docs/chart/README.md").read_text("utf-8"), "Profiles"))
+    guide_reader.types(
+        section((REPOSITORY / "docs/chart/README.md").read_text("utf-8"), "Profiles")
+    )
     wait_for(lambda: sizes(guide_reader.watch) == SIZES)
 
 
