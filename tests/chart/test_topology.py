@@ -29,7 +29,8 @@ def release(chart: Chart) -> Release:
 
 def named(release: Release, kind: str, name: str) -> Named:
     """Return one of the definitions by its name."""
-    (found,) = (each for each in desired(release)[kind] if each["name"] == name)
+    definitions: list[Named] = desired(release)[kind]
+    (found,) = (each for each in definitions if each["name"] == name)
     return found
 
 

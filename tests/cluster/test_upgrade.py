@@ -78,20 +78,20 @@ def install_previous(target: Target, *options: str) -> None:
     """Install the previous chart. It has no image here, so its pods install its own workers."""
     assert isinstance(target.cluster, NodeCluster)
     index = f"--set=worker.packageIndex.url={package_index(target.cluster)}"
-    arguments = ("install", target.release, PREVIOUS, index, *TRAFFIC, *options, *WAIT)
+    arguments: Words = ["install", target.release, PREVIOUS, index, *TRAFFIC, *options, *WAIT]
     helm(HELM4, target.cluster, target.namespace, *arguments)
 
 
 def upgrade_from_previous(target: Target, *options: str) -> None:
     """Upgrade to this chart and its worker image. The old values can't be reused."""
     image = worker_image(target.cluster)
-    arguments = ("upgrade", target.release, CHART, "-f", image, *TRAFFIC, *options, *WAIT)
+    arguments: Words = ["upgrade", target.release, CHART, "-f", image, *TRAFFIC, *options, *WAIT]
     helm(HELM4, target.cluster, target.namespace, *arguments)
 
 
 def upgrade(target: Target, *options: str | Path) -> None:
     """Change some values of a release of this chart."""
-    arguments = ("upgrade", target.release, CHART, "--reuse-values", *options, *WAIT)
+    arguments: Words = ["upgrade", target.release, CHART, "--reuse-values", *options, *WAIT]
     helm(HELM4, target.cluster, target.namespace, *arguments)
 
 
