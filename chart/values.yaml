@@ -430,7 +430,7 @@ externalBroker:
 # it: maps merge, null removes a key from a map, and lists other than envFrom replace. For example:
 #   consumer: {replicas: 3, handler: "shop:app", envFrom: [{secretRef: {name: shop}}]}
 producer:
-  # -- Run the producer; null for workerDefaults.enabled
+  # -- Run this worker; null for workerDefaults.enabled
   enabled: null
   # -- Number of pods; null for workerDefaults.replicas
   replicas: null
@@ -438,7 +438,7 @@ producer:
   resources: {}
 
 consumer:
-  # -- Run the consumer; null for workerDefaults.enabled
+  # -- Run this worker; null for workerDefaults.enabled
   enabled: null
   # -- Number of pods; null for workerDefaults.replicas
   replicas: null
@@ -492,7 +492,8 @@ workerDefaults:
 
   code:
     # -- Your code: a map of relative paths, such as shop/models.py, to texts. All workers can
-    # import it, and install its requirements.txt at start-up. `workers values` prints this map
+    # import it, and install its requirements.txt at start-up. `workers values` prints this map.
+    # About 350 KiB of Python fit
     files: {}
   # Where pods get the packages that they install at start-up.
   packageIndex:

@@ -17,7 +17,7 @@ Computes what the templates share, once per render, and stores it in the root co
   workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
   codeFiles               workerDefaults.code.files
   installer               {component, hasArchive, checksum}; empty if no worker installs packages at start-up
-  queuesWithNulls         `queues` as given: a null there removes a limit of `queueDefaults`
+  queuesWithNulls         `queues` as given: a null there removes a limit or an argument of `queueDefaults`
   consumers               the consumers of each queue, by queue name
   queueVhosts             the virtual host of each worker queue, by queue name
   credentials             the data of the broker's Secret; empty with an existing Secret

@@ -19,6 +19,9 @@ SUCCESSORS = {
     "producer.sourceCode": "workerDefaults.code.files",
     "producer.sourceConfigMap": "workerDefaults.code.files",
     "workers.mails.handlerCode": "workerDefaults.code.files",
+    "consumer.deadLetterTraceback": "removed",
+    "producer.confirmTimeoutSeconds": "env.MQ_CONFIRM_TIMEOUT",
+    "workerDefaults.reconnectWaitSeconds": "env.MQ_RECONNECT_WAIT",
     "workerDefaults.requireKeda": "removed",
 }
 
@@ -29,6 +32,17 @@ def test_old_value_fails_with_its_successor(
 ) -> None:
     with pytest.raises(ValuesError, match=f"value must be '[^']*{successor}"):
         render_with("workers.mails.role=consumer", f"{path}=old")
+
+
+@pytest.mark.parametrize(
+    ("key", "name"),
+    [("handler", "workers.handlers:log_message"), ("dedup", "workers.dedup:Recent")],
+)
+def test_old_import_fails_with_its_successor(
+    render_with: Callable[..., Release], key: str, name: str
+) -> None:
+    with pytest.raises(ValuesError, match=f"use rabbitmq_{name}"):
+        render_with(f"consumer.{key}={name}")
 
 
 @pytest.mark.needs("helm3", "helm4")

@@ -70,6 +70,23 @@ def test_default_limits_spare_dead_letters_other_types_and_queues_with_null(rend
     assert policy_values(release, "max-age") == {"log": "1h"}
 
 
+def test_null_removes_one_inherited_argument_or_all(render: Render) -> None:
+    defaults = {"type": "classic", "arguments": {"x-max-priority": 5, "x-queue-version": 2}}
+    queues: Values = {
+        "a": {"arguments": {"x-max-priority": None}},
+        "b": {"arguments": None},
+        "c": {"arguments": {"x-max-priority": 0}},
+        "d": {},
+    }
+    declared = desired(render({"queueDefaults": defaults, "queues": queues}))["queues"]
+
+    arguments = {queue["name"]: queue["arguments"] for queue in declared}
+    priorities = [arguments[name].get("x-max-priority") for name in queues]
+    versions = [arguments[name].get("x-queue-version") for name in queues]
+    assert priorities == [None, None, 0, 5]
+    assert versions == [2, None, 2, 2]
+
+
 @pytest.mark.parametrize(("seconds", "age"), [(61, "61s"), (5400, "90m"), (31_536_000, "365D")])
 def test_maximum_age_uses_the_largest_whole_unit(render: Render, seconds: int, age: str) -> None:
     release = render({"queues": {"log": {"type": "stream", "maxAgeSeconds": seconds}}})

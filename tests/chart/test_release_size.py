@@ -7,7 +7,8 @@ import json
 import random
 from bisect import bisect_left
 from collections.abc import Callable
-from pathlib import Path
+from pydoc_data.topics import topics
+from string import ascii_lowercase
 
 import pytest
 
@@ -24,8 +25,8 @@ SECRET_BYTES = 1024 * KIB * 0.96
 FILE_CHARACTERS = 8000
 
 
-def read_all(folder: Path, pattern: str) -> str:
-    return "".join(path.read_text("utf-8") for path in sorted(folder.rglob(pattern)))
+def python() -> str:
+    return "".join(path.read_text("utf-8") for path in sorted(REPOSITORY.glob("tools/**/*.py")))
 
 
 def noise() -> bytes:
@@ -33,24 +34,25 @@ def noise() -> bytes:
 
 
 CONTENTS: dict[str, Callable[[], str]] = {
-    "python": lambda: read_all(REPOSITORY / "tools", "*.py"),
-    "prose": lambda: read_all(REPOSITORY / "docs", "*.md") * 2,
-    "base64": lambda: base64.encodebytes(noise()).decode(),
-    "base85": lambda: base64.b85encode(noise()).decode(),
-    "numbers": lambda: json.dumps(list(noise())),
-    "chinese": lambda: "".join(chr(0x4E00 + 80 * byte) for byte in noise()),
+    "code.py": python,
+    "prose.py": lambda: "".join(topics.values()),
+    "base64.py": lambda: base64.encodebytes(noise()).decode(),
+    "base85.py": lambda: base64.b85encode(noise()).decode(),
+    "numbers.py": lambda: json.dumps(list(noise())),
+    "chinese.py": lambda: "".join(chr(0x4E00 + 80 * byte) for byte in noise()),
+    "words.txt": lambda: "".join(f"{ascii_lowercase}  \n\n"[byte % 30] for byte in noise()),
 }
+"""By the end of their files' names. Modules cost the most, since the syntax check has a copy."""
 
 
-def as_files(text: str) -> dict[str, str]:
-    """Split text into modules, which cost the most: the syntax check has a copy."""
+def as_files(text: str, kind: str) -> dict[str, str]:
     starts = range(0, len(text), FILE_CHARACTERS)
-    return {f"shop/part_{start}.py": text[start : start + FILE_CHARACTERS] for start in starts}
+    return {f"shop/part_{start}_{kind}": text[start : start + FILE_CHARACTERS] for start in starts}
 
 
-def command_refuses(text: str) -> bool:
+def command_refuses(text: str, kind: str) -> bool:
     try:
-        _check_size(as_files(text))
+        _check_size(as_files(text, kind))
     except ConfigError:
         return True
     return False
@@ -64,11 +66,11 @@ def test_defaults_leave_half_of_the_secret_free(release: Release) -> None:
 @pytest.mark.parametrize("kind", CONTENTS)
 def test_most_code_that_is_accepted_fits_and_more_is_refused(render: Render, kind: str) -> None:
     def render_code(text: str) -> Release:
-        return render({"workerDefaults": {"code": {"files": as_files(text)}}})
+        return render({"workerDefaults": {"code": {"files": as_files(text, kind)}}})
 
     text = CONTENTS[kind]()
     lengths = range(0, min(len(text), 401 * KIB), KIB)
-    first_refused = bisect_left(lengths, True, key=lambda length: command_refuses(text[:length]))
+    first_refused = bisect_left(lengths, True, key=lambda end: command_refuses(text[:end], kind))
     accepted = text[: lengths[first_refused - 1]]
 
     size = secret_size(render_code(accepted))

@@ -19,13 +19,24 @@ INHERITING = ("producer.", "consumer.")
 
 
 def keys_of_schema(schema: dict[str, Any]) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Give the path and the schema of every key, $ref followed."""
+    """Yield the path and the schema of every key."""
+
+    def resolve(node: dict[str, Any]) -> dict[str, Any]:
+        """Merge a node over what it refers to, or extends with allOf."""
+        base = node.get("allOf", [node])[0]
+        if "$ref" not in base:
+            return node
+
+        base = resolve(schema["definitions"][base["$ref"].rpartition("/")[2]])
+        return {
+            **base,
+            **node,
+            "properties": node.get("properties", {}) | base.get("properties", {}),
+        }
 
     def walk(node: dict[str, Any], prefix: str) -> Iterator[tuple[str, dict[str, Any]]]:
         for key, child in node.get("properties", {}).items():
-            if "$ref" in child:
-                # What a property says beside its reference is about itself alone.
-                child = {**schema["definitions"][child["$ref"].rpartition("/")[2]], **child}
+            child = resolve(child)
             yield prefix + key, child
             if child.get("additionalProperties") is False:
                 yield from walk(child, f"{prefix}{key}.")
@@ -80,7 +91,8 @@ def test_every_value_is_in_the_schema(
 def test_every_key_of_the_schema_is_a_value(
     schema: dict[str, dict[str, Any]], comments: dict[str, str]
 ) -> None:
-    missing = {key for key in schema.keys() - comments.keys() if not key.startswith(INHERITING)}
+    optional = (*INHERITING, "queueDefaults.")  # values.yaml shows only what has a default.
+    missing = {key for key in schema.keys() - comments.keys() if not key.startswith(optional)}
     assert missing == OF_OTHERS
 
 

@@ -89,6 +89,28 @@ def test_extra_worker_that_would_fall_back_to_built_in_code_is_refused(
     assert render_with(*sets, f"workerDefaults.{key}=shop:other").manifests
 
 
+@pytest.mark.parametrize(
+    ("role", "key", "value"), [("consumer", "queues", "{orders}"), ("producer", "queue", "orders")]
+)
+def test_extra_worker_that_would_fall_back_to_the_queue_test_is_refused(
+    render_with: Render, role: str, key: str, value: str
+) -> None:
+    sets = (f"{role}.{key}={value}", f"workers.more.role={role}")
+    (error,) = faults(render_with, *sets)
+    assert error.endswith(f"set workers.more.{key} or workerDefaults.{key}")
+
+    assert render_with(*sets, f"workers.more.{key}={value}").manifests
+    assert render_with(*sets, f"workerDefaults.{key}={value}").manifests
+
+
+@pytest.mark.parametrize("worker", ["producer", "consumer"])
+def test_null_resources_that_helm_would_ignore_are_refused(
+    render_with: Render, worker: str
+) -> None:
+    with pytest.raises(ValuesError, match="resources"):
+        render_with(f"{worker}.resources=null")
+
+
 @each_worker
 def test_own_env_from_follows_the_shared_one(render: Render, worker: str) -> None:
     shared, own = {"secretRef": {"name": "shop"}}, {"secretRef": {"name": "own"}}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 import os
 
-# gevent may patch these modules after this import, so look their names up at publication use.
+# gevent may patch these modules after this import, so look their names up at each use.
 import threading
 import time
 from collections.abc import Callable, Iterable
@@ -56,7 +56,7 @@ class BackgroundPublisher(Role):
         return session is not None and session.blocked
 
     def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
-        """Queue messages, and return a future for publication confirm. Cancel one to give up.
+        """Queue messages, and return a future for each confirm. Cancel one to give up.
 
         A future fails with PublishError or ConfigError. Raises PublishError in the publisher's own
         thread, where waiting would deadlock.

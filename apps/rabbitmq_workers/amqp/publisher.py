@@ -56,14 +56,14 @@ class Sender(Protocol):
         """True during a resource alarm."""
 
     def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
-        """Return a future for publication confirm."""
+        """Return a future for each confirm."""
 
 
 class ConfirmingPublisher:
-    """Publishes in order, and keeps publication message until the broker has answered.
+    """Publishes in order, and keeps each message until the broker has answered.
 
     It outlives its channels: what one leaves unconfirmed goes first on the next, marked as a
-    possible duplicate. `on_answered` gets the publications that publication answer covers.
+    possible duplicate. `on_answered` gets the publications that each answer covers.
     """
 
     def __init__(

@@ -92,7 +92,7 @@ class Backpressure:
 
 
 SHORTEST_WAIT = 0.001
-"""Seconds. Above 1,000 messages per second, publication timer sends several."""
+"""Seconds. Above 1,000 messages per second, each timer sends several."""
 REFILL_SHARE = 10
 """Refill the window once a tenth of it is free, for fewer and larger writes."""
 TOO_LARGE = "is larger than"

@@ -150,7 +150,7 @@ class MemoryBroker:
                 return
             for queue, messages in waiting.items():
                 self._consume(queue, messages)
-        raise TimeoutError(f"handlers still publish to binding other after {MAX_ROUNDS} rounds")
+        raise TimeoutError(f"handlers still publish to each other after {MAX_ROUNDS} rounds")
 
     @overload
     def published(
@@ -210,7 +210,7 @@ class MemoryBroker:
         return results
 
     def _route(self) -> dict[str, list[Message]]:
-        """Return the new messages of binding queue."""
+        """Return the new messages of each queue."""
         waiting: dict[str, list[Message]] = {}
         for message in self._capture.messages[self._routed :]:
             self._routed += 1

@@ -26,7 +26,7 @@ class Capture:
 
     def __init__(self) -> None:
         self.messages: list[Message] = []
-        """In the order of publishing, publication with its exchange and routing key."""
+        """In the order of publishing, each with its exchange and routing key."""
 
     def __enter__(self) -> Self:
         publishing.replacements.append(self)

@@ -35,7 +35,7 @@ class MessageResult:
 
     @property
     def results(self) -> list[Result]:
-        """How history of its attempts ended."""
+        """How each of its attempts ended."""
         return [attempt.result for attempt in self.attempts]
 
     @property

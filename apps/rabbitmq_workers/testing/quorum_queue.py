@@ -1,7 +1,7 @@
 """An in-memory quorum queue, and a consumer on it with the chart's settings but no delays.
 
 It follows RabbitMQ 4.3 (docs: quorum-queues, "Poison Message Handling"): a requeuing reject and a
-lost connection publication count as a failed delivery.
+lost connection each count as a failed delivery.
 """
 
 from __future__ import annotations
@@ -219,7 +219,7 @@ class MemoryConsumer:
     def consume(
         self, messages: Iterable[Message], lose_after: int | None, timeout: float
     ) -> list[MessageResult]:
-        """Run until publication message is settled. Raises TimeoutError."""
+        """Run until each message is settled. Raises TimeoutError."""
         queue = Queue(self._settings.queue, messages, lose_after)
         consumer = WatchedConsumer(self._settings, self._runner, ConsumerMetrics(), queue)
         consumer.queue = queue

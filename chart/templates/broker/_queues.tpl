@@ -77,8 +77,14 @@ NAME.dead is left out, since it is declared along with NAME.
 {{- $defaults := pick $all "type" "arguments" -}}
 {{- $_ := set $defaults "vhost" (get $facts.queueVhosts .name | default "/") -}}
 
-{{- /* Limits go to each queue whose type has them, unless its entry has null. */ -}}
+{{- /* An entry's null removes one inherited argument, or all of them. */ -}}
 {{- $entry := get $facts.queuesWithNulls .name | default dict -}}
+{{- if and (hasKey $entry "arguments") (kindIs "invalid" $entry.arguments) }}{{ $_ := unset $defaults "arguments" }}{{ end -}}
+{{- range $argument, $_ := $entry.arguments -}}
+{{- with $defaults.arguments }}{{ $_ := set $defaults "arguments" (omit . $argument) }}{{ end -}}
+{{- end -}}
+
+{{- /* Limits go to each queue whose type has them, unless its entry has null. */ -}}
 {{- range $key, $limit := omit $all "type" "arguments" "deliveryLimit" "retry" "deadLetter" -}}
 {{- $types := get (include "rabbitmq-workers.queue.supportedTypes" $ | fromJson) $key | default (list $type) -}}
 {{- if and (has $type $types) (not (hasKey $entry $key)) }}{{ $_ := set $defaults $key $limit }}{{ end -}}

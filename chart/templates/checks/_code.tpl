@@ -18,21 +18,22 @@
 
 {{/*
 Helm compresses a release into a Secret of 1 MiB, with three copies of the code: the values, the workers' ConfigMap and the
-syntax check's. A template can't compress, so text that usually compresses badly counts four times.
-`workers values` counts in the same way.
+syntax check's. A template can't compress, so it estimates: text that usually compresses badly counts four times, and
+a file that isn't Python counts once more. `workers values` counts in the same way.
 */}}
 {{- define "rabbitmq-workers.checks.codeSize" -}}
 {{- $limitKiB := 400 }}
 {{- $bytesPerFile := 100 }}
 {{- $size := 0 }}
-{{- range $text := .facts.codeFiles }}
+{{- range $path, $text := .facts.codeFiles }}
 {{- $plain := regexReplaceAll `\S{60,}|[A-Z0-9]|[^\x00-\x7f]` $text "" }}
 {{- $dense := sub (len $text) (len $plain) }}
 {{- $size = add $size $bytesPerFile (len $text) (mul 3 $dense) }}
+{{- if not (hasSuffix ".py" $path) }}{{ $size = add $size (len $text) }}{{ end }}
 {{- end }}
 {{- $sizeKiB := div (add $size 1023) 1024 }}
 {{- if gt $sizeKiB $limitKiB }}
-- workerDefaults.code.files counts as {{ $sizeKiB }} KiB, but a Helm release holds {{ $limitKiB }} KiB. Data such as base64 and numbers counts four times: remove files, or put the code in a worker image
+- workerDefaults.code.files counts as {{ $sizeKiB }} KiB, but a Helm release holds {{ $limitKiB }} KiB. Data counts several times, since it compresses badly: remove files, or put the code in a worker image
 {{- end }}
 {{- end -}}
 

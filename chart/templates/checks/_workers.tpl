@@ -27,12 +27,18 @@
 {{- range $key, $_ := pick .own "code" "packageIndex" "checkCode" }}
 - $worker.{{ $key }} is set, but all workers share that value: move it to workerDefaults.{{ $key }}
 {{- end }}
-{{- /* The built-in handler would acknowledge real messages, and the built-in source would publish Hello World. */}}
-{{- $key := eq .role "consumer" | ternary "handler" "source" }}
-{{- $isBuiltIn := has (get .values $key) (list "rabbitmq_workers.handlers:log_message" "counter") }}
-{{- with get (get .root.Values .role) $key }}
-{{- if and $isBuiltIn (not (hasKey $.own $key)) (ne . (get $.values $key)) }}
-- $worker.{{ $key }} is not set, and workers don't inherit {{ $.role }}.{{ $key }}, {{ . }}: set $worker.{{ $key }} or workerDefaults.{{ $key }}
+{{- /* The built-in defaults would acknowledge real messages, publish Hello World, or use a queue that nobody else does. */}}
+{{- $builtIn := dict "handler" "rabbitmq_workers.handlers:log_message" "queues" (list "test") "source" "counter" "queue" "test" }}
+{{- range $key, $value := pick .values "handler" "queues" "source" "queue" }}
+{{- $notInherited := get (get $.root.Values $.role) $key }}
+{{- $fallsBack := and (not (hasKey $.own $key)) (deepEqual $value (get $builtIn $key)) }}
+{{- if and $fallsBack $notInherited (not (deepEqual $value $notInherited)) }}
+- $worker.{{ $key }} is not set, and workers don't inherit {{ $.role }}.{{ $key }}, {{ $notInherited }}: set $worker.{{ $key }} or workerDefaults.{{ $key }}
+{{- end }}
+{{- end }}
+{{- range $key, $name := pick .values "handler" "dedup" }}
+{{- if has $name (list "workers.handlers:log_message" "workers.dedup:Recent") }}
+- $worker.{{ $key }} is {{ $name }}, but that package was renamed: use rabbitmq_{{ $name }}
 {{- end }}
 {{- end }}
 {{- with .own.image }}

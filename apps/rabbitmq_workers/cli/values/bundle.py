@@ -262,7 +262,7 @@ def _read_text(file: Path, status: os.stat_result) -> str:
 
 def _check_size(files: dict[str, str]) -> None:
     """Raise ConfigError if the files won't fit into Helm's release Secret."""
-    sizes = {path: _counted_size(text) for path, text in files.items()}
+    sizes = {path: _counted_size(path, text) for path, text in files.items()}
     total = sum(sizes.values())
     if total <= MAX_CODE_BYTES:
         return
@@ -271,14 +271,16 @@ def _check_size(files: dict[str, str]) -> None:
     listed = ", ".join(f"{path} ({_kib(sizes[path])})" for path in largest)
     raise ConfigError(
         f"the code counts as {_kib(total)}, but a Helm release holds {_kib(MAX_CODE_BYTES)}."
-        " Data such as base64 and numbers counts four times."
+        " Data counts several times, since it compresses badly."
         f" The largest files: {listed}. To shrink it, {USE_AN_IMAGE}"
     )
 
 
-def _counted_size(text: str) -> int:
+def _counted_size(path: str, text: str) -> int:
     size = len(text.encode())
     dense = size - len(DENSE_TEXT.sub("", text))
+    if not path.endswith(".py"):
+        size *= 2  # A list of words, for example, has little repetition.
     return BYTES_PER_FILE + size + 3 * dense
 
 

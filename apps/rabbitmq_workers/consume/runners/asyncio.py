@@ -20,7 +20,7 @@ CANCEL_WITHIN = 1.0
 
 
 class AsyncRunner(Runner):
-    """A task for message running job. Waiting jobs have none, so a drain can take them back."""
+    """A task for each running job. Waiting jobs have none, so a drain can take them back."""
 
     def __init__(
         self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop

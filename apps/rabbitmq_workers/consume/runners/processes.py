@@ -58,7 +58,7 @@ class ProcessRunner(ThreadRunner):
                 process.announce_shutdown()
 
     def close(self) -> None:
-        """Make end process close its lifespan and exit, even during a handler."""
+        """Make each process close its lifespan and exit, even during a handler."""
         super().close()
         for process in self._processes:
             process.disconnect()
@@ -253,7 +253,7 @@ class Child:
         invocation = Invocation(settings, app.consumers[settings.queue], Awaiter(loop, None))
         self._connection.send(None)
         while True:
-            # All children share what is known, or end would log a retry's traceback again.
+            # All children share what is known, or each would log a retry's traceback again.
             messages, invocation.reporter.causes = self._connection.recv()
             failures = invocation.run(invocation.invoke, messages)
 
