@@ -176,7 +176,7 @@ def test_a_source_shows_its_first_messages() -> None:
 
 def test_source_is_read_only_up_to_count() -> None:
     assert len(Checked("sources:numbers", "--count", "7").lines) == 1 + 7
-    # It is not options for another list, which would tell it of confirms.
+    # It is not asked for another list, which would tell it of confirms.
     assert Checked("sources:outbox", "--count", "101").lines[-1] == "it ended after 100 messages"
 
 
