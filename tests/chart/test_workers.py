@@ -16,7 +16,7 @@ from rabbitmq_workers.settings import for_queue, load_settings, variables
 from tests.admin.pod import desired
 from tests.chart.pods import container, helm_test_pod
 from tests.chart.refusals import faults
-from tests.chart.workers import pod, settings
+from tests.chart.workers import pod, queue_settings, settings
 from tests.support.charts import rendering_cases
 
 Render = Callable[..., Release]
@@ -62,12 +62,11 @@ def test_every_setting_has_a_value_or_a_reason_to_lack_one(
         "queues": {"a": {"deadLetter": {"exchange": "amq.topic"}}},
         "consumer": {"queues": ["a"]},
     }
-    found = {
-        variable
-        for values in (to_exchange, *(case.values for case in CASES))
-        for _, variables in worker_environments(render(values))
-        for variable in variables
-    }
+    found: set[str] = set()
+    for values in (to_exchange, *(case.values for case in CASES)):
+        for _, environment in worker_environments(render(values)):
+            found.update(environment, *json.loads(environment.get("MQ_QUEUES", "{}")).values())
+
     assert variables().keys() - found == LEFT_OUT.keys()
     assert all(LEFT_OUT.values())
 
@@ -118,7 +117,7 @@ def test_value_sets_the_workers_variable(
     render: Render, worker: str, values: dict[str, Any], expected: dict[str, str]
 ) -> None:
     rest = {"messageTtlSeconds": 1, "deadLetter": {"queue": "test"}}
-    found = settings(render({worker: values, "queues": {"rest": rest}}), worker)
+    found = queue_settings(render({worker: values, "queues": {"rest": rest}}), worker)
     assert {name: found[name] for name in expected} == expected
 
 

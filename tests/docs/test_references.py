@@ -38,7 +38,7 @@ PROGRAMS: dict[str, Callable[[], object]] = {
     "workers": workers,
 }
 # For example: workers dead redrive orders --cause ValueError
-CALL = re.compile(rf"(?:^| )({'|'.join(PROGRAMS)}) (dead [a-z]+|[a-z]+)\b([^|&]*)")
+CALL = re.compile(rf"(?:^|(?<!from) )({'|'.join(PROGRAMS)}) (dead [a-z]+|[a-z]+)\b([^|&]*)")
 
 
 def page_name(path: Path) -> str:

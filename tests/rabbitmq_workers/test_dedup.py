@@ -10,7 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from rabbitmq_workers import Message, dedup
+from rabbitmq_workers import App, Message, dedup
+from rabbitmq_workers.app import FunctionApp
 from rabbitmq_workers.dedup import ForQueue, Recent
 from rabbitmq_workers.errors import ConfigError
 from tests.rabbitmq_workers.places import with_source_line
@@ -97,3 +98,16 @@ def test_each_queue_has_its_own_part_of_a_store() -> None:
         True,
         False,
     )
+
+
+def test_store_is_split_by_queue_except_for_one_plain_function() -> None:
+    store = Recent()
+    assert dedup.split_by_queue(None, App(), ["orders"]) == {}
+    assert dedup.split_by_queue(store, FunctionApp({"orders": print}), ["orders"]) == {
+        "orders": store
+    }
+
+    parts = dedup.split_by_queue(store, App(), ["orders", "mails"])
+    parts["orders"].add("same")
+    assert parts["orders"].seen("same")
+    assert not parts["mails"].seen("same")

@@ -181,7 +181,7 @@ class ReleaseJob:
 
     def _commit_sources(self) -> None:
         ignored = shutil.ignore_patterns("__pycache__", "__snapshots__")
-        for name in ("chart", ".github"):
+        for name in ("chart", ".github", "tools/scripts"):
             shutil.copytree(ROOT / name, self.checkout / name, ignore=ignored)
         shutil.copy(ROOT / "CHANGELOG.md", self.checkout)
         git(self.checkout, "init", "--quiet")
