@@ -112,9 +112,10 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     cluster.load([image])
     (pushed,) = re.findall(r"^docker build --push --tag (\S+) ", production, re.M)
     tag(cluster, image.reference, pushed)
-    # The CronJob comes along, since a release of its own would cost a minute.
+    # The CronJob comes along, since a release of its own would cost a minute. Its values go
+    # last, or --no-code would remove its source.
     (tmp_path / "local.yaml").write_text(yaml.safe_dump(local | cron_job()))
-    user.types(production)
+    user.types(production.replace(" --wait", " -f ../local.yaml --wait"))
     deployment = yaml.safe_load(user.runs(f"kubectl get deploy/{FULLNAME}-consumer -o yaml"))
     pod = deployment["spec"]["template"]["spec"]
     assert [each["image"] for each in pod["containers"]] == [pushed]
