@@ -9,3 +9,5 @@ data:
   empty: {{ .Values.missing | quote }}
   percent: "100%! (all of it)"
   markup: <nothing> <value>
+binaryData:
+  archive: QQ2e+06k
