@@ -16,9 +16,9 @@ HandlerTimeout              raised in handlers, so `except Exception` must not c
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
-from rabbitmq_workers.message import Message
+from rabbitmq_workers.message import Message, Publishing
 
 
 class WorkersError(Exception):
@@ -39,6 +39,9 @@ class BadMessageError(WorkersError, ValueError):
 
 class PublishError(WorkersError):
     """A message was not confirmed."""
+
+    unconfirmed: Sequence[Publishing] = ()
+    """The messages without a confirm, in order and with their ids. Some may have arrived."""
 
 
 class UnroutableError(PublishError):

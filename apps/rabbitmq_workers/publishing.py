@@ -3,21 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+import copy
 import os
 import threading
 import weakref
 from collections.abc import Iterable
 from concurrent.futures import Future
 from contextvars import ContextVar
+from dataclasses import replace
 from functools import cache, partial
 from random import Random
-from time import monotonic
 from typing import Self, Unpack
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, check_text, encode_message
 from rabbitmq_workers.amqp.publisher import Publication, Sender
-from rabbitmq_workers.errors import BadMessageError, UnconfirmedError
+from rabbitmq_workers.errors import BadMessageError, PublishError, UnconfirmedError
 from rabbitmq_workers.message import Body, Payload, Properties, Publishing
 from rabbitmq_workers.settings import publisher_app_id, publisher_settings
 
@@ -98,7 +99,8 @@ class Publisher:
     ) -> None:
         """Publish many messages, and return once the broker has confirmed them all.
 
-        Raises like `publish` for the first failure. Other messages may have arrived.
+        `timeout` counts from the last confirm, so a long list may take longer. Raises like
+        `publish` for the first failure. To continue, publish the error's `unconfirmed` messages.
 
         Example:
             ```python
@@ -110,16 +112,19 @@ class Publisher:
         if isinstance(messages, ITERABLE_PAYLOADS):
             raise TypeError("expected an iterable of messages; use publish() for a single one")
 
-        deadline = monotonic() + timeout
-        confirms = self._send(messages, routing_key, exchange, mandatory)
+        bodies = list(messages)
+        publications = _encode(bodies, routing_key, exchange, mandatory)
+        confirms = self._sender.send(publications)
         try:
-            for confirm in confirms:
-                confirm.result(max(0.0, deadline - monotonic()))
-        except TimeoutError:
-            raise self._timeout_error(timeout) from None
-        finally:
-            for confirm in confirms:
-                confirm.cancel()  # Don't resend after the caller has given up.
+            self._wait(confirms, timeout)
+        except PublishError as shared:
+            error = copy.copy(shared)  # A refused login gives every caller the same exception.
+            error.unconfirmed = [
+                _with_id(body, publication)
+                for body, publication, confirm in zip(bodies, publications, confirms, strict=True)
+                if confirm.cancelled() or confirm.exception()
+            ]
+            raise error from None
 
     async def publish_async(
         self,
@@ -142,12 +147,15 @@ class Publisher:
             asyncio.run(publish_async({"id": 1}, "orders"))
             ```
         """
-        [confirm] = self._send([Publishing(body, **properties)], routing_key, exchange, mandatory)
+        message = Publishing(body, **properties)
+        [publication] = _encode([message], routing_key, exchange, mandatory)
+        [confirm] = self._sender.send([publication])
         try:
-            async with asyncio.timeout(timeout):
-                await asyncio.wrap_future(confirm)
-        except TimeoutError:
-            raise self._timeout_error(timeout) from None
+            await self._wait_async(confirm, timeout)
+        except PublishError as shared:
+            error = copy.copy(shared)
+            error.unconfirmed = [_with_id(message, publication)]
+            raise error from None
 
     def close(self) -> None:
         """Close the connection. The next message reopens it. Also happens at exit."""
@@ -170,25 +178,47 @@ class Publisher:
                 weakref.finalize(self, created.close)
         return self._by_process[key]
 
-    def _send(
-        self, messages: Iterable[Body], routing_key: str, exchange: str, mandatory: bool
-    ) -> list[Future[None]]:
-        if routing_key is None or exchange is None:  # such as a missing reply_to
-            raise BadMessageError("the routing key or the exchange is None; expected str")
-        check_text("routing key", routing_key, least=0)
-        check_text("exchange name", exchange, least=0)
+    def _wait(self, confirms: list[Future[None]], timeout: float) -> None:
+        try:
+            for confirm in confirms:
+                confirm.result(timeout)
+        except TimeoutError:
+            raise self._timeout_error(timeout) from None
+        finally:
+            # Don't send after the caller has given up. Backwards, so that no message is skipped.
+            for confirm in reversed(confirms):
+                confirm.cancel()
 
-        app_id = publisher_app_id()
-        publications = [
-            Publication(
-                encode_message(message, _new_id(), app_id), routing_key, exchange, mandatory
-            )
-            for message in messages
-        ]
-        return self._sender.send(publications)
+    async def _wait_async(self, confirm: Future[None], timeout: float) -> None:
+        try:
+            async with asyncio.timeout(timeout):
+                await asyncio.wrap_future(confirm)
+        except TimeoutError:
+            raise self._timeout_error(timeout) from None
 
     def _timeout_error(self, timeout: float) -> UnconfirmedError:
         return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.stall_reason}")
+
+
+def _encode(
+    messages: Iterable[Body], routing_key: str, exchange: str, mandatory: bool
+) -> list[Publication]:
+    if routing_key is None or exchange is None:  # such as a missing reply_to
+        raise BadMessageError("the routing key or the exchange is None; expected str")
+    check_text("routing key", routing_key, least=0)
+    check_text("exchange name", exchange, least=0)
+
+    app_id = publisher_app_id()
+    return [
+        Publication(encode_message(message, _new_id(), app_id), routing_key, exchange, mandatory)
+        for message in messages
+    ]
+
+
+def _with_id(body: Body, publication: Publication) -> Publishing:
+    """Return a message with the id that it was sent with, so that a duplicate can be detected."""
+    message = body if isinstance(body, Publishing) else Publishing(body)
+    return replace(message, id=publication.message.id)
 
 
 def _new_id() -> str:

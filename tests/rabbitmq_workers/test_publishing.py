@@ -7,6 +7,7 @@ import multiprocessing
 import subprocess
 import sys
 import threading
+import time
 import weakref
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -240,6 +241,59 @@ def test_unconfirmed_message_is_republished_after_connection_loss(
     [(properties, body)] = harness.fetch(harness.queue)
     assert (body, properties.message_id) == (b"two", "same")
     assert properties.headers == {"x-republished": True}
+
+
+def test_publish_many_error_lists_the_unconfirmed_messages_for_another_try(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    def confirm_only_the_first(client: Conversation) -> None:
+        client.greet()
+        client.open_channel()
+        client.wait_for(spec.Confirm.Select)
+        client.send(spec.Confirm.SelectOk(), 1)
+        client.wait_for(spec.Basic.Publish)
+        client.send(spec.Basic.Ack(1), 1)
+        client.wait_for(spec.Connection.Close)
+
+    messages: list[Body] = ["one", "two", Publishing("three", id="own", priority=2)]
+    with (
+        FakeBroker(confirm_only_the_first) as fake_broker,
+        Publisher(f"amqp://guest:guest@127.0.0.1:{fake_broker.port}/") as stalled,
+        pytest.raises(rabbitmq_workers.UnconfirmedError) as caught,
+    ):
+        stalled.publish_many(iter(messages), harness.queue, timeout=1)
+
+    two, three = caught.value.unconfirmed
+    assert (two.body, three) == ("two", messages[2])
+
+    publisher.publish_many(caught.value.unconfirmed, harness.queue)
+    arrived = [(properties.message_id, body) for properties, body in harness.fetch(harness.queue)]
+    assert arrived == [(two.id, b"two"), ("own", b"three")]
+
+
+@pytest.mark.slow
+def test_publish_many_outlasts_its_timeout_while_confirms_arrive() -> None:
+    def confirm_slowly(client: Conversation) -> None:
+        client.greet()
+        client.open_channel()
+        client.wait_for(spec.Confirm.Select)
+        client.send(spec.Confirm.SelectOk(), 1)
+        for tag in range(1, 16):
+            client.wait_for(spec.Basic.Publish)
+            time.sleep(0.1)
+            client.send(spec.Basic.Ack(tag), 1)
+
+    with (
+        FakeBroker(confirm_slowly) as fake_broker,
+        Publisher(f"amqp://guest:guest@127.0.0.1:{fake_broker.port}/") as publisher,
+    ):
+        publisher.publish_many(["hello"] * 15, "orders", timeout=1)
+
+
+def test_unroutable_async_message_is_listed_as_unconfirmed(publisher: Publisher) -> None:
+    with pytest.raises(rabbitmq_workers.UnroutableError) as caught:
+        asyncio.run(publisher.publish_async("hello", "no-such-queue", id="own"))
+    assert caught.value.unconfirmed == [Publishing("hello", id="own")]
 
 
 def test_unreachable_broker_raises_unconfirmed_error_after_timeout() -> None:

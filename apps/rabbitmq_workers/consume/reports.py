@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import logging
+import re
+import sys
 import sysconfig
 import traceback
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
+from types import FrameType, TracebackType
 from typing import Any
 
 from rabbitmq_workers.consume.results import Failure, Failures
@@ -17,6 +20,7 @@ from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.masking import mask_secrets
 
 MAX_MESSAGE_LENGTH = 1000
 """Characters of an exception's message to keep."""
@@ -39,6 +43,7 @@ class Reporter:
         self._policy = RetryPolicy(settings)
         self._queue = settings.queue
         self._in_batches = in_batches
+        self._package = re.split(r"[.:]", settings.handler)[0]
 
     def report(self, messages: list[Message], error: BaseException) -> Failures:
         """Return the failure of each message that a call's exception applies to."""
@@ -48,7 +53,7 @@ class Reporter:
         for message, cause in self._errors_by_message(messages, error).items():
             is_logged = id(cause) in described  # A batch may share one exception.
             if not is_logged:
-                described[id(cause)] = describe(cause)
+                described[id(cause)] = describe(cause, self._package)
             failures[message] = described[id(cause)]
             self._log(message, failures[message], is_logged)
 
@@ -92,8 +97,11 @@ class Reporter:
         logs.event(name, logging.ERROR, error=failure.error, **fields, detail=failure.detail)
 
 
-def describe(error: BaseException) -> Failure:
-    """Turn an exception into text. This removes the worker's own frames from its traceback."""
+def describe(error: BaseException, package: str = "") -> Failure:
+    """Turn an exception into text without secrets, and remove our frames from its traceback.
+
+    `package` is the app's top-level package, which may be installed among the libraries.
+    """
     trace, location = "", ""
     with suppress(BaseException):  # An exception's attributes can raise anything.
         frames = error.__traceback__
@@ -102,10 +110,11 @@ def describe(error: BaseException) -> Failure:
         ):
             frames = frames.tb_next
         error.__traceback__ = frames
-        location = _location(traceback.extract_tb(frames))
-        trace = "".join(traceback.format_exception(error))
+        location = _location(frames, package)
+        trace = mask_secrets("".join(traceback.format_exception(error)))
 
-    text = logs.error_text(error)[:MAX_MESSAGE_LENGTH]
+    # Mask first: a URL that is cut off before its @ no longer looks like a login.
+    text = mask_secrets(logs.error_text(error))[:MAX_MESSAGE_LENGTH]
     return Failure(_result(error), _type_name(type(error)), text, location, trace, error)
 
 
@@ -122,20 +131,41 @@ def _type_name(kind: type) -> str:
     return kind.__name__ if is_ours else f"{kind.__module__}.{kind.__name__}"
 
 
-def _location(frames: traceback.StackSummary) -> str:
+def _location(trace: TracebackType | None, package: str) -> str:
     """Return the innermost line of the application, or else of a library."""
-    external = [frame for frame in frames if not frame.filename.startswith(loader.INTERNAL_PATHS)]
-    if not external:
+    lines = {
+        frame: line
+        for frame, line in traceback.walk_tb(trace)
+        if not frame.f_code.co_filename.startswith(loader.INTERNAL_PATHS)
+    }
+    if not lines:
         return ""
 
-    application = [frame for frame in external if not _is_library(frame.filename)]
-    innermost = (application or external)[-1]
-    return f"{Path(innermost.filename).name}:{innermost.lineno}"
+    innermost = _application_frames(list(lines), package)[-1]
+    return f"{Path(innermost.f_code.co_filename).name}:{lines[innermost]}"
 
 
-def _is_library(file: str) -> bool:
+def _application_frames(frames: list[FrameType], package: str) -> list[FrameType]:
+    own = [frame for frame in frames if _package(frame) == package or not _is_library(frame)]
+    if own:
+        return own
+
+    # The app imports its handler from another installed package: the first that the worker called.
+    for called in map(_package, frames):
+        if called not in sys.stdlib_module_names:
+            return [frame for frame in frames if _package(frame) == called]
+    return frames
+
+
+def _package(frame: FrameType) -> str:
+    return str(frame.f_globals.get("__name__")).partition(".")[0]
+
+
+def _is_library(frame: FrameType) -> bool:
+    file = frame.f_code.co_filename
+    is_generated = file.startswith("<")  # such as the __init__ of a dataclass
     is_standard = file.startswith(sysconfig.get_path("stdlib"))
-    return is_standard or any(folder in file for folder in LIBRARIES)
+    return is_generated or is_standard or any(folder in file for folder in LIBRARIES)
 
 
 def _as_exception(given: object, batch_error: BaseException) -> BaseException:

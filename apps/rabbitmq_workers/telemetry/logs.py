@@ -5,12 +5,15 @@ from __future__ import annotations
 import json
 import logging
 import sys
+from contextlib import suppress
 from datetime import UTC, datetime
 from io import TextIOWrapper
 from typing import Any, TextIO
 
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.telemetry import sentry
+from rabbitmq_workers.telemetry.masking import mask_secrets
 from rabbitmq_workers.trace_context import current_trace
 
 NAME = "rabbitmq_workers"
@@ -32,7 +35,13 @@ def event(
 
     The record has the attributes `event` and `fields`. In a worker, no configuration of `logging`
     can silence it: if no other handler writes it to the console, the worker's own does.
+    Secrets in the traceback and in the field `detail` are masked. Sentry gets an ERROR's exception.
     """
+    if "detail" in fields and isinstance(fields["detail"], str):
+        fields["detail"] = mask_secrets(fields["detail"])
+    if error is not None and level >= logging.ERROR:
+        sentry.capture(error, fields)
+
     logger = logging.getLogger(NAME)
     if _handler is None:  # Not a worker: the program's own configuration decides.
         if logger.isEnabledFor(level):
@@ -72,7 +81,16 @@ def _make_record(
         record = logging.LogRecord(NAME, level, "", 0, template, values, trace)
 
     vars(record).update(event=name, fields=fields)
+    with suppress(BaseException):  # An exception's attributes can raise anything.
+        record.exc_text = _format_traceback(record) or None  # Formatters prefer it to exc_info.
     return record
+
+
+def _format_traceback(record: logging.LogRecord) -> str:
+    """Return a record's traceback without its secrets; empty if it has none."""
+    if not record.exc_info:
+        return ""
+    return mask_secrets(logging.Formatter().formatException(record.exc_info))
 
 
 def _reaches_console(logger: logging.Logger | None, record: logging.LogRecord) -> bool:
@@ -131,7 +149,9 @@ def _is_event(record: logging.LogRecord) -> bool:
 
 
 def _event_name(record: logging.LogRecord) -> str:
-    return str(vars(record)["event"]) if _is_event(record) else record.getMessage()
+    if _is_event(record):
+        return str(vars(record)["event"])
+    return mask_secrets(record.getMessage())
 
 
 def _collect_fields(record: logging.LogRecord) -> dict[str, Any]:
@@ -159,7 +179,7 @@ class JsonFormatter(logging.Formatter):
             **_collect_fields(record),
         }
         if record.exc_info:
-            line["traceback"] = self.formatException(record.exc_info)
+            line["traceback"] = _format_traceback(record)
         return _encode_json(line)
 
 
@@ -184,7 +204,7 @@ class HumanFormatter(logging.Formatter):
         fields = "".join(f"  {name}={value}" for name, value in _collect_fields(record).items())
         line = printable(f"{clock} {record.levelname.lower():7} {_event_name(record)}{fields}")
         if record.exc_info:
-            trace = self.formatException(record.exc_info).splitlines()
+            trace = _format_traceback(record).splitlines()
             line += "".join(f"\n  {printable(row)}" for row in trace)
         return line
 

@@ -121,6 +121,7 @@ def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
     assert len(consumer.find("dead_lettered", annotated=True)) == 1
     [event] = consumer.find("sentry")
     assert (event["type"], event["functions"][-1]) == ("KeyError", "logged")
+    assert event["tags"] == {"queue": harness.queue}
 
 
 def test_retry_queue_counts_attempts_and_keeps_the_origin(

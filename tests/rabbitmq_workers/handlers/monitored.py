@@ -8,17 +8,22 @@ from scripted import handle, handle_async  # noqa: F401
 from rabbitmq_workers.telemetry import logs
 
 
-def note(event, _hint):
-    """Print an event instead of sending it."""
-    [error] = event["exception"]["values"]
-    functions = [frame["function"] for frame in error["stacktrace"]["frames"]]
-    logs.audit("sentry", type=error["type"], functions=functions)
+class PrintingTransport(sentry_sdk.Transport):
+    """Prints events instead of sending them."""
+
+    def capture_envelope(self, envelope):
+        event = envelope.get_event()
+        if event is None:
+            return
+
+        [error] = event["exception"]["values"]
+        functions = [frame["function"] for frame in error["stacktrace"]["frames"]]
+        logs.audit("sentry", type=error["type"], functions=functions, tags=event.get("tags"))
 
 
 sentry_sdk.init(
     "http://key@127.0.0.1:1/1",
-    before_send=note,
-    auto_enabling_integrations=False,
-    send_client_reports=False,
+    transport=PrintingTransport,
+    auto_enabling_integrations=False,  # They import every framework that is installed.
 )
 logging.config.dictConfig({"version": 1})

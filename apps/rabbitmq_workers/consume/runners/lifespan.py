@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import re
 from concurrent.futures import Future, InvalidStateError, wait
 from contextlib import AbstractAsyncContextManager, suppress
 from contextvars import copy_context
@@ -14,9 +13,6 @@ from rabbitmq_workers.consume.reports import describe
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.runtime.contexts import ManagerFactory
-
-URL_PASSWORD = re.compile(r"(://[^\s:/@]*:)\S*@")
-"""Errors at the start often quote a connection string."""
 
 
 class RunningLifespan:
@@ -100,9 +96,8 @@ class RunningLifespan:
 
 def _lifespan_error(stage: str, cause: BaseException) -> LifespanError:
     failure = describe(cause)
-    detail = URL_PASSWORD.sub(r"\1***@", failure.detail)
     place = f" ({failure.location})" if failure.location else ""
 
-    error = LifespanError(f"the lifespan failed to {stage}: {detail}{place}")
+    error = LifespanError(f"the lifespan failed to {stage}: {failure.detail}{place}")
     error.__cause__ = cause
     return error

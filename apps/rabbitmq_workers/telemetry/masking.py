@@ -1,0 +1,63 @@
+"""Hides the secrets that exceptions quote, before they reach a log or a dead letter.
+
+Any publisher can choose the text, so each pattern must take linear time: once one has begun to
+read a value, it can't fail.
+"""
+
+from __future__ import annotations
+
+import re
+
+MASK = "***"
+
+_NAME = r"""(?:
+    password | passwd | passphrase | pwd | secret | token | signature | credential
+    | (?: api | access | account | private | secret | subscription ) [_-]? key
+)"""
+_QUOTED = r"""b? (?: " (?: [^"\\\n] | \\. )*+ "? | ' (?: [^'\\\n] | \\. )*+ '? )"""
+
+AFTER_SCHEME = re.compile(r"(?<=://)(?:(?!://)\S)++")
+HOST_AND_PORT = re.compile(r"""(?:\[[^\]]*+\]|[^:/@]*+):\d{1,5}[/?"',]""")
+NAMED_SECRETS = [
+    re.compile(pattern, re.IGNORECASE | re.VERBOSE)
+    for pattern in (
+        # ?api_key=k, password='p w' and Pwd={p;w};
+        rf"""( {_NAME} = ) (?: {_QUOTED} | \{{ [^}}\n]*+ \}}? | [^\s&;"'=] [^\s&;"']*+ )""",
+        # These names mean a secret only in a query.
+        r"""( [?&] (?: key | sig | auth | code | pass | jwt ) = ) [^\s&"']++""",
+        # A dict or JSON
+        rf"""( (?: {_NAME} | authorization | cookie ) ["'] : [ ]? ) {_QUOTED}""",
+        # HTTP headers
+        r"""( \b (?: authorization | x-api-key | x-auth-token | cookie ) : [ ]? ) [^\r\n"']++""",
+        r"""( \b bearer [ ] ) [\w.~+/=-]{16,}+""",
+    )
+]
+
+
+def mask_secrets(text: str) -> str:
+    """Replace the logins in URLs, and the values of names such as `password` and `token`.
+
+    `https://ann:pw@host/?api_key=k` becomes `https://ann:***@host/?api_key=***`.
+    """
+    text = AFTER_SCHEME.sub(_mask_login, text)
+    for pattern in NAMED_SECRETS:
+        text = pattern.sub(rf"\1{MASK}", text)
+    return text
+
+
+def _mask_login(match: re.Match[str]) -> str:
+    """Mask up to the last @, since a password that wasn't escaped may contain anything."""
+    url = match[0]
+    login, _, address = url.rpartition("@")
+    if not login or HOST_AND_PORT.match(url):
+        return url
+
+    user, colon, _password = login.partition(":")
+    if colon and "/" not in user:
+        return f"{user}:{MASK}@{address}"
+
+    # A login without a password is often a token. Any other @ belongs to the path or the query.
+    authority = re.split(r"[/?]", url, maxsplit=1)[0]
+    if "@" not in authority:
+        return url
+    return MASK + url[authority.rindex("@") :]

@@ -1,0 +1,54 @@
+"""Which line a failure names."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from rabbitmq_workers import Message
+from rabbitmq_workers.consume.reports import Reporter
+from rabbitmq_workers.settings import Settings
+
+INSTALLED = "/venv/lib/python3.11/site-packages"
+
+
+def caller(module: str, file: str, callee: Any) -> Any:
+    """Return a function of that module and file, whose second line calls `callee`."""
+    names = {"__name__": module, "callee": callee}
+    exec(compile("def call():\n    callee()", file, "exec"), names)  # noqa: S102
+    return names["call"]
+
+
+def location(*stack: tuple[str, str]) -> str:
+    """Return the place that the app `shop.worker:app` reports for a failure below these modules."""
+    function: Any = {}.popitem
+    for module, file in reversed(stack):
+        function = caller(module, file, function)
+
+    with pytest.raises(KeyError) as caught:
+        function()
+    error = caught.value.with_traceback(caught.tb.tb_next)  # without this test's frame
+
+    settings = Settings(url="amqp://localhost", queue="orders", handler="shop.worker:app")
+    reporter = Reporter(settings, in_batches=False)
+    [failure] = reporter.report([Message(b"")], error).values()
+    return failure.location
+
+
+def installed(module: str) -> tuple[str, str]:
+    return module, f"{INSTALLED}/{module.replace('.', '/')}.py"
+
+
+def test_installed_app_names_its_own_innermost_line_between_libraries() -> None:
+    modules = ["tenacity", "shop.worker", "shop.payments", "httpx.client"]
+    assert location(*map(installed, modules)) == "payments.py:2"
+
+
+def test_handler_from_another_installed_package_names_that_package() -> None:
+    modules = ["contextlib", "billing.handlers", "billing.cards", "httpx.client"]
+    assert location(*map(installed, modules)) == "cards.py:2"
+
+
+def test_code_that_a_library_generates_is_not_the_apps() -> None:
+    assert location(("mail", "/app/mail.py"), ("sqlalchemy.orm", "<string>")) == "mail.py:2"

@@ -1,0 +1,92 @@
+"""Secrets in the text of exceptions."""
+
+from __future__ import annotations
+
+import logging
+
+import pytest
+
+from rabbitmq_workers.consume.reports import MAX_MESSAGE_LENGTH, describe
+from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.masking import mask_secrets
+
+SECRET = "hunter2"
+MASKED = {
+    "https://ann:pw@host/?api_key=k&page=2": "https://ann:***@host/?api_key=***&page=2",
+    "redis://:pw@cache:6379/0 is down": "redis://:***@cache:6379/0 is down",
+    "postgresql://ann@corp:p@ss/w#rd@db/shop": "postgresql://ann@corp:***@db/shop",
+    "amqp://a:one@x,amqp://b:two@y": "amqp://a:***@x,amqp://b:***@y",
+    "https://t0ken@host/repo@main": "https://***@host/repo@main",
+    "url: /maps?key=k&sig=s (Caused by": "url: /maps?key=***&sig=*** (Caused by",
+    "'/a?X-Amz-Signature=s&access_token=t'": "'/a?X-Amz-Signature=***&access_token=***'",
+    "host=db password='p \\' w' user=ann": "host=db password=*** user=ann",
+    "Server=db;Pwd={p;w};AccountKey=k==;Port=1": "Server=db;Pwd=***;AccountKey=***;Port=1",
+    '{"client_secret": "s", "id": 1}': '{"client_secret": ***, "id": 1}',
+    "{'Authorization': b'Basic YTpi'}": "{'Authorization': ***}",
+    "Authorization: Basic YTpi\nHost: a": "Authorization: ***\nHost: a",
+    "bad header b'Bearer 0123456789abcdef'": "bad header b'Bearer ***'",
+}
+HARMLESS = [
+    "http://host:8080/users/ann@example.com",
+    "http://[::1]:80/users/ann@example.com",
+    "https://host/find?mail=ann@example.com&at=12:30",
+    "InvalidToken: the signature has expired",
+    "KeyError: 'password'",
+    "max_tokens=5, key=price, token==other",
+    "a bearer token is missing",
+]
+
+
+@pytest.mark.parametrize(("text", "masked"), MASKED.items())
+def test_secret_is_masked_and_masking_again_changes_nothing(text: str, masked: str) -> None:
+    assert mask_secrets(text) == masked
+    assert mask_secrets(masked) == masked
+
+
+@pytest.mark.parametrize("text", HARMLESS)
+def test_text_without_secrets_is_unchanged(text: str) -> None:
+    assert mask_secrets(text) == text
+
+
+@pytest.mark.timeout(30)  # A quadratic pattern would take minutes.
+@pytest.mark.parametrize("piece", ["://", "://a:", "a:@", "://[", "token='\\", "pwd={", 'token": '])
+def test_hostile_text_does_not_stall_masking(piece: str) -> None:
+    assert mask_secrets(f"x://{piece * 50_000}\ntoken={SECRET}").endswith("token=***")
+
+
+def error_with_secrets() -> Exception:
+    error = ExceptionGroup(f"https://ann:{SECRET}@host", [OSError(f"/?token={SECRET}")])
+    error.__cause__ = ValueError(f"password={SECRET}")
+    error.add_note(f"api_key={SECRET}")
+    return error
+
+
+def test_failure_masks_its_message_causes_members_and_notes() -> None:
+    failure = describe(error_with_secrets())
+    assert failure.message.startswith("https://ann:***@host")
+    assert failure.traceback.count("***") == 4
+    assert SECRET not in failure.traceback
+
+
+def test_login_is_masked_where_a_long_message_is_cut_off() -> None:
+    start = f"https://ann:{SECRET}".rjust(MAX_MESSAGE_LENGTH)
+    assert SECRET not in describe(ValueError(f"{start}@host")).message
+
+
+@pytest.mark.parametrize(
+    "formatter", [logs.JsonFormatter(), logs.HumanFormatter(), logging.Formatter()]
+)
+def test_event_has_no_secret_in_any_format(
+    formatter: logging.Formatter, caplog: pytest.LogCaptureFixture
+) -> None:
+    error = error_with_secrets()
+    logs.event("failed", logging.ERROR, error=error, detail=str(error))
+    line = formatter.format(caplog.records[0])
+    assert (SECRET in line, line.count("***")) == (False, 5)
+
+
+def test_exception_that_a_handler_logs_is_masked(caplog: pytest.LogCaptureFixture) -> None:
+    error = error_with_secrets()
+    logging.getLogger("shop").error("no payment: %s", error, exc_info=error)
+    line = logs.JsonFormatter().format(caplog.records[0])
+    assert (SECRET in line, line.count("***")) == (False, 5)
