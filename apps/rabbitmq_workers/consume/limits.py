@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from math import ceil
 from typing import NamedTuple
 
 from rabbitmq_workers.errors import ConfigError
@@ -13,6 +14,10 @@ BATCH = 50
 ASYNC_CONCURRENCY = 100
 MESSAGES_PER_HANDLER = 4
 BATCHES_PER_HANDLER = 2
+DEFAULT_CONSUMER_TIMEOUT = 1800
+"""Seconds after which RabbitMQ takes an unacknowledged message back."""
+SETTLE_SECONDS = 300
+"""Allowed for stopping an overdue handler, and for the confirm of a failed message's copy."""
 
 
 class Limits(NamedTuple):
@@ -22,6 +27,8 @@ class Limits(NamedTuple):
     batch: int
     """Messages per call; 1 unless the handler takes batches."""
     prefetch: int
+    consumer_timeout: int | None
+    """Seconds that the queue must let a message be held; None if RabbitMQ's default is enough."""
 
     @classmethod
     def for_handler(cls, settings: Settings, handler: Callable[..., object]) -> Limits:
@@ -41,8 +48,34 @@ class Limits(NamedTuple):
 
         if settings.single_active_consumer:
             calls_ahead = 1  # A prefetched message would overtake one that fails.
+        elif settings.handler_timeout:
+            calls_ahead = min(calls_ahead, _calls_in_default_timeout(settings.handler_timeout))
+
         prefetch = settings.prefetch or min(calls_ahead * concurrency * batch, LARGEST_PREFETCH)
-        return cls(concurrency, batch, prefetch)
+        consumer_timeout = _consumer_timeout(settings.handler_timeout, concurrency, batch, prefetch)
+        return cls(concurrency, batch, prefetch, consumer_timeout)
+
+
+def _calls_in_default_timeout(timeout: float) -> int:
+    """Return how many calls each handler may prefetch for. See `_consumer_timeout`."""
+    calls = int((DEFAULT_CONSUMER_TIMEOUT - SETTLE_SECONDS) / timeout)
+    return max(1, calls - 1)
+
+
+def _consumer_timeout(
+    timeout: float | None, concurrency: int, batch: int, prefetch: int
+) -> int | None:
+    """The broker's clock starts at the delivery, so it includes the wait for a free handler."""
+    if timeout is None:
+        return None
+
+    calls = ceil(prefetch / (concurrency * batch))
+    if batch > 1:
+        calls *= 1 + batch  # A batch that fails runs again, one message at a time.
+    calls += 1  # A message that must run alone waits for all others.
+
+    seconds = ceil(calls * timeout) + SETTLE_SECONDS
+    return seconds if seconds > DEFAULT_CONSUMER_TIMEOUT else None
 
 
 def _default_concurrency(settings: Settings, handler: Callable[..., object]) -> int:

@@ -50,7 +50,27 @@ def delivery(attempt: int = 1) -> Delivery:
 def test_prefetch_follows_concurrency_unless_set(
     handler: Any, given: dict[str, Any], expected: tuple[int, int, int]
 ) -> None:
-    assert Limits.for_handler(make_settings(**given), handler) == expected
+    assert Limits.for_handler(make_settings(**given), handler)[:3] == expected
+
+
+@pytest.mark.parametrize(
+    ("handler", "given", "prefetch", "consumer_timeout"),
+    [
+        (plain, {}, 4, None),
+        (plain, {"handler_timeout": 300}, 4, None),
+        (plain, {"handler_timeout": 500}, 2, None),
+        (plain, {"handler_timeout": 7200}, 1, 14_700),
+        (plain, {"handler_timeout": 7200, "concurrency": 8}, 8, 14_700),
+        (plain, {"handler_timeout": 60, "prefetch": 100}, 100, 6360),
+        (batched, {"handler_timeout": 10}, 100, None),
+        (batched, {"handler_timeout": 60}, 100, 6480),
+    ],
+)
+def test_long_timeout_lowers_the_default_prefetch_and_raises_the_consumer_timeout(
+    handler: Any, given: dict[str, Any], prefetch: int, consumer_timeout: int | None
+) -> None:
+    limits = Limits.for_handler(make_settings(**given), handler)
+    assert (limits.prefetch, limits.consumer_timeout) == (prefetch, consumer_timeout)
 
 
 @pytest.mark.parametrize(
