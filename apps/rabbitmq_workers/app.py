@@ -111,6 +111,7 @@ class App:
         batch: int | None = None,
         batch_wait: float | None = None,
         pool: Literal["threads", "processes"] | None = None,
+        max_messages_per_process: int | None = None,
         single_active_consumer: bool | None = None,
         message_context: MessageContext | None = None,
     ) -> Callable[[Function], Function]:
@@ -136,6 +137,8 @@ class App:
             batch: Maximum batch size. Default: 50.
             batch_wait: How long to wait for a full batch. Default: 0.1.
             pool: `processes` runs CPU-bound handlers in processes of their own.
+            max_messages_per_process: With `pool="processes"`, replace a process after this many
+                messages, to free leaked memory. Default: never.
             single_active_consumer: Handle messages one at a time and in order, across all pods.
             message_context: Replaces the app's for this handler.
 
@@ -170,6 +173,7 @@ class App:
             batch=batch,
             batch_wait=batch_wait,
             pool=pool,
+            max_messages_per_process=max_messages_per_process,
             single_active_consumer=single_active_consumer,
         )
         context = self._message_context if message_context is None else message_context

@@ -125,6 +125,12 @@ class Settings(BaseModel):
         "threads",
         description="threads, or processes for CPU-bound handlers",
     )
+    max_messages_per_process: int | None = Field(
+        None,
+        ge=1,
+        description="with MQ_POOL=processes, replace a process after this many messages; default:"
+        " never",
+    )
     batch: int | None = Field(
         None,
         ge=1,
@@ -250,6 +256,7 @@ FOR_EACH_QUEUE = (
     "prefetch",
     "single_active_consumer",
     "pool",
+    "max_messages_per_process",
     "batch",
     "batch_wait",
     "handler_timeout",

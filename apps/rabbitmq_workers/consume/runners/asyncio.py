@@ -67,7 +67,7 @@ class AsyncRunner(Runner):
             except Empty:
                 return
 
-            task = asyncio.create_task(self._run_job(job))
+            task = asyncio.Task(self._run_job(job), context=self._context.copy())
             self._tasks.add(task)
             self._unstarted.add(task)
             task.add_done_callback(partial(self._on_done, job))

@@ -6,6 +6,7 @@ from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
+from contextvars import copy_context
 from queue import Empty, SimpleQueue
 from time import monotonic
 
@@ -31,6 +32,8 @@ class Runner(ABC):
         self.limits = Limits.for_handler(settings, spec.handler)
         self.in_flight = 0
         """Deliveries whose outcome has not been collected."""
+        self._context = copy_context()
+        """Each job runs in a copy of this."""
 
         self._settings = settings
         self._loop = loop

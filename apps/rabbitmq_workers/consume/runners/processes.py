@@ -10,6 +10,7 @@ import subprocess
 import sys
 import time
 from contextlib import suppress
+from contextvars import copy_context
 from multiprocessing.connection import Connection
 from threading import Lock, Thread
 from typing import Any
@@ -135,11 +136,13 @@ class Process:
 
         Raises HandlerTimeout, ProcessCrashError, or what `wait_until_ready` does for a new child.
         """
+        self._retire_if_due()
         if self._child.poll() is not None:
             self._clean_up()
             self._start()
             self.wait_until_ready()
 
+        self._message_count += len(messages)
         timeout = self._settings.handler_timeout
         try:
             self._connection.send((messages, self._reporter.causes.copy()))
@@ -169,6 +172,15 @@ class Process:
             self._child.wait()
             return None
 
+    def _retire_if_due(self) -> None:
+        """Let a child that has had its share of messages close its lifespan and exit."""
+        limit = self._settings.max_messages_per_process
+        if limit is None or self._message_count < limit:
+            return
+
+        self.disconnect()
+        self.wait(self._settings.shutdown_timeout)
+
     def _kill(self) -> None:
         """Kill the child's process group."""
         with suppress(ProcessLookupError):
@@ -176,6 +188,7 @@ class Process:
 
     def _start(self) -> None:
         self._is_ready = False
+        self._message_count = 0
         self._socket, child_socket = socket.socketpair()
         for end in (self._socket, child_socket):
             end.setblocking(True)  # even if a handler's module has set a default timeout
@@ -255,7 +268,7 @@ class Child:
         while True:
             # All children share what is known, or each would log a retry's traceback again.
             messages, invocation.reporter.causes = self._connection.recv()
-            failures = invocation.run(invocation.invoke, messages)
+            failures = copy_context().run(invocation.run, invocation.invoke, messages)
 
             # The worker may not be able to unpickle an exception's class.
             by_index = {

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextvars import copy_context
 from functools import partial
 from threading import Thread
 from time import monotonic
@@ -32,12 +31,7 @@ class ThreadRunner(Runner):
         self._closed = False
 
         self._threads = [
-            Thread(
-                target=copy_context().run,
-                args=(self._run, call),
-                name=f"handler-{number}",
-                daemon=True,
-            )
+            Thread(target=self._run, args=[call], name=f"handler-{number}", daemon=True)
             for number, call in enumerate(self._create_calls())
         ]
         for thread in self._threads:
@@ -71,7 +65,7 @@ class ThreadRunner(Runner):
 
     def _run(self, call: Handle) -> None:
         while job := self._waiting.get():
-            self._run_job(call, job)
+            self._context.copy().run(self._run_job, call, job)
 
     def _run_job(self, call: Handle, job: Job) -> None:
         started = monotonic()
