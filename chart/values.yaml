@@ -32,21 +32,6 @@ extraObjects: []
 queueDefaults:
   # -- quorum (replicated), classic (on one broker) or stream (an append-only log)
   type: quorum
-  # deliveryLimit, retry and deadLetter are defaults only for the queues that the workers use.
-  # -- Retries before a message is dead-lettered or dropped; -1 for no limit. The consumer counts
-  # them, so the broker's delivery limit on its queue is 5 higher, to catch messages that crash the
-  # consumer
-  deliveryLimit: 20
-  # With these defaults, retries last 35 minutes. Classic queues and RabbitMQ before 4.3 can't delay
-  # messages, so there the chart adds the queue `<name>.retry`.
-  retry:
-    # -- Which redeliveries to delay: disabled, failed (the handler failed or the worker was lost),
-    # returned (the worker requeued the message) or all
-    type: failed
-    # -- Delay after the first failure, in milliseconds; each further failure adds the same amount
-    minDelay: 10000
-    # -- Maximum delay in milliseconds
-    maxDelay: 300000
   deadLetter:
     # -- Move rejected messages and those over the limit to `<name>.dead` instead of dropping them
     enabled: true
@@ -58,8 +43,8 @@ vhosts: []
 # -- Queues by name; a queue that a worker names needs no entry. Each takes the keys of
 # `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), the limits `maxLength`,
 # `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds` and `overflow`, and for its consumers
-# `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds` and `handlerTimeoutSeconds`, which
-# override the decorator
+# `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `handlerTimeoutSeconds`, `retries`,
+# `backoffSeconds` and `maxMessagesPerProcess`, which override the decorator
 queues: {}
 # -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `bindings` (routing
 # keys by source exchange), `arguments`, `vhost`
@@ -527,9 +512,12 @@ workerDefaults:
   # -- Deduplication store, as module:class; rabbitmq_workers.dedup:Recent remembers the last 100,000 ids per
   # pod
   dedup: ""
-  # -- Your own retry queue, as for an external broker before RabbitMQ 4.3. Failed messages must
-  # expire there and be dead-lettered back
-  retryQueue: ""
+  # -- (int) Retries before a message is dead-lettered; -1 for no limit, null for 10
+  retries: null
+  # -- Seconds before each retry, of which the last repeats; empty for [5, 5, 60, 60, 60, 600]
+  backoffSeconds: []
+  # -- Messages after which a process of the pool is replaced; 0 for never
+  maxMessagesPerProcess: 0
 
   ## Producers only.
 
@@ -595,7 +583,7 @@ workerDefaults:
       # -- Metrics to use instead of CPU, as in a HorizontalPodAutoscaler
       metrics: []
     # KEDA polls the management API, where queue length includes unacknowledged messages, so the
-    # last busy consumer isn't scaled down. It also includes messages that wait for a delayed retry.
+    # last busy consumer isn't scaled down. Messages in delay queues don't count.
     # With several queues, the one that needs the most pods decides.
     keda:
       # -- Metric to scale on: QueueLength (messages), MessageRate or DeliverGetRate (messages per

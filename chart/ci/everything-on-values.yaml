@@ -32,16 +32,11 @@ extraObjects:
 queues:
   orders.new:
     deliveryLimit: 5
-    retry:
-      type: all
+    backoffSeconds: [1, 30]
     deadLetter:
       enabled: true
 queueDefaults:
   deliveryLimit: 5
-  retry:
-    type: all
-    minDelay: 500
-    maxDelay: 30000
 broker:
   replicas: 5
   image:

@@ -25,7 +25,7 @@ workerDefaults:
     tag: 1.2.3
 consumer:
   queues: [orders.new]
-  retryQueue: orders.new.retry
+  retries: 3
   autoscaling:
     type: hpa
   podDisruptionBudget:
@@ -34,7 +34,7 @@ workers:
   mails:
     role: consumer
     queues: [mails]
-    retryQueue: mails.retry
+    retries: 3
     autoscaling:
       type: keda
       keda:

@@ -15,11 +15,10 @@ tests:
 queues:
   test: # only its dead letters are consumed
     deliveryLimit: 20
-    retry:
-      type: failed
+    backoffSeconds: [1, 30]
     deadLetter:
       enabled: true
-  mails: # retries wait in mails.retry
+  mails: # shares a dead-letter queue
     type: classic
     deadLetter:
       queue: test.dead
@@ -27,9 +26,8 @@ queues:
     arguments:
       x-single-active-consumer: true
       x-delivery-limit: 3
-  clicks: # retries don't wait
-    retry:
-      type: disabled
+  clicks: # has its own backoff
+    backoffSeconds: [1, 30]
 workers:
   mails:
     role: consumer

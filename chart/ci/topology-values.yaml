@@ -1,21 +1,15 @@
 # Every queue type, and application users with minimal permissions.
 vhosts:
   - reports
-queueDefaults:
-  retry:
-    minDelay: 1
-    maxDelay: 1
 queues:
   orders:
     maxLength: 1000000
     maxLengthBytes: 1536Mi
     deliveryLimit: 3
-    retry:
+    delayedRetry:
       type: failed
-      minDelay: 200
-      maxDelay: 10000
-    deadLetter:
-      enabled: true
+      minSeconds: 0.2
+      maxSeconds: 10
     arguments:
       x-quorum-initial-group-size: 3
     bindings:
@@ -29,10 +23,9 @@ queues:
       routingKey: mails
   thumbnails:
     type: classic
-    deliveryLimit: 3
-    retry:
-      minDelay: 500
-      maxDelay: 1500
+    retries: 3
+    backoffSeconds: [0.5, 30]
+    consumerTimeoutSeconds: 7200
   clicks:
     type: stream
     maxAgeSeconds: 604800
@@ -44,6 +37,8 @@ queues:
     vhost: reports
   letters:
     deliveryLimit: -1
+    deadLetter:
+      enabled: false
     bindings:
       returns: [mails]
   pause:
@@ -93,7 +88,7 @@ broker:
     workerPassword: worker-password
     erlangCookie: erlang-cookie
 consumer:
-  retryQueue: pause
+  retries: 3
 workers:
   thumbnails:
     role: consumer

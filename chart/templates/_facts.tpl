@@ -26,9 +26,8 @@ Computes what the templates share, once per render, and stores it in the root co
   clientTls               {env, sources}: the workers' TLS settings
 With broker.enabled, also:
   users                   the broker's users
-  queues                  every queue, in the format of `queues`; _retries.tpl adds to it
+  queues                  every queue, in the format of `queues`
   bindings                those of `queues` and `exchanges`, as a list
-  topology                RabbitMQ's definitions: {queues, exchanges, bindings, queuePolicies, policies}
   state, admin            what the reconciler reads, and the values of its pods; loaded on demand
 Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}
@@ -63,10 +62,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- if .Values.broker.enabled -}}
 {{- include "rabbitmq-workers.facts.users" . -}}
 {{- include "rabbitmq-workers.facts.queues" . -}}
-{{- include "rabbitmq-workers.facts.retries" . -}}
 {{- include "rabbitmq-workers.facts.bindings" . -}}
-{{- include "rabbitmq-workers.facts.topology" . -}}
-{{- include "rabbitmq-workers.facts.permissions" . -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

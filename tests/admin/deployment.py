@@ -10,6 +10,7 @@ from admin.findings import Finding
 from admin.management import path
 from admin.settings import RECONCILER_USER
 from admin.status import Status
+from admin.topology import delay_queue_names
 from chartproof import Chart, Release, render
 from tests.admin.pod import Secrets
 from tests.chart.running import ChartBroker
@@ -24,7 +25,7 @@ OPERATOR = "operator"
 """An administrator that the chart doesn't know. The name is also the password."""
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 ALWAYS_THERE = {"/", OPERATOR, RECONCILER_USER, "admin", "worker", OWNED}
-ALWAYS_THERE |= {"test", "test.dead", "test.helm-test"}
+ALWAYS_THERE |= {"test", "test.dead", "test.helm-test", *delay_queue_names("test")}
 
 
 class Deployment:

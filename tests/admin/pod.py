@@ -12,9 +12,11 @@ from pathlib import Path
 from typing import Any
 
 from admin.findings import Finding
+from admin.permissions import build_permissions
 from admin.reconciler import Reconciler
 from admin.settings import Settings
 from admin.status import Status, fetch_status
+from admin.topology import build_topology
 from chartproof import Release
 from devcluster.processes import container
 from devcluster.processes.container import Container, Mount
@@ -27,9 +29,10 @@ MOUNT = "/run/secrets/rabbitmq"
 
 
 def desired(release: Release) -> dict[str, Any]:
-    """Return a release's desired.json."""
-    found: dict[str, Any] = json.loads(_state(release)["desired.json"])
-    return found
+    """Return the definitions that a release's reconciler declares, and the users."""
+    values = json.loads(_state(release)["desired.json"])
+    users = [user | {"permissions": build_permissions(user, values)} for user in values["users"]]
+    return {**build_topology(values), "users": users, "importSecret": values["importSecret"]}
 
 
 def described(release: Release) -> dict[str, Any]:

@@ -22,6 +22,9 @@ SUCCESSORS = {
     "consumer.deadLetterTraceback": "removed",
     "producer.confirmTimeoutSeconds": "env.MQ_CONFIRM_TIMEOUT",
     "workerDefaults.reconnectWaitSeconds": "env.MQ_RECONNECT_WAIT",
+    "consumer.retryQueue": "backoffSeconds",
+    "queueDefaults.retry": "backoffSeconds",
+    "queues.test.retry": "delayedRetry",
     "workerDefaults.requireKeda": "removed",
 }
 

@@ -6,7 +6,10 @@
   "pool": "MQ_POOL",
   "batch": "MQ_BATCH",
   "batchWaitSeconds": "MQ_BATCH_WAIT",
-  "handlerTimeoutSeconds": "MQ_HANDLER_TIMEOUT"
+  "handlerTimeoutSeconds": "MQ_HANDLER_TIMEOUT",
+  "retries": "MQ_RETRIES",
+  "backoffSeconds": "MQ_BACKOFF",
+  "maxMessagesPerProcess": "MQ_MAX_MESSAGES_PER_PROCESS"
 }
 {{- end -}}
 
@@ -18,7 +21,8 @@
   "overflow": ["quorum", "classic"],
   "deadLetter": ["quorum", "classic"],
   "deliveryLimit": ["quorum"],
-  "retry": ["quorum"],
+  "delayedRetry": ["quorum"],
+  "consumerTimeoutSeconds": ["quorum", "classic"],
   "maxAgeSeconds": ["stream"]
 }
 {{- end -}}
@@ -85,22 +89,16 @@ NAME.dead is left out, since it is declared along with NAME.
 {{- end -}}
 
 {{- /* Limits go to each queue whose type has them, unless its entry has null. */ -}}
-{{- range $key, $limit := omit $all "type" "arguments" "deliveryLimit" "retry" "deadLetter" -}}
+{{- range $key, $limit := omit $all "type" "arguments" "deadLetter" -}}
 {{- $types := get (include "rabbitmq-workers.queue.supportedTypes" $ | fromJson) $key | default (list $type) -}}
 {{- if and (has $type $types) (not (hasKey $entry $key)) }}{{ $_ := set $defaults $key $limit }}{{ end -}}
 {{- end -}}
 
-{{- /* Retries and dead letters go to the workers' queues. On a classic queue, only our consumers can count retries. */ -}}
-{{- $isWorkersQuorum := and (eq $type "quorum") (hasKey $facts.queueVhosts .name) -}}
-{{- $isConsumedClassic := and (eq $type "classic") (hasKey $facts.consumers .name) -}}
-{{- if or $isWorkersQuorum $isConsumedClassic -}}
-{{- $defaults = merge $defaults (pick $all "deliveryLimit" "retry" "deadLetter") -}}
 {{- /* A queue has one target for dead letters, and that is never the queue itself. */ -}}
-{{- if or .own.deadLetter (eq .name ($all.deadLetter.queue | default "")) -}}
-{{- $_ := set $defaults "deadLetter" (pick $all.deadLetter "enabled") -}}
-{{- end -}}
-{{- else if .own.retry -}}
-{{- $_ := set $defaults "retry" $all.retry -}}
+{{- if ne $type "stream" -}}
+{{- $isTarget := or (eq .name ($all.deadLetter.queue | default "")) (hasKey (.own.bindings | default dict) ($all.deadLetter.exchange | default "")) -}}
+{{- $_ := set $defaults "deadLetter" $all.deadLetter -}}
+{{- if or .own.deadLetter $isTarget }}{{ $_ := set $defaults "deadLetter" (pick $all.deadLetter "enabled") }}{{ end -}}
 {{- end -}}
 {{- toJson $defaults -}}
 {{- end -}}

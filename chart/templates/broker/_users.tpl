@@ -1,6 +1,6 @@
 {{/*
 Sets `.facts.users`, every broker user by its key in the values:
-  tags, permissions       permissions are by virtual host; _permissions.tpl adds what the workers need
+  tags, permissions       permissions are by virtual host; the reconciler adds what the workers need
   username, password      if the chart knows them
   login                   {secret, usernameKey, passwordKey}, if the credentials are in a Secret
 */}}

@@ -2,9 +2,10 @@
 {{- range $name, $user := .facts.users -}}
 {{- if not .login }}
 {{- $host := printf "%s.%s.svc" $.facts.broker $.Release.Namespace }}
-{{- $vhosts := keys (.permissions | default dict) | sortAlpha }}
+{{- $vhosts := keys (.permissions | default dict) }}
+{{- range $.facts.workers }}{{ if eq .user $name }}{{ $vhosts = append $vhosts .vhost }}{{ end }}{{ end }}
 {{- $vhost := "" }}
-{{- if and $vhosts (not (has "/" $vhosts)) }}{{ $vhost = first $vhosts }}{{ end }}
+{{- if and $vhosts (not (has "/" $vhosts)) }}{{ $vhost = sortAlpha $vhosts | first }}{{ end }}
 {{- /* Uses the same keys as the Cluster Operator's default user, so that service bindings work. */}}
 ---
 apiVersion: v1

@@ -6,7 +6,7 @@ broker: the reconciler reports what it refuses.
 {{- include "rabbitmq-workers.checks.topologyNames" . }}
 {{- include "rabbitmq-workers.checks.queueDefaults" . }}
 {{- include "rabbitmq-workers.checks.queues" . }}
-{{- include "rabbitmq-workers.checks.retries" . }}
+{{- include "rabbitmq-workers.checks.failures" . }}
 {{- include "rabbitmq-workers.checks.bindings" . }}
 {{- include "rabbitmq-workers.checks.targets" . }}
 {{- include "rabbitmq-workers.checks.policies" . }}
@@ -26,12 +26,14 @@ broker: the reconciler reports what it refuses.
 - {{ $section }}.{{ $name }}: names that begin with amq. are reserved by RabbitMQ
 {{- end }}
 {{- end }}
+{{- end }}
 
 {{- /* The limit is in bytes, and includes suffixes that the chart adds. */}}
-{{- range get $.facts.topology $section }}
-{{- if gt (len .name) 255 }}
-- {{ trimSuffix "s" $section }} {{ .name | trunc 30 | quote }}... has a name of {{ len .name }} bytes, but RabbitMQ allows 255: shorten it in {{ $section }} or where a worker or tests.queue names it
-{{- end }}
+{{- range include "rabbitmq-workers.checks.listDeclared" . | fromJsonArray }}
+{{- if and (gt (len .name) 255) (not .source) }}
+- {{ .kind }} {{ .name | trunc 30 | quote }}... has a name of {{ len .name }} bytes, but RabbitMQ allows 255: shorten it in {{ .kind }}s or where a worker or tests.queue names it
+{{- else if and (gt (len .name) 255) (le (len .source) 255) (eq .kind "queue") }}
+- queue {{ .source | trunc 30 | quote }}... needs the queue NAME{{ trimPrefix .source .name }}, which has a name of {{ len .name }} bytes, but RabbitMQ allows 255: shorten it in queues or where a worker names it
 {{- end }}
 {{- end }}
 
@@ -40,8 +42,25 @@ broker: the reconciler reports what it refuses.
 {{- end }}
 {{- end -}}
 
+{{/* Prints the queues and exchanges that the reconciler declares, as JSON. One that the chart adds names its queue in `source`. */}}
+{{- define "rabbitmq-workers.checks.listDeclared" -}}
+{{- $declared := list -}}
+{{- range $name, $exchange := .Values.exchanges -}}
+{{- $declared = append $declared (dict "kind" "exchange" "vhost" ($exchange.vhost | default "/") "name" $name) -}}
+{{- end -}}
+{{- range $name, $queue := .facts.queues -}}
+{{- $declared = append $declared (dict "kind" "queue" "vhost" $queue.vhost "name" $name) -}}
+{{- if include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue -}}
+{{- range list "exchange" "queue" -}}
+{{- $declared = append $declared (dict "kind" . "vhost" $queue.vhost "name" (printf "%s.dead" $name) "source" $name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $declared -}}
+{{- end -}}
+
 {{- define "rabbitmq-workers.checks.queueDefaults" -}}
-{{- range $key, $_ := pick .Values.queueDefaults "vhost" "bindings" }}
+{{- range $key, $_ := pick .Values.queueDefaults "vhost" "bindings" "delayedRetry" }}
 - queueDefaults.{{ $key }} is set, but it has no default: move it to the entries of queues
 {{- end }}
 {{- range $key, $_ := include "rabbitmq-workers.queue.consumerVariables" . | fromJson }}
@@ -58,7 +77,7 @@ broker: the reconciler reports what it refuses.
 {{- $own := get $.Values.queues $name | default dict }}
 {{- $dead := printf "%s.dead" $name }}
 {{- if and (include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue) (hasKey $.Values.queues $dead) (hasKey $.facts.queues $dead) }}
-- queues.{{ $dead }} conflicts with the queue that the chart creates for the dead letters of {{ $name }}: choose another name, or keep only bindings and its consumers' settings
+- queues.{{ $dead }} conflicts with the queue that the chart creates for the dead letters of {{ $name }}: choose another name, keep only bindings and its consumers' settings, or set queues.{{ $name }}.deadLetter.queue to {{ $dead }}
 {{- end }}
 {{- if and $.Values.tests.enabled (eq $name $.Values.tests.queue) (hasKey $.Values.queues $name) }}
 - queues.{{ $name }} conflicts with the queue that the chart creates for tests.queue: choose another name
@@ -66,10 +85,9 @@ broker: the reconciler reports what it refuses.
 
 {{- range $key, $_ := $own }}
 {{- $types := get $supportedTypes $key | default (list $queue.type) }}
-{{- /* On a classic queue, the chart's consumers enforce these two. */}}
-{{- $isEnforced := and (has $key (list "deliveryLimit" "retry")) (hasKey $.facts.consumers $name) }}
-{{- if not (or (has $queue.type $types) $isEnforced) }}
+{{- if not (has $queue.type $types) }}
 - queues.{{ $name }}.{{ $key }} is set, but {{ $queue.type }} queues do not support it: it is for {{ join " and " $types }} queues
+{{- if and (eq $key "deliveryLimit") (hasKey $.facts.consumers $name) }}; limit a handler's attempts with queues.{{ $name }}.retries{{ end }}
 {{- end }}
 {{- end }}
 {{- if and (eq $queue.type "quorum") (eq ($queue.overflow | default "") "reject-publish-dlx") }}
@@ -140,8 +158,9 @@ broker: the reconciler reports what it refuses.
 {{/* Reports names that don't exist. Messages are dropped without their binding, dead-letter target or alternate exchange. */}}
 {{- define "rabbitmq-workers.checks.targets" -}}
 {{- $declared := dict }}
-{{- range .facts.topology.queues }}{{ $_ := set $declared (printf "queue %s %s" .vhost .name) true }}{{ end }}
-{{- range .facts.topology.exchanges }}{{ $_ := set $declared (printf "exchange %s %s" .vhost .name) true }}{{ end }}
+{{- range include "rabbitmq-workers.checks.listDeclared" . | fromJsonArray }}
+{{- $_ := set $declared (printf "%s %s %s" .kind .vhost .name) true }}
+{{- end }}
 {{- $builtIn := "^amq\\.(direct|fanout|headers|match|topic|rabbitmq\\.(event|log|trace))$" }}
 
 {{- range include "rabbitmq-workers.checks.listTargets" . | fromYamlArray | uniq }}
@@ -245,6 +264,46 @@ broker: the reconciler reports what it refuses.
 - users.{{ $name }} has the name {{ $username | quote }}, which {{ . }} already uses: choose another name
 {{- end }}
 {{- $_ := set $taken $username (printf "users.%s" $name) }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* The workers retry through delay queues. The broker's own limit and delays must stay out of their way. */}}
+{{- define "rabbitmq-workers.checks.failures" -}}
+{{- range $name, $_ := .facts.consumers }}
+{{- $queue := get $.facts.queues $name | default dict }}
+{{- $limits := dict
+      (include "rabbitmq-workers.queue.path" (list $ $name "deliveryLimit")) $queue.deliveryLimit
+      (printf "%s.x-delivery-limit" (include "rabbitmq-workers.queue.path" (list $ $name "arguments"))) (dig "arguments" "x-delivery-limit" nil $queue) }}
+{{- range $path, $limit := $limits }}
+{{- if and (eq ($queue.type | default "") "quorum") (has (toJson $limit) (list "0" "1" "2")) }}
+- {{ $path }} is {{ $limit }}, so a restart could dead-letter good messages of {{ $name }}: use at least 3, and limit a handler's attempts with queues.{{ $name }}.retries
+{{- end }}
+{{- end }}
+
+{{- if dig $name "delayedRetry" "" $.Values.queues }}
+- queues.{{ $name }}.delayedRetry is set, but the workers consume {{ $name }} and delay its retries themselves: use queues.{{ $name }}.backoffSeconds
+{{- end }}
+
+{{- /* A longer name is reported already, for itself or for NAME.dead. */}}
+{{- $reported := include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue | empty | ternary 255 250 }}
+{{- if and (gt (len $name) 245) (le (len $name) $reported) }}
+- queue {{ $name | trunc 30 | quote }}... needs the queue NAME.delay.10m, which has a name of {{ add (len $name) 10 }} bytes, but RabbitMQ allows 255: shorten it where a worker names it
+{{- end }}
+{{- end }}
+
+{{- range $name, $queue := .facts.queues }}
+{{- $source := regexReplaceAll "[.]delay[.](5s|1m|10m|6h)$" $name "" }}
+{{- if and (ne $source $name) (hasKey $.facts.consumers $source) }}
+- the queue {{ $name }} conflicts with a delay queue that the chart creates for {{ $source }}: choose another name
+{{- end }}
+
+{{- with and (not (hasKey $.facts.consumers $name)) (dig $name "delayedRetry" "" $.Values.queues) }}
+{{- if include "rabbitmq-workers.broker.isBefore" (dict "root" $ "version" "4.3") }}
+- queues.{{ $name }}.delayedRetry is set, but broker.image.tag is RabbitMQ {{ trimPrefix "v" $.facts.version }}, and delayed retries need 4.3: remove it, or upgrade RabbitMQ
+{{- else if lt (float64 .maxSeconds) (float64 .minSeconds) }}
+- queues.{{ $name }}.delayedRetry.maxSeconds is {{ .maxSeconds }}, less than minSeconds, {{ .minSeconds }}: raise maxSeconds or lower minSeconds
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}

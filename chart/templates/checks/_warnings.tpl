@@ -102,18 +102,20 @@ WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and 
 
 {{/* A queue obeys only one policy, so a higher priority removes the chart's dead-lettering. */}}
 {{- define "rabbitmq-workers.warnings.policies" -}}
-{{- range $own := .facts.topology.queuePolicies }}
-{{- range $policy := $.facts.topology.policies }}
-{{- $isFor := and (eq .vhost $own.vhost) (has (get . "apply-to") (list "all" "queues" (get $own "apply-to"))) }}
+{{- range $name, $queue := .facts.queues }}
+{{- $deadLetter := $queue.deadLetter | default dict }}
+{{- range $key, $policy := $.Values.policies }}
+{{- $types := list "all" "queues" (printf "%s_queues" $queue.type) }}
+{{- $isFor := and (eq (.vhost | default "/") $queue.vhost) (has (.applyTo | default "all") $types) }}
 {{- /* A pattern that Go cannot compile, such as (?!...), may still match in RabbitMQ. */}}
-{{- $fits := or (regexMatch $policy.pattern $own.name) (not (regexMatch (printf "|%s" $policy.pattern) "")) }}
-{{- $wins := and $isFor (gt (int $policy.priority) 0) $fits }}
-{{- if and $wins (hasKey $own.definition "dead-letter-exchange") (not (hasKey $policy.definition "dead-letter-exchange")) }}
-WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
-{{- else if and $wins (hasKey $own.definition "delayed-retry-type") (not (hasKey $policy.definition "delayed-retry-type")) }}
-WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }} and has no delayed-retry-type: failed messages use up their retries at once. Add the queue's settings to it, or narrow the pattern.
-{{- else if and $wins (eq $own.name (dig (trimSuffix ".retry" $own.name) "retryQueue" "" $.facts.queues)) }}
-WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue {{ $own.name }}: failed messages do not come back from there. Narrow the pattern.
+{{- $fits := or (regexMatch .pattern $name) (not (regexMatch (printf "|%s" .pattern) "")) }}
+{{- $wins := and $isFor (gt (int .priority) 0) $fits }}
+{{- if and $wins (or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue) (not (hasKey .definition "dead-letter-exchange")) }}
+WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
+{{- else if and $wins $queue.delayedRetry (not (hasKey .definition "delayed-retry-type")) }}
+WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has no delayed-retry-type: failed messages use up their retries at once. Add the queue's settings to it, or narrow the pattern.
+{{- else if and $wins $queue.consumerTimeoutSeconds (not (hasKey .definition "consumer-timeout")) }}
+WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has no consumer-timeout: long jobs are interrupted. Add the queue's settings to it, or narrow the pattern.
 {{- end }}
 {{- end }}
 {{- end }}
@@ -134,8 +136,7 @@ WARNING: policies.{{ $policy.name }} overrides the chart's policy for the queue 
 {{- $target := get $queues . | default dict -}}
 {{- $its := $target.deadLetter | default dict -}}
 {{- $limited := and (eq ($target.type | default "quorum") "quorum") (ne (int $target.deliveryLimit) -1) -}}
-{{- $areRetries := eq $from ($target.retryQueue | default "") -}}
-{{- if and (hasKey $.Values.queues .) $target (not $areRetries) $limited (not (or $its.enabled $its.exchange $its.queue)) }}
+{{- if and (hasKey $.Values.queues .) $target $limited (not (or $its.enabled $its.exchange $its.queue)) }}
 WARNING: queues.{{ . }} receives the dead letters of {{ $from }} and drops them if they fail again: set queues.{{ . }}.deliveryLimit to -1.
 {{- end }}
 {{- end }}
@@ -177,7 +178,7 @@ WARNING: broker.service.loadBalancerSourceRanges is empty: the load balancer acc
 {{- define "rabbitmq-workers.warnings.workers" -}}
 {{- with .Values.queueDefaults }}
 {{- if not (or .deadLetter.enabled .deadLetter.exchange .deadLetter.queue) }}
-WARNING: queueDefaults.deadLetter.enabled is false: a message that fails more than {{ .deliveryLimit }} times is dropped.
+WARNING: queueDefaults.deadLetter.enabled is false: a message that uses up its retries is dropped.
 {{- end }}
 {{- end }}
 {{- range $name, $queue := .Values.queues }}

@@ -184,7 +184,6 @@
 - $worker.batch is {{ .batch }}, more than $worker.prefetch, {{ .prefetch }}: a batch could never fill; raise prefetch, or set it to 0
 {{- end }}
 {{- end }}
-{{- include "rabbitmq-workers.checks.retryQueue" . }}
 {{- end -}}
 
 {{/* Checks a worker's HPA or KEDA settings. */}}

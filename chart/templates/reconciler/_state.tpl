@@ -9,21 +9,42 @@
 {{- end -}}
 {{- end -}}
 
-{{/* desired.json: RabbitMQ's definitions, except that a user may name a Secret. Usage: root */}}
+{{/* desired.json: the values, from which topology.py and permissions.py make RabbitMQ's definitions. Usage: root */}}
 {{- define "rabbitmq-workers.state.desired" -}}
-{{- $vhosts := list -}}
-{{- range prepend .Values.vhosts "/" | uniq }}{{ $vhosts = append $vhosts (dict "name" .) }}{{ end -}}
+{{- $queues := list -}}
+{{- range $name, $queue := .facts.queues -}}
+{{- $entry := dict "name" $name -}}
+{{- range without (include "rabbitmq-workers.queue.brokerKeys" $queue | fromJsonArray) "bindings" -}}
+{{- $_ := set $entry . (get $queue .) -}}
+{{- end -}}
+{{- with $queue.maxLengthBytes }}{{ $_ := set $entry "maxLengthBytes" (include "rabbitmq-workers.bytes" . | int64) }}{{ end -}}
+{{- $queues = append $queues $entry -}}
+{{- end -}}
+
+{{- /* The entry of a built-in exchange only has its bindings. */ -}}
+{{- $exchanges := list -}}
+{{- range $name, $exchange := .Values.exchanges -}}
+{{- if not (hasPrefix "amq." $name) }}{{ $exchanges = append $exchanges (set (omit $exchange "bindings") "name" $name) }}{{ end -}}
+{{- end -}}
+
+{{- $bindings := list -}}
+{{- range .facts.bindings }}{{ $bindings = append $bindings (omit . "path") }}{{ end -}}
+{{- $policies := list -}}
+{{- range $name, $policy := .Values.policies }}{{ $policies = append $policies (set (deepCopy $policy) "name" $name) }}{{ end -}}
+{{- $workers := list -}}
+{{- range .facts.workers }}{{ $workers = append $workers (include "rabbitmq-workers.state.worker" . | fromJson) }}{{ end -}}
 {{- $users := list -}}
 {{- range $role, $user := .facts.users -}}
 {{- $users = append $users (include "rabbitmq-workers.state.user" (dict "root" $ "role" $role "user" $user) | fromJson) -}}
 {{- end -}}
-{{- $topology := .facts.topology -}}
 {
-  "vhosts": {{ include "rabbitmq-workers.state.lines" $vhosts }},
-  "exchanges": {{ include "rabbitmq-workers.state.lines" $topology.exchanges }},
-  "queues": {{ include "rabbitmq-workers.state.lines" $topology.queues }},
-  "bindings": {{ include "rabbitmq-workers.state.lines" $topology.bindings }},
-  "policies": {{ include "rabbitmq-workers.state.lines" (concat ($topology.queuePolicies | default list) ($topology.policies | default list)) }},
+  "version": {{ toJson .facts.version }},
+  "vhosts": {{ prepend .Values.vhosts "/" | uniq | toJson }},
+  "exchanges": {{ include "rabbitmq-workers.state.lines" $exchanges }},
+  "queues": {{ include "rabbitmq-workers.state.lines" $queues }},
+  "bindings": {{ include "rabbitmq-workers.state.lines" $bindings }},
+  "policies": {{ include "rabbitmq-workers.state.lines" $policies }},
+  "workers": {{ include "rabbitmq-workers.state.lines" $workers }},
   "users": {{ include "rabbitmq-workers.state.lines" $users }},
   "importSecret": {{ toJson .Values.broker.definitions.existingSecret }}
 }
@@ -38,15 +59,25 @@
   ]
 {{- end -}}
 
+{{/* One worker as JSON: what decides its user's permissions, and which queues get delay queues. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.state.worker" -}}
+{{- $worker := pick . "role" "user" "vhost" "queues" -}}
+{{- if and .root.Values.tests.enabled (eq .component (first .root.facts.workers).component) -}}
+{{- $_ := set $worker "testQueue" .root.Values.tests.queue -}}
+{{- end -}}
+{{- range eq .role "consumer" | ternary .queues list -}}
+{{- with include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $.root "name" .) | fromJson -}}
+{{- $_ := set $worker "deadLetterTargets" (append ($worker.deadLetterTargets | default list) .) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $worker -}}
+{{- end -}}
+
 {{/*
 One user as JSON. A password that the chart knows is part of the checksum, so a new one arrives at once.
 Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
 */}}
 {{- define "rabbitmq-workers.state.user" -}}
-{{- $permissions := dict -}}
-{{- range $vhost, $patterns := .user.permissions -}}
-{{- $_ := set $permissions $vhost (merge (dict) $patterns (dict "configure" "^$" "write" "^$" "read" "^$")) -}}
-{{- end -}}
 {{- $path := printf "broker.auth (%s)" .role -}}
 {{- if hasKey .root.Values.users .role }}{{ $path = printf "users.%s" .role }}{{ end -}}
 {{- $login := dict "password" .user.password -}}
@@ -57,7 +88,7 @@ Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
 {{- $login = dict "password" (get $.root.facts.credentials .passwordKey) -}}
 {{- end -}}
 {{- end -}}
-{{- merge $login (dict "role" .role "path" $path "username" .user.username "tags" (.user.tags | default list) "permissions" $permissions) | toJson -}}
+{{- merge $login (dict "role" .role "path" $path "username" .user.username "tags" (.user.tags | default list) "permissions" (.user.permissions | default dict)) | toJson -}}
 {{- end -}}
 
 {{/* Prints "true" if only an existing Secret has a user's password. Usage: dict "root" $ "user" (an entry of `.facts.users`) */}}

@@ -50,6 +50,15 @@ MQ_BATCH: {{ toJson . | quote }}
 {{- with $values.handlerTimeoutSeconds }}
 MQ_HANDLER_TIMEOUT: {{ toJson . | quote }}
 {{- end }}
+{{- if hasKey $values "retries" }}
+MQ_RETRIES: {{ toJson $values.retries | quote }}
+{{- end }}
+{{- with $values.backoffSeconds }}
+MQ_BACKOFF: {{ toJson . | trimAll "[]" | quote }}
+{{- end }}
+{{- with $values.maxMessagesPerProcess }}
+MQ_MAX_MESSAGES_PER_PROCESS: {{ toJson . | quote }}
+{{- end }}
 {{- with $values.dedup }}
 MQ_DEDUP: {{ quote . }}
 {{- end }}
@@ -58,13 +67,56 @@ MQ_DEDUP: {{ quote . }}
 
 {{/* Prints a queue's entry in MQ_QUEUES, which overrides the decorator, as JSON. Usage: dict "worker" SCOPE "name" NAME */}}
 {{- define "rabbitmq-workers.worker.queueEntry" -}}
-{{- $entry := include "rabbitmq-workers.retries.variables" . | fromYaml -}}
+{{- $root := .worker.root -}}
+{{- $entry := dict -}}
+{{- if $root.Values.broker.enabled -}}
+{{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $root "name" .name) | fromJson -}}
+{{- with $target.exchange }}{{ $_ := set $entry "MQ_DEAD_LETTER_EXCHANGE" . }}{{ end -}}
+{{- with $target.routingKey }}{{ $_ := set $entry "MQ_DEAD_LETTER_ROUTING_KEY" . }}{{ end -}}
+{{- if eq (dig .name "arguments" "x-single-active-consumer" false $root.facts.queues | toJson) "true" -}}
+{{- $_ := set $entry "MQ_SINGLE_ACTIVE_CONSUMER" true -}}
+{{- end -}}
+{{- /* Only NAME.dead has no description. Its messages have nowhere else to go. */ -}}
+{{- if not (hasKey $root.facts.queues .name) }}{{ $_ := set $entry "MQ_RETRIES" -1 }}{{ end -}}
+{{- end -}}
 {{- /* The worker's `env` describes a queue whose policy the user has replaced. */ -}}
 {{- range $variable, $_ := .worker.values.env }}{{ $_ := unset $entry $variable }}{{ end -}}
 
 {{- $queue := get .worker.root.Values.queues .name | default dict -}}
 {{- range $key, $variable := include "rabbitmq-workers.queue.consumerVariables" . | fromJson -}}
-{{- with get $queue $key }}{{ $_ := set $entry $variable . }}{{ end -}}
+{{- if hasKey $queue $key }}{{ $_ := set $entry $variable (get $queue $key) }}{{ end -}}
 {{- end -}}
+{{- with $queue.backoffSeconds }}{{ $_ := set $entry "MQ_BACKOFF" (toJson . | trimAll "[]") }}{{ end -}}
 {{- toJson $entry -}}
+{{- end -}}
+
+{{/*
+Prints {exchange, routingKey} as JSON: where the broker dead-letters a queue's messages to, so that a consumer sends its
+annotated copies there too. It is empty for the queue NAME.dead, the consumer's default. Usage: dict "root" $ "name" NAME
+*/}}
+{{- define "rabbitmq-workers.worker.deadLetterTarget" -}}
+{{- $queue := get .root.facts.queues .name | default dict -}}
+{{- $deadLetter := $queue.deadLetter | default dict -}}
+{{- $dead := printf "%s.dead" .name -}}
+{{- $hasDeadLetterQueue := include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue -}}
+
+{{- $exchange := $hasDeadLetterQueue | empty | ternary ($deadLetter.exchange | default "") $dead -}}
+{{- $routingKey := $deadLetter.queue | default "" -}}
+{{- if $exchange }}{{ $routingKey = $deadLetter.routingKey | default "" }}{{ end -}}
+{{- $exchange = dig "arguments" "x-dead-letter-exchange" $exchange $queue | toString -}}
+{{- $routingKey = dig "arguments" "x-dead-letter-routing-key" $routingKey $queue | toString -}}
+
+{{- /* NAME.dead is an exchange and a queue, so a user who may read one and write to the other could unbind them. Copies go
+       straight to the queue, unless the exchange has more destinations. */ -}}
+{{- $isDefault := and $hasDeadLetterQueue (eq $exchange $dead) -}}
+{{- range .root.facts.bindings }}{{ if eq .source $exchange }}{{ $isDefault = false }}{{ end }}{{ end -}}
+
+{{- $target := dict -}}
+{{- if and $exchange (not $isDefault) -}}
+{{- $target = dict "exchange" $exchange "routingKey" $routingKey -}}
+{{- else if not (or $exchange (has $routingKey (list "" $dead .name))) -}}
+{{- /* The worker refuses to copy dead letters into the queue that it consumes. */ -}}
+{{- $target = dict "routingKey" $routingKey -}}
+{{- end -}}
+{{- toJson $target -}}
 {{- end -}}

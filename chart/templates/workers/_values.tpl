@@ -1,7 +1,7 @@
 {{/* The keys of a worker that only one role has, separated by spaces. Usage: ROLE */}}
 {{- define "rabbitmq-workers.worker.roleKeys" -}}
 {{- if eq . "consumer" -}}
-handler queues concurrency prefetch pool handlerTimeoutSeconds batch batchWaitSeconds dedup retryQueue
+handler queues concurrency prefetch pool handlerTimeoutSeconds batch batchWaitSeconds dedup retries backoffSeconds maxMessagesPerProcess
 {{- else -}}
 queue source rate kind schedule timeZone resume maxUnconfirmed maxBody
 {{- end -}}

@@ -104,3 +104,14 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that value, or load the image onto every node and set workerDefaults.image.pullPolicy to Never, or remove workerDefaults.image to run without one
 {{- end -}}
 {{- end -}}
+
+{{/* Sets `.facts.consumers`, the consumers of each queue by its name. */}}
+{{- define "rabbitmq-workers.facts.consumers" -}}
+{{- $consumers := dict -}}
+{{- range $worker := .facts.workers -}}
+{{- if eq .role "consumer" -}}
+{{- range .queues }}{{ $_ := set $consumers . (append (get $consumers . | default list) $worker) }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set .facts "consumers" $consumers -}}
+{{- end -}}

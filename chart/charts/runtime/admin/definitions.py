@@ -20,6 +20,8 @@ SECTIONS = {
 """The sections of a definitions file that the chart manages, and the kind of their objects."""
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 """The patterns of a permission without limits."""
+APPLY_TO = {"quorum": "quorum_queues", "classic": "classic_queues", "stream": "streams"}
+"""What a policy for one type of queue applies to."""
 BINDING_FIELDS = ("source", "destination_type", "destination", "routing_key")
 
 
@@ -74,6 +76,11 @@ def of_kind(definitions: Definitions, kind: str) -> Iterator[tuple[Key, Body]]:
 def queue_type(queue: Body) -> str:
     """Return quorum, classic or stream. Old brokers export only the argument."""
     return str(queue.get("type") or queue["arguments"].get("x-queue-type", "classic"))
+
+
+def escape(name: str) -> str:
+    """Return a pattern for a name. `re.escape` would also change dashes and spaces."""
+    return re.sub(r"[\\.+*?()|\[\]{}^$]", r"\\\g<0>", name)
 
 
 def matches(pattern: str, name: str) -> bool:

@@ -11,7 +11,9 @@ from admin import imports
 from admin.definitions import Body, Key, index
 from admin.errors import InputError
 from admin.findings import REFUSED, WAITING, Finding
+from admin.permissions import build_permissions
 from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Settings
+from admin.topology import build_topology
 
 MIN_COOKIE_LENGTH = 16
 
@@ -33,16 +35,16 @@ def read_desired(settings: Settings) -> Desired:
     if hashlib.sha256(text + settings.read("release.json")).hexdigest() != settings.checksum:
         raise InputError("the mounted values are not those of this pod's revision")
 
-    document = json.loads(text)
-    users = document.pop("users")
-    desired = Desired(index(document))
+    values = json.loads(text)
+    desired = Desired(index(build_topology(values)))
 
     # The administrator comes first, so it keeps its name if another user has the same.
-    for user in sorted(users, key=lambda user: user["role"] != ADMINISTRATOR):
-        _add_user(desired, user, settings)
+    for user in sorted(values["users"], key=lambda user: user["role"] != ADMINISTRATOR):
+        permissions = build_permissions(user, values)
+        _add_user(desired, {**user, "permissions": permissions}, settings)
 
-    if document.get("importSecret"):
-        _add_import(desired, document["importSecret"], settings.read("import.json"))
+    if values.get("importSecret"):
+        _add_import(desired, values["importSecret"], settings.read("import.json"))
 
     desired.findings += _cookie_warnings(settings)
     return desired

@@ -6,11 +6,10 @@ import re
 from collections.abc import Iterator
 
 from admin.actual import Actual
-from admin.definitions import Body, Definitions, Key, matches, of_kind, queue_type
+from admin.definitions import APPLY_TO, Body, Definitions, Key, matches, of_kind, queue_type
 
 LIMITS = ("message-ttl", "expires", "max-age", "max-length", "max-length-bytes")
 """Policy keys that drop or refuse messages. The others protect them."""
-APPLY_TO = {"quorum": "quorum_queues", "classic": "classic_queues", "stream": "streams"}
 PLACEHOLDER: dict[str, object] = {"overflow": "reject-publish"}
 STREAM_PLACEHOLDER: dict[str, object] = {"queue-leader-locator": "client-local"}
 """Definitions that drop no message, since a policy can't be empty."""
@@ -46,7 +45,7 @@ def exchanges_in_use(objects: Definitions) -> set[Key]:
 
 
 def is_retry_queue(name: str, policy_definition: Body) -> bool:
-    """Return whether this is NAME.retry, whose TTL is the way back to NAME."""
+    """Return whether this is a NAME.retry of chart 0.3.0, whose TTL is the way back to NAME."""
     return name == f"{policy_definition.get('dead-letter-routing-key')}.retry"
 
 
