@@ -10,10 +10,11 @@ from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, get_args
 
 from rabbitmq_workers import handlers
 from rabbitmq_workers.amqp.encoding import check_text
+from rabbitmq_workers.delays import Duration
 from rabbitmq_workers.errors import BadMessageError, ConfigError
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.contexts import Lifespan, MessageContext
-from rabbitmq_workers.settings import invalid_fields
+from rabbitmq_workers.settings import invalid_fields, parse_backoff
 
 Function = TypeVar("Function", bound=Callable[..., object])
 ExchangeType: TypeAlias = Literal["topic", "direct", "fanout"]
@@ -106,8 +107,7 @@ class App:
         prefetch: int | None = None,
         timeout: float | None = None,
         retries: int | None = None,
-        retry_delay: float | None = None,
-        retry_max_delay: float | None = None,
+        backoff: Duration | Sequence[Duration] | None = None,
         batch: int | None = None,
         batch_wait: float | None = None,
         pool: Literal["threads", "processes"] | None = None,
@@ -131,9 +131,9 @@ class App:
             concurrency: Calls that run at the same time. Default: 1, or 100 if it is async.
             prefetch: Maximum unacknowledged messages. Default: 4 x concurrency.
             timeout: Interrupt a call and fail its message after this long. Default: no limit.
-            retries: Retries before a message is dead-lettered; -1: no limit. The chart's is 20.
-            retry_delay: Delay of the first retry; each further one waits this much longer.
-            retry_max_delay: Maximum delay of a retry.
+            retries: Retries before a message is dead-lettered; -1: no limit. Default: 10.
+            backoff: The delay before each retry, as seconds or timedeltas; the last repeats.
+                Default: [5, 5, 60, 60, 60, 600].
             batch: Maximum batch size. Default: 50.
             batch_wait: How long to wait for a full batch. Default: 0.1.
             pool: `processes` runs CPU-bound handlers in processes of their own.
@@ -168,8 +168,7 @@ class App:
             prefetch=prefetch,
             handler_timeout=timeout,
             retries=retries,
-            retry_delay=retry_delay,
-            retry_max_delay=retry_max_delay,
+            backoff=backoff,
             batch=batch,
             batch_wait=batch_wait,
             pool=pool,
@@ -336,6 +335,9 @@ def _validate_options(**given: Any) -> dict[str, Any]:
     batch, prefetch = options.get("batch"), options.get("prefetch")
     if batch and prefetch and batch > prefetch:
         raise ConfigError(f"batch={batch}: it could never fill with prefetch={prefetch}; lower it")
+
+    if "backoff" in options:
+        options["backoff"] = parse_backoff(options["backoff"])
     return options
 
 

@@ -12,10 +12,30 @@ Example:
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Mapping
+from datetime import timedelta
+from math import ceil
+from typing import Any, NamedTuple, TypeAlias
+
+from rabbitmq_workers.headers import DUE_AT
+
+Duration: TypeAlias = float | timedelta
+"""Seconds, or a timedelta."""
 
 TTL_SECONDS = {"5s": 5, "1m": 60, "10m": 600, "6h": 21_600}
 """How long each delay queue holds a message, by the end of its name, shortest first."""
+SLACK_SECONDS = 1.0
+"""How late a hop may end. Without it, the second half of two minutes would take twelve hops."""
+LONGEST_DELAY = timedelta(days=3650)
+"""A longer one is probably a timestamp."""
+
+
+class Hop(NamedTuple):
+    """Where a message waits next."""
+
+    queue: str
+    expiration: str | None = None
+    """The property of that name, in milliseconds, for less than the shortest queue's time."""
 
 
 def delay_queue_name(queue: str, suffix: str) -> str:
@@ -39,3 +59,47 @@ def delay_queues(queue: str) -> dict[str, dict[str, Any]]:
         }
         for suffix, seconds in TTL_SECONDS.items()
     }
+
+
+def find_owner(name: str) -> str | None:
+    """Return the queue that a delay queue belongs to, or None for any other name."""
+    queue, _, suffix = name.rpartition(".delay.")
+    return queue if queue and suffix in TTL_SECONDS else None
+
+
+def next_hop(queue: str, seconds: float) -> Hop:
+    """Return the longest delay queue that fits into `seconds`, or `queue` if none are left."""
+    if seconds <= 0:
+        return Hop(queue)
+
+    shortest = next(iter(TTL_SECONDS))
+    if seconds < TTL_SECONDS[shortest]:
+        return Hop(delay_queue_name(queue, shortest), str(ceil(seconds * 1000)))
+
+    fitting = [suffix for suffix, ttl in TTL_SECONDS.items() if ttl <= seconds + SLACK_SECONDS]
+    return Hop(delay_queue_name(queue, fitting[-1]))
+
+
+def to_seconds(delay: object) -> float:
+    """Return a Duration in seconds. Raises ValueError with what was expected."""
+    if isinstance(delay, timedelta):
+        delay = delay.total_seconds()
+
+    if isinstance(delay, bool) or not isinstance(delay, int | float):
+        raise ValueError("expected seconds or a timedelta")
+    if not 0 <= delay <= LONGEST_DELAY.total_seconds():
+        raise ValueError(f"expected a delay from 0 seconds to {LONGEST_DELAY.days} days")
+    return float(delay)
+
+
+def encode_due_time(timestamp: float) -> int:
+    """Return the header's value for a time in seconds since 1970. It is never earlier."""
+    return ceil(timestamp * 1000)
+
+
+def read_due_time(headers: Mapping[str, Any]) -> float:
+    """Return when a message is due, in seconds since 1970, or 0 if it was not delayed."""
+    milliseconds = headers.get(DUE_AT)
+    if isinstance(milliseconds, int) and 0 < milliseconds < 2**47:  # Publishers can set anything.
+        return milliseconds / 1000
+    return 0.0

@@ -9,7 +9,9 @@ WorkersError
         RefusedError
         UnconfirmedError
     Reject                  raised by handlers
-        InvalidPayloadError
+    Retry                   raised by handlers
+    InvalidPayloadError
+        MalformedPayloadError (also a Reject)
     PartialBatchFailure     raised by batch handlers
 HandlerTimeout              raised in handlers, so `except Exception` must not catch it
 """
@@ -18,6 +20,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from rabbitmq_workers.delays import Duration, to_seconds
 from rabbitmq_workers.message import Message, Publishing
 
 
@@ -70,8 +73,45 @@ class Reject(WorkersError):  # noqa: N818 (an instruction, not an error)
     """
 
 
-class InvalidPayloadError(Reject):
-    """A body doesn't fit the handler's annotation. The message names the invalid fields."""
+class Retry(WorkersError):  # noqa: N818 (an instruction, not an error)
+    """Raise this in a handler to run it again later, without an error in the log.
+
+    `after` is seconds or a timedelta, and replaces the backoff for this retry. It uses up one of
+    the handler's `retries`, like any failure.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Retry
+
+        def send(mail: dict) -> None:
+            if mail["status"] == 429:
+                raise Retry("the mail server is busy", after=120)
+        ```
+    """
+
+    def __init__(
+        self, reason: str = "the handler asked for a retry", *, after: Duration | None = None
+    ) -> None:
+        if not isinstance(reason, str):
+            raise TypeError(f"Retry({reason!r}): expected a reason, or Retry(after={reason!r})")
+        super().__init__(reason)
+
+        try:
+            self.after = None if after is None else to_seconds(after)
+            """Seconds, or None for the backoff."""
+        except ValueError as error:
+            raise ValueError(f"Retry(after={after!r}): {error}") from None
+
+
+class InvalidPayloadError(WorkersError):
+    """A body doesn't fit the handler's annotation. The message names the invalid fields.
+
+    It is retried like any failure, since a rollout may be in progress, or be rolled back.
+    """
+
+
+class MalformedPayloadError(InvalidPayloadError, Reject):
+    """A body is not JSON, or not UTF-8. No retry could help, so it is dead-lettered at once."""
 
 
 class PartialBatchFailure(WorkersError):  # noqa: N818 (the name in AWS Lambda and Powertools)

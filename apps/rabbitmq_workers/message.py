@@ -5,13 +5,21 @@ from __future__ import annotations
 import copy
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from enum import Enum
 from typing import Any, ClassVar, NamedTuple, Protocol, TypeAlias, TypedDict
 
 from pika import BasicProperties
 from pydantic import BaseModel
 
-from rabbitmq_workers.headers import ORIGINAL_EXCHANGE, ORIGINAL_ROUTING_KEY, REPUBLISHED, read_text
+from rabbitmq_workers.delays import Duration, read_due_time
+from rabbitmq_workers.headers import (
+    DUE_AT,
+    ORIGINAL_EXCHANGE,
+    ORIGINAL_ROUTING_KEY,
+    REPUBLISHED,
+    read_text,
+)
 from rabbitmq_workers.trace_context import TraceContext
 
 
@@ -43,11 +51,11 @@ class Message:
         """Create a message, for example to test a handler."""
         self.body = body
         self.attempt = attempt
-        """1 for the first attempt, 2 for the first retry. Crashes and lost connections count."""
+        """1 for the first attempt, 2 for the first retry. Crashes and shutdowns don't count."""
         self.redelivered = redelivered
         """True if the broker may have delivered it before."""
         self.exchange = self.routing_key = ""
-        """How the broker routed this delivery. The default exchange is the empty string."""
+        """How the broker routed this delivery. For a retry, see `original_routing_key`."""
         self.properties = BasicProperties(
             message_id=id, content_type=content_type, headers=dict(headers) if headers else None
         )
@@ -83,20 +91,26 @@ class Message:
 
     @property
     def original_exchange(self) -> str:
-        """The exchange before a retry queue, redrive or move. Any publisher can forge it."""
+        """The exchange before a retry, redrive or move. Any publisher can forge it."""
         claimed = read_text(self.headers, ORIGINAL_EXCHANGE)
         return self.exchange if claimed is None else claimed
 
     @property
     def original_routing_key(self) -> str:
-        """The routing key before a retry queue, redrive or move. Any publisher can forge it."""
+        """The routing key before a retry, redrive or move. Any publisher can forge it."""
         claimed = read_text(self.headers, ORIGINAL_ROUTING_KEY)
         return self.routing_key if claimed is None else claimed
 
     @property
+    def due_at(self) -> datetime | None:
+        """When its delay or backoff ends, or None if it had none."""
+        due_at = read_due_time(self.headers)
+        return datetime.fromtimestamp(due_at, UTC) if due_at else None
+
+    @property
     def repeated(self) -> bool:
-        """True when it may have been handled before: it was redelivered, or republished."""
-        return self.redelivered or REPUBLISHED in self.headers
+        """True when it may have been handled before: it was redelivered, republished or delayed."""
+        return self.redelivered or REPUBLISHED in self.headers or DUE_AT in self.headers
 
     @property
     def trace(self) -> TraceContext | None:
@@ -121,13 +135,17 @@ class Result(Enum):
     REJECTED = "rejected"
     TIMEOUT = "timeout"
     """It exceeded its timeout, which counts as a failure."""
+    RETRY = "retry"
+    """It raised Retry, which counts as a failure."""
+    INTERRUPTED = "interrupted"
+    """It raised an exception during a shutdown, which costs no attempt."""
     DUPLICATE = "duplicate"
     """The deduplication store has seen it, so the handler was skipped."""
 
     @property
     def failed(self) -> bool:
-        """True if the message should be retried."""
-        return self in (Result.FAILED, Result.TIMEOUT)
+        """True if it uses up an attempt."""
+        return self in (Result.FAILED, Result.TIMEOUT, Result.RETRY)
 
 
 class Dataclass(Protocol):
@@ -159,6 +177,7 @@ class Properties(TypedDict, total=False):
     user_id: str | None
     timestamp: int | None
     persistent: bool
+    delay: Duration | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -201,6 +220,9 @@ class Publishing:
     """Seconds since 1970. Default: now."""
     persistent: bool = True
     """False lets a classic queue lose it when the broker restarts."""
+    delay: Duration | None = None
+    """Seconds or a timedelta before a worker may handle it. It needs a queue with delay queues,
+    and excludes an exchange and `expiration`."""
 
 
 Body: TypeAlias = Payload | Publishing

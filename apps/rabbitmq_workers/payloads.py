@@ -11,7 +11,7 @@ from typing import Annotated, Any, TypeAlias, Union, get_args, get_origin, get_t
 
 from pydantic import BaseModel, Discriminator, TypeAdapter, ValidationError
 
-from rabbitmq_workers.errors import InvalidPayloadError
+from rabbitmq_workers.errors import InvalidPayloadError, MalformedPayloadError
 from rabbitmq_workers.message import Message
 
 Decoder: TypeAlias = Callable[[Message], object]
@@ -86,10 +86,9 @@ class _Decoder:
                 return self._adapter.validate_json(message.body)
             return self._adapter.validate_python(message.body)
         except ValidationError as error:
+            kind = MalformedPayloadError if _is_malformed(error) else InvalidPayloadError
             # Without the cause, which quotes the body: it may be secret.
-            raise InvalidPayloadError(
-                f"the body is not {self._name}: {_format_errors(error)}"
-            ) from None
+            raise kind(f"the body is not {self._name}: {_format_errors(error)}") from None
 
 
 class _UnionDecoder:
@@ -133,7 +132,13 @@ def _decode_text(message: Message) -> str:
         return message.body.decode()
     except UnicodeDecodeError as error:
         reason = f"the body is not str: byte {error.start} is not UTF-8"
-        raise InvalidPayloadError(reason) from None
+        raise MalformedPayloadError(reason) from None
+
+
+def _is_malformed(error: ValidationError) -> bool:
+    """Return True if the body as a whole can't be parsed, whatever its fields should be."""
+    first = error.errors(include_input=False)[0]
+    return not first["loc"] and first["type"] in ("json_invalid", "string_unicode")
 
 
 def _format_errors(error: ValidationError) -> str:

@@ -17,7 +17,7 @@ from typing import Self, Unpack
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, check_text, encode_message
-from rabbitmq_workers.amqp.publisher import Publication, Sender
+from rabbitmq_workers.amqp.publisher import Publication, Sender, route_to_queue
 from rabbitmq_workers.errors import BadMessageError, PublishError, UnconfirmedError
 from rabbitmq_workers.message import Body, Payload, Properties, Publishing
 from rabbitmq_workers.settings import publisher_app_id, publisher_settings
@@ -82,6 +82,7 @@ class Publisher:
             from rabbitmq_workers import publish
 
             publish({"id": 1}, "orders")
+            publish({"id": 1}, "reminders", delay=600)
             publish({"id": 1}, "order.placed", exchange="shop", id="order-1")
             ```
         """
@@ -209,10 +210,19 @@ def _encode(
     check_text("exchange name", exchange, least=0)
 
     app_id = publisher_app_id()
-    return [
-        Publication(encode_message(message, _new_id(), app_id), routing_key, exchange, mandatory)
-        for message in messages
-    ]
+    publications = []
+    for message in messages:
+        if exchange and isinstance(message, Publishing) and message.delay is not None:
+            raise BadMessageError(
+                f"a delay needs a queue, not the exchange {exchange!r}; publish to each queue"
+            )
+
+        outgoing = encode_message(message, _new_id(), app_id)
+        if exchange:
+            publications.append(Publication(outgoing, routing_key, exchange, mandatory))
+        else:
+            publications.append(route_to_queue(outgoing, routing_key, mandatory))
+    return publications
 
 
 def _with_id(body: Body, publication: Publication) -> Publishing:

@@ -24,6 +24,7 @@ from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
 from rabbitmq_workers.address import SHAPE, Address, TlsFiles, parse_address
+from rabbitmq_workers.delays import to_seconds
 from rabbitmq_workers.errors import ConfigError
 
 PREFIX = "MQ_"
@@ -32,7 +33,6 @@ LARGEST_PREFETCH = 65535
 """AMQP 0-9-1 has 16 bits for it."""
 
 Seconds = Annotated[float, Field(gt=0, allow_inf_nan=False)]
-Delay = Annotated[float, Field(ge=0, allow_inf_nan=False)]
 File = Annotated[Path, AfterValidator(Path.absolute)]
 """Absolute, since a handler's module may change the working directory."""
 
@@ -42,6 +42,20 @@ def _from_json(given: object) -> object:
         return json.loads(given) if isinstance(given, str) else given
     except ValueError as error:
         raise ValueError(f'it is not JSON ({error}); expected {{"orders": {{}}}}') from None
+
+
+def parse_backoff(given: object) -> tuple[float, ...]:
+    """Return the seconds of one delay, a list of them, or text like 5,5,60. Raises ValueError."""
+    if isinstance(given, str):
+        try:
+            given = [float(part) for part in given.split(",")]
+        except ValueError:
+            raise ValueError("expected seconds with commas between them, such as 5,5,60") from None
+
+    delays = given if isinstance(given, list | tuple) else [given]
+    if not delays:
+        raise ValueError("expected at least one delay")
+    return tuple(map(to_seconds, delays))
 
 
 class Settings(BaseModel):
@@ -150,43 +164,28 @@ class Settings(BaseModel):
         description="deduplication store, as module:class; rabbitmq_workers.dedup:Recent"
         " remembers the last 100000 ids",
     )
-    retries: int | None = Field(
-        None,
-        ge=-1,
-        description="retries before the worker dead-letters a message; keep the queue's delivery"
-        " limit a few higher; -1: no limit; default: 20 with MQ_RETRY_QUEUE, otherwise the"
-        " broker decides",
+    retries: int = Field(
+        10, ge=-1, description="retries before a message is dead-lettered; -1: no limit"
     )
-    retry_delay: Delay = Field(
-        10.0, description="delay of the first retry; each further one waits this much longer"
-    )
-    retry_max_delay: Delay = Field(300.0, description="maximum delay of a retry")
-    delayed_retry: bool = Field(
-        False,
-        description="the queue delays retries (x-delayed-retry-type, RabbitMQ 4.3); without this"
-        " or MQ_RETRY_QUEUE, failed messages wait in the worker",
-    )
-    retry_queue: str | None = Field(
-        None,
-        max_length=255,
-        description="queue that failed messages wait in; it must dead-letter them back to MQ_QUEUE",
+    backoff: Annotated[tuple[float, ...], BeforeValidator(parse_backoff)] = Field(
+        (5, 5, 60, 60, 60, 600),
+        description="seconds before each retry, with commas between them; the last repeats",
     )
     dead_letter_exchange: str | None = Field(
         None,
         max_length=255,
-        description="the queue's dead-letter exchange; set this or the routing key to record the"
-        " cause on each dead letter",
+        description="exchange for dead letters; default: none, so they go to the queue QUEUE.dead",
     )
     dead_letter_routing_key: str | None = Field(
         None,
         max_length=255,
-        description="the queue's dead-letter routing key; without an exchange, a queue's name",
+        description="routing key for dead letters; without an exchange, a queue's name",
     )
     throttle_rate: float = Field(
         20.0,
         ge=0,
         allow_inf_nan=False,
-        description="first attempts per second after ten failures in a row; 0: no limit",
+        description="attempts per second after ten failures in a row; 0: no limit",
     )
     shutdown_timeout: Seconds = Field(25.0, description="time to drain after SIGTERM")
     refusal_grace: Seconds = Field(
@@ -251,6 +250,7 @@ GROUPS = {
 }
 """Headings in the help, by the first field of each group."""
 QUEUE_ALIAS = "MQ_CH"
+REPLACED_BY_BACKOFF = ("MQ_RETRY_DELAY", "MQ_RETRY_MAX_DELAY", "MQ_DELAYED_RETRY", "MQ_RETRY_QUEUE")
 FOR_EACH_QUEUE = (
     "concurrency",
     "prefetch",
@@ -261,10 +261,7 @@ FOR_EACH_QUEUE = (
     "batch_wait",
     "handler_timeout",
     "retries",
-    "retry_delay",
-    "retry_max_delay",
-    "delayed_retry",
-    "retry_queue",
+    "backoff",
     "dead_letter_exchange",
     "dead_letter_routing_key",
     "throttle_rate",
@@ -327,8 +324,8 @@ def find_overridden(settings: Settings, queue: str, options: Mapping[str, Any]) 
         worker_wide = getattr(settings, field)
         default = Settings.model_fields[field].default
         if worker_wide not in (default, option) and _variable(field) not in entry:
-            variable = _variable(field)
-            yield f"{variable}={worker_wide} doesn't apply, since the decorator sets {option}"
+            variable = f"{_variable(field)}={_as_text(worker_wide)}"
+            yield f"{variable} doesn't apply, since the decorator sets {_as_text(option)}"
 
 
 def invalid_fields(given: Mapping[str, Any]) -> dict[str, str]:
@@ -443,9 +440,16 @@ def _describe_field(info: FieldInfo) -> str:
         return f"{info.description}{REQUIRED}"
     if isinstance(info.default, bool):
         return f"{info.description} (default {str(info.default).lower()})"
-    if isinstance(info.default, str | float | int):
-        return f"{info.description} (default {info.default})"
+    if isinstance(info.default, str | float | int | tuple):
+        return f"{info.description} (default {_as_text(info.default)})"
     return str(info.description)
+
+
+def _as_text(value: object) -> str:
+    """Format a value as its variable takes it."""
+    if isinstance(value, tuple):
+        return ",".join(f"{seconds:.10g}" for seconds in value)
+    return str(value)
 
 
 def variables() -> dict[str, str]:
@@ -467,6 +471,10 @@ def _find_unknown_variables(environ: Mapping[str, str]) -> Iterator[str]:
 
     for name in sorted(environ.keys() - known.keys() - {QUEUE_ALIAS}):
         if not name.startswith(PREFIX) or name.startswith(services) or not environ[name]:
+            continue
+
+        if name in REPLACED_BY_BACKOFF:
+            yield f"{name}: retries now wait in delay queues; remove it, and see MQ_BACKOFF"
             continue
 
         nearest = difflib.get_close_matches(name, known, n=1)
@@ -515,9 +523,4 @@ def _find_conflicts(settings: Settings) -> Iterator[str]:
         yield (
             f"MQ_DEAD_LETTER_ROUTING_KEY={settings.queue}: it is the same queue as MQ_QUEUE;"
             " expected the dead-letter queue"
-        )
-    if settings.retry_queue == settings.queue:
-        yield (
-            f"MQ_RETRY_QUEUE={settings.retry_queue}: it is the same queue as MQ_QUEUE; expected one"
-            " that dead-letters to it"
         )

@@ -86,7 +86,7 @@ def test_app_books_every_order_once_across_cut_connections_and_a_restart(
     scheme = "postgresql+psycopg" if "sqlalchemy" in name else "postgresql"
     worker = WorkerProcess(
         "run shop:app",
-        {"url": queue.broker.url(), "health_port": 0, "retry_delay": 0.1, "retry_max_delay": 0.2},
+        {"url": queue.broker.url(), "health_port": 0, "backoff": 0.2},
         PYTHONPATH=str(tmp_path),
         DATABASE_URL=postgres.url.replace("postgresql", scheme),
         DJANGO_SETTINGS_MODULE="store.settings",

@@ -11,6 +11,7 @@ from uuid import uuid4
 
 import pytest
 
+from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.telemetry import logs
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.worker_process import WorkerProcess
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
     from tests.support.broker import Broker
 
 DELIVERY_LIMIT = 2
+RETRIES = 2
 IDLE_SECONDS = 2.0
 """Stop waiting after this many seconds without a message."""
 
@@ -36,6 +38,7 @@ class WorkerHarness:
     """The path of the workers' network namespace, if it differs from the test's."""
     delivery_limit: int = DELIVERY_LIMIT
     _started: list[WorkerProcess] = field(default_factory=list)
+    _delay_queues: list[str] = field(default_factory=list)
 
     @property
     def dead(self) -> str:
@@ -58,6 +61,16 @@ class WorkerHarness:
             x_dead_letter_exchange="",
             x_dead_letter_routing_key=self.dead,
         )
+
+    def declare_delay_queues(self) -> None:
+        """Declare the queue's delay queues, which only a backoff or a delay above 0 needs."""
+        for name, arguments in delay_queues(self.queue).items():
+            self.broker.declare(name, **arguments)
+            self._delay_queues.append(name)
+
+    def delayed(self, suffix: str) -> int:
+        """Return how many messages wait in one delay queue, such as `5s`."""
+        return self.broker.depth(f"{self.queue}.delay.{suffix}")
 
     def replace_queue(self, **arguments: Any) -> None:
         """Recreate the queue with these arguments and the dead-letter route."""
@@ -89,7 +102,8 @@ class WorkerHarness:
             "audit": True,
             "rate": 0,
             "handler": "trial:nothing",
-            "retry_delay": 0,  # keeps dead-letter tests fast
+            "retries": RETRIES,
+            "backoff": 0,  # needs no delay queues, and keeps dead-letter tests fast
             **variables,
         }
         running = WorkerProcess(command, settings, self.network, TRIAL_SECONDS=str(seconds))
@@ -131,7 +145,7 @@ class WorkerHarness:
         """Stop all workers and delete the queues."""
         for running in self._started:
             running.end()
-        for queue in (self.queue, self.dead):
+        for queue in (self.queue, self.dead, *self._delay_queues):
             self.broker.delete(queue)
 
 

@@ -12,7 +12,9 @@ from pika.exceptions import UnsupportedAMQPFieldException
 from pydantic import BaseModel
 from pydantic_core import PydanticSerializationError, to_json
 
+from rabbitmq_workers.delays import encode_due_time, to_seconds
 from rabbitmq_workers.errors import BadMessageError
+from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT
 from rabbitmq_workers.message import Message, Outgoing, Publishing, decode_short_string
 
 ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
@@ -56,7 +58,7 @@ def encode_message(
     body, content_type, kind, content_encoding = _encode_payload(message.body, bytes_type)
     properties = BasicProperties(
         content_type=message.content_type or content_type,
-        headers=dict(message.headers) if message.headers else None,
+        headers=_encode_headers(message),
         delivery_mode=PERSISTENT if message.persistent else TRANSIENT,
         priority=message.priority,
         correlation_id=message.correlation_id,
@@ -70,6 +72,28 @@ def encode_message(
         user_id=message.user_id,
     )
     return Outgoing(body, properties, sequence)
+
+
+def _encode_headers(message: Publishing) -> dict[str, Any] | None:
+    """Return the headers, with the due time if the message has a delay."""
+    headers = dict(message.headers or {})
+    if message.delay is None:
+        return headers or None
+
+    try:
+        seconds = to_seconds(message.delay)
+    except ValueError as error:
+        raise BadMessageError(f"the delay is {message.delay!r}; {error}") from None
+
+    if message.expiration is not None:
+        raise BadMessageError("a message can't have both a delay and an expiration; remove one")
+    if headers.keys() & {"CC", "BCC"}:
+        raise BadMessageError("a delay can't apply to the header CC or BCC; publish to each queue")
+
+    # With forwarded traces of an earlier delay, RabbitMQ 3.13 would see a cycle.
+    for name in (*DEATHS, *COUNTS):
+        headers.pop(name, None)
+    return headers | {DUE_AT: encode_due_time(time() + seconds)}
 
 
 class _Encoded(NamedTuple):

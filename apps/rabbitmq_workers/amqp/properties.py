@@ -112,6 +112,12 @@ class VerbatimProperties(BasicProperties):
         text, _ = data.decode_short_string(self._raw[flag], 0)
         return text
 
+    def set_expiration(self, milliseconds: str) -> None:
+        """Add or replace the property `expiration`."""
+        pieces: list[bytes] = []
+        data.encode_short_string(pieces, milliseconds)
+        self._raw[self.FLAG_EXPIRATION] = b"".join(pieces)
+
     def move_to_header(self, flag: int, name: str) -> None:
         """Turn a property that is a short string into a header, if the message has it."""
         if flag in self._raw:

@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+import copy
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future
 from dataclasses import dataclass
 from itertools import takewhile
-from time import monotonic
+from time import monotonic, time
 from typing import Any, Generic, Protocol, TypeVar
 
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 from pika.spec import Basic
 
+from rabbitmq_workers import delays
+from rabbitmq_workers.amqp.encoding import check_text
 from rabbitmq_workers.errors import PublishError, RefusedError, UnroutableError
 from rabbitmq_workers.message import Outgoing
 
@@ -43,6 +46,19 @@ class Publication:
     def is_abandoned(self) -> bool:
         """True if nobody waits for the answer any longer."""
         return self.future is not None and self.future.done()
+
+
+def route_to_queue(message: Outgoing, queue: str, mandatory: bool = True) -> Publication:
+    """Address a message to a queue, or to one of its delay queues if it is not due yet."""
+    due_at = delays.read_due_time(message.properties.headers or {})
+    hop = delays.next_hop(queue, due_at - time())
+    if hop.queue == queue:
+        return Publication(message, queue, mandatory=mandatory)
+
+    check_text("delay queue's name", hop.queue)
+    properties = copy.copy(message.properties)
+    properties.expiration = hop.expiration
+    return Publication(message._replace(properties=properties), hop.queue)
 
 
 class Sender(Protocol):
@@ -151,6 +167,8 @@ class ConfirmingPublisher:
         reason = f"there is no queue {method.routing_key!r}"
         if method.exchange:
             reason = f"exchange {method.exchange!r} has no queue for the key {method.routing_key!r}"
+        elif owner := delays.find_owner(method.routing_key):
+            reason += f", so messages for {owner!r} can't be delayed"
 
         # A return has no delivery tag, so all messages with the same id and route fail.
         returned = (properties.message_id, method.routing_key, method.exchange)

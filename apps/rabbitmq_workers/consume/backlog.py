@@ -14,16 +14,15 @@ FAILURES_IN_A_ROW = 10
 
 
 class Throttle:
-    """Slows first attempts to `rate` per second while handlers keep failing; 0 disables it.
+    """Slows attempts to `rate` per second while handlers keep failing; 0 disables it.
 
-    An outage then doesn't turn a whole queue into retries. Retries are never slowed: the broker
-    delivers them first, so they would starve the fresh messages behind them.
+    An outage then doesn't use up the retries of a whole queue.
     """
 
     def __init__(self, rate: float, queue: str) -> None:
         self.is_on = False
         self.next_at = 0.0
-        """When the next first attempt may start."""
+        """When the next attempt may start."""
         self._rate = rate
         self._queue = queue
         self._failures = 0
@@ -41,7 +40,7 @@ class Throttle:
                 self._turn_on()
 
     def admits(self) -> bool:
-        """Return True, and count it, if a first attempt may start now."""
+        """Return True, and count it, if an attempt may start now."""
         if not self.is_on:
             return True
 
@@ -55,9 +54,7 @@ class Throttle:
 
     def _turn_on(self) -> None:
         self.is_on = True
-        detail = (
-            f"{FAILURES_IN_A_ROW} failures in a row: new messages are slowed until one succeeds"
-        )
+        detail = f"{FAILURES_IN_A_ROW} failures in a row: messages are slowed until one succeeds"
         logs.event(
             "throttled", logging.WARNING, queue=self._queue, per_second=self._rate, detail=detail
         )
@@ -92,10 +89,7 @@ class Backlog:
 
     def add(self, delivery: Delivery) -> None:
         """Queue a delivery."""
-        if delivery.attempt == 1:
-            self._throttled.append(delivery)
-        else:
-            self._make_ready(delivery)
+        self._throttled.append(delivery)
 
     def take(self, limit: int, allow_partial: bool) -> list[Delivery]:
         """Return the next job, of at most `limit` deliveries, or an empty list."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from time import monotonic
+from time import monotonic, time
 from typing import Any
 
 from rabbitmq_workers.amqp.failures import ConnectionFailure
@@ -11,6 +11,7 @@ from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, Throttle
 from rabbitmq_workers.consume.failures import FailurePath
+from rabbitmq_workers.consume.parking import Turn
 from rabbitmq_workers.consume.queue_check import inspect_queue
 from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.runners.base import Runner
@@ -38,10 +39,11 @@ class Consumer(Role):
 
         self._acks = Acks(limits.prefetch, settings.audit)
         self._failures = FailurePath(settings, self._acks, sender, metrics)
+        self._parking = self._failures.parking
         self._throttle = Throttle(settings.throttle_rate, settings.queue)
         self._backlog = Backlog(limits.batch, settings.batch_wait, self._throttle)
         self._subscription = Subscription(self._on_delivery)
-        retries = self._failures.policy.retries
+        retries = settings.retries if settings.retries >= 0 else None
         self._isolation = Isolation(self._subscription, limits.prefetch, retries)
 
         self._handled = 0
@@ -62,7 +64,8 @@ class Consumer(Role):
             return
 
         message = Message.delivered(method, properties, body)
-        message.attempt = self._failures.attempt(message)
+        turn = self._parking.find_turn(message)
+        message.attempt = turn.attempt
         delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
         self._acks.expect(delivery)
         if message.redelivered:
@@ -70,6 +73,8 @@ class Consumer(Role):
 
         if self._draining or not self._subscription.is_active:
             self._requeue([delivery])
+        elif turn.due_at > time():
+            self._postpone(delivery, turn)
         elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
             self._metrics.count(failure.result, 0.0)
         elif not self._settings.single_active_consumer and self._isolation.intercept(delivery):
@@ -101,6 +106,9 @@ class Consumer(Role):
             self._acks.ack(delivery)
             if result is Result.HANDLED:
                 self._handled += 1
+        elif result is Result.INTERRUPTED:
+            self.drain()  # First, or the message would come straight back.
+            self._requeue([delivery])
         else:
             self._failures.settle(delivery, failure)
             self._isolation.end(delivery.session)
@@ -108,7 +116,7 @@ class Consumer(Role):
     @property
     def in_flight(self) -> int:
         """How many messages are with handlers, or wait for the confirm of their copies."""
-        return self._runner.in_flight + len(self._failures.copying)
+        return self._runner.in_flight + self._failures.in_flight
 
     def begin(self, session: Session) -> None:
         """Subscribe, unless draining."""
@@ -135,7 +143,12 @@ class Consumer(Role):
         if self._is_idle():
             self.drain()
 
+        if self._draining:
+            self._requeue(self._parking.release())
+
         session = self._acks.session
+        if session:
+            self._make_room(session)
         if session and self._is_settled:
             self._continue(session)
 
@@ -190,13 +203,29 @@ class Consumer(Role):
             self._backlog.add(suspect)
             self._dispatch()
 
+    def _postpone(self, delivery: Delivery, turn: Turn) -> None:
+        """Make an early message wait again. A retry on a single-active queue keeps its place."""
+        if self._settings.single_active_consumer and turn.attempt > 1:
+            self._parking.hold(delivery, turn)
+        else:
+            self._parking.park(delivery, turn)
+
+    def _make_room(self, session: Session) -> None:
+        """Subscribe anew if stalled copies fill the prefetch: only consuming ends an alarm."""
+        if self._settings.single_active_consumer or not self._subscription.is_active:
+            return
+
+        is_starved = self._runner.has_room and not self._backlog
+        if is_starved and self._parking.claim_room():
+            self._subscription.start(session, self._subscription.prefetch)
+
     def _is_idle(self) -> bool:
         """Return True after MQ_IDLE_EXIT without work. Time while disconnected doesn't count."""
         if self._settings.idle_exit is None:
             return False
 
         now = monotonic()
-        has_work = self.in_flight or self._backlog or self._failures.delayed
+        has_work = self.in_flight or self._backlog or self._parking.held
         if has_work or not self._subscription.is_active:
             self._busy_at = now
 

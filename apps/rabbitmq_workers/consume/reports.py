@@ -15,9 +15,10 @@ from typing import Any
 
 from rabbitmq_workers.consume.results import Failure, Failures
 from rabbitmq_workers.consume.retries import RetryPolicy
-from rabbitmq_workers.errors import HandlerTimeout, PartialBatchFailure, Reject
+from rabbitmq_workers.errors import HandlerTimeout, PartialBatchFailure, Reject, Retry
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.masking import mask_secrets
@@ -32,7 +33,7 @@ class Reporter:
     """Logs a line per failed attempt. None of its methods raises.
 
     A message's first failure is an error with a traceback. Its retries are warnings without one,
-    unless their cause is new to this worker.
+    unless their cause is new to this worker. Retry and a shutdown are no errors.
     """
 
     def __init__(self, settings: Settings, in_batches: bool) -> None:
@@ -85,9 +86,13 @@ class Reporter:
         fields: dict[str, Any] = {"queue": self._queue}
         with suppress(BaseException):  # The handler may have modified the message.
             fields |= logs.message_fields(message)
-            fields |= {"attempt": message.attempt, "retry": self._policy.describe(message.attempt)}
+            fields |= {"attempt": message.attempt, "retry": self._describe_retry(message, failure)}
 
         name = failure.result.value
+        if failure.result in (Result.RETRY, Result.INTERRUPTED):
+            logs.event(name, **fields, detail=failure.detail)
+            return
+
         is_new = fields.get("attempt") == 1 or (failure.type, failure.location) not in self.causes
         if is_logged or not is_new:
             logs.event(name, logging.WARNING, **fields, detail=failure.detail)
@@ -95,6 +100,11 @@ class Reporter:
 
         self.remember(failure)
         logs.event(name, logging.ERROR, error=failure.error, **fields, detail=failure.detail)
+
+    def _describe_retry(self, message: Message, failure: Failure) -> str:
+        if failure.result is Result.INTERRUPTED:
+            return "by the next worker; a shutdown costs no attempt"
+        return self._policy.describe(message.attempt, failure.retry_after)
 
 
 def describe(error: BaseException, package: str = "") -> Failure:
@@ -115,7 +125,8 @@ def describe(error: BaseException, package: str = "") -> Failure:
 
     # Mask first: a URL that is cut off before its @ no longer looks like a login.
     text = mask_secrets(logs.error_text(error))[:MAX_MESSAGE_LENGTH]
-    return Failure(_result(error), _type_name(type(error)), text, location, trace, error)
+    after = getattr(error, "after", None) if isinstance(error, Retry) else None
+    return Failure(_result(error), _type_name(type(error)), text, location, trace, error, after)
 
 
 def _result(error: BaseException) -> Result:
@@ -123,6 +134,10 @@ def _result(error: BaseException) -> Result:
         return Result.REJECTED
     if isinstance(error, HandlerTimeout):
         return Result.TIMEOUT
+    if isinstance(error, Retry):
+        return Result.RETRY
+    if is_shutting_down():
+        return Result.INTERRUPTED
     return Result.FAILED
 
 

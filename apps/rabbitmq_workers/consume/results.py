@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from typing import Any, NamedTuple
 
+from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.message import Message, Result
 
@@ -23,6 +25,16 @@ class Delivery(NamedTuple):
         """The delivery tag, which is valid only in its session."""
         return int(self.method.delivery_tag)
 
+    def as_received(self) -> Message:
+        """Return the message without the handler's changes."""
+        properties = ReceivedProperties().decode(self.properties)
+        return Message.delivered(self.method, properties, self.body)
+
+
+def identity(message: Message) -> Hashable:
+    """Return what recognizes a message when it is redelivered, even without an id."""
+    return message.id, hash(message.body)
+
 
 class Failure(NamedTuple):
     """An exception as text, which can leave its process and be written on a dead letter."""
@@ -35,6 +47,8 @@ class Failure(NamedTuple):
     traceback: str
     error: BaseException | None = None
     """The exception itself, unless it was raised in another process."""
+    retry_after: float | None = None
+    """Seconds that the handler asked for with Retry."""
 
     @property
     def detail(self) -> str:

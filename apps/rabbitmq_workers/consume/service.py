@@ -19,7 +19,7 @@ from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
-from rabbitmq_workers.errors import ConfigError, LifespanError
+from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
@@ -160,12 +160,6 @@ def _resolve_settings(
     settings: Settings, specs: Sequence[ConsumerSpec]
 ) -> Iterator[tuple[str, Settings]]:
     """Yield each queue with its settings. Raises ConfigError."""
-    if settings.retry_queue and len(specs) > 1:
-        raise ConfigError(
-            f"MQ_RETRY_QUEUE={settings.retry_queue}: it can return messages to one queue only, but"
-            f" there are {len(specs)}; give each its own in MQ_QUEUES"
-        )
-
     has_batches = any(handlers.takes_batches(spec.handler) for spec in specs)
     for spec in specs:
         options = dict(spec.options)
@@ -173,18 +167,6 @@ def _resolve_settings(
             options["batch"] = None  # MQ_BATCH is for the others.
 
         queue_settings = for_queue(settings, spec.queue, options)
-        _warn_of_drift(spec, queue_settings)
         for detail in find_overridden(settings, spec.queue, spec.options):
             logs.event("setting_overridden", queue=spec.queue, detail=detail)
         yield spec.queue, queue_settings
-
-
-def _warn_of_drift(spec: ConsumerSpec, settings: Settings) -> None:
-    """The chart's number wins, because it has set the queue's delivery limit to match."""
-    retries = spec.options.get("retries", settings.retries)
-    if retries != settings.retries:
-        detail = (
-            f"the app asks for {retries} retries, but MQ_QUEUES has {settings.retries}; update the"
-            " chart's values with `workers values`"
-        )
-        logs.event("values_differ", logging.WARNING, queue=spec.queue, detail=detail)

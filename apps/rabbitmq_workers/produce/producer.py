@@ -14,7 +14,12 @@ from typing import Any
 from rabbitmq_workers.amqp.backoff import Backoff
 from rabbitmq_workers.amqp.encoding import TEXT, encode_message
 from rabbitmq_workers.amqp.failures import ConnectionFailure
-from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, NackedError, Publication
+from rabbitmq_workers.amqp.publisher import (
+    ConfirmingPublisher,
+    NackedError,
+    Publication,
+    route_to_queue,
+)
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.errors import BadMessageError, ConfigError, UnroutableError
 from rabbitmq_workers.headers import AUDIT_ID
@@ -253,7 +258,9 @@ class Producer(Role):
 
         if not publisher.waiting:
             due = self._take_due(self._settings.max_unconfirmed - len(publisher), now)
-            publisher.waiting.extend(Publication(message, self._settings.queue) for message in due)
+            publisher.waiting.extend(
+                route_to_queue(message, self._settings.queue) for message in due
+            )
             count += publisher.flush()
 
         self._metrics.published.inc(count)

@@ -71,10 +71,11 @@ class ConsumerMetrics(Metrics):
         self.duplicates = self._counter("duplicates_total", "Duplicates that were skipped")
         self.retried = self._counter("retried_total", "Failed messages that get another attempt")
         self.dead_lettered = self._counter(
-            "dead_lettered_total", "Dead letters, with or without their cause", "annotated"
+            "dead_lettered_total", "Dead letters that the broker confirmed"
         )
-        for annotated in ("true", "false"):  # An alert needs a 0 to see the first increase.
-            self.dead_lettered.labels(annotated)
+        self.given_up = self._counter(
+            "given_up_total", "Messages left to the broker without a confirmed copy"
+        )
         self.stale = self._counter("stale_acks_total", "Messages finished after a disconnect")
         self.handler_seconds = self._histogram("handler_seconds", "How long a handler ran")
 

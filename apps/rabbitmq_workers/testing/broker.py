@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping
 from contextlib import ExitStack, suppress
 from typing import Any, Self, TypeVar, Unpack, overload
 
-from rabbitmq_workers import payloads
+from rabbitmq_workers import delays, payloads
 from rabbitmq_workers.app import App, Binding, FunctionApp, check_app
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
@@ -30,7 +30,8 @@ class MemoryBroker:
 
     The block opens and closes the app's lifespan. Whatever any thread of this process publishes in
     it is captured, and routed to the app's queues. Handlers run when you call a method, until all
-    queues are empty. Retries follow at once, and every handler runs in this process.
+    queues are empty. Nothing waits: retries and delayed messages follow the others at once. Every
+    handler runs in this process.
 
     The MQ_ variables are ignored.
 
@@ -72,6 +73,7 @@ class MemoryBroker:
         self._capture = Capture()
         self._routed = 0
         """How many of the captured messages have been put into queues."""
+        self._delayed: list[Message] = []
         self._consumers: dict[str, MemoryConsumer] = {}
         self._results: dict[str, list[MessageResult]] = {queue: [] for queue in self._app.consumers}
         self._stack: ExitStack | None = None
@@ -210,10 +212,21 @@ class MemoryBroker:
         return results
 
     def _route(self) -> dict[str, list[Message]]:
-        """Return the new messages of each queue."""
+        """Return the new messages of each queue. Delayed ones follow when no other is left."""
+        published = self._capture.messages[self._routed :]
+        self._routed += len(published)
+        self._delayed += [message for message in published if message.due_at]
+
+        waiting = self._by_queue(message for message in published if not message.due_at)
+        if not waiting:
+            self._delayed.sort(key=lambda message: delays.read_due_time(message.headers))
+            waiting = self._by_queue(self._delayed)
+            self._delayed = []
+        return waiting
+
+    def _by_queue(self, messages: Iterable[Message]) -> dict[str, list[Message]]:
         waiting: dict[str, list[Message]] = {}
-        for message in self._capture.messages[self._routed :]:
-            self._routed += 1
+        for message in messages:
             for queue in self._consumed_queues(message.exchange, message.routing_key):
                 waiting.setdefault(queue, []).append(message)
         return waiting

@@ -9,7 +9,7 @@ from typing import ParamSpec, Self, TypeVar
 
 from pika import BasicProperties, spec
 
-from rabbitmq_workers import publishing
+from rabbitmq_workers import delays, publishing
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.message import Message
@@ -50,8 +50,15 @@ class Capture:
         """Keep messages, and return their confirms."""
         confirms = []
         for publication in publications:
-            method = spec.Basic.Deliver("", 1, False, publication.exchange, publication.routing_key)
             properties = as_received(publication.message.properties)
+            routing_key = publication.routing_key
+
+            # A delayed message is kept as it will leave its delay queue.
+            owner = delays.find_owner(routing_key)
+            if owner and not publication.exchange:
+                routing_key, properties.expiration = owner, None
+
+            method = spec.Basic.Deliver("", 1, False, publication.exchange, routing_key)
             self.messages.append(Message.delivered(method, properties, publication.message.body))
             confirms.append(make_confirm())
         return confirms

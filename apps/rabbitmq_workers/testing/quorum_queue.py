@@ -1,7 +1,6 @@
-"""An in-memory quorum queue, and a consumer on it with the chart's settings but no delays.
+"""An in-memory quorum queue, and a consumer on it that never waits.
 
-It follows RabbitMQ 4.3 (docs: quorum-queues, "Poison Message Handling"): a requeuing reject and a
-lost connection each count as a failed delivery.
+As on RabbitMQ 4.3, a lost connection counts as a failed delivery, and a nack doesn't.
 """
 
 from __future__ import annotations
@@ -10,9 +9,10 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from concurrent.futures import Future
 from dataclasses import dataclass
+from time import time
 from typing import Any
 
-from pika import BasicProperties, spec
+from pika import spec
 
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.properties import ReceivedProperties
@@ -24,7 +24,8 @@ from rabbitmq_workers.consume.retries import UNLIMITED
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.dedup import Dedup
-from rabbitmq_workers.headers import COUNTS
+from rabbitmq_workers.delays import encode_due_time
+from rabbitmq_workers.headers import COUNTS, DUE_AT
 from rabbitmq_workers.message import Body, Message, with_headers
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 from rabbitmq_workers.testing import fakes
@@ -33,8 +34,6 @@ from rabbitmq_workers.testing.fakes import FakeChannel
 from rabbitmq_workers.testing.history import Attempt, MessageResult
 
 TAG = "consumer"
-RETRIES = 20
-"""The chart's default."""
 MAX_ATTEMPTS = 1000
 """Of a message whose retries have no limit."""
 BATCH_WAIT = 0.1
@@ -46,6 +45,8 @@ class Stored:
     """A message in the queue, or held by the consumer."""
 
     history: MessageResult
+    message: Message
+    """The original, or its copy for a retry."""
     failures: int = 0
     deliveries: int = 0
     """How often it was delivered before."""
@@ -54,8 +55,10 @@ class Stored:
     def properties(self) -> ReceivedProperties:
         """The properties of its next delivery."""
         counts = zip(COUNTS, (self.failures, self.deliveries), strict=True)
-        given = self.history.message.properties
-        return as_received(with_headers(given, {name: count for name, count in counts if count}))
+        added = {name: count for name, count in counts if count}
+        if self.message.due_at:
+            added[DUE_AT] = encode_due_time(time() - 1)  # Its delay is over.
+        return as_received(with_headers(self.message.properties, added))
 
 
 class Queue(FakeChannel):
@@ -70,11 +73,13 @@ class Queue(FakeChannel):
     def __init__(self, name: str, messages: Iterable[Message], lose_after: int | None) -> None:
         super().__init__(name)
         self.results = [MessageResult(message) for message in messages]
-        self._ready = deque(map(Stored, self.results))
+        self._ready = deque(Stored(history, history.message) for history in self.results)
         self._lose_after = lose_after
         self._held: dict[int, Stored] = {}
         """Unacknowledged messages, by delivery tag. Tags never restart."""
         self._histories: dict[int, MessageResult] = {}
+        self._copied: set[int] = set()
+        """The tags of messages that a retry or a dead letter has replaced."""
         self._unsent_acks: list[Stored] = []
         """Acknowledged before the connection is lost. However fast that was, they come back."""
         self._prefetch = 1
@@ -90,7 +95,10 @@ class Queue(FakeChannel):
             stored.failures += 1
             self._ready.append(stored)
         for tag in list(self._held):
-            self.basic_reject(tag)
+            stored = self._settle(tag)
+            stored.failures += 1
+            if tag not in self._copied:
+                self._ready.append(stored)
 
     def deliver(self) -> None:
         """Deliver up to the prefetch, and finish when no message is left."""
@@ -100,7 +108,7 @@ class Queue(FakeChannel):
             self._held[tag] = stored
             self._histories[tag] = stored.history
 
-            message, properties = stored.history.message, stored.properties
+            message, properties = stored.message, stored.properties
             redelivered = message.redelivered or stored.deliveries > 0
             routing_key = message.routing_key
             if not (routing_key or message.exchange):
@@ -126,11 +134,18 @@ class Queue(FakeChannel):
                 self.session.lost = True
 
     def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
-        """Accept and confirm dead letters."""
+        """Accept and confirm retries and dead letters."""
         confirms: list[Future[None]] = []
         for publication in publications:
             body, properties, tag = publication.message
-            self._dead_letter(self._histories[tag], as_received(properties), body)
+            method = spec.Basic.Deliver(TAG, 1, False, "", publication.routing_key)
+            copy = Message.delivered(method, as_received(properties), body)
+
+            self._copied.add(tag)
+            if publication.routing_key == self.name:
+                self._ready.append(Stored(self._histories[tag], copy))
+            else:
+                self._histories[tag].dead = copy
             confirms.append(make_confirm())
         return confirms
 
@@ -157,17 +172,14 @@ class Queue(FakeChannel):
         tags = [held for held in self._held if held <= tag] if multiple else [tag]
         for acked in tags:
             stored = self._settle(acked)
-            if self._lose_after is not None and not stored.history.dead:
+            if self._lose_after is not None and acked not in self._copied:
                 self._unsent_acks.append(stored)
 
-    def basic_reject(self, tag: int, requeue: bool = True) -> None:
-        """Requeue a message as failed, or dead-letter it as it is."""
+    def basic_reject(self, tag: int, requeue: bool) -> None:  # noqa: ARG002 (the worker's is false)
+        """Dead-letter a message as it is."""
         stored = self._settle(tag)
-        stored.failures += 1
-        if requeue:
-            self._ready.append(stored)
-        else:
-            self._dead_letter(stored.history, stored.properties, stored.history.message.body)
+        method = spec.Basic.Deliver(TAG, 1, False, "", f"{self.name}.dead")
+        stored.history.dead = Message.delivered(method, stored.properties, stored.message.body)
 
     def basic_nack(self, tag: int, requeue: bool) -> None:  # noqa: ARG002 (the worker's is true)
         """Requeue a message without counting a failure."""
@@ -176,12 +188,6 @@ class Queue(FakeChannel):
     def _settle(self, tag: int) -> Stored:
         self.answers += 1
         return self._held.pop(tag)
-
-    def _dead_letter(
-        self, history: MessageResult, properties: BasicProperties, body: bytes
-    ) -> None:
-        method = spec.Basic.Deliver(TAG, 1, False, "", f"{self.name}.dead")
-        history.dead = Message.delivered(method, properties, body)
 
 
 class WatchedConsumer(Consumer):
@@ -197,6 +203,8 @@ class WatchedConsumer(Consumer):
             reason = f"a message has failed {MAX_ATTEMPTS} times: {outcome.failure.detail}"
             raise RuntimeError(reason) from outcome.failure.error
 
+        if outcome.failure:
+            outcome = outcome._replace(failure=outcome.failure._replace(retry_after=None))
         super().settle(outcome)
 
 
@@ -207,13 +215,11 @@ class MemoryConsumer:
         overrides = {
             "queue": spec.queue,
             "pool": "threads",
-            "retry_delay": 0,
-            "delayed_retry": True,
+            "backoff": 0,
             "throttle_rate": 0,
             "batch_wait": min(spec.options.get("batch_wait", BATCH_WAIT), BATCH_WAIT),
-            "dead_letter_routing_key": f"{spec.queue}.dead",
         }
-        self._settings = fakes.make_settings(**{"retries": RETRIES, **spec.options, **overrides})
+        self._settings = fakes.make_settings(**{**spec.options, **overrides})
         self._runner = create_runner(self._settings, spec, dedup, loop)
 
     def consume(

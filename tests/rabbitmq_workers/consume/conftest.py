@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.conftest import RETRIES, WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
 if TYPE_CHECKING:
@@ -45,7 +45,13 @@ class AppHarness:
     def run(self, source: str, arguments: str = "", **variables: Any) -> WorkerProcess:
         """Write shop.py and start `workers run shop:app`. Variables have no MQ_."""
         self.write(source)
-        settings = {"url": self.first.broker.url(), "health_port": 0, "retry_delay": 0, **variables}
+        settings = {
+            "url": self.first.broker.url(),
+            "health_port": 0,
+            "retries": RETRIES,
+            "backoff": 0,
+            **variables,
+        }
         worker = WorkerProcess(f"run shop:app {arguments}", settings, PYTHONPATH=str(self.folder))
         self._started.append(worker)
         return worker

@@ -45,7 +45,7 @@ class ConsumerMachine(RuleBasedStateMachine):
         handler=st.sampled_from(["scripted:handle", "scripted:handle_async"]),
         concurrency=st.integers(1, 4),
         retries=st.integers(0, 3),
-        retry_delay=st.sampled_from([0, 0.02]),
+        backoff=st.sampled_from([0, 0.02]),
     )
     def configure(self, **variables: Any) -> None:
         self.variables = variables

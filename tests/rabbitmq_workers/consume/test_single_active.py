@@ -66,7 +66,7 @@ def test_worker_wide_concurrency_and_prefetch_do_not_reorder_messages(
         concurrency=8,
         prefetch=32,
         retries=20,
-        retry_delay=0.1,
+        backoff=0.1,
     )
     wait_until(lambda: len(handled([worker])) == len(bodies))
 
@@ -82,7 +82,7 @@ def test_order_survives_failures_a_drain_and_a_kill(harness: WorkerHarness, kind
             handler="scripted:handle",
             single_active_consumer=True,
             retries=20,
-            retry_delay=0.1,
+            backoff=0.1,
         )
         worker.until(lambda: worker.ask("/readyz")[0] == 200, "a subscription")
         return worker

@@ -40,7 +40,7 @@ def app(log: list[str]) -> App:
 
     app = App(lifespan=lifespan)
 
-    @app.consumer("orders", retries=3, retry_delay=3600, pool="processes")
+    @app.consumer("orders", retries=3, backoff=3600, pool="processes")
     def book(order: Order) -> None:
         rabbitmq_workers.publish(Order(10 // order.id), "order.placed", "shop")
 

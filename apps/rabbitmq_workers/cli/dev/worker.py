@@ -150,11 +150,7 @@ def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
     return with_options(
         spec,
         retries=retries if 0 <= retries < RETRIES else RETRIES,
-        retry_delay=RETRY_DELAY,
-        retry_max_delay=RETRIES * RETRY_DELAY,
-        retry_queue=None,
-        # In the queue, a delayed message would be overtaken.
-        delayed_retry=not spec.options.get("single_active_consumer"),
+        backoff=RETRY_DELAY,
         dead_letter_exchange=None,
         dead_letter_routing_key=f"{spec.queue}.dead",
     )

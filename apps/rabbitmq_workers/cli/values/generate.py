@@ -3,18 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
-from typing import Any
 from zlib import crc32
 
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
 from rabbitmq_workers.cli.values.values_file import Values
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.settings import Settings
 
 SINGLE_ACTIVE = "x-single-active-consumer"
-MAX_DELAY: float = Settings.model_fields["retry_max_delay"].default
-MIN_DELAY: float = Settings.model_fields["retry_delay"].default
 MAX_WORKER_NAME = 20
 """Characters; with the release's name in front, Kubernetes allows 63."""
 
@@ -65,21 +60,9 @@ def _queue_values(app: App, queue: str) -> Values:
         return {"deadLetter": {"enabled": True}}  # Consumed queues have this by default.
 
     options = app.consumers[queue].options
-    if "retries" in options:
-        entry["deliveryLimit"] = options["retries"]
-    if options.keys() & {"retry_delay", "retry_max_delay"}:
-        entry["retry"] = _retry_values(options)
     if options.get("single_active_consumer"):
         entry["arguments"] = {SINGLE_ACTIVE: True}
     return entry
-
-
-def _retry_values(options: Mapping[str, Any]) -> Values:
-    """Return both delays in milliseconds, of which the chart's least is 1."""
-    first = options.get("retry_delay", MIN_DELAY)
-    longest = options.get("retry_max_delay", max(first, MAX_DELAY) if first else 0)
-    delays = {"minDelay": min(first, longest), "maxDelay": longest}
-    return {key: max(1, round(seconds * 1000)) for key, seconds in delays.items()}
 
 
 def _user_values(app: App) -> Values:

@@ -31,7 +31,7 @@ import rabbitmq_workers
 
 app = rabbitmq_workers.App()
 
-@app.consumer("orders", exchange="shop", routing_key="{key}", retry_delay=3600)
+@app.consumer("orders", exchange="shop", routing_key="{key}", backoff=3600)
 def book(order: dict) -> None:
     print("{version}", 1 / order["n"])
 
@@ -116,7 +116,7 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
         terminal.expect(r"shop.py:10: it publishes to the queue 'receipts'.*declare_queue")
         terminal.expect("retried up to 3 times within a second")
         assert publish("order.new", '{"n": 0}').returncode == 0
-        terminal.expect("dead_lettered .* attempts=4 .*ZeroDivisionError.* annotated=True")
+        terminal.expect("dead_lettered .* attempts=4 .*ZeroDivisionError")
 
         (tmp_path / "shop.py").write_text("def (")
         terminal.expect(r"SyntaxError: .*shop.py:1\)\nWaiting for the next save")

@@ -1,0 +1,170 @@
+"""Makes messages wait: in a delay queue, or in the worker if that is impossible."""
+
+from __future__ import annotations
+
+import logging
+from collections import OrderedDict
+from collections.abc import Hashable
+from functools import partial
+from time import time
+from typing import NamedTuple
+
+from rabbitmq_workers import delays, headers
+from rabbitmq_workers.amqp.properties import copy_for_new_attempt
+from rabbitmq_workers.amqp.publisher import Sender
+from rabbitmq_workers.consume.acks import Acks
+from rabbitmq_workers.consume.copies import Copies
+from rabbitmq_workers.consume.results import Delivery, identity
+from rabbitmq_workers.message import Message
+from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry import logs
+
+REMEMBERED = 10_000
+"""Messages whose turn the worker remembers, because no copy says it."""
+PARK_AGAIN_SECONDS = 30.0
+"""How often a message that waits in the worker tries its delay queue again."""
+MAX_STALLED = 10_000
+MAX_STALLED_BYTES = 32 * 1024 * 1024
+"""How much a worker holds beyond its prefetch while copies are stalled."""
+
+
+class Turn(NamedTuple):
+    """A message's next attempt."""
+
+    attempt: int
+    due_at: float
+    """Seconds since 1970; 0 for at once."""
+
+
+class Parking:
+    """Copies a message with its turn into a delay queue, and acknowledges it after the confirm.
+
+    The copy returns at the tail of the queue, so it holds up no other message.
+    """
+
+    def __init__(self, settings: Settings, acks: Acks, sender: Sender) -> None:
+        self._queue = settings.queue
+        self._acks = acks
+        self._copies = Copies(sender, acks)
+        self._waiting: dict[int, Delivery] = {}
+        """The messages that wait in the worker, by tag."""
+        self._turns: OrderedDict[Hashable, Turn] = OrderedDict()
+        self._has_new_stalls = False
+        self._has_warned = False
+
+    @property
+    def in_flight(self) -> int:
+        """How many copies should be confirmed in a moment."""
+        return len(self._copies.pending)
+
+    @property
+    def held(self) -> int:
+        """How many messages may stay here for long."""
+        return len(self._waiting) + len(self._copies.stalled)
+
+    def find_turn(self, message: Message) -> Turn:
+        """Return which attempt a delivery is, and when it is due.
+
+        The broker's delivery count plays no part: restarts and lost connections raise it too.
+        """
+        attempt = headers.read_count(message.headers, headers.RETRIES) + 1
+        turn = Turn(attempt, delays.read_due_time(message.headers))
+        if message.redelivered and self._turns:
+            return max(turn, self._turns.get(identity(message), turn))
+        return turn
+
+    def park(self, delivery: Delivery, turn: Turn) -> None:
+        """Send a message on its next hop, which is to the queue itself if it is due."""
+        self._remember(delivery, turn)
+        hop = delays.next_hop(self._queue, turn.due_at - time())
+
+        copy = copy_for_new_attempt(delivery.method, delivery.properties)
+        copy.drop_headers(headers.DUE_AT)
+        if turn.due_at:
+            copy.set_header(headers.DUE_AT, delays.encode_due_time(turn.due_at))
+        if turn.attempt > 1:
+            copy.set_header(headers.RETRIES, turn.attempt - 1)
+            copy.set_header(headers.REPUBLISHED, True)
+        if hop.expiration:
+            copy.set_expiration(hop.expiration)
+
+        then = partial(self._on_copied, delivery, turn)
+        self._copies.publish(delivery, copy, "", hop.queue, then)
+
+    def hold(self, delivery: Delivery, turn: Turn) -> None:
+        """Keep a message in the worker until it is due, so that it keeps its place in the queue."""
+        self._remember(delivery, turn)
+        self._wait(delivery, turn, may_park=False)
+
+    def tick(self) -> None:
+        """Notice stalled copies. They go on waiting, since a second copy would be a duplicate."""
+        was_stalled = bool(self._copies.stalled)
+        if not self._copies.find_stalled():
+            return
+
+        self._has_new_stalls = True
+        if not was_stalled:
+            detail = f"messages wait in this worker meanwhile: {self._copies.stall_reason}"
+            logs.event("delays_stalled", logging.WARNING, queue=self._queue, detail=detail)
+
+    def claim_room(self) -> bool:
+        """Return True, once, if stalled copies take up prefetch that should be given anew."""
+        if not self._has_new_stalls:
+            return False
+        self._has_new_stalls = False
+
+        sizes = [len(copy.delivery.body) for copy in self._copies.stalled.values()]
+        return 0 < len(sizes) < MAX_STALLED and sum(sizes) < MAX_STALLED_BYTES
+
+    def release(self) -> list[Delivery]:
+        """Remove and return the messages that are held."""
+        stalled = [copy.delivery for copy in self._copies.cancel_stalled()]
+        waiting = list(self._waiting.values())
+        self._waiting.clear()
+        return waiting + stalled
+
+    def end(self) -> None:
+        """Forget what is unsettled, but not its turns: the broker redelivers it."""
+        self._copies.end()
+        self._waiting.clear()
+
+    def _on_copied(self, delivery: Delivery, turn: Turn, error: str | None) -> None:
+        if error is None:
+            self._turns.pop(identity(delivery.as_received()), None)
+            self._acks.ack(delivery)
+            return
+
+        if not self._has_warned:
+            self._has_warned = True
+            detail = (
+                f"failed messages wait in this worker, so good ones may wait too: {error};"
+                " the worker needs the delay queues that `workers definitions` prints, and write"
+                " permission on the default exchange"
+            )
+            logs.event("no_delay_queues", logging.WARNING, queue=self._queue, detail=detail)
+        self._wait(delivery, turn, may_park=True)
+
+    def _wait(self, delivery: Delivery, turn: Turn, may_park: bool) -> None:
+        """Requeue a message once it is due, or try to park it before that."""
+        seconds = turn.due_at - time()
+        if seconds <= 0:
+            self._acks.requeue([delivery])
+            return
+
+        def on_timer() -> None:
+            if self._waiting.pop(delivery.tag, None) is None:
+                return
+            if may_park and time() < turn.due_at:
+                self.park(delivery, turn)
+            else:
+                self._wait(delivery, turn, may_park)
+
+        self._waiting[delivery.tag] = delivery
+        delivery.session.call_later(min(seconds, PARK_AGAIN_SECONDS), on_timer)
+
+    def _remember(self, delivery: Delivery, turn: Turn) -> None:
+        key = identity(delivery.as_received())
+        self._turns[key] = turn
+        self._turns.move_to_end(key)
+        if len(self._turns) > REMEMBERED:
+            self._turns.popitem(last=False)
